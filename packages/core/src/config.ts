@@ -12,25 +12,28 @@ const MIB = 1_024 * KIB;
 
 /** The bounds and periods that have defaults; see {@link DEFAULT_LIMITS} for the values. */
 export interface Limits {
-  /** How often a link with nothing else to say says that its node lives. */
+  /** How often a node sends a heartbeat on an otherwise idle link. */
   readonly heartbeatIntervalMs: Millis;
-  /** Silence below this never suspects a peer, however regular it was before. */
+  /** The shortest silence after which a peer can be suspected. */
   readonly suspectFloorMs: Millis;
-  /** How long a suspect may take to be reached again before it is down. */
+  /** How long a member stays suspected before it counts as down. */
   readonly suspicionMs: Millis;
   /**
-   * How long a member may be down before it is gone: no longer waited for by expiry and misses, and
-   * its address no longer dialled. Larger survives longer partitions without a user losing the
-   * session held on the other side; smaller settles sooner after a machine is removed.
+   * How long a member may be down before it counts as gone. Nodes then stop dialling it, and no
+   * longer wait for it before they drop an expired session or report a session as absent. With a
+   * larger value, users keep their sessions through longer partitions. With a smaller one, the
+   * cluster settles sooner after a machine is removed.
    */
   readonly goneAfterMs: Millis;
   /** The longest pause between two attempts to reach a member that is down. */
   readonly redialDelayMsMax: Millis;
-  /** How many members are remembered; a further one is refused. */
+  /** How many members a node remembers. Further members are refused. */
   readonly membersMax: number;
-  /** How often a fingerprint is compared with one random peer. */
+  /** How often a node audits a random peer: it compares their sessions and repairs differences. */
   readonly auditIntervalMs: Millis;
-  /** Sessions changed this recently are left out of a periodic audit: their push is still in flight. */
+  /**
+   * A periodic audit skips sessions that changed this recently, since their push may be under way.
+   */
   readonly auditGraceMs: Millis;
   /** How long an audit round may make no progress before it is given up. */
   readonly auditDeadlineMs: Millis;
@@ -40,63 +43,88 @@ export interface Limits {
   readonly pushWindowBytesMax: Bytes;
   /** How long a batch may wait for the acknowledgement of the one before it. */
   readonly pushDelayMs: Millis;
-  /** Changes whose session is remembered, for peers that fell behind. Beyond it: audit. */
+  /** How many changes the log keeps for peers that fell behind. An audit repairs older ones. */
   readonly changeLogEntriesMax: number;
-  /** Bytes of deltas kept for peers that fell behind. Beyond it they get whole sessions. */
+  /** How many bytes of changes the log keeps. Peers that are further behind get whole sessions. */
   readonly changeLogBytesMax: Bytes;
   /** How long a response waits for the acknowledgements it asked for. */
   readonly ackDeadlineMs: Millis;
-  /** How many responses may wait for acknowledgements at once; a further one is not awaited. */
+  /** How many responses may wait for acknowledgements at once. Further responses do not wait. */
   readonly ackWaitersMax: number;
-  /** How long a miss waits for the answers of peers. */
+  /** How long a request waits for the peers when its session is missing on this node. */
   readonly pullDeadlineMs: Millis;
-  /** How long it waits at most for a slow peer that may hold the session, unless that is set. */
+  /**
+   * How long such a request waits at most for a slow peer that may hold the session. It does not
+   * apply if you set `pullDeadlineMs`.
+   */
   readonly slowPeerMsMax: Millis;
-  /** How many sessions may be asked for at once; a further one is answered "unknown". */
+  /**
+   * How many sessions may be fetched from peers at once. Further ones are reported as "unknown".
+   */
   readonly pullsMax: number;
-  /** How long a request waits for what its user has seen on another node (P5). */
+  /** How long a request waits for changes that its user has already seen on another node (P5). */
   readonly tokenDeadlineMs: Millis;
-  /** How many requests may wait so at once; a further one is served what is here, marked stale. */
+  /**
+   * How many requests may wait for such changes. Further ones get the local copy, marked as stale.
+   */
   readonly tokenWaitersMax: number;
-  /** Revisions remembered as waited for in vain; a forgotten one costs another wait. */
+  /**
+   * How many revisions a node remembers as not having arrived in time. Forgetting one costs one
+   * more wait.
+   */
   readonly unreachedRevisionsMax: number;
   /** Largest frame sent or accepted. */
   readonly frameBytesMax: Bytes;
   /** How large any message of whole sessions grows before it is sent. */
   readonly syncChunkBytesMax: Bytes;
-  /** How large a chunk of a join or a repair grows before it is sent; four are in flight per peer. */
+  /**
+   * The size of the chunks in which a join or a repair sends sessions. Up to four chunks are in
+   * flight to each peer.
+   */
   readonly rangeChunkBytesMax: Bytes;
-  /** How long a donor may take over a slice before a joining node asks another for it too. */
+  /**
+   * How long a joining node waits for a slice of sessions before it also asks another peer for it.
+   */
   readonly rangeDeadlineMs: Millis;
-  /** How far clocks may disagree before expiry is unsafe; a node further off is not ready. */
+  /**
+   * How far clocks may differ before expiry is unsafe. A node whose clock is further off is not
+   * ready.
+   */
   readonly clockMarginMs: Millis;
   /** Updates stamped further ahead than this are refused, and their sender is not ready. */
   readonly clockAheadMsMax: Millis;
-  /** How long after its last touch a session expires, unless it says otherwise. */
+  /** How long after its last use a session expires, unless it has an idle time of its own. */
   readonly idleMs: Millis;
-  /** How long after its creation a session expires whatever happens. Never infinite. */
+  /** How long after its creation a session expires, even if it is in use. It must be finite. */
   readonly absoluteMs: Millis;
   /** How long a request with a regenerated id is answered with an empty session and no cookie. */
   readonly regenerateGraceMs: Millis;
-  /** Sessions held; creating a further one fails, merging never does. */
+  /** How many sessions a node holds. At the limit, new sessions are refused, except from peers. */
   readonly sessionsMax: number;
-  /** Bytes of sessions held; creating fails at it, growing an eighth above it, merging never. */
+  /**
+   * How many bytes of sessions a node holds. At the limit, new sessions are refused. At an eighth
+   * above it, writes that enlarge a session are refused too. Changes from peers are always
+   * accepted.
+   */
   readonly sessionsBytesMax: Bytes;
-  /** Memory for tombstones. Beyond it, the oldest are forgotten before their sessions' ends. */
+  /** Memory for tombstones. Beyond it, the oldest tombstones are forgotten early. */
   readonly tombstonesBytesMax: Bytes;
-  /** The same budget as a count; the lower of the two applies. */
+  /** How many tombstones a node keeps. The lower of this and `tombstonesBytesMax` applies. */
   readonly tombstonesMax: number;
-  /** Size of one session's plain value; growing beyond it is refused, shrinking never. */
+  /** The largest size of a session's value. A write may always make a session smaller. */
   readonly sessionBytesMax: Bytes;
-  /** Memory for live documents, as estimated; the least recently used becomes bytes. */
+  /** Estimated memory for unpacked sessions. Beyond it, the least recently used one is packed. */
   readonly hotBytesMax: Bytes;
-  /** Sessions kept as live documents, however small they are. */
+  /** How many sessions are kept unpacked, however small they are. */
   readonly hotSessionsMax: number;
-  /** Deltas appended to a cold session before it becomes a live document, however small they are. */
+  /** How many changes are appended to a packed session before it is unpacked. */
   readonly coldDeltasMax: number;
-  /** Removals that a list keeps one by one before they become ranges; 0 keeps all. */
+  /**
+   * How many removed elements a list records singly before it merges them into ranges. With 0, it
+   * never merges them.
+   */
   readonly listRemovalsMax: number;
-  /** Deleted attribute names that a session keeps however old. Beyond it, old ones are forgotten. */
+  /** How many names of deleted attributes a session keeps. Beyond it, old names are forgotten. */
   readonly deletedNamesMax: number;
   /** @deprecated It has no effect. */
   readonly rollbackVersionsMax: number;
@@ -106,11 +134,14 @@ export interface Limits {
   readonly collectIntervalMs: Millis;
   /** How long changes gather before they are stored, if no acknowledgement waits for the disk. */
   readonly persistDelayMs: Millis;
-  /** How large a batch grows before it is stored. One is under way at a time; the rest waits as names. */
+  /** The size of a batch for the disk. One batch is written at a time. */
   readonly persistBatchBytesMax: Bytes;
-  /** How long after the disk failed it is tried again. */
+  /** How long a node waits after a failed write before it tries the disk again. */
   readonly persistRetryMs: Millis;
-  /** How large the journal grows before a checkpoint. Larger writes less, and stops more slowly. */
+  /**
+   * How large the journal grows before a checkpoint. A larger journal means fewer writes to the
+   * disk, but a slower shutdown.
+   */
   readonly journalBytesMax: Bytes;
 }
 
@@ -167,15 +198,18 @@ export const DEFAULT_LIMITS: Limits = {
 };
 
 /**
- * What an acknowledgement of this node says of its own copy. `none`: nothing is stored. `memory`: it
- * is held; the disk follows. `disk`: it is on the disk, so it survives a power cut of all nodes (P10).
+ * What an acknowledgement promises about this node's own copy. With `none`, the node has no
+ * storage. With `memory`, the copy is in memory and is written to the disk later. With `disk`, the
+ * copy is on the disk, so it survives a power cut of all nodes (P10).
  */
 export type Durability = "none" | "memory" | "disk";
 
-/** Keyed hashes by which two nodes compare a key without telling it. */
+/** Keyed hashes with which two nodes compare a key without revealing it. */
 export interface KeyHashes {
   readonly exact: string;
-  /** Without surrounding blanks, quotes and marks, and in small letters where it is hexadecimal. */
+  /**
+   * The hash of the key without surrounding blanks, quotes and marks, in lower case if hexadecimal.
+   */
   readonly plain: string;
 }
 
@@ -184,12 +218,15 @@ export const DEADLINE_NAMES = ["ackDeadlineMs", "pullDeadlineMs", "tokenDeadline
 
 export type DeadlineName = (typeof DEADLINE_NAMES)[number];
 
-/** What a replica is told at its birth. */
+/** The settings of a replica. */
 export interface ReplicaConfig {
   /** Nodes of another cluster are refused. 1 to 64 characters. */
   readonly cluster: string;
   readonly node: NodeId;
-  /** Random, drawn anew by every process: reusing one after losing state diverges without a trace. */
+  /**
+   * A random id that each process draws anew. If a process lost its state and reused the id, copies
+   * would diverge unnoticed.
+   */
   readonly writer: WriterId;
   /** Where peers can dial this node; empty when they cannot. */
   readonly address: string;
@@ -200,17 +237,19 @@ export interface ReplicaConfig {
   readonly limits: Limits;
   /** The deadlines that the user has set. One that differs from its default need not be listed. */
   readonly fixedDeadlines?: readonly DeadlineName[] | undefined;
-  /** Nodes that can fail together have the same one. Without it, every peer counts as apart. */
+  /**
+   * Nodes that can fail together share a zone. Without one, every peer counts as in another zone.
+   */
   readonly zone?: string | undefined;
   /** Default: `none`. */
   readonly durability?: Durability;
   /** The storage keeps a journal, so a batch may have changes in place of whole records. */
   readonly hasJournal?: boolean;
-  /** Where people can watch this node, told to every peer; nothing is dialled there. */
+  /** The URL of this node's admin server. Peers are told it, but never dial it. */
   readonly adminUrl?: string | undefined;
-  /** A keyed hash of the key by which sessions are named, and one of the key without blanks and such. */
+  /** Hashes of `idKey`, with which peers check that they have the same key. */
   readonly idKeyHashes?: KeyHashes | undefined;
-  /** For how long filling this node may make no progress before it is ready all the same. */
+  /** If fetching the peers' sessions makes no progress for this long, the node is ready anyway. */
   readonly joinGraceMs?: Millis | undefined;
   /** No member can know this node's address from an earlier run: its port was chosen just now. */
   readonly isAddressNew?: boolean | undefined;
@@ -218,10 +257,10 @@ export interface ReplicaConfig {
   readonly isStorageCopy?: boolean | undefined;
 }
 
-/** No session is given a longer life than this, whatever is asked for: numbers stay exact on the wire. */
+/** The longest lifetime of a session. The cap keeps times exact on the wire. */
 export const LIFE_MS_MAX: Millis = 36_500 * DAY;
 
-/** Within this time after its start a node is dialled by the members that knew it. */
+/** The members that knew a node dial it within this time after its start. */
 export const CALLERS_MS: Millis = 1_500;
 
 /** The default of `joinGraceMs`. */

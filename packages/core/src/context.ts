@@ -12,7 +12,9 @@ import { encodeMessage } from "./wire.js";
 
 declare const ticketBrand: unique symbol;
 
-/** Names one answer that the caller awaits; made by the caller, settled exactly once. */
+/**
+ * Identifies one answer that the caller waits for. The caller creates it, and it is settled once.
+ */
 export type Ticket = number & { readonly [ticketBrand]: "Ticket" };
 
 /** A timer as data, so that it can be logged, ordered and simulated. Stale ones are ignored. */
@@ -36,11 +38,13 @@ export interface AckOutcome {
   readonly kind: "acks";
   /** How many peers had confirmed when the wait ended. */
   readonly acks: number;
-  /** Fewer than asked for: too few unsuspected peers, or the deadline passed. */
+  /**
+   * True if fewer peers confirmed than requested: too few were unsuspected, or the deadline passed.
+   */
   readonly degraded: boolean;
 }
 
-/** How asking the peers for a session ended; when found, it has been integrated. */
+/** The result of asking the peers for a session. A session that was found has been merged. */
 export interface PullOutcome {
   readonly kind: "pull";
   readonly status: "found" | "absent" | "unknown";
@@ -53,16 +57,18 @@ export interface FreshnessOutcome {
   readonly kind: "freshness";
   /** `stale`: something is missing here that no peer delivered in time. */
   readonly status: "fresh" | "stale";
-  /** What is missing here, except what was found to be lost before. */
+  /** The revisions that are still missing here, except those already known to be lost. */
   readonly missing: VersionVector;
-  /** What every member lacks, found now or before: it will not be waited for again. */
+  /** The revisions that no member has. They will not be waited for again. */
   readonly lost: VersionVector;
 }
 
 /** What the peers answered when a session was opened. Pass it to `Replica.open`. */
 export interface Answers extends Pick<FreshnessOutcome, "lost"> {
   readonly kind: "answers";
-  /** What a wait for the user's revisions did not bring. Undefined if there was no such wait. */
+  /**
+   * The revisions that the user has seen and that did not arrive. Undefined if there was no wait.
+   */
   readonly missing: VersionVector | undefined;
   /** The answers prove that no member has a live copy. */
   readonly isAbsent: boolean;
@@ -75,10 +81,13 @@ export interface Answers extends Pick<FreshnessOutcome, "lost"> {
 /** How a drain ended. */
 export interface DrainOutcome {
   readonly kind: "drain";
-  /** Every unsuspected peer that is not draining confirmed everything; false when there was none. */
+  /**
+   * Whether every unsuspected peer that is not draining confirmed all sessions. False if there was
+   * no such peer.
+   */
   readonly confirmed: boolean;
   readonly peers: number;
-  /** Sessions that no peer has confirmed. */
+  /** How many sessions no peer has confirmed. */
   readonly soleHeldCount: number;
 }
 
@@ -115,7 +124,7 @@ export interface StoredRecord {
 /** Records to store and to remove, in any order. They replace what was stored before. */
 export interface StorageBatch {
   readonly puts: readonly StoredRecord[];
-  /** Sessions that are not held any more. */
+  /** The sessions to delete from the storage. */
   readonly removals: readonly SessionId[];
   /**
    * Only for the built-in storage. An entry replaces what the journal has from the offset `at` on.
@@ -144,8 +153,8 @@ export interface Runtime {
   /** False while no reader of events needs their `digest`, which may then be left out. */
   wantsDigests?(): boolean;
   /**
-   * Stores a batch; `persisted` or `persistFailed` follows as an input, and no other batch comes
-   * before. Never called with the durability `none`.
+   * Stores a batch. `persisted` or `persistFailed` follows as an input, and no other batch is
+   * stored until then. Never called with the durability `none`.
    */
   persist(batch: StorageBatch): void;
   /** Runs an exclusive command; `finishDecision` follows as an input. Only after `offerToDecide`. */
@@ -155,7 +164,7 @@ export interface Runtime {
    * Only called after `restoreGradually`.
    */
   readStored?(fromInclusive: string, countMax: number): readonly StoredRecord[] | undefined;
-  /** These sessions were read that way. They emit no events. */
+  /** Reports the sessions that were loaded through `readStored`, since they emit no events. */
   loaded?(sessions: readonly SessionId[]): void;
   /** A signal of another member arrived; omitted if no transport uses signals. */
   signalled?(from: NodeId, signal: string): void;
@@ -165,7 +174,7 @@ type Purpose = "auditOrder" | "auditTimes" | "dials" | "gossip" | "probes" | "re
 
 /** What every machine of a replica shares: its settings, and its way to the world. */
 export interface Context extends Omit<Runtime, "send" | "random"> {
-  /** A generator for each purpose, so that one more draw for one shifts none of the others. */
+  /** Each purpose has its own generator, so an extra draw for one does not change the others. */
   readonly random: Readonly<Record<Purpose, Prng>>;
   readonly config: ReplicaConfig;
   readonly limits: Limits;

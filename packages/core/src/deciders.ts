@@ -29,19 +29,23 @@ import type { DecideMessage, DecidedMessage, StandingMessage, VersionVector } fr
 import type { Follower, Pusher } from "./replication/replication.js";
 import { EMPTY_VECTOR, versionOf } from "./session/version-vector.js";
 
-/** A node that only passes commands on still decides if no better one is in reach. */
+/** The ranks of deciders. A node with a low standing still decides if it reaches no higher one. */
 const STANDING = { none: 0, leaving: 1, filling: 2, filled: 3 } as const;
 
 /** How long a command may wait for a decider and its answer. */
 export const DECISION_DEADLINE_MS: Millis = 15_000;
 
-/** How long a node waits for members that are about to link, before it takes them for cut off. */
+/**
+ * How long a node waits for members that are about to link, before it treats them as unreachable.
+ */
 const MEETING_MS: Millis = 2_000;
 
-/** A linked peer keeps its keys for this long after it is suspected. It may refute that. */
+/** A linked peer keeps its keys for this long after it is suspected, so it has time to refute. */
 const DOUBT_MS: Millis = 1_000;
 
-/** Commands that wait on this node, and messages of one peer that wait for its changes. */
+/**
+ * The most commands that may wait on this node, and the most messages that may wait from one peer.
+ */
 const WAITING_MAX = 65_536;
 
 type DeciderMessage = StandingMessage | DecideMessage | DecidedMessage;
@@ -80,7 +84,7 @@ interface Exchange {
    * for that change before it decides.
    */
   inheritedSeq: number;
-  /** Sent and not answered, by their rising numbers. */
+  /** The commands that were sent and are not answered yet, by request number. */
   readonly forwarded: Map<number, Request>;
   /** The number of the peer's last accepted command. A command with no higher number is a repeat. */
   lastTaken: number;
@@ -102,9 +106,9 @@ export class Deciders {
   /** Decisions that the host is making, each with its request unless the host began it itself. */
   readonly #running = new Map<number, Request | undefined>();
   #waiting: Request[] = [];
-  /** Redirected twice, and tried again at the next tick. */
+  /** Requests that were redirected twice. They are tried again at the next tick. */
   #deferred: Request[] = [];
-  /** Answered, but the decider had changes of other peers that are missing here. */
+  /** Answers that are held back until this node has the changes that their decider had seen. */
   #early: { readonly request: Request; readonly message: DecidedMessage }[] = [];
   #inboxCount = 0;
   #offer: "none" | "offered" | "withdrawn" = "none";
@@ -141,8 +145,8 @@ export class Deciders {
   }
 
   /**
-   * Has a command decided wherever that belongs, and settles `ticket` with the answer. If the host
-   * can do without that, it waits no longer than it takes to suspect a peer.
+   * Passes a command to the decider of its key, and settles `ticket` with the answer. An optional
+   * command waits only about as long as it takes to suspect a peer.
    */
   request(ticket: Ticket, key: SessionId, command: Uint8Array, isOptional: boolean): void {
     const waitMs = isOptional ? this.#context.limits.suspectFloorMs + DOUBT_MS : Infinity;
@@ -323,7 +327,7 @@ export class Deciders {
     return this.#context.elapsedMs() - member.sinceMs < DOUBT_MS;
   }
 
-  /** Undefined if this node ranks highest. */
+  /** The peer that ranks highest for a key; undefined if this node does. */
   #bestPeerFor(key: SessionId): Pair | undefined {
     let best: Pair | undefined;
     let bestNode = this.#context.config.node;

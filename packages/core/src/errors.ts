@@ -70,7 +70,7 @@ export type ErrorId = keyof typeof ERRORS;
 /** The values that an error's message needs. */
 export type ErrorValues<Id extends ErrorId> = MessageValues<(typeof ERRORS)[Id]>;
 
-/** The message of an error. The caller chooses the class. */
+/** Builds the message of an error. The caller chooses the error's class. */
 export function errorMessage<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): string {
   return messageOf(id, ERRORS[id], values);
 }

@@ -26,7 +26,7 @@ export type Law =
 /** The state of a member, as this node sees it. */
 export type MemberState = "alive" | "suspect" | "down" | "left" | "gone";
 
-/** Why a peer was refused or refused us. */
+/** Why this node refused a peer, or a peer refused this node. */
 export type RefusalCode =
   | "cluster"
   | "protocol"
@@ -42,7 +42,7 @@ export interface SessionDigest {
   readonly b: number;
 }
 
-/** What happened; `atMs` is the node's wall clock. */
+/** Something that happened on a node. `atMs` is the time on the node's wall clock. */
 export type Event = { readonly atMs: Millis } & EventBody;
 
 /** An {@link Event} without its time. */
@@ -79,7 +79,7 @@ export type EventBody =
       readonly type: "peer-behind";
       readonly peer: NodeId;
       readonly isBehind: boolean;
-      /** How many changes it lacks. */
+      /** How many of this node's changes the peer lacks. */
       readonly changes: number;
     }
   | {
@@ -91,7 +91,7 @@ export type EventBody =
       /** Two live processes have this name, and replace each other's links. */
       readonly type: "node-name-taken";
       readonly member: NodeId;
-      /** Where the one is that spoke last. */
+      /** The address of the process that said hello last. */
       readonly address: string;
     }
   | {
@@ -126,7 +126,7 @@ export type EventBody =
       /** A keyed hash of the user. */
       readonly user: string;
       readonly cutoffMs: Millis;
-      /** How many of the sessions held here it ended. */
+      /** How many sessions the logout ended on this node. */
       readonly destroyedCount: number;
     }
   | {
@@ -148,7 +148,7 @@ export type EventBody =
   | {
       readonly type: "session-collected";
       readonly session: SessionId;
-      /** `room`: it had expired, and went early because the node was at a limit. */
+      /** `room`: the session had expired, and was dropped early because the node was at a limit. */
       readonly reason: "idle" | "absolute" | "room";
     }
   | { readonly type: "tombstones-collected"; readonly count: number }
@@ -179,7 +179,10 @@ export type EventBody =
       readonly type: "audit-finished";
       readonly peer: NodeId;
       readonly outcome: "equal" | "repaired" | "abandoned" | "incomparable";
-      /** How it was found what differs: by a few coded cells, lists of partitions, or not at all. */
+      /**
+       * The method that found the differences: coded cells, or lists of partitions. With
+       * `everything`, all sessions were sent without comparing.
+       */
       readonly rung: "none" | "cells" | "lists" | "everything";
       readonly sent: number;
       readonly received: number;
@@ -187,7 +190,7 @@ export type EventBody =
       readonly tookMs: Millis;
     }
   | {
-      /** A node that holds little begins to fetch everything from these members (P9). */
+      /** A starting node begins to fetch all sessions from its peers, the donors (P9). */
       readonly type: "join-started";
       readonly donors: number;
     }
@@ -195,15 +198,15 @@ export type EventBody =
       readonly type: "join-progress";
       readonly partitionsDone: number;
       readonly partitionsTotal: number;
-      /** Sessions and tombstones received so far, and their bytes, about. */
+      /** How many sessions and tombstones have arrived so far, and their approximate size. */
       readonly sessions: number;
       readonly bytes: Bytes;
-      /** Members that are asked at the moment. */
+      /** How many peers are being asked now. */
       readonly donors: number;
     }
   | {
       readonly type: "join-finished";
-      /** `incomplete`: no donor was left; audits bring the rest. */
+      /** `incomplete`: no donor was left, so later audits fetch the remaining sessions. */
       readonly outcome: "complete" | "incomplete";
       readonly sessions: number;
       readonly bytes: Bytes;
@@ -217,7 +220,7 @@ export type EventBody =
       readonly tookMs: Millis;
     }
   | {
-      /** A request landed here before what its user had seen elsewhere (P5). */
+      /** A request waited for changes that its user had already seen on another node (P5). */
       readonly type: "token-waited";
       readonly session: SessionId;
       readonly outcome: "fresh" | "stale";
@@ -226,12 +229,12 @@ export type EventBody =
       readonly waitedMs: Millis;
     }
   | {
-      /** A response was marked as perhaps behind what its user has seen. */
+      /** A response was marked as stale: it may lack a change that its user has seen. */
       readonly type: "stale-served";
       readonly session: SessionId;
     }
   | {
-      /** A session that may live on an unreachable member: its user got an empty one (P9). */
+      /** A user got an empty session, because the original may be on an unreachable member (P9). */
       readonly type: "miss-incomplete";
       readonly session: SessionId;
     }
@@ -244,8 +247,8 @@ export type EventBody =
     }
   | {
       /**
-       * A node returned with a session whose end may have been forgotten. It has `ended` again, or
-       * its end is `unproven` and it lives on.
+       * A node returned with a session whose logout may have been forgotten. `ended`: the session
+       * was ended again. `unproven`: the logout is not certain, so the session lives on.
        */
       readonly type: "end-inferred";
       readonly session: SessionId;
@@ -268,13 +271,13 @@ export type EventBody =
       readonly session: SessionId;
     }
   | {
-      /** A node came back with what it had stored. */
+      /** The node has loaded its stored sessions. */
       readonly type: "restored";
       readonly sessions: number;
       readonly tombstones: number;
-      /** Records that were torn, altered, or of another cluster: left out. */
+      /** How many records were skipped because they were torn, altered, or of another cluster. */
       readonly damaged: number;
-      /** Records of a newer version: left out, and left on the disk. */
+      /** How many records of a newer version were skipped. They stay on the disk. */
       readonly newer: number;
       /** The journal ended in a write that was interrupted, and so never acknowledged. */
       readonly isTorn?: boolean;

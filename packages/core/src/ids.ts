@@ -9,13 +9,16 @@ export type NodeId = Branded<string, "NodeId">;
 /** The keyed hash of a session's raw id: 22 characters of base64url, 128 bits. Raw ids never enter core. */
 export type SessionId = Branded<string, "SessionId">;
 
-/** A process incarnation as the author of writes: a random integer below 2^53, also Yjs' clientID. */
+/**
+ * Identifies one process as the author of writes. It is a random integer below 2^53, and is also
+ * Yjs' clientID.
+ */
 export type WriterId = Branded<number, "WriterId">;
 
 /** One transport connection, named by the shell; never used again after it closed. */
 export type LinkId = Branded<number, "LinkId">;
 
-/** Milliseconds: of wall clock since 1970, or of duration. */
+/** A duration in milliseconds, or a time in milliseconds since 1970. */
 export type Millis = number;
 
 /** A count of bytes. */
@@ -61,7 +64,7 @@ export function partitionOf(session: SessionId): number {
 /** How many characters of a session id go into each word: 30 bits, and 12 in the last. */
 const WORD_LENGTHS = [5, 5, 5, 5, 2] as const;
 
-/** Writes a session id as five words, to be reckoned with. */
+/** Writes a session id as five 32-bit words, for arithmetic. */
 export function wordsOfSessionId(session: SessionId, into: Uint32Array): void {
   let at = 0;
   for (let word = 0; word < WORD_LENGTHS.length; word++) {
@@ -112,7 +115,7 @@ export function hlcToMillis(hlc: Hlc): Millis {
   return Math.floor(hlc / COUNTERS_PER_MS) + EPOCH_MS;
 }
 
-/** A clock above the wall clock's millisecond, and above those that were seen. */
+/** A clock value that is at least the wall clock, and later than the values that were seen. */
 export function hlcAfter(wallMs: Millis, seen = -1, alsoSeen = -1): Hlc {
   const next = Math.max(hlcFromMillis(wallMs), seen + 1, alsoSeen + 1);
   assert(Number.isSafeInteger(next), "the hybrid logical clock overflowed", next);

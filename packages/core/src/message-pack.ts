@@ -4,7 +4,7 @@ import { type Bytes, SESSION_ID_LENGTH, type SessionId } from "./ids.js";
 
 export const packr: Packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
 
-// Bytes are copied, or a few of them would keep their whole record alive.
+// Byte strings are copied, because a view of a few bytes would keep its whole record in memory.
 export const unpackr: Unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
 // Frames are unpacked without copying, because merging an update copies what it keeps.
 export const frameUnpackr: Unpackr = new Unpackr({ useRecords: false, copyBuffers: false });

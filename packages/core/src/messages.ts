@@ -59,11 +59,11 @@ export interface VanishedMember {
   /** It may lack the changes from this time on. */
   readonly sinceMs: Millis;
   readonly goneAtMs: Millis;
-  /** It was stopped in order, so it keeps no session alive. */
+  /** The member shut down cleanly, so it keeps no session alive. */
   readonly hasLeft?: boolean;
 }
 
-/** How much a node has forgotten. Each is 0 while its budget has sufficed. */
+/** How much a node has forgotten. Each horizon is 0 until its budget is first exceeded. */
 export interface Horizons {
   /** It has forgotten the tombstones from before this time. */
   readonly horizonMs: Millis;
@@ -79,11 +79,14 @@ export interface HistoryFacts extends Horizons {
   readonly vanished: readonly VanishedMember[];
 }
 
-/** The sender's history; after the first on a link, only its horizons. */
+/** The sender's history. Later messages on the same link carry only its horizons. */
 export interface HistoryMessage {
   readonly type: "history";
   readonly history: HistoryFacts;
-  /** `ask`: the receiver is to offer all that it holds. `offered`: the sender has done so. */
+  /**
+   * `ask` requests all sessions of the receiver. `offered` says that the sender has offered its
+   * own.
+   */
   readonly step: "none" | "ask" | "offered";
 }
 
@@ -125,7 +128,7 @@ export interface HelloMessage {
   readonly isDiskless?: true | undefined;
   /** Undefined from version 0.5 and earlier. */
   readonly upgrade?: UpgradeFacts | undefined;
-  /** Nodes that can fail together have the same one. */
+  /** The sender's zone. Nodes that can fail together share one. */
   readonly zone?: string | undefined;
   /** The sender's {@link DOUBTS}, if it has any. */
   readonly doubts?: number;
@@ -329,7 +332,9 @@ export interface RefuseMessage {
   readonly detail: string;
 }
 
-/** It takes effect once the receiver has merged the sender's changes up to this one. */
+/**
+ * A message that takes effect once the receiver has merged the sender's changes up to `afterSeq`.
+ */
 interface AfterChanges {
   readonly afterSeq: number;
   /** How far the sender has the changes of each of its peers. Undefined before version 0.8. */
@@ -354,7 +359,7 @@ export interface DecideMessage extends AfterChanges {
   readonly command: Uint8Array;
   /** If another node decides, the receiver passes the command on instead of redirecting. */
   readonly mayRelay: boolean;
-  /** The sender needs no answer to a request below this one any more. */
+  /** The sender no longer needs answers to requests with lower numbers than this. */
   readonly firstOpen: number;
 }
 
@@ -470,8 +475,8 @@ export interface Tombstone {
    */
   readonly regeneratedAtMs: Millis;
   /**
-   * When it was destroyed, or later if it is owed to an absent member until then. The maximum where
-   * copies differ. Version 0.5 did not store it.
+   * When the session was destroyed. The date is later if the tombstone must be kept for an absent
+   * member. If copies differ, the latest wins. Version 0.5 did not store it.
    */
   readonly destroyedAtMs?: Millis;
 }
@@ -488,7 +493,7 @@ export interface Commit {
   readonly update: Uint8Array | undefined;
 }
 
-/** What one local change adds to a session: it applies only on top of all earlier ones. */
+/** One local change to a session. It can be applied only after all earlier changes. */
 export interface DeltaItem {
   readonly kind: "delta";
   readonly session: SessionId;
@@ -519,8 +524,8 @@ export interface TombstoneItem extends Tombstone {
 }
 
 /**
- * A copy of a session that this build cannot read, or, if `isChange`, a change to one: another build
- * wrote it. It is kept and passed on as it came.
+ * A copy of a session, or a change if `isChange` is set, that another build wrote and this build
+ * cannot read. It is kept and passed on unchanged.
  */
 export interface UnreadableItem {
   readonly kind: "unreadable";
@@ -543,7 +548,7 @@ export type Item = ReadableItem | UnreadableItem;
 /** An item that can be merged without any earlier change. */
 export type WholeItem = StateItem | TombstoneItem | UnreadableItem;
 
-/** What an item takes on the wire beside its update and the shell's texts. Measured. */
+/** The measured size of an item on the wire, without its update and the shell's texts. */
 const ITEM_OVERHEAD_BYTES: Bytes = 110;
 
 /** About how many bytes an item takes in a frame. */

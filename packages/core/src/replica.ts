@@ -309,7 +309,8 @@ export class Replica {
       case "listed":
         return this.#audits.onAnswer(peer, message);
       case "sync":
-        // An empty one says that a peer with other digests has sent all of its sessions.
+        // An empty `sync` says that a peer with another digest version has sent all of its
+        // sessions.
         if (message.items.length === 0) return this.#audits.onSentAll(peer);
         this.#mergeMissed(peer, message.items);
         return this.#audits.onSync(peer, message);
@@ -322,7 +323,7 @@ export class Replica {
       case "history":
         return this.#horizon.onHistory(peer, message);
       case "upgrade":
-        // Only version 0.6 has a switch.
+        // Only version 0.6 acts on this message (upgrade.ts).
         return;
       case "probe":
         return this.#membership.onProbe(peer, message);
@@ -384,7 +385,7 @@ export class Replica {
     this.#follower.gapFilled(peer, filledGap);
   }
 
-  /** A node that was away for long serves no session whose logout its peer may have forgotten. */
+  /** A peer lacks this session. If that shows a forgotten logout, the session is ended here too. */
   #onLacked(peer: NodeId, id: SessionId | undefined): void {
     const session = id && this.#sessions.table.get(id);
     if (session && this.#horizon.isForgottenBy(peer, session.id, session))
@@ -648,7 +649,10 @@ export class Replica {
     return local.commit(session, change);
   }
 
-  /** The limit that leaves no space for a session in place of another. Ask before destroying that. */
+  /**
+   * The limit that would refuse a replacement session, if any. Ask before destroying the old
+   * session.
+   */
   refusalOfReplacement(): CapacityLimit | undefined {
     return this.#local.capacity.refusal("replacement");
   }
@@ -712,7 +716,7 @@ export class Replica {
     return this.#missed.isBehind;
   }
 
-  /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
+  /** Whether every member is reachable, and only the members' latest pushes can be missing here. */
   get isCaughtUp(): boolean {
     if (!this.#filling.status.isFilled) return false;
     return this.#membership.everyExpected((member) => this.#audits.inStep.hasCompared(member));
@@ -935,7 +939,7 @@ export class Replica {
 /** A member as this node sees it. */
 export interface MemberStatus {
   readonly node: NodeId;
-  /** Identifies its process. */
+  /** Identifies the member's process. */
   readonly writer: WriterId;
   readonly state: MemberState;
   readonly address: string;
@@ -945,13 +949,13 @@ export interface MemberStatus {
   readonly isSelf: boolean;
   /** @deprecated It is always false. */
   readonly isOld?: boolean;
-  /** Its admin endpoint, if it announced one. */
+  /** The URL of the member's admin server, if it announced one. */
   readonly adminUrl: string | undefined;
   /** How many of this node's changes it has merged; undefined without a link. */
   readonly ackedSeq: number | undefined;
   /** Bytes pushed to it and not yet acknowledged; undefined without a link. */
   readonly inFlightBytes: Bytes | undefined;
-  /** It is linked, but has merged none of this node's changes for seconds. */
+  /** The member is linked, but has merged none of this node's changes for several seconds. */
   readonly isBehind: boolean;
   /** It is linked, and its apps have no cookie secret in common with those of this node. */
   readonly hasOtherCookieSecrets?: boolean;
@@ -970,33 +974,39 @@ export interface ReplicaStatus {
   readonly node: NodeId;
   readonly writer: WriterId;
   readonly isDraining: boolean;
-  /** It has been linked to every member that a peer listed. */
+  /** Whether this node has been linked to every member that a peer listed. */
   readonly hasJoined: boolean;
-  /** No unknown node can hold a session: a peer listed the members, and no seed is silent. */
+  /** Whether all members are known: a peer has listed them, and every seed is accounted for. */
   readonly knowsMembers: boolean;
-  /** How much it has of the sessions that existed when it started. */
+  /** This node's progress in fetching the sessions that existed when it started. */
   readonly filling: FillingStatus;
-  /** Current refusals, of this node or by it. */
+  /** The peers that refuse this node now, or that it refuses. */
   readonly refusals: readonly Refusal[];
   readonly seeds: readonly SeedStatus[];
   /** @deprecated It is always on. */
   readonly upgrade: { readonly isOn: boolean; readonly onAtMs: Millis | undefined };
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;
-  /** How far writes here are stamped ahead, while peers would refuse them. Otherwise 0. */
+  /**
+   * How far this node's latest write is stamped in the future, if peers would refuse it. Otherwise
+   * 0.
+   */
   readonly stampsAheadMs: Millis;
-  /** Whether the offset is within `clockMarginMs`. */
+  /** Whether `clockOffsetMs` is within `clockMarginMs`. */
   readonly isClockSafe: boolean;
-  /** Its clock has leapt lately, or it has just started with a disk, so it keeps expired sessions. */
+  /**
+   * The node keeps expired sessions for now, because its clock has leapt or it has just started
+   * with a disk.
+   */
   readonly isClockInDoubt?: boolean;
   readonly members: readonly MemberStatus[];
   /** How many changes this process has made. */
   readonly seq: number;
   readonly sessions: TableCounts;
   readonly history: HistoryStatus;
-  /** How full the limits are that refuse sessions. 1 is the limit; peers' changes can exceed it. */
+  /** The used share of each limit that refuses sessions. Changes from peers can take it above 1. */
   readonly fill: Readonly<Record<CapacityLimit, number>>;
-  /** Sessions with a copy that this version cannot read. */
+  /** How many sessions have a copy that this version cannot read. */
   readonly unreadableCount: number;
   /** How full the change log is, each from 0 to 1. */
   readonly logFill: { readonly entries: number; readonly bytes: number };

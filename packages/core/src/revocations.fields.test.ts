@@ -1,4 +1,4 @@
-/** What envelopes say of users, as far as it is believed. */
+/** Reading the user and the cutoff from an envelope, whose fields are not trusted. */
 import type { SessionDescription } from "./index.js";
 import { expect, test } from "vitest";
 import {

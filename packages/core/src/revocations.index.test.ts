@@ -1,4 +1,4 @@
-/** Whose sessions are held here, against a plain list of them. */
+/** Compares the index of sessions by user with a plain list. */
 import type { SessionId } from "./index.js";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -23,7 +23,9 @@ import { isSessionId, type Millis, type SessionId } from "./ids.js";
 import type { CommitResult, LocalCommit, SessionDescription } from "./local/local-sessions.js";
 import type { ShellFields } from "./messages.js";
 
-/** A user's cutoffs of one day are one session, so that many revokes leave few sessions behind. */
+/**
+ * A user's cutoffs of one day share one session, so that many revokes leave few sessions behind.
+ */
 const HOLDER_PERIOD_MS: Millis = 86_400_000;
 
 /** What is read of a session. */
@@ -60,7 +62,7 @@ export interface Revoked {
   readonly cutoffMs: Millis;
   /** How many sessions this node ended; other nodes may hold some that it did not know. */
   readonly destroyedCount: number;
-  /** The number of the last change among this node's own. */
+  /** The number of the last local change that the revocation made. */
   readonly seq: number;
 }
 
@@ -73,7 +75,7 @@ export class Revocations {
     this.#parts = parts;
   }
 
-  /** A login at this moment (invariant 2). */
+  /** A login at this moment, dated after the user's cutoff (invariant 2). */
   loginNow(user: UserName): Login {
     const cutoffMs = this.index.cutoffOf(user) ?? -1;
     return { user, sinceMs: Math.max(this.#parts.wallMs(), cutoffMs + 1) };
@@ -102,7 +104,7 @@ export class Revocations {
     const cutoffMs = Math.max(this.#parts.wallMs(), this.index.cutoffOf(user) ?? 0);
     const cutoff: Cutoff = { user, atMs: cutoffMs };
     this.index.raise(cutoff);
-    // First, so that peers hear of all that is known here before they look for the rest.
+    // Destroy the known sessions first, so that peers have their tombstones before the cutoff.
     const ended = this.index.sessionsOf(user);
     for (const [session] of ended) replica.destroy(session);
     const result = this.#commit(replica, cutoff);
@@ -146,7 +148,7 @@ export class Revocations {
     return replica.commit(this.#parts.cutoffIdOf(cutoff.user, period, salt), change);
   }
 
-  /** Later times cannot come from a member's clock. */
+  /** The latest time that a member's clock can show. */
   #latestMs(): Millis {
     return this.#parts.wallMs() + this.#parts.limits.clockAheadMsMax;
   }
@@ -161,7 +163,7 @@ export class UserIndex {
   /** The sessions that hold cutoffs. */
   readonly #holders = new Map<SessionId, Cutoff>();
 
-  /** How many users were logged out everywhere, as far as that still matters. */
+  /** How many users have a cutoff that can still end a session. */
   get cutoffCount(): number {
     return this.#cutoffs.size;
   }
@@ -216,7 +218,7 @@ export class UserIndex {
     if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
   }
 
-  /** The sessions of a user, with their logins, the one placed first at the front. */
+  /** The sessions of a user with their logins, in the order in which they were recorded. */
   sessionsOf(user: UserName): [SessionId, Login][] {
     const sessions = this.#sessions.get(user) ?? [];
     const all = typeof sessions === "string" ? [sessions] : sessions;
@@ -291,7 +293,10 @@ export function loginIn(fields: Fields, latestMs: Millis): Login | undefined {
   return { user, sinceMs: isTime(sinceMs) && sinceMs <= latestMs ? sinceMs : 0 };
 }
 
-/** The cutoff in a session; none if it is later than `latestMs`: no clock said that. */
+/**
+ * The cutoff in a session. One after `latestMs` is ignored, since no member's clock can have set
+ * it.
+ */
 export function cutoffIn(fields: Fields, latestMs: Millis): Cutoff | undefined {
   const atMs = fields.get(CUTOFF)?.value;
   const user = fields.get(CUTOFF_OF)?.value;

@@ -270,7 +270,7 @@ const EMPTY: Wire = [];
 export function envelopeToWire(
   fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>,
 ): Wire {
-  // Most changes move nothing in the envelope but its revisions, which stand with the commit.
+  // Most changes alter only the envelope's revisions, and those are sent with the commit.
   if (hasNoFields(fields)) return EMPTY;
   return withoutTail([
     fields.createdAtMs ?? null,
@@ -341,7 +341,10 @@ function writeItems(out: FrameWriter, items: readonly Item[]): FrameWriter {
 
 // Decoding. Each `read…` returns a value of its type, or throws `Malformed`.
 
-/** Why a frame is no message. `unknown`: a type of a newer version, to be ignored. */
+/**
+ * Why a frame could not be decoded. A message of a newer version sets `unknownType`, and is
+ * ignored.
+ */
 export interface DecodeError {
   readonly type: "decode-error";
   readonly reason: string;
@@ -637,7 +640,7 @@ function readRefuse(w: readonly unknown[]): Message {
   };
 }
 
-/** How many parts another version may divide its table into; a hello stays small. */
+/** The most sums of members that a hello of any version may have, so that it stays small. */
 const MEMBER_SUMS_MAX = 1_024;
 
 function readMemberSums(value: unknown): readonly number[] {
@@ -677,7 +680,7 @@ function isWhole(item: Item): item is WholeItem {
   return item.kind === "unreadable" ? !item.isChange : item.kind !== "delta";
 }
 
-/** Returns undefined for an unknown kind. A malformed item costs only its own session. */
+/** Returns undefined for an unknown kind. A malformed item affects only its own session. */
 export function readItem(value: unknown): Item | undefined {
   const w = readArray(value, "item");
   const id = readSession(w[0]);
@@ -749,7 +752,7 @@ function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
   const w = readArray(value, "envelope");
   if (w.length === 0) return NO_FIELDS;
   const [createdAt, absoluteExpiresAt, idle, idleHlc, idleWriter, touchedAt, , named] = w;
-  // One after the other: objects that were spread are each of a kind of their own to V8.
+  // Assign the fields one by one, because V8 gives each spread object a shape of its own.
   const fields: ChangedFields = {};
   if (isPresent(createdAt)) fields.createdAtMs = readTime(createdAt, "createdAt");
   if (isPresent(absoluteExpiresAt)) {
@@ -828,7 +831,7 @@ function readVector(value: unknown): readonly number[] {
   for (let i = 0; i < flat.length; i += 2) {
     const isAscending = i === 0 || (flat[i] as number) > (flat[i - 2] as number);
     if (!isWriterId(flat[i]) || !isAscending) throw new Malformed("a version vector is sorted");
-    // Nothing counted 0 times: two copies that say the same must be the same.
+    // A count of 0 is refused, so that equal vectors have only one encoding.
     if (flat[i + 1] === 0) throw new Malformed("a version vector counts from 1");
   }
   return flat;

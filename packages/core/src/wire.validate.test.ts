@@ -1,4 +1,7 @@
-/** P12: no bytes of a peer make decoding throw, allocate without bound, or pass as what they are not. */
+/**
+ * P12: no bytes from a peer make decoding throw, allocate without bound, or accept an invalid
+ * message.
+ */
 import * as fc from "fast-check";
 import { Packr } from "msgpackr";
 import { describe, expect, test } from "vitest";
@@ -21,7 +24,7 @@ function verdictOn(frame: Uint8Array): string {
   return "message";
 }
 
-/** A message as the next node has it: it hears that an item could not be read here. */
+/** A message as the next node receives it, with unreadable items marked as passed on. */
 function passedOn(message: Message): Message {
   const pass = <T extends Item | undefined>(item: T): T =>
     item?.kind === "unreadable" ? { ...item, isChange: false, isPassedOn: true } : item;

@@ -15,11 +15,11 @@ import type { Member } from "../members/roster.js";
 
 /** What one member may have missed, in the cluster's time. */
 export interface Absence {
-  /** It may hold the sessions that were created up to then. */
+  /** The member may hold the sessions that were created up to this time. */
   readonly holdsUntilMs: Millis;
-  /** It may lack the changes from then on. */
+  /** The member may lack the changes from this time on. */
   readonly lacksFromMs: Millis;
-  /** It is waited for until then. */
+  /** Tombstones and deleted keys are kept for the member until this time. */
   readonly untilMs: Millis;
 }
 
@@ -30,7 +30,7 @@ interface AbsencesParts {
   readonly pusher: Pusher;
 }
 
-/** Until when the proof of an end is owed to any of these members; 0 if it is not. */
+/** Until when a tombstone or a deleted key must be kept for these members; 0 if none needs it. */
 export function owedUntilMs(
   absences: readonly Absence[],
   { createdAtMs, endedAtMs }: { createdAtMs: Millis; endedAtMs: Millis },

@@ -34,7 +34,7 @@ const OWED_CHECKS_PER_MS = 20;
 
 /** One search for expired sessions checks this many, which takes a few milliseconds. */
 const CHECKS_PER_CALL = 20_000;
-/** A full node spends about a twentieth of its time on that search, and pauses at least this long. */
+/** A full node spends about a twentieth of its time on searching for expired sessions. */
 const CHECKS_PER_MS = 200;
 const PAUSE_MS_MIN: Millis = 50;
 
@@ -55,7 +55,10 @@ export class Capacity {
   #nextPartition = 0;
   #nextDeletedPartition = 0;
   #thinAtMs: Millis = Number.NEGATIVE_INFINITY;
-  /** Until when peers may take a new session for one that was dropped early under the same id. */
+  /**
+   * Until this time, peers may mistake a new session for one with the same id that was dropped
+   * early.
+   */
   #ambiguousUntilMs: Millis = 0;
 
   constructor(
@@ -90,7 +93,9 @@ export class Capacity {
     };
   }
 
-  /** Makes space if it can. Otherwise reports the limit that refuses, and returns it. */
+  /**
+   * Drops expired sessions if space is needed. If a limit is still reached, reports and returns it.
+   */
   refusal(demand: Demand, kept?: SessionId): CapacityLimit | undefined {
     if (this.#reached(demand) === undefined) return undefined;
     this.#dropExpired(kept);
@@ -100,7 +105,10 @@ export class Capacity {
     return limit;
   }
 
-  /** A node that only merges has to make space too. Returns the deleted sessions to let expire. */
+  /**
+   * Frees space, since merging alone can fill a node. Returns the deleted sessions that should
+   * expire.
+   */
   tick(): SessionId[] {
     const { sessionsMax, sessionsBytesMax } = this.fill;
     if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);

@@ -52,9 +52,11 @@ const UNPINNED_SHARE_MIN = 1 / 4;
 
 /** How much of the past a node remembers. */
 export interface HistoryStatus {
-  /** How far back logouts are remembered. `absoluteMs` while the budget suffices. */
+  /**
+   * How far back logouts are remembered. It is `absoluteMs` while the tombstones fit their budget.
+   */
   readonly logoutsRememberedMs: Millis;
-  /** The same for the sidecar's deleted keys. */
+  /** How far back the sidecar's deleted keys are remembered. */
   readonly deletionsRememberedMs: Millis;
   readonly tombstoneBytes: Bytes;
   /** Members that were given up or have left with a disk, and for which expired sessions are kept. */
@@ -67,9 +69,9 @@ interface Peer {
   horizons: Horizons;
   /** When the peer first had the sessions of its cluster. */
   beganAtMs: Millis;
-  /** Its contacts, until this node takes them over. */
+  /** The peer's contacts. They are kept here until this node merges them into its own. */
   contacts: readonly Contact[];
-  /** When the two were last in step, by those contacts. */
+  /** When this node and the peer were last in step, according to the contacts of both. */
   sharedMs: Millis;
   /** The two nodes have compared their sessions, and the link has been sound ever since. */
   isInStep: boolean;
@@ -139,7 +141,9 @@ export class Horizon {
     return this.#report(item.session, inference) ? envelope : undefined;
   }
 
-  /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
+  /**
+   * Whether the peer lacks this session because it was logged out and the tombstone is forgotten.
+   */
   isForgottenBy(from: NodeId, session: SessionId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
     if (!peer || peer.isInStep) return false;
@@ -233,7 +237,8 @@ export class Horizon {
   onLeave(node: NodeId): void {
     const peer = this.#peers.get(node);
     const { contacts, vanished } = this.#history;
-    // This comes first: the peer may lack the latest changes of this node.
+    // Review first, because noting the contact would hide that the peer may lack our latest
+    // changes.
     vanished.review();
     const hasDrained = this.#parts.membership.roster.get(node)?.fact.draining;
     if (peer?.isInStep && hasDrained) contacts.noteLeft(peer.writer);
@@ -350,7 +355,7 @@ export class Horizon {
     for (const node of this.#peers.keys()) this.#send(node, "none");
   }
 
-  /** How many tombstones may stay. */
+  /** How many tombstones this node may keep. */
   #budget(): number {
     const { tombstonesMax, tombstonesBytesMax } = this.#context.limits;
     return Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
@@ -373,7 +378,10 @@ export class Horizon {
     });
   }
 
-  /** Requests that began before a logout still need its tombstone, and so do peers that lag. */
+  /**
+   * The latest time to which the horizon may be raised. Recent tombstones must stay, because
+   * requests that began before a logout still need them, and so do peers that lag.
+   */
   #latestHorizonMs(): Millis {
     const { regenerateGraceMs, goneAfterMs } = this.#context.limits;
     const { membership, pusher } = this.#parts;

@@ -15,24 +15,24 @@ import { isPinned } from "../session/tombstones.js";
 /** The field of a session that holds a cutoff of "log out everywhere" (P13). */
 const CUTOFF_FIELD = "cutoff";
 
-/** `unproven`: the session may have ended, and lives on because that is not certain. */
+/** `unproven` means that the session may have ended, but is kept because that is not certain. */
 export type Inference = "ended" | "unproven" | "lives";
 
-/** One of the two nodes. */
+/** The holder or the witness. */
 export interface Party {
   readonly writer: WriterId;
   readonly horizons: Horizons;
   /** When this node first started, or the oldest node that it was ever in step with, if earlier. */
   readonly beganAtMs: Millis;
   readonly doubts: number;
-  /** When it was last in step with a process; 0 for never. */
+  /** When this node was last in step with the given process; 0 for never. */
   contactWith(writer: WriterId): Millis;
 }
 
 export interface Meeting {
   readonly witness: Party;
   readonly holder: Party;
-  /** When the two were last in step, themselves or through others; 0 for never. */
+  /** When holder and witness were last in step, directly or through other nodes; 0 for never. */
   readonly sharedMs: Millis;
   readonly nowMs: Millis;
 }
@@ -50,9 +50,10 @@ export function infer(
   const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);
   const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
-  // The witness has kept all proofs for this holder (absences.ts).
+  // The witness met the holder recently, so it still has every tombstone that the holder may have
+  // missed (absences.ts).
   if (witness.contactWith(holder.writer) > nowMs - goneAfterMs) return "lives";
-  // It may have dropped the session as expired: for space, or by a clock that was wrong for long.
+  // The witness may have dropped the session as expired, because it was full or its clock leapt.
   if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
 
   const stamp = (newest && named.get(GENERATION + newest.born)?.stamp) ?? idleStamp;

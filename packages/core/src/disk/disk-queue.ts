@@ -19,19 +19,19 @@ import { assert } from "../errors.js";
 import type { Bytes, Millis, SessionId } from "../ids.js";
 import type { Commit, Envelope } from "../messages.js";
 
-/** A change to a session. It has the resulting envelope, so its replay depends on no clock. */
+/** A change to a session. It includes the resulting envelope, so a replay needs no clock. */
 export interface Change {
   readonly envelope: Envelope;
   readonly commit: Commit | undefined;
 }
 
-/** Changes that wait may fill this many batches. Beyond it, whole records are written. */
+/** Queued changes may fill this many batches. Beyond that, whole records are written instead. */
 const CHANGE_BATCHES_MAX = 8;
 
-/** About what a change takes beside its update. */
+/** The approximate size of a change without its update. */
 const CHANGE_OVERHEAD_BYTES: Bytes = 160;
 
-/** What changes count for in a batch. */
+/** The size of these changes in a batch. */
 export function bytesOfChanges(changes: readonly Change[]): Bytes {
   let bytes = 0;
   for (const { commit } of changes) bytes += CHANGE_OVERHEAD_BYTES + (commit?.update?.length ?? 0);
@@ -56,7 +56,7 @@ export class DiskQueue {
   readonly #durability: Durability;
   #urgent = new Set<SessionId>();
   readonly #background = new Set<SessionId>();
-  /** What was urgent when `#sweepPoint` was closed. */
+  /** The records that were urgent when `#sweepPoint` was closed. */
   #sweep = new Set<SessionId>();
   #sweepPoint = 0;
   /** The queued sessions that differ from the disk only by these changes. */
@@ -105,7 +105,10 @@ export class DiskQueue {
     this.#changeBytes += bytesOfChanges([change]);
   }
 
-  /** What can be written in place of the record of a name that was taken. */
+  /**
+   * Removes and returns the changes that can be written instead of a whole record, if there are
+   * any.
+   */
   takeChanges(name: SessionId): readonly Change[] | undefined {
     const changes = this.#changes.get(name);
     if (!changes) return undefined;
@@ -200,7 +203,7 @@ export class DiskQueue {
     }
   }
 
-  /** Hands the records of the names that were taken to the disk. */
+  /** Hands a batch to the disk. `names` are the names that `takeNames` yielded for it. */
   write(batch: StorageBatch, names: readonly SessionId[], bytes: Bytes): void {
     const isEmpty = batch.puts.length + batch.removals.length === 0 && !batch.journal;
     if (isEmpty) return this.#endSweep();
@@ -224,7 +227,7 @@ export class DiskQueue {
 
   failed(reason: string): void {
     assert(this.#inFlight !== undefined, "nothing was being written");
-    // Later changes would build on the ones that the disk did not take.
+    // The disk lacks these changes, so later ones cannot build on them: write whole records.
     for (const name of this.#inFlight.names) this.takeChanges(name);
     this.#sweep = new Set([...this.#inFlight.names, ...this.#sweep]);
     this.#inFlight = undefined;

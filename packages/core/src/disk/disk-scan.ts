@@ -1,6 +1,6 @@
 /**
- * How far a node has read its disk. Names are read in order, apart for each first character, so that
- * the records of one partition can be had without all the others.
+ * Tracks how far a node has read its disk. Each first character of a name has its own cursor, so
+ * that one partition can be read without all the others.
  */
 import type { Context, StoredRecord } from "../context.js";
 import { BASE64URL, type SessionId } from "../ids.js";
@@ -12,7 +12,7 @@ export class DiskScan {
   /** For each first character that has unread names, the name to go on from. */
   readonly #next: Map<string, string>;
 
-  /** `marks` are the first characters of the names that are no session's. */
+  /** `marks` are the first characters of the records that are not sessions. */
   constructor(context: Context, marks: readonly string[]) {
     this.#context = context;
     this.#next = new Map([...marks, ...BASE64URL].map((first) => [first, first]));
@@ -23,7 +23,7 @@ export class DiskScan {
     return [...this.#next.keys()];
   }
 
-  /** One record, unless the scan has passed its name. */
+  /** Reads one record, unless the scan has already read it. */
   readOne(name: SessionId): StoredRecord[] {
     const next = this.#next.get(name.charAt(0));
     if (next === undefined || name < next) return [];

@@ -39,7 +39,7 @@ export interface JournalContent {
   readonly length: Bytes;
   /** The last write was interrupted, so it was never acknowledged. */
   readonly isTorn: boolean;
-  /** How many stretches were written whole and cannot be read now. */
+  /** How many parts of the journal were written completely but can no longer be read. */
   readonly damagedCount: number;
 }
 
@@ -125,13 +125,13 @@ function readEntry(file: Uint8Array, at: Bytes, end: Bytes, key: RecordKey): Wri
   return typeof writes === "string" ? undefined : writes;
 }
 
-/** Judges what follows the last whole entry. */
+/** Classifies the bytes after the last complete entry. */
 function judgeTail(file: Uint8Array, at: Bytes, key: RecordKey): "clean" | "torn" | "damaged" {
   const isZero = (from: Bytes, to?: Bytes): boolean =>
     file.subarray(from, to).every((b) => b === 0);
   const entryEnd = endOfEntry(file, at, key);
   const end = entryEnd ?? at + HEAD_BYTES;
-  // A journal counts only once its first entry is on the disk.
+  // A journal is used only once its first entry is on the disk, so that entry cannot be torn.
   if (at === 0 || at >= file.length) return "damaged";
   if (isZero(at)) return "clean";
   if (end >= file.length || (entryEnd !== undefined && !isZero(end))) return "damaged";

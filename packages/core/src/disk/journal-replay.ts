@@ -30,7 +30,9 @@ type ReadRecord = (name: SessionId) => Uint8Array | undefined;
 export class JournalReplay {
   readonly length: number;
   readonly isTorn: boolean;
-  /** Unreadable stretches, and the sessions so far whose changes did not all apply. */
+  /**
+   * Counts the unreadable parts of the journal, and the sessions whose changes did not all apply.
+   */
   damagedCount: number;
   readonly #key: RecordKey;
   readonly #digester: SessionDigester;
@@ -86,9 +88,10 @@ export class JournalReplay {
   }
 }
 
-/** Returns false if the change builds on one that damage has taken. */
+/** Returns false if the change builds on an earlier one that was lost to damage. */
 function apply(session: Session, { envelope, commit }: Change): boolean {
-  // The session has this change already, or damage took the record that began its successor.
+  // The change is for a later session with the same id. Either the stored session includes it
+  // already, or the later session's first record was lost to damage.
   if (envelope.createdAtMs > session.createdAtMs) return true;
   const { revisions } = session;
   const isNew = commit !== undefined && commit.rev > versionOf(revisions, commit.author);
@@ -100,7 +103,7 @@ function apply(session: Session, { envelope, commit }: Change): boolean {
   return true;
 }
 
-/** The end of a journal without a node. */
+/** The result of closing a journal while no node is running. */
 export interface Checkpoint {
   /** Stores all that the journal holds, and ends it. */
   readonly batch: StorageBatch;
@@ -121,7 +124,10 @@ export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord)
   return { batch: { ...batchOf([...writes.values()]), journal: "end" }, isTorn, damagedCount };
 }
 
-/** The next node will not see the damage, and must not take a lost session for a logout. */
+/**
+ * Clears the stored horizons and contacts. The next node will not see the damage, and must not
+ * mistake a lost session for a logout.
+ */
 function withoutProofs(members: Uint8Array, key: RecordKey): Uint8Array {
   const cluster = decodeMembers(members, key);
   if (typeof cluster === "string" || !cluster.history) return members;

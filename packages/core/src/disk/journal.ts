@@ -17,7 +17,10 @@ import type { Bytes, SessionId } from "../ids.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { encodeEntry, type WholeWrite, type Write } from "./journal-format.js";
 
-/** A journal names one session for this much of `journalBytesMax`. That bounds a stop and a replay. */
+/**
+ * The journal may hold one session for this many bytes of `journalBytesMax`. That bounds the time
+ * of a shutdown and of a replay.
+ */
 const BYTES_PER_NAME: Bytes = 1_024;
 
 /** If whole records are this share of a full batch, the journal would only write them twice. */
@@ -31,9 +34,9 @@ export class Journal {
   readonly #wholeOf: (name: SessionId) => WholeWrite;
   #length: Bytes = 0;
   #named = new Set<SessionId>();
-  /** The names whose stored records lack what the journal has. */
+  /** The names whose stored records are older than the journal. */
   #ahead = new Set<SessionId>();
-  /** A failed end may have happened all the same, so only another end may follow it. */
+  /** A failed `end` may have removed the journal anyway, so only another `end` may follow it. */
   #phase: "appending" | "checkpoint" | "ending" = "appending";
   #mayBegin: boolean;
   #inFlight: { readonly slice: readonly WholeWrite[]; readonly entryBytes: Bytes } | undefined;
@@ -159,7 +162,7 @@ export function batchOf(writes: readonly WholeWrite[]): StorageBatch {
   return { puts, removals };
 }
 
-/** What whole records count for in a batch. */
+/** The size of these whole records in a batch. */
 export function bytesOf(writes: readonly WholeWrite[]): Bytes {
   return writes.reduce((sum, { name, record }) => sum + name.length + (record?.length ?? 0), 0);
 }

@@ -73,7 +73,9 @@ export class Persister {
   #restoredMembers: readonly MemberFact[] = [];
   #scan: DiskScan | undefined;
   #hasRecords = false;
-  /** Records of unreadable copies that this version can read, and those of their sessions. */
+  /**
+   * Records to write again, because they hold once unreadable copies that this version can read.
+   */
   #outdatedRecords: SessionId[] = [];
 
   constructor(
@@ -109,8 +111,8 @@ export class Persister {
   }
 
   /**
-   * Settles `ticket` when all changes so far and the local ones meanwhile are stored as whole records,
-   * or cannot be.
+   * Settles `ticket` when all changes so far are stored as whole records, or the disk fails. Local
+   * changes that are made during the wait are included.
    */
   storeAll(ticket: Ticket, round = 1): void {
     const diskQueue = this.#diskQueue;
@@ -253,7 +255,7 @@ export class Persister {
     if (!this.#scan || this.#holds(session)) return;
     const counts = this.#restored;
     this.#loadRecords(this.#scan.readOne(session));
-    // The scan meets a record that could not be read again, and counts it then.
+    // The scan will meet an unreadable record again, so do not count it twice.
     if (!this.#holds(session)) this.#restored = counts;
   }
 
@@ -283,7 +285,10 @@ export class Persister {
     this.#endRestore();
   }
 
-  /** What this node holds already is as new as its record, or newer. */
+  /**
+   * Skips the sessions that are in memory already, since those are at least as new as their
+   * records.
+   */
   #loadRecords(records: readonly StoredRecord[]): void {
     const unread = records.filter(
       ({ session }) =>
@@ -300,7 +305,7 @@ export class Persister {
     return table.has(session) || table.tombstone(session) !== undefined;
   }
 
-  /** The node starts. */
+  /** Called when the node starts. */
   finishRestore(): void {
     if (this.#scan) this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
     else this.#endRestore();
@@ -316,7 +321,7 @@ export class Persister {
   #endRestore(): void {
     if (!this.#restored) return;
     this.#context.emit({ type: "restored", ...this.#restored });
-    // The record of the cluster may have come after the damaged one.
+    // The stored history may have been loaded after the damaged record, so distrust it again.
     if (this.#restored.damaged > 0) this.#sessions.history.distrust();
   }
 

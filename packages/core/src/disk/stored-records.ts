@@ -34,7 +34,7 @@ import {
 /** The version that this build writes. Fields appended to items need no new one. */
 const RECORD_VERSION = 1;
 
-/** What keys the checksum: the cluster's digest key. */
+/** The key of the checksum, which is the cluster's digest key. */
 export type RecordKey = readonly [number, number];
 
 /**
@@ -168,7 +168,7 @@ export function decodeMembers(record: Uint8Array, key: RecordKey): ClusterRecord
   });
 }
 
-/** Occurs in no session id. */
+/** No session id contains this character. */
 const MARK = "!";
 
 /** The name of the record with a session's unreadable copies. */
@@ -176,7 +176,7 @@ export function nameOfUnreadable(session: SessionId): SessionId {
   return `${MARK}${session}` as SessionId;
 }
 
-/** The reverse; undefined for other records. */
+/** The reverse of {@link nameOfUnreadable}; undefined for other records. */
 export function sessionOfUnreadable(name: SessionId): SessionId | undefined {
   return name.startsWith(MARK) ? (name.slice(MARK.length) as SessionId) : undefined;
 }
@@ -197,7 +197,7 @@ export function decodeUnreadable(
   });
 }
 
-/** Occurs in no session id. */
+/** No session id contains this character. */
 const REPLACED_MARK = "?";
 
 /** The first characters of the records that accompany a session's own. */
@@ -211,7 +211,7 @@ export function nameOfReplaced(session: SessionId): SessionId {
   return `${REPLACED_MARK}${session}` as SessionId;
 }
 
-/** The reverse; undefined for other records. */
+/** The reverse of {@link nameOfReplaced}; undefined for other records. */
 export function sessionOfReplaced(name: SessionId): SessionId | undefined {
   return name.startsWith(REPLACED_MARK) ? (name.slice(1) as SessionId) : undefined;
 }

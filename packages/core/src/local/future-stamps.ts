@@ -2,8 +2,8 @@
  * Repairs the writes that a clock stamped while it was far ahead. Peers refuse such stamps, and
  * close the link that brings one.
  *
- * A node cannot tell alone whether its stamps or its clock are wrong. Once its clock is beyond doubt
- * and a peer's agrees with it, it stamps those writes anew. No other session changes.
+ * A node cannot tell alone whether its stamps or its clock are wrong. It stamps those writes anew
+ * once it trusts its clock and a peer's clock agrees. No other session changes.
  */
 import type { Context } from "../context.js";
 import { type Hlc, hlcFromMillis, hlcToMillis, type Millis } from "../ids.js";

@@ -69,7 +69,7 @@ export class IdReuse {
   /** Takes the next clock and plans a commit. `isNew`: the session was created for it. */
   plan(session: Session, wanted: Wanted, isNew: boolean, nowMs: Millis): CommitPlan {
     const standsIn = isStandIn(isNew ? undefined : session, wanted, nowMs);
-    // A generation hides an expired one by itself.
+    // A new generation already hides the expired one, so it needs no new life.
     const isNewLife = standsIn && !wanted.generation;
     const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
     const isNewAuthor = isNew

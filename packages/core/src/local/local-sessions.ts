@@ -54,13 +54,13 @@ export type ReadResult =
       readonly idleMs: Millis;
       /** How many commits of each writer are in it. */
       readonly revisions: VersionVector;
-      /** It stands in for one that may live on an unreachable member (P9). */
+      /** The session is a stand-in: its original may be on an unreachable member (P9). */
       readonly isStandIn: boolean;
     })
   | { readonly status: "absent" | "expired" }
   | {
       readonly status: "destroyed";
-      /** When it was regenerated under another id, else 0. */
+      /** When the session was regenerated under another id; 0 if it was not. */
       readonly regeneratedAtMs: Millis;
     };
 
@@ -160,7 +160,10 @@ export class SessionState {
     return generationsIn(this.fields)?.ttlMs || this.#idleMs;
   }
 
-  /** The end that a shell gave as `EXACT_END`. Undefined for never, and past if it is deleted. */
+  /**
+   * The exact expiry, from the generations or `EXACT_END`. It is undefined if the session never
+   * expires, and in the past if it is deleted.
+   */
   get exactEndMs(): Millis | undefined {
     const endMs = generationsIn(this.fields)?.endMs ?? (this.fields.get(EXACT_END)?.value || null);
     const isEnd = typeof endMs === "number" && Number.isFinite(endMs);
@@ -178,12 +181,12 @@ export class SessionState {
     return hasGenerations(this.fields);
   }
 
-  /** All its generations have ended. It stays live only as the proof of that. */
+  /** Whether all generations have ended. The session is then kept only to record the deletion. */
   get isDeleted(): boolean {
     return isDeleted(this.fields);
   }
 
-  /** About what it takes when it is packed. */
+  /** The session's approximate size when it is packed. */
   get bytes(): Bytes {
     return this.#session.takenBytes;
   }
@@ -193,7 +196,7 @@ export class SessionState {
     return this.#session.hlcMax;
   }
 
-  /** It stands in for one that may live on an unreachable member (P9). */
+  /** Whether the session is a stand-in, whose original may be on an unreachable member (P9). */
   get isStandIn(): boolean {
     return hasLives(this.fields) && shownSince(this.#envelope) !== undefined;
   }
@@ -236,22 +239,26 @@ export function toDescription(state: SessionState): SessionDescription {
 export interface Birth {
   readonly idleMs?: Millis;
   readonly absoluteMs?: Millis;
-  /** Its end in the cluster's time. Overrides `absoluteMs`. */
+  /** The absolute expiry, in the cluster's time. Overrides `absoluteMs`. */
   readonly absoluteExpiresAtMs?: Millis;
   /**
    * An unreachable member may have a session with this id. The two merge when they meet, and until
    * then nothing of an expired local copy is visible (P9).
    */
   readonly isStandIn?: boolean;
-  /** The shell knows that the local copy has ended, although its rounded touch says otherwise. */
+  /**
+   * The caller knows that the local copy has expired, although its rounded-up touch keeps it live.
+   */
   readonly hasEnded?: boolean;
-  /** It replaces a session, and `refusalOfReplacement` found space before that one was destroyed. */
+  /**
+   * The new session replaces a destroyed one, and `refusalOfReplacement` has already found space.
+   */
   readonly isAdmitted?: boolean;
 }
 
 /** Options of `destroy`. */
 export interface LocalDestroy {
-  /** It lives on under another id (M13). */
+  /** The user continues under another id (M13). */
   readonly regenerated?: boolean;
   /** Until when other copies can live, if there is none here. Default: `absoluteMs` from now. */
   readonly absoluteExpiresAtMs?: Millis;
@@ -408,7 +415,10 @@ export class LocalSessions {
     return { status: "committed", seq, rev: 0 };
   }
 
-  /** A link can be dead for seconds before it closes, so the peer is owed the latest logouts too. */
+  /**
+   * Keeps the tombstones that a lost peer has not merged for longer. Its link may have been dead
+   * for seconds before it closed.
+   */
   peerDown(peer: NodeId): void {
     const { table } = this.#sessions;
     const destroyedAtMs = this.#dateOfTombstone(0);
@@ -419,7 +429,10 @@ export class LocalSessions {
     }
   }
 
-  /** No node forgets a tombstone before its date, so one that is owed is dated ahead. */
+  /**
+   * The date for a new tombstone. No node forgets a tombstone before its date, so one that an
+   * absent member still needs is dated in the future.
+   */
   #dateOfTombstone(createdAtMs: Millis): Millis {
     const { sessionsMax, tombstonesMax } = this.#context.limits;
     const nowMs = this.#sessions.nowMs();
@@ -431,8 +444,8 @@ export class LocalSessions {
   }
 
   /**
-   * Ends a session whose earlier end is lost. One with generations is deleted and not destroyed,
-   * because its key must keep the id.
+   * Ends a session again after its logout was forgotten. A session with generations is deleted
+   * instead of destroyed, because its key must be able to use the id again.
    */
   endAgain(id: SessionId, envelope: Envelope): void {
     const { absoluteExpiresAtMs } = envelope;
@@ -448,7 +461,8 @@ export class LocalSessions {
   /** Writes the changes again whose stamps are after `limit`, because the clock was ahead. */
   restamp(session: Session, limit: Hlc): void {
     const { table } = this.#sessions;
-    // Stand-ins and generations are named after their clocks. They give way to the peers' copies.
+    // Stand-ins and generations are identified by their clocks, so they cannot be restamped. The
+    // session is dropped, and the peers' copies take its place.
     if (hasLifeAfter(session, limit) || hasGenerationAfter(session.named, limit)) {
       table.drop(session.id, "idle");
       if (isDeleted(session.named)) this.endAgain(session.id, session);

@@ -5,7 +5,8 @@ import type { Millis } from "../ids.js";
 import type { Membership } from "./membership.js";
 
 /**
- * An acknowledgement takes two round trips if the peer must fetch the session. A third is a margin.
+ * An acknowledgement takes two round trips if the peer must fetch the session. The third is a
+ * margin.
  */
 const ROUND_TRIPS = 3;
 

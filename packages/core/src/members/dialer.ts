@@ -21,7 +21,9 @@ export interface SeedStatus {
 }
 
 interface Attempt {
-  /** A seed is dialled until it is removed; another address only while it belongs to a member. */
+  /**
+   * Seeds are dialled until they are removed. Other addresses are dialled while a member has them.
+   */
   isSeed: boolean;
   /** The member at this address. */
   node: NodeId | undefined;

@@ -47,7 +47,8 @@ export class History {
   }
 
   /**
-   * This node has lost sessions, for example to a damaged disk, so their absence proves no logout.
+   * Forgets the horizons and contacts. Call it when this node has lost sessions, for example to a
+   * damaged disk, because a missing session then proves no logout.
    */
   distrust(): void {
     this.horizons = NO_HORIZONS;
@@ -62,7 +63,7 @@ export class History {
   }
 }
 
-/** When this node was last in step with each of the latest processes, itself or through others. */
+/** When this node was last in step with each recent process, directly or through other nodes. */
 class Contacts {
   readonly #context: Context;
   readonly #membership: Membership;
@@ -83,7 +84,7 @@ class Contacts {
     return [own, ...Array.from(this.#atMs, ([writer, atMs]) => ({ writer, atMs }))];
   }
 
-  /** The last time at which this node and the one with these contacts were on one side. */
+  /** When this node and the node with these contacts were last in step with a common process. */
   sharedWith(theirs: readonly Contact[]): Millis {
     return theirs.reduce(
       (ms, { writer, atMs }) => Math.max(ms, Math.min(atMs, this.of(writer))),
@@ -117,7 +118,7 @@ class Contacts {
     for (const [writer, atMs] of this.#atMs) if (atMs > latestMs) this.#atMs.delete(writer);
   }
 
-  /** A link can be dead for a while before that shows. */
+  /** The latest time at which the links were certainly alive. A dead link is noticed only later. */
   get #sureMs(): Millis {
     const nowMs = this.#membership.clock.earliest(this.#membership.nowMs());
     return Math.max(0, nowMs - silentForMsMax(this.#context.limits));
@@ -127,9 +128,10 @@ class Contacts {
 /**
  * Members that may return with live copies of sessions that have expired here.
  *
- * One that was given up may be running beyond a cut, where it keeps a session alive. The writes that
- * it never got must then still exist (P1). One that has left with a disk may have a session whose
- * lifetime was shortened since. The expired copy is then the proof of its end (P3).
+ * A member that was given up may still run behind a partition and keep a session alive. This node
+ * must then keep the writes that the member never got (P1). A member that left with a disk may hold
+ * a session whose lifetime was shortened later. The expired copy here then proves that the session
+ * ended (P3).
  */
 class VanishedMembers {
   readonly #context: Context;
@@ -155,7 +157,7 @@ class VanishedMembers {
     return [...this.#members.values()];
   }
 
-  /** Whether one of them may hold the session, and lack a change that matters. */
+  /** Whether a vanished member may hold the session and lack a change that matters. */
   mayLack({ createdAtMs, hlcMax, idleStamp, named }: Session): boolean {
     const { clockMarginMs } = this.#context.limits;
     // Any write to a key can shorten its lifetime.

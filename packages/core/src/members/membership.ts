@@ -96,7 +96,7 @@ interface Link {
   readonly openedAtMs: Millis;
   /** The latest round trips. The shortest counts, since a busy peer prolongs the others. */
   readonly roundTripsMs: Millis[];
-  /** What this node said in its hello. */
+  /** The `filledForMs` that this node sent in its hello. */
   readonly filledForMs: Millis;
   /** The hello of the other end, accepted or not. */
   hello: HelloMessage | undefined;
@@ -115,7 +115,7 @@ export class Membership {
   readonly clock: WallClock;
   /** This node is up to date after its start and its last stall (`MissedChanges`). */
   canVouch = false;
-  /** When it last dropped a session for space while a member was missing (capacity.ts). */
+  /** When this node last dropped a session for space while a member was missing (capacity.ts). */
   droppedAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   readonly #dissemination: Dissemination;
@@ -236,7 +236,7 @@ export class Membership {
     return this.roster.expectedNodes();
   }
 
-  /** Whether all members that may hold sessions are known, and each passes a test. */
+  /** Whether all members that may hold sessions are known, and each of them passes `test`. */
   everyExpected(test: (member: NodeId) => boolean): boolean {
     return this.expected()?.every(test) ?? false;
   }
@@ -259,8 +259,8 @@ export class Membership {
   }
 
   /**
-   * The longest time since a member left whose address does not answer; undefined if there is none.
-   * Such a member may be back behind a cut.
+   * Considers the members that left and whose addresses are silent, since they may have restarted
+   * behind a partition. Returns how long ago the first of them left, or undefined if there is none.
    */
   get silentLeaverAgeMs(): Millis | undefined {
     let leftAtMs = Number.POSITIVE_INFINITY;
@@ -288,7 +288,8 @@ export class Membership {
   /** Whether this node may soon link to more members. */
   get mayMeetMore(): boolean {
     if (this.callersLeftMs > 0 || this.roster.unlinked().length > 0) return true;
-    // A suspect may answer the next dial: its link was reset, or only a peer cannot reach it.
+    // A suspect may answer the next dial: its link may have been reset, or it may be unreachable
+    // only for a peer.
     for (const { fact, isFilled, greetedAtMs } of this.roster.members()) {
       if (fact.state !== "suspect" || fact.address === this.#context.config.address) continue;
       const mayBeFilled = isFilled || greetedAtMs === Number.NEGATIVE_INFINITY;
@@ -325,7 +326,7 @@ export class Membership {
     return this.roster.clocks.aheadMs(this.#context.wallMs() - this.#context.elapsedMs());
   }
 
-  /** What this node tells its peers that it is not sure of. */
+  /** The {@link DOUBTS} that this node reports to its peers. */
   get doubts(): number {
     const { isInDoubt, hasLeapt } = this.clock;
     const ofClock = (isInDoubt ? DOUBTS.clock : 0) | (hasLeapt ? DOUBTS.leap : 0);
@@ -355,7 +356,9 @@ export class Membership {
     return this.stallMs + (this.#context.elapsedMs() - endedAtMs < TICK_MS ? lengthMs : 0);
   }
 
-  /** The uptime without stalls. A wait for other nodes counts only time in which they could be met. */
+  /**
+   * The uptime without stalls. Waits for other nodes use it, since no link opens during a stall.
+   */
   get awakeMs(): Millis {
     return this.uptimeMs - this.#stalledForMs - this.stallMs;
   }
@@ -464,7 +467,7 @@ export class Membership {
       this.#context.closeLink(older.id, "replaced by another link between the same two nodes");
     this.#context.emit({ type: "link-opened", peer: node, address });
     roster.setState(member, "alive", "said hello");
-    // A new process under an old name must outbid what is still said about the old process.
+    // A new process under an old name gets the old process's fact, so that it can supersede it.
     const outdated = former && !isSameProcess ? [former] : [];
     this.#dissemination.greet(id, { node, outdated, sums: hello.memberSums });
     const formerWriter = this.#linkedWriters.get(node);
@@ -555,7 +558,7 @@ export class Membership {
     if (link?.roundTripsMs.length === 0) {
       this.noteRoundTrip(from, this.#context.elapsedMs() - link.openedAtMs);
     }
-    // A sender that knows only itself and this process was alone, and cannot know of other callers.
+    // A sender that knows only itself and this process was alone, so its list may lack members.
     const isOfThirdParty = ({ node, writer }: MemberFact): boolean =>
       node !== from && (node !== self.node || writer !== self.writer);
     const isComplete = sender?.isFilled === true && facts.some(isOfThirdParty);
@@ -578,7 +581,7 @@ export class Membership {
       // The sender has the member only from its disk, and this node knows that it will not return.
       this.send(from, { type: "members", members: [{ ...fact, state: "gone" }] });
     } else if (isDoubt && known && this.roster.isTrusted(fact.node) && supersedes(fact, known)) {
-      // This node reaches the member, which must hear of the doubt to refute it.
+      // This node reaches the suspected member, so it passes the suspicion on for it to refute.
       this.send(fact.node, { type: "members", members: [fact] });
     } else {
       this.roster.hear(fact);
@@ -759,7 +762,10 @@ export class Membership {
   }
 }
 
-/** If two nodes have two links, both keep the one that the lower name dialled, or else the newer. */
+/**
+ * If two nodes have two links, both keep the link dialled by the node with the lower name. If one
+ * node dialled both links, they keep the newer.
+ */
 function keepsOlderLink(older: Link, newer: Link, isLowerName: boolean): boolean {
   const isOlderOurs = older.dialled !== undefined;
   return isOlderOurs !== (newer.dialled !== undefined) && isOlderOurs === isLowerName;
@@ -851,7 +857,7 @@ export class SilenceMeter {
     this.#deviationMs += GAIN_DEVIATION * (Math.abs(error) - this.#deviationMs);
   }
 
-  /** This node itself stalled until now: the peer may have spoken meanwhile. */
+  /** Discounts a stall of this node, during which the peer's frames could not be read. */
   forgive(stallMs: Millis, nowMs: Millis): void {
     this.#heardAtMs = Math.min(nowMs, this.#heardAtMs + stallMs);
   }

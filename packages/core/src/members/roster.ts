@@ -29,13 +29,13 @@ export interface Member {
   probedAtMs: Millis;
   /** When it last said hello. */
   greetedAtMs: Millis;
-  /** It has the sessions that existed when it started. */
+  /** The member has fetched the sessions that existed when it started. */
   isFilled: boolean;
-  /** It was filled before this node. If neither was, the lower name is the elder. */
+  /** The member was filled before this node. If neither is filled, the lower name is the elder. */
   isElder: boolean;
   /** It said in its hello that it has storage. */
   hasDisk: boolean;
-  /** The {@link DOUBTS} that it last told. */
+  /** The {@link DOUBTS} that the member last reported. */
   doubts: number;
 }
 
@@ -54,7 +54,7 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
 const LEAP_MAX = 2 ** 20;
 
 /**
- * The highest incarnation that a hello may claim. It leaves numbers to outbid it, because peers
+ * The highest incarnation that a hello may claim. Higher ones must remain for refuting, and peers
  * reject a roster that holds a number above 2^53 - 1.
  */
 const HELLO_INCARNATION_MAX = 2 ** 52;
@@ -82,7 +82,7 @@ export class Roster {
    * knew the cluster before, and `partial` if it may have been alone itself.
    */
   listing: "none" | "partial" | "complete" = "none";
-  /** After a listing, this node has once had a link to every live member. */
+  /** Whether this node has had links to all live members at once, after a peer listed them. */
   hasJoined = false;
   /** When a peer last knew another process under this node's name. */
   nameSharedAtMs: Millis = Number.NEGATIVE_INFINITY;
@@ -97,7 +97,7 @@ export class Roster {
   readonly #namesakes = new Namesakes();
   /** Cached, because every request asks for it. */
   #expectedNodes: readonly NodeId[] | undefined;
-  /** The member that `hasJoined` last waited for. It spares a search at each link. */
+  /** The member that `hasJoined` last waited for. Caching it avoids a search for each new link. */
   #awaited: Member | undefined;
   #hasNews = false;
   /** When each node was last reported alive without counting as a member here. */
@@ -230,8 +230,8 @@ export class Roster {
       if (this.#namesakes.greeted(node, writer)) {
         this.#context.emit({ type: "node-name-taken", member: node, address });
       }
-      // A new process will outbid the old one, and counts as having done so. Otherwise nodes
-      // without a link to it would go on believing that the member has left.
+      // A new process will raise its incarnation above the old one's, so assume that it has.
+      // Otherwise nodes without a link to it would go on believing that the member has left.
       const known = member.fact;
       const mustOutbid = writer !== known.writer && incarnation <= known.incarnation;
       const latest = mustOutbid ? { ...alive, incarnation: known.incarnation + 1 } : alive;
@@ -320,7 +320,10 @@ export class Roster {
     if (member.fact.state !== state) this.#set(member, { ...member.fact, state }, reason);
   }
 
-  /** Gives a member up if a later process has said hello from its address. Returns whether it did. */
+  /**
+   * Marks a member as gone if a later process has said hello from its address. Returns whether it
+   * did.
+   */
   giveUpOutlived(member: Member): boolean {
     const isOutlived = this.#othersAt(member.fact).some(
       (other) => other.greetedAtMs > member.greetedAtMs,
@@ -534,7 +537,7 @@ class UntoldFacts {
     this.#untold.set(fact.node, { fact, knownBy: [] });
   }
 
-  /** These facts came by `link`, known before or not. */
+  /** Records that the peer on `link` knows these facts, because it sent them. */
   heard(link: LinkId, facts: readonly MemberFact[]): void {
     if (this.#untold.size === 0) return;
     const bit = this.#bitOf(link);
@@ -556,7 +559,7 @@ class UntoldFacts {
     const isAll = node === undefined;
     const taken = isAll ? [...this.#untold.values()] : [this.#untold.get(node)];
     const news = new News(
-      // `gone` is this node's own verdict.
+      // `gone` is this node's own verdict, and is never sent.
       taken.filter((each) => each !== undefined && each.fact.state !== "gone") as Untold[],
       this.#bits,
     );
@@ -711,7 +714,7 @@ interface Greeted {
  */
 export class Namesakes {
   readonly #greeted = new Map<NodeId, Greeted>();
-  /** When each lost its name. */
+  /** When each displaced process lost its name. */
   readonly #displaced = new Map<WriterId, Millis>();
 
   /** Process `writer` said hello as `node`. Returns whether it had been replaced before. */
@@ -728,7 +731,7 @@ export class Namesakes {
   /** A member's fact changed, perhaps to another process. */
   replaced(before: MemberFact, after: MemberFact, nowMs: Millis): void {
     this.#displaced.delete(after.writer);
-    // If its successor answers at the same address, it has ended.
+    // If the new process has the same address, the old process has ended.
     const isOver = !isExpected(before) || before.address === after.address;
     if (isOver || before.writer === after.writer) return;
     setNewest(this.#displaced, before.writer, nowMs, DISPLACED_MAX);
@@ -773,7 +776,8 @@ export class ClockReadings {
       this.#formerLeadMs = this.#leadMs;
     }
     this.#leadMs = wallMs - nowMs;
-    // A link keeps its order, so no delay explains a time before the last one.
+    // A link delivers in order, so an earlier time than the last one means that the clock was set
+    // back.
     if (wallMs < this.#wallMs) this.#formerLeadMs = this.#leadMs;
     this.#wallMs = wallMs;
     return Math.max(this.#leadMs, this.#formerLeadMs);
@@ -783,12 +787,13 @@ export class ClockReadings {
 /**
  * The cluster's time: the median of the clocks of this node and its trusted peers (P4).
  *
- * With an even number there are two middle clocks, and their mean would be wrong on every node. So
- * one clock picks the side: that of the elder of two nodes, or that of the lowest name among more.
- * A clock that has leapt does so only if all have.
+ * With an even number of clocks there are two middle ones, and their mean could be wrong for every
+ * node. So the middle clock on the side of one *guide* is used. The guide is the elder of two
+ * nodes, or the node with the lowest name among more. A node whose clock has leapt is the guide
+ * only if all clocks have leapt.
  *
- * Clocks are kept as leads on the monotonic clock, so setting the local wall clock does not move
- * the median. Network delay is ignored, since it is far below the margin.
+ * Each clock is stored as its lead over the monotonic clock, so setting the local wall clock does
+ * not move the median. Network delay is ignored, since it is far below the margin.
  */
 export class PeerClocks {
   readonly #self: NodeId;
@@ -796,7 +801,7 @@ export class PeerClocks {
   readonly #sortedMs: Millis[] = [];
   readonly #elders = new Set<NodeId>();
   readonly #leapt = new Set<NodeId>();
-  /** The peer whose clock picks the side; undefined for this node. */
+  /** The peer that is the guide; undefined if this node is. */
   #guide: NodeId | undefined;
 
   constructor(self: NodeId) {

@@ -28,7 +28,7 @@ const OLD_NODE_PAUSES = 3;
 export class Upgrade {
   readonly #context: Context;
   readonly #membership: Membership;
-  /** The links whose peers have not been told yet, and whether those have run beside 0.5. */
+  /** The links that still need the `upgrade` message, and whether each peer has run beside 0.5. */
   readonly #untold = new Map<LinkId, boolean>();
   #oldRunsUntilMs: Millis = Number.NEGATIVE_INFINITY;
   #hasTold = false;

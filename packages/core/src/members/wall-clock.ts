@@ -1,9 +1,10 @@
 /**
- * How far this node's wall clock can be trusted.
+ * Tracks how far this node's wall clock can be trusted.
  *
  * A node cannot tell alone whether a leap of its clock is an error or a correction. So for
- * `goneAfterMs` it keeps the former reading too, and does nothing irreversible unless both allow it.
- * After a start with a disk it has no former reading, and keeps all that the disk held.
+ * `goneAfterMs` it also keeps the time from before the leap, and does nothing irreversible unless
+ * both times allow it. After a start with a disk it has no earlier time to compare with, so it
+ * keeps all sessions from the disk.
  *
  * The doubt ends earlier if the clock leaps back, or if a peer with a steady clock agrees with it.
  */
@@ -11,7 +12,9 @@ import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
 
 export class WallClock {
-  /** When it last leapt beyond the margin, away or back, on the monotonic clock. */
+  /**
+   * When the wall clock last leapt beyond the margin, in either direction. On the monotonic clock.
+   */
   leaptAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   /** How far the wall clock was ahead of the monotonic one when it was last read. */
@@ -25,13 +28,13 @@ export class WallClock {
     this.#leadMs = context.wallMs() - context.elapsedMs();
   }
 
-  /** Whether it has moved since the last tick as it does when a suspended machine resumes. */
+  /** Whether the wall clock has jumped since the last tick, as when a suspended machine resumes. */
   get hasJumped(): boolean {
     this.#observe();
     return this.#hasJumped;
   }
 
-  /** Whether it has leapt beyond the margin, and is still in doubt for that. */
+  /** Whether the wall clock has leapt beyond the margin, and that leap is still in doubt. */
   get hasLeapt(): boolean {
     this.#observe();
     return this.#leap !== undefined;
@@ -68,7 +71,7 @@ export class WallClock {
     this.#start = { atMs: this.#context.elapsedMs(), wallMs: this.#context.wallMs() };
   }
 
-  /** A peer without doubts, which has been running since `sinceMs`, has told its time. */
+  /** Records the time of a peer that trusts its own clock and has been running since `sinceMs`. */
   heardSteady(wallMs: Millis, sinceMs: Millis): void {
     const offMs = Math.abs(wallMs - this.#context.wallMs());
     if (!this.isInDoubt || offMs > this.#context.limits.clockMarginMs) return;

@@ -192,7 +192,7 @@ export class TestNode extends TestRuntime {
     return this;
   }
 
-  /** Responder an audit with "equal". Returns whether there was one. */
+  /** Answers an audit with "equal". Returns whether there was one. */
   answerAudit(peer: string): boolean {
     const audit = this.take(peer, "audit").at(-1);
     if (audit) this.hear(peer, { type: "partitions", round: audit.round, sums: [] });

@@ -33,7 +33,7 @@ export class MissedChanges {
   readonly #ahead = new Map<NodeId, Millis>();
   /** Sessions that were fetched or created since this node last fell behind. */
   readonly #current = new Set<SessionId>();
-  /** Grows with each stall, which outdates the answers that are under way. */
+  /** Grows with each stall, so that answers requested before the stall are not trusted. */
   #epoch = 0;
   /** When the last stall was noticed. */
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
@@ -41,7 +41,10 @@ export class MissedChanges {
   #wasAway: boolean;
   /** The members that were out of reach when this node, up to date till then, stalled. */
   #lostEarlier: readonly NodeId[] = [];
-  /** At the last tick no reason applied, and none has come up since. */
+  /**
+   * True if the node was not behind at the last tick, and nothing has happened since to change
+   * that.
+   */
   #isSettled = false;
   /** A stall was noticed, and no tick has come since. */
   #isInStall = false;
@@ -60,7 +63,7 @@ export class MissedChanges {
 
   /** Whether any session here may lack changes for one of the reasons above. */
   get isBehind(): boolean {
-    // Every read asks this (the read row of the benchmarks).
+    // Every read calls this, so the cheap check comes first (the read row of the benchmarks).
     return (!this.#isSettled || this.#hasStalled) && this.#hasReason();
   }
 
@@ -119,7 +122,7 @@ export class MissedChanges {
 
   peerUp(peer: NodeId): void {
     const hasServed = this.#membership.roster.get(peer)?.isFilled === true;
-    // Its disk may bring sessions whose logout neither node has seen.
+    // The peer's disk may hold sessions whose logout neither node has seen.
     const mayBeOutdated = this.#membership.roster.get(peer)?.hasDisk && !this.#vouches(peer);
     if (mayBeOutdated && !this.#membership.canVouch) this.#wasAway = true;
     if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer], this.#stalledAtMs);
@@ -137,7 +140,10 @@ export class MissedChanges {
     this.#hasProgressed = true;
   }
 
-  /** An audit has brought all that the peer had. One that began before a stall proves nothing. */
+  /**
+   * An audit with the peer has ended. It counts only if it was complete and began after the last
+   * stall.
+   */
   audited(peer: NodeId): void {
     const sinceMs = this.#ahead.get(peer) ?? this.#stalledAtMs;
     if (!this.#audits.inStep.isCompleteSince(peer, sinceMs, "theirs")) return;
@@ -214,7 +220,7 @@ export class MissedChanges {
     return (this.#context.config.durability ?? "none") !== "none";
   }
 
-  /** Whether the copies here may be older than the time for which peers have waited for this node. */
+  /** Whether this node was away, or is starting with a disk, so that its copies may be very old. */
   get #isReturning(): boolean {
     return this.#wasAway || (this.#isStarting && this.#hasDisk);
   }
@@ -246,7 +252,7 @@ export class MissedChanges {
   #fallBehind(peers: readonly NodeId[], sinceMs: Millis): void {
     this.#isSettled = false;
     this.#current.clear();
-    // No audit with a peer that has other digests is ever complete.
+    // A peer with another digest version is left out, because no audit with it is ever complete.
     for (const peer of peers)
       if (this.#membership.isComparable(peer)) this.#ahead.set(peer, sinceMs);
   }

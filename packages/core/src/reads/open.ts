@@ -37,9 +37,12 @@ export interface Reader {
   readonly depth?: ReadDepth | undefined;
 }
 
-/** What a user may have seen and this answer lacks. Both vectors are empty if that is not known. */
+/**
+ * The changes that a user may have seen and that this copy lacks. Both vectors are empty if the
+ * changes are not known.
+ */
 export interface Staleness {
-  /** Revisions that cannot be fetched now. May be incomplete with `hasSeenMore`. */
+  /** The revisions that cannot be fetched now. With `hasSeenMore`, more may be missing. */
   readonly missing: VersionVector;
   /** Missing revisions that no member has. They are not requested again. */
   readonly lost: VersionVector;
@@ -134,7 +137,8 @@ export class Opener {
   }
 
   #mayExist(session: SessionId, copy: SessionLookup): boolean {
-    // A live copy is a miss only if its key has ended, which any member may have renewed.
+    // A live copy counts as a miss only if its key has expired. A missing member may have renewed
+    // it.
     if (isLive(copy)) return this.#membership.isAnyoneMissing;
     return this.#pulls.existence(session) === "unknown";
   }
@@ -167,8 +171,8 @@ export class Opener {
     const thorough = reader.hasSeenMore === true || this.#holdsEndedKey(question);
     const options = { thorough, isBehind: epoch !== undefined, bornAtMs: reader.bornAtMs };
     this.#pulls.pull(session, options, ({ outcome, answered }: PullEnd) => {
-      // The first live session ends a pull. If the key in it has ended, another member may have
-      // renewed it.
+      // A pull ends at the first live copy. If the key in that copy has expired, ask all members,
+      // since another may have renewed it.
       const hasEnded = this.#holdsEndedKey(question);
       if (hasEnded && !thorough) return this.#pull(question, next);
       answers.isAbsent = hasEnded ? outcome.isCertain : outcome.status === "absent";

@@ -39,7 +39,7 @@ export class PullBatches {
     if (pulls) this.#membership.send(peer, { type: "pulls", pulls });
   }
 
-  /** The link that these were gathered for is gone. */
+  /** Discards the pulls gathered for a peer whose link has closed. */
   drop(peer: NodeId): void {
     this.#gathered.delete(peer);
   }

@@ -36,7 +36,7 @@ export interface Evidence {
   readonly missing: readonly NodeId[] | undefined;
   /** When the session's id was made, if the id says so. */
   readonly bornAtMs: Millis | undefined;
-  /** When the first member left that may be back behind a cut, if there is one. */
+  /** When the first member left that may have restarted behind a partition, if there is one. */
   readonly leftAtMs: Millis | undefined;
   /** When this node and a member last had the same sessions; 0 for never. */
   readonly comparedAtMs: (member: NodeId) => Millis;
@@ -44,7 +44,9 @@ export interface Evidence {
   readonly marginMs: Millis;
 }
 
-/** The one rule for Express, `MeshStore`, the sidecar and Tomcat. */
+/**
+ * Decides whether a session exists. Express, `MeshStore`, the sidecar and Tomcat all use this rule.
+ */
 export function existenceOf(evidence: Evidence): Existence {
   const { copy, missing, bornAtMs, leftAtMs, comparedAtMs, marginMs } = evidence;
   if (copy === "live") return "found";
@@ -106,11 +108,13 @@ interface Pull {
   waiters: readonly PullWaiter[];
   /** Requests that came while the pull was running. An answer may be too old for them. */
   readonly lateWaiters: PullWaiter[];
-  /** It has no waiters, and its end is returned instead. */
+  /**
+   * The pull belongs to a search of {@link Freshness}. It has no waiters, and its end is returned.
+   */
   isSearch: boolean;
 }
 
-/** From this many pulls on, waiting for the end of the turn saves more than it costs. */
+/** From this many running pulls on, they are batched until the end of the turn. */
 const BATCHED_FROM_COUNT = 8;
 
 const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
@@ -188,7 +192,10 @@ export class Pulls {
     return (pull.waitingFor.size === 0 ? this.#finish(pull.request) : undefined) ?? pull.request;
   }
 
-  /** Asks the peers again that have answered. Returns their count, or undefined if the pull is over. */
+  /**
+   * Repeats the question to peers that have answered. Returns their count, or undefined if the pull
+   * is over.
+   */
   askAgain(request: number): number | undefined {
     const pull = this.#pulls.get(request);
     if (!pull) return undefined;
@@ -200,14 +207,17 @@ export class Pulls {
     return peers.length;
   }
 
-  /** Asks one peer for a session that its push built on. */
+  /** Asks a peer for a whole session, because its push built on changes that are missing here. */
   fetch(peer: NodeId, session: SessionId): void {
     this.#requestCount += 1;
     this.#gaps.set(this.#requestCount, { peer, session });
     this.#send(peer, this.#requestCount, session);
   }
 
-  /** A late answer is welcome, but an awaited one must be about the session that was asked for. */
+  /**
+   * Whether an answer may be merged. Any late answer may, but an awaited one must be about the
+   * session that was asked for.
+   */
   accepts(peer: NodeId, request: number, session: SessionId): boolean {
     const gap = this.#gaps.get(request);
     if (gap?.peer === peer) return gap.session === session;
@@ -612,7 +622,7 @@ export class Freshness {
 }
 
 interface Unreached {
-  /** Up to this revision. */
+  /** The highest revision that was waited for in vain. */
   readonly rev: number;
   /**
    * No member has the revisions up to this one, apart from members that left or are gone; 0 for
@@ -684,18 +694,21 @@ function keyOf(session: SessionId, writer: WriterId): string {
   return `${session} ${writer}`;
 }
 
-/** The revisions of a session that some member may lack. */
+/** The revisions of a session that some member may lack, and that version cookies must carry. */
 export interface Unshared {
   readonly revisions: VersionVector;
-  /** This node's writer in that session. */
+  /** The id under which this node writes to the session. */
   readonly writer: WriterId;
-  /** The last local change to the session. Its revision is shared once all have acknowledged it. */
+  /**
+   * The number of this node's last change to the session. Its revision counts as shared once all
+   * members have acknowledged it.
+   */
   readonly seq: number;
-  /** A member that may lack something is suspected or unreachable. */
+  /** Whether a member that may lack a revision is suspected or unreachable. */
   readonly isCut: boolean;
 }
 
-/** After this many of its periodic audits, a node has everything. */
+/** After this many periodic audits, a member is assumed to have all earlier changes. */
 const AUDITS_TO_SETTLE = 6;
 
 /**

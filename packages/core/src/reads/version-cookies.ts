@@ -24,7 +24,7 @@ export interface CookieCodec {
   isSignedFor(cookie: DecodedCookie, id: string): boolean;
 }
 
-/** How long a client keeps a cookie: by then its revisions are on every reachable node. */
+/** How long a client keeps a version cookie. By then, every reachable node has its revisions. */
 export const VERSION_COOKIE_LIFE_MS: Millis = 60_000;
 
 const NOTHING: VersionVector = [];
@@ -39,12 +39,12 @@ export interface Shown {
   readonly lost: VersionVector;
 }
 
-/** What went out for a response. */
+/** The version cookies that were issued for a response. */
 export interface IssuedCookies {
   readonly cookies: readonly VersionCookie[];
   /**
-   * False if a revision of this node found no cookie. The response then waits until all peers have
-   * it, or sets {@link VersionCookies.more}.
+   * False if a revision of this node is in no cookie. The response then waits until all peers have
+   * that revision, or sets {@link VersionCookies.more}.
    */
   readonly isWhole: boolean;
 }
@@ -62,7 +62,7 @@ export interface Handover {
   readonly afterWait?: (outcome: { degraded: boolean }, unshared: Unshared) => VersionCookie[];
 }
 
-/** Further cookies of a request count as the `more` cookie. Browsers keep far fewer. */
+/** A request with more version cookies than this is treated as if it had the `more` cookie. */
 const COOKIES_READ_MAX = 32;
 
 /** The cookies that one request brought, and those that its response sets. */
@@ -85,12 +85,12 @@ export class VersionCookies {
     }
   }
 
-  /** The client has seen more than its cookies tell. */
+  /** Whether the client has seen revisions that its cookies do not list. */
   get hasSeenMore(): boolean {
     return this.#came.has(this.more.name) || this.#came.size > COOKIES_READ_MAX;
   }
 
-  /** The cookie that says so. */
+  /** The cookie that marks a client which has seen revisions that its cookies do not list. */
   get more(): VersionCookie {
     return this.#slots.more;
   }
@@ -102,7 +102,10 @@ export class VersionCookies {
     return isMore ? beyond(this.#seen(id), held) : NOTHING;
   }
 
-  /** The one rule for every door: set cookies, else wait for all peers, else set `more`. */
+  /**
+   * The rule for all adapters: set version cookies if possible, or else wait for all peers. If that
+   * fails too, set the `more` cookie.
+   */
   handOver(id: string, shown: Shown, use: CookieUse): Handover {
     const { cookies = [], isWhole = false } = use === "set" ? this.issue(id, shown) : {};
     if (isWhole) return { cookies };
@@ -174,7 +177,9 @@ export class VersionCookies {
   }
 }
 
-/** Revisions in parts that fit into a cookie each, the writer's own first. */
+/**
+ * Splits revisions into parts that fit into one cookie each, with this node's own revision first.
+ */
 function parts(revisions: VersionVector, own: number): VersionVector[] {
   if (revisions.length === 2) return [revisions];
   const pairs: (readonly [number, number])[] = [];
@@ -203,14 +208,14 @@ const UNDER_WAY_MS_MAX: Millis = 60_000;
 const SESSIONS_MAX = 65_536;
 
 /**
- * After the session cookie's name: the client has seen more than its cookies tell. Every process sets
- * the same value under it, so no response can undo another's.
+ * The suffix of the `more` cookie's name. That cookie says that the client has seen revisions which
+ * its cookies do not list. Every process sets the same value, so no response can undo another's.
  */
 const MORE_TAG = "-more";
 
 const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
 
-/** What went out lately under one name. */
+/** The cookie that was last sent under one name. */
 interface Issued extends VersionCookie {
   readonly untilMs: Millis;
 }
@@ -241,7 +246,7 @@ export interface SlotOptions {
  * responses get other names, up to `SLOTS`.
  */
 export class CookieSlots {
-  /** The cookie of a client that has seen more than its cookies tell. */
+  /** The cookie that marks a client which has seen revisions that its cookies do not list. */
   readonly more: VersionCookie;
   readonly #sessionCookie: string;
   readonly #seed: number;

@@ -26,7 +26,7 @@ export interface FillingStatus {
 /** The first audit counts as this share of the progress. Audits with further peers are the rest. */
 const JOIN_SHARE = 0.9;
 
-/** Any audit on the current link fills a node. */
+/** For filling, any audit on the current link counts, whenever it began. */
 const ANY_TIME: Millis = Number.NEGATIVE_INFINITY;
 
 /**
@@ -53,7 +53,7 @@ export class Filling {
     this.#follower = follower;
   }
 
-  /** At least 1 once the node is filled; 0 before. */
+  /** How long this node has been filled: at least 1 once it is, and 0 before. */
   get filledForMs(): Millis {
     if (this.#filledAtMs === undefined) return 0;
     return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#filledAtMs));
@@ -161,7 +161,10 @@ export class Drain {
     if (this.#tickets.has(ticket)) this.#finish(ticket);
   }
 
-  /** A missing member may have used a session that has expired here, so that is handed over too. */
+  /**
+   * The copies to hand over. They include expired ones if a missing member may have used those
+   * sessions.
+   */
   get #owed(): Copies {
     return this.#retention.mayBeRevived ? "ours-with-expired" : "ours";
   }

@@ -31,7 +31,7 @@ test("M2: a node follows a clock within the margin, and none that is further ahe
   expect(sessions.hlc).toBe(hlcFromMillis(edgeMs));
 });
 
-/** A birth by another node, whose clock is `aheadMs` ahead. */
+/** A session that another node has just created, with a clock that is `aheadMs` ahead. */
 function birth(aheadMs = 0): { author: TableNode; item: DeltaItem; whole: StateItem } {
   const author = new TableNode(22);
   author.nowMs += aheadMs;

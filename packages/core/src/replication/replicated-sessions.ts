@@ -78,7 +78,10 @@ export class ReplicatedSessions {
     return this.#membership.nowMs();
   }
 
-  /** Follows a clock within the margin. One further ahead only raises the sessions it wrote to. */
+  /**
+   * Advances this node's clock to a clock within the margin. A clock that is further ahead affects
+   * only the sessions that carry it.
+   */
   sawClock(hlc: Hlc): void {
     if (hlc > this.highestHlc) this.highestHlc = hlc;
     if (hlc <= this.hlc) return;
@@ -86,12 +89,13 @@ export class ReplicatedSessions {
   }
 
   /**
-   * The clock of a local write to a session whose highest clock is `seen`. A stand-in is stamped with
-   * the time that made it, even a disputed one, so that it gives way if that time proves wrong.
+   * The clock for a local write to a session whose highest clock is `seen`. A stand-in is stamped
+   * with the time by which the original seemed expired, even if nodes dispute that time. It can
+   * then be dropped if the time proves wrong.
    */
   nextHlc(seen?: Hlc, isStandIn = false): Hlc {
     const nowMs = isStandIn ? this.nowMs() : this.#stampMs();
-    // What this node followed while its time was ahead must not outlast the correction.
+    // Once the time is corrected, forget the clock values that were adopted while it was ahead.
     const isAhead = hlcToMillis(this.hlc) > nowMs + 2 * this.#context.limits.clockMarginMs;
     if (isAhead) this.hlc = HLC_ZERO;
     const hlc = hlcAfter(nowMs, this.hlc, seen);
@@ -100,8 +104,9 @@ export class ReplicatedSessions {
   }
 
   /**
-   * The cluster's time, unless nodes would refuse such stamps and the time is in dispute. Then a
-   * clock that has leapt gives way to one that has not, and the later of two to the earlier.
+   * The time for new stamps. It is the cluster's time, unless the clocks disagree so much that some
+   * nodes would refuse such stamps. Then a clock that has not leapt is preferred to one that has,
+   * and the earlier of two clocks to the later.
    */
   #stampMs(): Millis {
     const membership = this.#membership;
@@ -117,8 +122,8 @@ export class ReplicatedSessions {
   // From peers
 
   /**
-   * Sorts out an item that is unreadable, from a clock too far ahead, or of a session that has ended.
-   * Any other is applied to the table. The rules for concurrent writes are in session/entries.ts.
+   * Merges an item into the table, unless it is unreadable, stamped too far ahead, or for a session
+   * that has ended. The rules for concurrent writes are in session/entries.ts.
    */
   merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const { table } = this;
@@ -189,7 +194,10 @@ export class ReplicatedSessions {
     return false;
   }
 
-  /** Once a tombstone is collected, only this keeps a late item from creating its session again. */
+  /**
+   * Whether the item's session is past its absolute end. Once the tombstone is collected, only this
+   * check keeps a late item from creating the session again.
+   */
   #isOver(item: DeltaItem | StateItem, deadMs: Millis): boolean {
     const isCopy = item.kind === "state";
     const { absoluteExpiresAtMs } = isCopy ? item.envelope : item.fields;
@@ -198,7 +206,10 @@ export class ReplicatedSessions {
     return absoluteExpiresAtMs <= deadMs;
   }
 
-  /** Clients may reuse an id after expiry. If the local copy is the former session, it is dropped. */
+  /**
+   * Whether the item belongs to an earlier session with the same id, since clients may reuse an id
+   * after expiry. If the local copy is the earlier session, it is dropped.
+   */
   #isOfFormerSession(item: DeltaItem | StateItem, deadMs: Millis): boolean {
     const other = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     const local = other && this.table.get(item.session);
@@ -211,7 +222,10 @@ export class ReplicatedSessions {
     return former === "other";
   }
 
-  /** A joining node gets most sessions twice. Audits repair what differs despite equal revisions. */
+  /**
+   * Whether a whole copy brings no new revision. Skipping such copies pays, because a joining node
+   * gets most sessions twice. Audits repair what differs despite equal revisions.
+   */
   #hasAllRevisions({ session, envelope }: StateItem): boolean {
     const local = this.table.get(session);
     return local !== undefined && joinEnvelopes(local, envelope) === local;
@@ -272,7 +286,7 @@ export class ReplicatedSessions {
     return Math.floor(this.#context.limits.frameBytesMax / 2);
   }
 
-  /** A new peer may be able to read them. */
+  /** Sends the unreadable copies to a new peer, which may be able to read them. */
   offerUnreadable(peer: NodeId): void {
     for (const items of this.unreadable.chunks()) {
       this.#membership.send(peer, { type: "sync", request: UNASKED, items });
@@ -280,12 +294,12 @@ export class ReplicatedSessions {
   }
 }
 
-/** For each peer. Beyond it, parts are merged as they come. */
+/** How many bytes of parts are kept for each peer. Further parts are merged as they come. */
 const EARLY_PARTS_BYTES_MAX: Bytes = 256 * 1024 * 1024;
 
 /**
- * The parts of large sessions that wait for their last one. A node that had dropped the session
- * would otherwise see only some of its own commits, and use their numbers again (P1).
+ * Holds the parts of a large session until the last part arrives. Otherwise a node that had dropped
+ * the session would see only some of its own commits, and would reuse their numbers (P1).
  */
 class EarlyParts {
   readonly #byPeer = new Map<NodeId, { readonly items: StateItem[]; bytes: Bytes }>();
@@ -303,7 +317,7 @@ class EarlyParts {
     return true;
   }
 
-  /** The kept parts, and the last ones from the `next` message, even if that is no longer awaited. */
+  /** Removes and returns the kept parts, together with their last parts from the `next` message. */
   take(peer: NodeId, next: Message): StateItem[] | undefined {
     const items = this.#byPeer.get(peer)?.items;
     if (!items) return undefined;
@@ -321,7 +335,7 @@ class EarlyParts {
   }
 }
 
-/** Enough for thousands of sessions. Beyond it, the sender gets no acknowledgements. */
+/** Space for thousands of unreadable sessions. Beyond it, the sender gets no acknowledgements. */
 const UNREADABLE_BYTES_MAX: Bytes = 16 * 1024 * 1024;
 
 /** The approximate memory of a copy beside its bytes. */
@@ -436,13 +450,13 @@ function hasSameBytes({ bytes: one }: UnreadableItem, { bytes: other }: Unreadab
 /** Beyond this, the oldest replaced copies are forgotten. */
 const REPLACED_BYTES_MAX: Bytes = 16 * 1_024 * 1_024;
 
-/** What a copy takes beside its document. */
+/** The approximate memory of a copy without its document. */
 const COPY_BYTES: Bytes = 512;
 
 /**
- * Expired copies that gave way to a later stand-in. A stand-in from a third side of a cut can still
- * show that the user was active in between. The copy is then merged like a late message (P4). It
- * may hold writes that no other node has, so it is stored too (P10).
+ * Expired copies that a later stand-in has replaced. A stand-in from a third side of a partition
+ * can still show that the user was active in between, and the copy is then merged after all (P4). A
+ * copy may hold writes that no other node has, so it is also stored (P10).
  */
 class ReplacedCopies {
   readonly #context: Context;

@@ -22,7 +22,10 @@ import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 
-/** Whole sessions replace their changes only from this many changes in all, and per session. */
+/**
+ * Whole sessions are sent instead of changes only from this many changes on, in all and per
+ * session.
+ */
 const CHANGES_MIN = 16;
 const CHANGES_PER_SESSION_MIN = 4;
 
@@ -35,10 +38,10 @@ const PROCESSES_PER_MEMBER_MAX = 4;
 /** A new node that would get more whole sessions than this from the log gets them in bulk (P9). */
 const NEWCOMER_STATES_MAX = 1_000;
 
-/** This many of the latest changes keep their deltas even if every member has them. */
+/** This many of the latest changes keep their deltas, even if every member has them. */
 const RECENT_CHANGES = 64;
 
-/** How many points of the log have a time. Beyond that, the older half is thinned out. */
+/** How many positions in the log have a timestamp. Beyond that, the older half is thinned out. */
 const LOG_TIMES_MAX = 1_024;
 
 /** One peer's position in the change log. `sentSeq ≥ mergedSeq ≥ ackedSeq`. */
@@ -47,7 +50,7 @@ export interface Stream {
   sentSeq: number;
   /** The peer has merged everything up to here, which frees the window. */
   mergedSeq: number;
-  /** The peer has promised everything up to here. It is -1 before the peer's `resume`. */
+  /** The peer has acknowledged everything up to here. It is -1 before the peer's `resume`. */
   ackedSeq: number;
   /** The peer missed a deadline and has acknowledged nothing since. */
   isLate: boolean;
@@ -55,11 +58,13 @@ export interface Stream {
   inFlightBytes: Bytes;
   /** The shortest delay of a flush that is scheduled. */
   flushDelayMs: Millis;
-  /** Changes up to this one go as whole sessions. */
+  /** Changes up to this one are sent as whole sessions. */
   wholesToSeq: number;
-  /** Sessions that went whole, each with the last change that its copy included. */
+  /** The sessions that were sent whole, each with the last change that its copy included. */
   readonly wholes: Map<SessionId, number>;
-  /** When the log reaches this number, copies and changes are weighed again. */
+  /**
+   * When the log reaches this number, check again whether whole sessions are smaller than changes.
+   */
   weighAgainAtSeq: number;
 }
 
@@ -69,13 +74,13 @@ interface Skipped {
   readonly toSeqInclusive: number;
 }
 
-/** A peer as a wait for acknowledgements sees it. */
+/** What a wait for acknowledgements needs to know about a peer. */
 interface Acker {
   readonly stream: Readonly<Stream>;
   readonly skipped: Skipped | undefined;
   /** Not suspected, and linked or about to be. */
   readonly isTrusted: boolean;
-  /** It drains, or another process has taken its name, so its copy protects nothing. */
+  /** The peer is draining, or another process has taken its name, so its copy will not last. */
   readonly isLeaving: boolean;
   /** It is linked and in another zone, so its copy survives the loss of this node's machine. */
   readonly isApart: boolean;
@@ -98,7 +103,7 @@ export class Pusher {
   readonly #lagMarks = new Map<NodeId, { seq: number; atMs: Millis; isBehind: boolean }>();
   /** When each link ended, and how far its peer had merged. */
   readonly #lost = new Map<NodeId, { mergedSeq: number; atMs: Millis }>();
-  /** The head of the log at each tick that found it moved. */
+  /** The head of the log and the time, for each tick at which the log had grown. */
   #logTimes: { readonly seq: number; readonly atMs: Millis }[] = [];
   /** Peers that keep pace share one push, which is encoded once. */
   #lastPush: PushMessage | undefined;
@@ -191,7 +196,7 @@ export class Pusher {
     return true;
   }
 
-  /** The peer has merged the changes but promises nothing, because its disk does not keep up. */
+  /** The peer has merged the changes but does not acknowledge them, because its disk is behind. */
   onIntegrated(peer: NodeId, seq: number): void {
     const stream = this.#streams.get(peer);
     if (stream && freeWindow(stream, seq)) this.flush(peer);
@@ -269,7 +274,7 @@ export class Pusher {
     return this.#lagMarks.get(peer)?.isBehind === true;
   }
 
-  /** The age of the oldest local change that a peer has not confirmed, from the tick after it. */
+  /** The age of the oldest local change that a peer has not merged, counted from the next tick. */
   lagMs(peer: NodeId): Millis {
     const mergedSeq = this.#mergedSeq(peer);
     const times = this.#logTimes;
@@ -303,7 +308,8 @@ export class Pusher {
     const times = this.#logTimes;
     if (this.log.headSeq === (times.at(-1)?.seq ?? 0)) return;
     if (times.push({ seq: this.log.headSeq, atMs }) <= LOG_TIMES_MAX) return;
-    // The points at which members stand are kept, so a long partition keeps its age.
+    // Keep the entries for the members' positions, so that their lag stays right in a long
+    // partition.
     const needed = new Set<number>();
     for (const { fact } of this.#membership.roster.members()) {
       const mergedSeq = this.#mergedSeq(fact.node);
@@ -314,7 +320,7 @@ export class Pusher {
 
   /** Reports peers that are linked but merge nothing. Their users see old sessions. */
   tick(): void {
-    // It may have changes of a session that has been dropped since.
+    // The cached push may hold changes of a session that has been dropped since.
     this.#lastPush = undefined;
     const nowMs = this.#context.elapsedMs();
     this.#noteLogTime(nowMs);
@@ -499,7 +505,9 @@ interface Following {
   receivedSeq: number;
   /** Sessions that are being fetched whole, oldest first, each with the last change before it. */
   readonly gaps: Map<SessionId, number>;
-  /** Merged changes that wait for the disk: the last one of each point. */
+  /**
+   * Merged changes that wait for the disk: the last one for each point of the {@link DiskQueue}.
+   */
   readonly unacked: { seq: number; readonly point: number }[];
   /** The last number sent in an `ack` or `integrated`. */
   reportedSeq: number;
@@ -507,7 +515,7 @@ interface Following {
   mayAck: boolean;
 }
 
-/** The last change before the first gap. A node that joins under load is never without one. */
+/** The last change before the first gap. A node that joins under load always has some gap. */
 function mergedSeqOf({ gaps, receivedSeq }: Following): number {
   return gaps.size === 0 ? receivedSeq : (gaps.values().next().value as number);
 }
@@ -649,7 +657,7 @@ export class Follower {
       setNewest(this.#ackedSeqs, writer, seq, sizeMax);
       return this.#membership.send(peer, { type: "ack", seq });
     }
-    // If no acknowledgement is in sight, free the peer's window without promising anything.
+    // If the changes cannot be acknowledged soon, `integrated` at least frees the peer's window.
     const mergedSeq = unacked.at(-1)?.seq ?? 0;
     if (mergedSeq <= following.reportedSeq || (mayAck && !this.#diskQueue.isStuck)) return;
     following.reportedSeq = mergedSeq;
@@ -850,7 +858,7 @@ export class ChangeLog {
   /** Changes up to this one are forgotten. */
   floorSeq = 0;
   readonly #limits: Limits;
-  // Three rings and not one of objects: a change then leaves nothing for the garbage collector.
+  // Three ring buffers instead of one of objects, so that a change creates no garbage.
   readonly #items: (Item | undefined)[] = [undefined];
   readonly #sessions: (SessionId | undefined)[] = [undefined];
   /** The bytes of each change and all before it. */
@@ -900,7 +908,7 @@ export class ChangeLog {
     return this.#totalBytes - (this.#totals[this.#slot(seq)] ?? 0);
   }
 
-  /** The changes up to the result are left to an audit for a peer that resumes at `haveSeq`. */
+  /** The last change that a peer resuming at `haveSeq` gets from an audit instead of the log. */
   floorFor(haveSeq: number): number {
     const isNewcomer = haveSeq === 0 && this.deltaFloorSeq > NEWCOMER_STATES_MAX;
     return isNewcomer ? this.deltaFloorSeq : this.floorSeq;

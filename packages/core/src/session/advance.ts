@@ -23,9 +23,9 @@ import {
 type ListContent = Extract<Content, { kind: "list" }>;
 
 /**
- * Spares a commit the rebasing of its value in the common case: the operations only set scalars, and
- * `root` shows exactly the committed value with the same list elements. Otherwise returns undefined.
- * `isShallow` says that the difference had no `touched`.
+ * A fast path for the base after a commit. It applies if the operations only set scalars, and
+ * `root` shows exactly the committed value with the same list elements. Otherwise it returns
+ * undefined. `isShallow` says that the difference had no `touched`.
  */
 export function keepBase(
   { base, value }: Snapshot,

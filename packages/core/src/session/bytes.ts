@@ -127,7 +127,7 @@ export class ByteWriter {
     return this.raw(floatBytes, 0, 4);
   }
 
-  /** Any number in eight bytes. */
+  /** Writes any number in eight bytes. */
   float(value: number): this {
     float.setFloat64(0, value);
     return this.raw(floatBytes);
@@ -139,7 +139,7 @@ export class ByteWriter {
     return this.byte(FLOAT_HEAD[0]).byte(FLOAT_HEAD[1]).float(value);
   }
 
-  /** A number as its distance below `base`, which is shorter if the two are close. */
+  /** Writes a number as its distance below `base`, which is shorter if the two are close. */
   below(base: number, value: number): this {
     const isExact = base - (base - value) === value;
     return isExact ? this.number(base - value) : this.number(Number.NaN).float(value);

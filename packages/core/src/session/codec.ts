@@ -107,7 +107,7 @@ export function encodeAppended({ writer, index, entries }: Appended): Uint8Array
   return out.uint(0).copyInto(commitPool);
 }
 
-/** The change log keeps these until the peers have them, so nothing else shares their buffers. */
+/** The change log keeps commits until the peers have them, so they have a pool of their own. */
 const commitPool = new BytePool();
 
 // Writing a whole document
@@ -121,8 +121,9 @@ export function encodeDocument(
 }
 
 /**
- * The document of a session that has only its first commit, which was validated; undefined for any
- * other update. The entries are the same bytes in both formats, so none is decoded (bench: scale).
+ * Builds the document of a session from its only commit, which must be validated. Returns undefined
+ * for any other update. Entries have the same bytes in both formats, so none is decoded (bench:
+ * scale).
  */
 export function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
   const indexAt = afterVarint(commit, 2);
@@ -365,7 +366,7 @@ function check(isValid: boolean): asserts isValid {
 }
 
 class UpdateReader {
-  /** With these two names, the reader is also the cursor of a Yjs decoder. */
+  /** These two names let the reader serve as the cursor of a Yjs decoder. */
   readonly arr: Uint8Array<ArrayBuffer>;
   pos = 0;
   deleteSetAt = 0;
@@ -500,7 +501,7 @@ class UpdateReader {
       case BYTES:
         return new Uint8Array(this.arr.subarray(this.#skip(this.#uint()), this.pos));
       case INTEGER: {
-        // Up to 63, as in the tag of every object and list, it is the next byte.
+        // An integer up to 63, such as the tag of an object or a list, is just the next byte.
         const byte = this.#byte();
         if (byte < 0x40) return byte;
         this.pos -= 2;

@@ -18,13 +18,15 @@ import { NO_FIELDS } from "./named-fields.js";
 
 const FORGOT = "forgot";
 
-/** Forgetting rebuilds the document, so it waits until this share of the time can go at once. */
+/**
+ * Forgetting rebuilds the document, so it waits until this share of the period can be forgotten.
+ */
 const STEP_SHARE = 1 / 4;
 
 /** The deleted names of a document. */
 export interface DeletedNames {
   readonly count: number;
-  /** No deletion is earlier. */
+  /** A lower bound on the clocks of the deletions. */
   readonly hlcMin: number;
 }
 

@@ -335,8 +335,8 @@ class Differ {
   }
 
   /**
-   * Writes under a key that was absent. A list, or an object with at most one field, is taken for a
-   * collection that a concurrent request may have begun to fill too.
+   * Writes a value under a key that was absent. A list, or an object with at most one field, is
+   * treated as a collection that a concurrent request may have begun to fill too.
    */
   #create(key: string, content: Content): void {
     if (!this.#keepsWhole || content.kind !== "object") {

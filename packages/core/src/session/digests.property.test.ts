@@ -1,4 +1,6 @@
-/** Digests: equal for equal states, however they came about, and different for any other. */
+/**
+ * Equal states have equal digests, however they came about, and other states have other digests.
+ */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";

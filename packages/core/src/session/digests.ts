@@ -129,7 +129,10 @@ export class SessionDigester {
     return mixer.word(fields.a).word(fields.b).digest();
   }
 
-  /** A sum over the fields, so their order is free. It reuses what it can of an earlier digest. */
+  /**
+   * The digest of the named fields. It is a sum, so their order does not matter, and it is updated
+   * from an earlier digest where possible.
+   */
   ofFields(named: Envelope["named"], known?: FieldsDigest): FieldsDigest {
     if (known?.of === named) return known;
     if (named === NO_FIELDS) return NO_FIELDS_DIGEST;
@@ -150,7 +153,9 @@ export class SessionDigester {
     return new Mixer(this.#key, 5).text(name).text(canonicalField(field)).digest();
   }
 
-  /** The same on every node, whatever it knew of the session before. */
+  /**
+   * The digest of a tombstone. It is the same on every node, whatever the node knew of the session.
+   */
   ofTombstone(session: SessionId, tombstone: Tombstone): Digest {
     return new Mixer(this.#key, 3).text(session).number(tombstone.absoluteExpiresAtMs).digest();
   }
@@ -340,7 +345,7 @@ function peel(cells: Uint32Array): ReadonlySet<SessionId> | undefined {
   const found = new Set<SessionId>();
   const count = cells.length / WORDS;
   const waiting = Array.from({ length: count }, (_, cell) => cell);
-  // Honest cells run empty by themselves. `left` stops crafted ones from looping.
+  // Valid cells always run empty. `left` stops crafted cells from causing an endless loop.
   for (let left = count * 2; waiting.length > 0 && left > 0;) {
     const at = (waiting.pop() as number) * WORDS;
     const session = pairAt(cells, at);

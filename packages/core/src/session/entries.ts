@@ -55,13 +55,13 @@ const SHORT_LIST_MAX = 16;
 
 const NO_ITEMS: readonly View[] = [];
 
-/** A shorter value is not much larger than the key and the clock that come with it. */
+/** Shorter values are not much larger than their key and clock, so they do not count as long. */
 const LONG_VALUE_MIN = 256;
 
 /** With more changed attributes than this, an object's view is rebuilt instead of patched. */
 const STALE_FIELDS_MAX = 8;
 
-/** The same for an object that changes as a tree, as a share of its attributes. */
+/** The same limit for an object that is kept as a tree, as a share of its attributes. */
 const STALE_SHARE_MAX = 1 / 4;
 
 /** An entry in memory. If it is a scalar attribute with nothing beneath it, it is its own view. */
@@ -81,7 +81,7 @@ class ParsedEntry {
   readonly isDeletedName: boolean;
   readonly #rev: number;
   readonly #seen: VersionVector | undefined;
-  /** Undefined if the other fields reproduce it. */
+  /** The entry as it is stored; undefined if the other fields can reproduce it. */
   readonly #raw: unknown;
 
   constructor(key: string, step: Step, stored: StoredEntry, context: UpdateContext | undefined) {
@@ -171,7 +171,10 @@ class Branch {
   /** The attribute or element that a known commit wrote last. Only merge reports use it. */
   lastWritten: Entry | undefined;
 
-  /** As of the last build: its entry unless that is hidden, and the latest assignment above. */
+  /**
+   * As of the last build: the branch's own entry unless it is hidden, and the latest assignment at
+   * or above it.
+   */
   marker: ParsedEntry | undefined;
   assigned: ParsedEntry | undefined;
 
@@ -247,7 +250,9 @@ export class Entries extends Map<string, ParsedEntry> {
     this.#deleted.hlcMin = Math.min(this.#deleted.hlcMin, entry.hlc);
   }
 
-  /** The deletions of names up to a clock, with what is left of the lists that had these names. */
+  /**
+   * The deletions of names up to a clock, and the removals that remain of lists with those names.
+   */
   deletionsUpTo(hlc: Hlc): Set<StoredEntry> {
     const found = new Set<StoredEntry>();
     for (const deletion of this.values()) {
@@ -262,7 +267,9 @@ export class Entries extends Map<string, ParsedEntry> {
     return found;
   }
 
-  /** The attributes and list elements that these spans of a copy cover, and do not contain. */
+  /**
+   * The attributes and list elements that lie within the spans of a copy, but are missing from it.
+   */
   missingFrom(spans: readonly WriterSpan[]): Set<StoredEntry> {
     const copies = new Map(
       spans.map((span) => [span.writer, { span, has: new Set(span.entries.map(indexOf)) }]),
@@ -523,7 +530,10 @@ export class Entries extends Map<string, ParsedEntry> {
     return isShown;
   }
 
-  /** Updates what a branch hides beneath it. Returns its own entry, if that is live. */
+  /**
+   * Updates the marker and the assignment that decide what is hidden beneath a branch. Returns the
+   * branch's own entry, if that is live.
+   */
   #enter(branch: Branch): ParsedEntry | undefined {
     const { parent } = branch;
     let marker = parent ? this.get(branch.key) : this.#sessionMarker;

@@ -86,7 +86,10 @@ export function withIdle(envelope: Envelope, idleMs: Millis, stamp: Stamp): Enve
   return idleMs === envelope.idleMs ? envelope : replaced(envelope, { idleMs, idleStamp: stamp });
 }
 
-/** The envelope after its writer's commit number `rev`, revisions aside, and what to send peers. */
+/**
+ * The envelope after its writer's commit number `rev`, and the changed fields to send to peers. The
+ * caller updates the revisions.
+ */
 export function withChange(
   envelope: Envelope,
   { idleMs, fields, nowMs, stamp }: EnvelopeChange,

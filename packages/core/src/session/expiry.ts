@@ -19,7 +19,7 @@ export type Lifetimes = Pick<Envelope, "absoluteExpiresAtMs" | "idleMs" | "touch
 export function usedAtMs(envelope: Lifetimes): Millis {
   const generations = envelope.named && generationsIn(envelope.named);
   if (!generations) return exactUseOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
-  // Generations state their end, which a late write to an ended one must not move.
+  // Generations carry their own expiry, which a late write to an ended generation must not move.
   const endMs = Math.max(generations.endMs, generations.keptUntilMs);
   return Math.min(endMs, envelope.absoluteExpiresAtMs) - envelope.idleMs;
 }
@@ -40,7 +40,7 @@ export function lifetimeAt(envelope: Lifetimes, nowMs: Millis): Lifetime {
   return nowMs >= usedAtMs(envelope) + envelope.idleMs ? "idle-expired" : "live";
 }
 
-/** When a tombstone can go: any copy that arrives later has expired by its own envelope. */
+/** When a tombstone can be dropped. Any copy that arrives later has expired by its own envelope. */
 export function tombstoneForgottenAtMs(absoluteExpiresAtMs: Millis, clockMarginMs: Millis): Millis {
   return absoluteExpiresAtMs + 2 * clockMarginMs;
 }

@@ -4,7 +4,7 @@
 export const LIFE_START = "life-from.";
 
 /**
- * The field in which a shell can say when a session ends, 0 for never. Touches are rounded up by as
- * much as days, so they cannot tell whether such a session was used recently.
+ * The name of the field that holds a session's exact expiry, or 0 for never. The last use alone
+ * cannot give that time, because it is rounded up, sometimes by days.
  */
 export const EXACT_END = "x";

@@ -36,7 +36,7 @@ export interface Writes {
   readonly generation?: GenerationChange | undefined;
 }
 
-/** The moment of a commit. `seen` is the highest clock in its session before it. */
+/** The clock and time of a commit. `seen` is the highest clock in the session before the commit. */
 interface Moment {
   readonly hlc: Hlc;
   readonly seen: Hlc;
@@ -44,8 +44,8 @@ interface Moment {
 }
 
 /**
- * Moves a commit into its generation: its operations, and the expiry that it gives as `idleMs` and
- * `EXACT_END`. `born` names that generation, unless it is the plain one.
+ * Rewrites a commit for its generation: its operations, and the expiry in `idleMs` and `EXACT_END`.
+ * `born` identifies the generation, unless it is the plain one.
  */
 export function intoGeneration(
   writes: Writes,
@@ -95,7 +95,8 @@ function begin(
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.born;
   if (ended !== undefined) written.set(ENDED, { join: "max", value: ended });
-  // This only marks the session. The `last` of a deletion prevails over a `max`.
+  // This field only marks the session as having generations. A deletion writes it with the join
+  // `last`, which prevails over `max`.
   if (!known) written.set(KEPT, { join: "max", value: 0 });
   return { born: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

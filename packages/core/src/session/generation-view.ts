@@ -23,10 +23,10 @@ export function soleView(
   return only && root.fields.get(only.prefix.slice(1));
 }
 
-/** The entries of several generations as one document. It follows later writes one by one. */
+/** The entries of several generations as one document. Later writes are added one by one. */
 export class MergedGenerations {
   readonly entries: Entries = new Entries();
-  /** From which clock on the entries under each prefix count. */
+  /** For each prefix, the clock from which its entries count. */
   readonly #since: ReadonlyMap<string, Hlc>;
 
   constructor(since: ReadonlyMap<string, Hlc>, entries: readonly StoredEntry[]) {

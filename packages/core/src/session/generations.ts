@@ -26,7 +26,10 @@ type Fields = Envelope["named"];
 export const GENERATION = "g.";
 /** The clock up to which generations have ended. */
 export const ENDED = "ended";
-/** Until when the session stays as proof of a deletion: no deleted copy can be live after that. */
+/**
+ * Until when a deleted session is kept as proof of the deletion. No deleted copy is live after
+ * that.
+ */
 export const KEPT = "kept";
 
 const KEY_PREFIX = "/@";
@@ -48,7 +51,7 @@ export interface Generations {
   readonly ended: Hlc | undefined;
   /** The generations that have not ended, newest first. A deleted session has none. */
   readonly all: readonly Generation[];
-  /** The newest, and the earlier ones that had not expired when the next began. */
+  /** The newest generation, and the earlier ones that had not expired when the next began. */
   readonly shown: readonly Generation[];
   /** The expiry that was set last (M10). Infinite for never, and 0 for a deleted session. */
   readonly endMs: Millis;

@@ -132,8 +132,8 @@ export interface Path {
 /** An app's sessions have the same attributes, so they share parsed paths and their strings. */
 const NAMED_PATHS = { paths: new Map<string, Path>(), sizeMax: 4_096 };
 /**
- * The keys of list elements and generations recur only where one process fills sessions alike, as
- * at logins (bench: scale). They must not push the others out.
+ * A separate cache for the keys of list elements and generations, so that they do not evict the
+ * others. They recur only where one process fills sessions alike, as at logins (bench: scale).
  */
 const NUMBERED_PATHS = { paths: new Map<string, Path>(), sizeMax: 256 };
 const CACHED_KEY_LENGTH_MAX = 96;

@@ -30,7 +30,9 @@ export function isSurelyOf(
   return isSinceBirth && lifetimeAt(own, deadMs) === "live";
 }
 
-/** Which of two copies had ended before the other began, and so gives way to it. */
+/**
+ * Tells which of two copies had expired before the other was created. The later copy replaces it.
+ */
 export function outlived(
   own: Envelope,
   other: Envelope,
@@ -54,13 +56,17 @@ export function outlived(
 // copy arrives that was touched in between. Named fields that join by maximum say when each life
 // ends, so older versions pass them on. An envelope without them has one life.
 
-/** When a life ends. The clock of its first commit completes the name, or 0 for the first life. */
+/**
+ * The field that says when a life ends. Its name ends with the clock of the life's first commit, or
+ * with 0 for the first life.
+ */
 const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
 /**
- * The name ends with a life's clock and the writer id that a process took to begin it, or 0 if it
- * kept its own. Several nodes can begin a life with the same clock.
+ * The field that names a life's author. Its name ends with the life's clock and the new writer id
+ * that the process took, or 0 if it kept its own. Several nodes can begin a life with the same
+ * clock.
  */
 const LIFE_AUTHOR = "life-by.";
 
@@ -75,7 +81,7 @@ export interface Beginning {
   readonly newAuthor?: WriterId | undefined;
 }
 
-/** The fields that begin a stand-in, over an expired copy or over nothing. */
+/** The fields that begin a stand-in. `expired` is the expired local copy, if there is one. */
 export function beginningOf(
   { since, nowMs, idleMs, newAuthor }: Beginning,
   expired: Envelope | undefined,
@@ -152,7 +158,10 @@ export function counterWriterIn(
   return isOfLife ? author : writerIn(life, author);
 }
 
-/** Whether the stamp's writer could count under this id, in a life that had begun by its clock. */
+/**
+ * Whether the stamp's writer may use this counter id: its own, or one of a life begun by that
+ * clock.
+ */
 export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): boolean {
   return counter === writer || lifeOf(counter, writer) <= hlc;
 }
@@ -164,7 +173,8 @@ function lifeOf(counter: WriterId, writer: WriterId): number {
 
 /**
  * Whether the totals that `writer` keeps under the id `counter` began in a life from `since` on. A
- * node with a slow clock can still add to those of a hidden life, which include its old increments.
+ * node with a slow clock can still add to the totals of a hidden life, which include old
+ * increments.
  */
 export function isCountedSince(
   since: Hlc,

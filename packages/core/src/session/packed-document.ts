@@ -134,7 +134,7 @@ export class PackedDocument {
     this.#bytes = bytes;
   }
 
-  /** Whether it is one update, so that `toUpdate` can give it. */
+  /** Whether the document is a single update, so that `toUpdate` can return it. */
   get isWhole(): boolean {
     return this.deltaCount + Number(this.#hasBase) === 1;
   }
@@ -198,7 +198,7 @@ function packUpdate(out: ByteWriter, update: Uint8Array): ByteWriter {
     lastKeyAt = keyAt;
     lastKeyLength = keyLength;
     literalsAt = clockAt + CLOCK_BYTES;
-    // A value can be long, and has no entries in it.
+    // Skip the value, which can be long and contains no entries.
     at = afterScalar(update, literalsAt) || literalsAt;
   }
   out.number(length - literalsAt).raw(update, literalsAt, length - literalsAt);

@@ -30,7 +30,10 @@ type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
 const recordWriter = new ByteWriter();
 const fieldsWriter = new ByteWriter();
 
-/** A record, valid until the next call. Undefined if it would not return a field unchanged. */
+/**
+ * Packs a session into a record, which is valid until the next call. Returns undefined if a field
+ * would not survive the round trip.
+ */
 export function packSession(
   session: Readonly<RecordContent>,
   digest: Digest,

@@ -320,7 +320,7 @@ interface Segment extends Pick<RecordView, "bytes" | "view"> {
 const UNIT_BYTES = 8;
 const SEGMENT_BYTES = 256 * 1_024;
 const UNITS_PER_SEGMENT = SEGMENT_BYTES / UNIT_BYTES;
-/** The first segments are small: a table of three sessions needs no more. */
+/** The first segments are small, so that a table with few sessions takes little memory. */
 const SEGMENT_BYTES_MIN = 4_096;
 /** A larger record has a segment of its own. */
 const SHARED_BYTES_MAX = SEGMENT_BYTES / 8;
@@ -350,7 +350,7 @@ class Slab {
     return this.#totalBytes;
   }
 
-  /** The memory is not cleared. */
+  /** Reserves space for a record. The memory is not cleared. */
   allocate(bytes: Bytes): Address {
     const size = roundUp(SIZE_BYTES + bytes);
     const isShared = size <= SHARED_BYTES_MAX;

@@ -252,7 +252,7 @@ describe("updates from peers", () => {
           document.apply(changed, format);
         }
         const copy = SessionDocument.hydrate(document.encode());
-        // Twice each: what a reading leaves for the next one is compared as well.
+        // Read twice, so that what the first read caches is compared as well.
         expect(copy.read().value).toEqual(document.read().value);
         expect(copy.read()).toEqual(document.read());
       }

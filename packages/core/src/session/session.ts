@@ -112,12 +112,12 @@ export class SessionDocument {
   /** Undefined while the document is not loaded. */
   #entries: Entries | undefined;
   #unloadedIdSum = 0;
-  /** The results of `root`, `encode` and `rootSince`, until the next change. */
+  /** The results of `root`, `encode` and `rootSince`, cached until the next change. */
   #root: View | undefined;
   #encoded: Uint8Array | undefined;
   #recent: { readonly fields: Envelope["named"]; readonly root: View | undefined } | undefined;
 
-  /** Only while several generations have content. */
+  /** Set only while several generations have content. */
   #merged: MergedGenerations | undefined;
 
   protected constructor() {}
@@ -180,7 +180,10 @@ export class SessionDocument {
     return this.#loaded.deletedNames;
   }
 
-  /** What the digest covers of the document. If it forgets names, the vector alone says too little. */
+  /**
+   * The numbers that stand for the document in the digest. Once a session forgets deleted names,
+   * equal vectors do not imply equal entries, so the sum of the entries' ids is added.
+   */
   digestedUnder(envelope: Pick<Envelope, "named">): readonly number[] {
     if (forgottenUpTo(envelope) === undefined) return this.stateVector;
     return [...this.stateVector, this.#entries?.idSum ?? this.#unloadedIdSum];
@@ -200,7 +203,7 @@ export class SessionDocument {
   protected lowerStamps(limit: Hlc, hlc: Hlc): Operation[] {
     const isAhead = ({ raw }: StoredEntry): boolean => rawClock(raw) > limit;
     const ahead = [...this.#loaded.values()].filter(isAhead).sort(compareEntries);
-    // Under one stamp, nothing would be older than the assignment that hides it.
+    // Hidden entries are cleared. With equal stamps, their assignment would no longer hide them.
     const operations = ahead.map((entry): Operation => {
       const { key, raw, role } = entry;
       if (this.#loaded.hides(entry)) return { kind: "clear", key };
@@ -329,7 +332,7 @@ export class SessionDocument {
     }
     this.raiseHlc(hlc);
     this.#advance(writer, index + entries.length);
-    // The next read would have to fetch from memory again what is in the processor's cache now.
+    // Build the view now, while the entries are still in the processor's cache.
     if (entries.length === 1) this.#root = existing.view();
     return encodeAppended({ writer, index, entries });
   }
@@ -398,7 +401,7 @@ export interface LocalChange extends EnvelopeChange {
   readonly removalsMax?: number;
 }
 
-/** What a record takes beside its document: envelope, vectors, id and index. Measured. */
+/** The measured size of a record without its document: envelope, vectors, id and index. */
 const RECORD_OVERHEAD_BYTES = 120;
 /** A larger document is not worth copying in and out of a record. */
 const RECORD_DOCUMENT_BYTES_MAX = 8_192;
@@ -687,7 +690,7 @@ export class Session extends SessionDocument {
 
   // The digest
 
-  /** Ends a change: the digest and the record are out of date. */
+  /** Marks the digest and the record as outdated. Call it at the end of each change. */
   markChanged(elapsedMs: Millis): void {
     this.#forgetNames();
     this.changedAtMs = elapsedMs;
@@ -734,9 +737,11 @@ export class Session extends SessionDocument {
 
   // Hot and cold
 
-  /** Whether so many deltas wait that the document is better opened. More are likely to come. */
+  /**
+   * Whether so many deltas have piled up that the document should be opened, since more are likely.
+   */
   shouldTurnHot(deltasMax: number): boolean {
-    // Its digest needs the open document after each change.
+    // The digest of a session that forgets names needs the open document after each change.
     if (forgottenUpTo(this) !== undefined) return true;
     const deltaCount = this.packed?.deltaCount ?? 0;
     return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
@@ -888,7 +893,8 @@ class CommitBuilder {
       case "start":
         return this.#push(startKey(key), operation.value);
       case "increment":
-        // The totals were dropped with the element. Smaller ones must not replace them on a peer.
+        // The counter's totals were dropped with its list element. Starting from 0 would overwrite
+        // the larger totals on a peer.
         if (this.#existing.cell(key, this.#counterWriter) === "removed") return;
         return this.#increment(key, operation.by);
       case "floor":

@@ -1,4 +1,6 @@
-/** A table that keeps its sessions as records is one that never does: same reads, envelopes, digests. */
+/**
+ * A table that packs its sessions has the same reads, envelopes and digests as one that never does.
+ */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Item, ShellFields } from "../messages.js";

@@ -125,7 +125,7 @@ test("session tables keep their invariants and converge under random operations"
       // A check flushes the table, so most runs let changes pile up in between.
       if (i % checkEvery === 0) for (const node of run.nodes) checkInvariants(node);
     }
-    // Around twice: the last to hear something must be heard by all.
+    // Two passes, so that what the last node brings reaches all the others.
     const { nodes } = run;
     for (const to of [...nodes, ...nodes]) for (const from of nodes) to.syncFrom(from);
     const [first] = nodes as [TableNode];

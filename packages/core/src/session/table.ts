@@ -84,7 +84,9 @@ const IDLE_MS: Millis = 10_000;
 const IDLE_SHARE = 1 / 64;
 /** The table is overloaded if it has to evict sessions that were used this recently. */
 const OVERLOAD_MS: Millis = 5_000;
-/** The space for newcomers under overload. It lets a session stay hot from read to commit. */
+/**
+ * How many newly opened sessions stay hot under overload, so that they last from read to commit.
+ */
 const NEWCOMERS_MAX = 256;
 /** A session that was not in use lately is packed again when this many more have been unpacked. */
 const UNPROVEN_MAX = 32;
@@ -94,7 +96,7 @@ const UNPROVEN_BATCH = 8;
 /** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
 const PACKED_READS_MAX = 6;
 
-/** How many dropped sessions are remembered as written here. About 100 bytes each. */
+/** How many dropped sessions with local commits are remembered. Each takes about 100 bytes. */
 const DROPPED_SESSIONS_MAX = 16_384;
 
 /** The outcome of a peer's item. */
@@ -149,13 +151,13 @@ export class SessionTable {
   /** The ends of the list of hot sessions, in order of use. */
   #oldest: Session | undefined;
   #newest: Session | undefined;
-  /** The latest sessions for which others were evicted, oldest first. */
+  /** The latest sessions that caused an eviction, oldest first. */
   readonly #newcomers = new Set<Session>();
   /** The latest sessions that were created or unpacked for a single use, oldest first. */
   readonly #unproven: Session[] = [];
   readonly #recentUses = new RecentUses(IDLE_MS);
   #recentReads: RecentReads | undefined;
-  /** When the latest idle sessions ended that this node had written to and has dropped. */
+  /** The expiry times of the sessions that this node wrote to and recently dropped as idle. */
   readonly #dropped = new Map<SessionId, Millis>();
   #hotCount = 0;
   #hotBytes: Bytes = 0;
@@ -182,7 +184,7 @@ export class SessionTable {
     };
   }
 
-  /** The part of `counts` that is only the proof of deleted generations. */
+  /** The part of `counts` that consists of deleted sessions, which are kept only as proof. */
   get deleted(): { readonly count: number; readonly bytes: Bytes } {
     return this.#deleted;
   }
@@ -273,7 +275,7 @@ export class SessionTable {
     const { absoluteExpiresAtMs, regeneratedAtMs } = tombstone;
     const session = this.get(id);
     const before = this.#tombstoneDigest(id);
-    // The tombstone must outlive this copy, which its author may not have known.
+    // The tombstone must outlive this copy, whose expiry the destroying node may not have known.
     const endMs = Math.max(absoluteExpiresAtMs, session?.absoluteExpiresAtMs ?? 0);
     const destroyedAtMs = this.dateOf(tombstone);
     if (!this.tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs, destroyedAtMs })) {
@@ -285,7 +287,7 @@ export class SessionTable {
     return true;
   }
 
-  /** When a session was destroyed. If version 0.5 did it, the time of its creation has to do. */
+  /** When a session was destroyed. Version 0.5 did not store that, so its creation time is used. */
   dateOf({ destroyedAtMs, regeneratedAtMs, absoluteExpiresAtMs }: Tombstone): Millis {
     if (destroyedAtMs !== undefined || regeneratedAtMs > 0) return destroyedAtMs ?? regeneratedAtMs;
     const createdAtMs = absoluteExpiresAtMs - this.#context.limits.absoluteMs;
@@ -318,7 +320,7 @@ export class SessionTable {
 
     session.advance(envelope);
     if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
-    // A new session is confirmed sooner if its record is written later. A burst is packed at once.
+    // Packing a new session later lets it be acknowledged sooner. In a burst, it is packed at once.
     const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;
     this.#changed(session, known && { commit: isNewCommit ? commit : undefined }, expectsMore);
     if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
@@ -618,8 +620,8 @@ export class SessionTable {
   }
 
   /**
-   * Ends every change. `delta` is given if the session existed, and only its envelope and that commit
-   * are new. The flush is put off if more changes are likely.
+   * Call this at the end of every change. Pass `delta` if the session existed, and only its
+   * envelope and that commit are new. The flush is put off if more changes are likely.
    */
   #changed(
     session: Session,
@@ -639,7 +641,7 @@ export class SessionTable {
     if (!isInHotList(session)) this.#keep(session);
   }
 
-  /** Keeps what leaves the digest alone: folded deltas, or a raised clock. */
+  /** Saves a change that does not affect the digest, such as folded deltas or a raised clock. */
   #save(session: Session): void {
     session.isRecorded = false;
     this.#flush(session);
@@ -756,8 +758,9 @@ export class SessionTable {
   }
 
   /**
-   * Normally the least recently used session goes. But if more sessions take turns than fit, that
-   * evicts each one just before its next use. So under overload newcomers replace one another.
+   * Chooses the session to evict, which is normally the least recently used one. But if more
+   * sessions take turns than fit, that would evict each one just before its next use. So under
+   * overload, newly opened sessions replace one another.
    */
   #victimFor(session: Session): Session {
     const oldest = this.#oldest as Session;

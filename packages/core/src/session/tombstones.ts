@@ -37,7 +37,10 @@ const DATE_MS_MAX = 2 ** 43 - 1;
 const ID_BITS = 0xf << 24;
 const IS_USED = 1 << 28;
 const IS_REGENERATED = 1 << 29;
-/** The words cannot say it exactly, as with a fraction of a millisecond. */
+/**
+ * Flags a tombstone that the words cannot hold exactly, such as one with a fraction of a
+ * millisecond.
+ */
 const IS_ODD = 1 << 30;
 
 /** What such a tombstone takes beside its words, roughly. */
@@ -55,8 +58,9 @@ interface Partition {
 }
 
 /**
- * Whether a tombstone must stay to its end. The sidecar of version 0.5 numbers the instances of a
- * key by their tombstones, so a live key would vanish with them. They end on a full minute.
+ * Whether a tombstone must be kept until its session's absolute end. The sidecar of version 0.5
+ * numbers the instances of a key by their tombstones, so forgetting one would hide a live key. Such
+ * tombstones are recognized by an end on a full minute.
  */
 export function isPinned(absoluteExpiresAtMs: Millis): boolean {
   return absoluteExpiresAtMs % 60_000 === 0;
@@ -148,7 +152,9 @@ export class Tombstones {
     return due;
   }
 
-  /** The tombstones of one partition from before a time, except pinned ones. Remove them all. */
+  /**
+   * The unpinned tombstones of one partition from before a time. The caller must remove them all.
+   */
   before(index: number, horizonMs: Millis): SessionId[] {
     const partition = this.#at(index);
     if (partition.dateMsMin >= horizonMs) return [];
@@ -164,7 +170,9 @@ export class Tombstones {
     return due;
   }
 
-  /** A time that about `count` tombstones lie {@link before}. Ids are random, so a sample tells. */
+  /**
+   * A time that about `count` tombstones lie {@link before}. Ids are random, so a sample is enough.
+   */
   horizonFor(count: number): Millis {
     const dates: Millis[] = [];
     for (let i = 0; i < PARTITION_COUNT && dates.length < SAMPLE_COUNT; i++) {
@@ -245,7 +253,7 @@ function dateIn(words: Uint32Array, at: number): Millis {
   return (((words[at + 6] as number) >> 13) & 0x7ff) * TWO_32 + (words[at + 5] as number);
 }
 
-/** Fills a slot. Returns whether it says all of the tombstone. */
+/** Fills a slot. Returns whether the slot holds the tombstone exactly. */
 function write(words: Uint32Array, at: number, key: Uint32Array, of: DatedTombstone): boolean {
   const endMs = Math.min(Math.floor(of.absoluteExpiresAtMs), END_MS_MAX);
   const dateMs = Math.min(Math.floor(of.destroyedAtMs), DATE_MS_MAX);
@@ -262,7 +270,9 @@ function write(words: Uint32Array, at: number, key: Uint32Array, of: DatedTombst
   return isExact;
 }
 
-/** The slot in `words` with the id of the slot at `keyAt` in `key`, or else the free one for it. */
+/**
+ * Finds the slot in `words` that has the id at `keyAt` in `key`, or else the free slot for that id.
+ */
 function probe(words: Uint32Array, key: Uint32Array, keyAt: number): number {
   for (let at = homeOf(words, key, keyAt); ; at = after(words, at)) {
     const high = words[at + 6] as number;
@@ -275,7 +285,10 @@ function probe(words: Uint32Array, key: Uint32Array, keyAt: number): number {
   }
 }
 
-/** A remainder, so that ids in the order of a peer's table do not pile up in a smaller one. */
+/**
+ * The first slot to probe. It is a remainder, so that ids which arrive in the order of a peer's
+ * table do not pile up in a smaller table.
+ */
 function homeOf(words: Uint32Array, key: Uint32Array, keyAt: number): number {
   let hash = (key[keyAt + 6] as number) & ID_BITS;
   for (let i = 0; i < 4; i++) {

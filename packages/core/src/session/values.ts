@@ -24,7 +24,9 @@ export interface JsonObject {
   readonly [name: string]: JsonValue;
 }
 
-/** A validated value. `source` is the original, whose identity tells what was assigned. */
+/**
+ * A validated value. `source` is the app's original object, whose identity shows what was assigned.
+ */
 export type Content =
   | { readonly kind: "scalar"; readonly value: Scalar }
   | { readonly kind: "atomic"; readonly whole: unknown }

@@ -97,7 +97,7 @@ export interface View {
   readonly counter: CounterView | undefined;
   /** The latest live entry at or beneath the path. */
   readonly latest: Entry;
-  /** Only of a session: the keys of the values that assignments hide, so that a write can clear them. */
+  /** Set only on a session's root: the keys of hidden values, so that a write can clear them. */
   readonly hidden?: readonly string[] | undefined;
   /** Cached results. A modified copy of a view must reset this. */
   memo: { bytes?: Bytes; holdsElements?: boolean; primitives?: readonly unknown[] } | undefined;
@@ -108,7 +108,10 @@ type ViewMap = ReadonlyMap<string, View>;
 /** From this many attributes on, an object counts as wide. */
 const WIDE_FIELDS_MIN = 64;
 
-/** Assigning is quicker (bench: scale), but V8 makes a dictionary of an object that gets more so. */
+/**
+ * Objects up to this size are built by assignment, which is quicker (bench: scale). V8 would turn a
+ * larger one into a dictionary.
+ */
 const ASSIGNED_FIELDS_MAX = 12;
 
 /** From this many attributes on, an object that no request reads as a whole becomes a tree. */
@@ -147,7 +150,9 @@ export class Fields implements ViewMap {
   #bytes: Bytes | undefined;
   /** The primitives as a ready object. Cloning it is several times faster than building one. */
   #template: object | undefined;
-  /** The same for a session's top level, which no layout shares, and the layout beneath it. */
+  /**
+   * The ready object of a session's top level, which no layout shares, and the layout beneath it.
+   */
   #ready: object | undefined;
   #layout: Layout | undefined;
 
@@ -413,9 +418,9 @@ export function readSnapshot(root: View | undefined): Snapshot {
 }
 
 /**
- * What a read allocates and a write keeps must not be an object literal. Once many objects of one
- * literal have lived long, as in a burst of logins, V8 allocates all further ones in its old
- * generation. The benchmarks' row "read a session" then takes more than twice as long.
+ * A class, because an object literal would be slower here. Once many objects of one literal have
+ * lived long, as in a burst of logins, V8 allocates all further ones in its old generation. The
+ * benchmarks' row "read a session" then takes more than twice as long.
  */
 class ReadBase implements Base {
   readonly root: View | undefined;
@@ -523,7 +528,7 @@ function hasPrimitivesOf(ready: unknown, copy: unknown): boolean {
   return count === names.length;
 }
 
-/** Whether everything in `value` that was not read as a primitive is certainly as `fields` shows it. */
+/** Whether all objects, lists and bytes in `value` are certainly still as `fields` shows them. */
 export function isNestedUntouched(
   identities: Base["identities"],
   fields: Fields,

@@ -27,7 +27,7 @@ import { type Copies, InStep } from "./in-step.js";
 import { JoinReport } from "./join-report.js";
 import { type AuditEvent, Round, type RepairParts } from "./round.js";
 
-/** More would only queue up at the joining node. */
+/** How many peers a joining node fetches from at once. More would only queue up at the node. */
 const DONORS_MAX = 4;
 
 /** An audit of either side has ended. What it proved is in {@link InStep} already. */
@@ -52,7 +52,10 @@ export class Audits {
   #cycle: NodeId[] = [];
   readonly #rounds = new Map<NodeId, Round>();
   #roundCount = 0;
-  /** The rounds that share their partitions, and whether each has left some to another. */
+  /**
+   * The rounds of a join that divide the partitions, and whether each has left some to another
+   * round.
+   */
   readonly #sharing = new Map<Round, boolean>();
   /** The last audit of each peer that is not answered yet. */
   readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
@@ -99,7 +102,9 @@ export class Audits {
 
   // Which peer is next
 
-  /** One round repairs both sides, so only one node starts it. With other digests, each must send. */
+  /**
+   * One round repairs both nodes, so only one starts it. If their digest versions differ, both do.
+   */
   peerUp(peer: NodeId): void {
     const isFirst = this.#context.config.node < peer || !this.#membership.isComparable(peer);
     if (this.#isDonor(peer) && this.#joinState === "none") this.#joinState = "due";
@@ -119,7 +124,7 @@ export class Audits {
    */
   require(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
     if (this.inStep.isCompleteSince(peer, sinceMs, copies)) return true;
-    // A round with a peer that has other digests only sends. That peer sends its copies unasked.
+    // A round with a peer of another digest version only sends. That peer sends its copies unasked.
     if (copies === "theirs" && !this.#membership.isComparable(peer)) return false;
     const running = this.#rounds.get(peer);
     const willProve = running?.isThorough === true && running.provesSinceMs >= sinceMs;
@@ -201,7 +206,7 @@ export class Audits {
     this.#membership.send(peer, { type: "synced", request });
   }
 
-  /** A peer with other digests has sent all of its sessions. */
+  /** A peer with another digest version has sent all of its sessions. */
   onSentAll(peer: NodeId): void {
     this.inStep.proved(peer, ["theirs"]);
     this.#results.push({ peer, hasReceivedAll: true });
@@ -213,7 +218,7 @@ export class Audits {
     this.sent(peer);
   }
 
-  /** The outbox for a peer has moved. */
+  /** The outbox for a peer has made progress, so the peer's round may continue. */
   sent(peer: NodeId): void {
     const round = this.#rounds.get(peer);
     if (round) this.#advance(round);
@@ -229,7 +234,8 @@ export class Audits {
     this.#reportProgress();
     if (!round.isDone) return;
     if (this.#sharing.get(round) !== true) return this.#finish(round);
-    // A slow donor keeps its slices for `rangeDeadlineMs`. Then this one is asked for them too.
+    // A slow donor keeps its slices for `rangeDeadlineMs`. Then this round's donor is asked for
+    // them too.
     round.progressAtMs = this.#context.elapsedMs();
     if (this.#takenByOthers(round).length > 0) return;
     this.#sharing.delete(round);

@@ -5,20 +5,22 @@ import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";
 import { type AuditElement, CodedCells } from "../../session/digests.js";
 import type { SessionTable } from "../../session/table.js";
 
-/** Enough to name two changed sessions nine times in ten. */
+/** This many cells identify two changed sessions nine times in ten. */
 export const CELLS_FIRST = 8;
 
-/** A changed session is two pairs of 1.4 cells each. The rest is a margin for the estimate. */
+/**
+ * A changed session differs in two elements, and each needs about 1.4 cells. The rest is a margin.
+ */
 const CELLS_PER_SESSION = 3.2;
 
 const LIST_ENTRY_BYTES: Bytes = 34;
 
-/** How many cells will name so many differing sessions. */
+/** How many cells are needed to identify `count` differing sessions. */
 export function cellsForSessions(count: number): number {
   return Math.ceil(count * CELLS_PER_SESSION) + CELLS_FIRST;
 }
 
-/** How many cells will name the differences in so many partitions. */
+/** How many cells are needed to identify the differences in `count` partitions. */
 export function cellsForPartitions(count: number): number {
   // How many random sessions it takes to hit that many partitions: the coupon collector's sum.
   let differences = 0;
@@ -26,7 +28,7 @@ export function cellsForPartitions(count: number): number {
   return Math.min(CELLS_MAX, cellsForSessions(differences));
 }
 
-/** Whether so many cells can be sent, and are shorter than a list of so many sessions. */
+/** Whether the cells fit into a message, and are shorter than a list of `sessionCount` sessions. */
 export function areCellsShorter(cells: number, sessionCount: number): boolean {
   return cells <= CELLS_MAX && cells * CELL_BYTES < sessionCount * LIST_ENTRY_BYTES;
 }

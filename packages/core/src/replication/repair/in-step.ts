@@ -12,7 +12,9 @@ import type { Membership } from "../../members/membership.js";
 /** Whose sessions have reached the other side. An audit may skip expired copies. */
 export type Copies = "theirs" | "ours" | "ours-with-expired";
 
-/** The clock may stand still between two events. This step keeps them in order all the same. */
+/**
+ * Added to each mark, so that it is later than earlier events even if the clock has not advanced.
+ */
 const MARK_STEP_MS: Millis = 0.001;
 
 export class InStep {
@@ -28,12 +30,12 @@ export class InStep {
     this.#membership = membership;
   }
 
-  /** The moment at which an audit begins now. It is not before any mark. */
+  /** The time to record for an audit that begins now. It is never before a mark. */
   get nowMs(): Millis {
     return Math.max(this.#context.elapsedMs(), this.#markMs);
   }
 
-  /** A moment that only the audits which begin from now on can prove. */
+  /** Returns a time that is later than the start of every audit so far. */
   mark(): Millis {
     return (this.#markMs = this.nowMs + MARK_STEP_MS);
   }

@@ -31,7 +31,7 @@ interface Outbox {
   /** The searches for one round of the peer. */
   round: number;
   readonly searches: Search[];
-  /** Messages that wait until so many sessions have left the queue. */
+  /** Messages to send once `afterCount` sessions have left the queue. */
   readonly answers: { readonly afterCount: number; readonly message: Message }[];
   isScheduled: boolean;
 }

@@ -70,7 +70,7 @@ export class Responder {
     this.#outboxes.search(peer, list.round, this.#search(peer, list, this.#retention.now()));
   }
 
-  /** The answer follows the sessions, so a round that has ended has brought them all (P9). */
+  /** The answer is sent after the sessions, so the peer has them all when its round ends (P9). */
   *#search(peer: NodeId, list: ListMessage, listedAt: Moment): Search {
     const { table, unreadable } = this.#sessions;
     const theirs = new Map(list.entries.map((entry) => [entry.session, entry]));

@@ -45,7 +45,7 @@ export class Retention {
    * that had expired here.
    */
   readonly #cleared = new Map<NodeId, Moment[]>();
-  /** Expired sessions, and when each member was seen with the same copy or none. */
+  /** For each expired session, when each member was seen with the same copy or with none. */
   readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
   #sweep = this.#settled.keys();
 
@@ -73,7 +73,9 @@ export class Retention {
     this.#exact.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
   }
 
-  /** When a frame that is read now was sent at the latest. It may have waited during a stall here. */
+  /**
+   * The latest time at which the current frame was sent. It may have waited during a stall here.
+   */
   #whenSent(): Moment {
     const { earliestMs, elapsedMs } = this.now();
     const { frameAgeMs } = this.#membership;
@@ -103,7 +105,7 @@ export class Retention {
     return true;
   }
 
-  /** A time that, at this moment, had passed on every clock within `clockMarginMs`. */
+  /** The latest expiry time that had passed at `moment` on every clock within `clockMarginMs`. */
   expiredByMs({ earliestMs }: Moment): Millis {
     return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
   }

@@ -54,7 +54,10 @@ import {
 import { type Outboxes, sliceSizeOf } from "./outbox.js";
 import type { Moment, Retention } from "./retention.js";
 
-/** Slices in work at once. They hide the round trips, and their answers may arrive in one turn. */
+/**
+ * How many slices are open at once. Several hide the round trips, but all may be answered in one
+ * turn.
+ */
 const OPEN_SLICES_MAX = 6;
 
 const ALL_PARTITIONS = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition);
@@ -73,7 +76,7 @@ export interface RepairParts {
 interface Slice {
   readonly partitions: readonly number[];
   readonly openedAt: Moment;
-  /** A copy that had expired by then counts as missing. */
+  /** A copy that had expired by this time counts as missing. */
   readonly expiredByMs: Millis;
   /** The expired copies that this slice's list left out. */
   readonly unlisted: Set<SessionId>;
@@ -82,29 +85,34 @@ interface Slice {
 export class Round {
   readonly peer: NodeId;
   readonly isThorough: boolean;
-  /** If it completes, both sides have all that either had at this moment. */
+  /** If the round completes, each node has everything that either node had at this time. */
   readonly provesSinceMs: Millis;
   progressAtMs: Millis;
   /** The partitions that differ and are in no slice yet. */
   readonly waiting: Set<number> = new Set();
   /** The roots were equal. */
   isEqual = false;
-  /** Expired copies may still differ after it. */
+  /** Whether the round skipped expired copies, which may then still differ. */
   hasSkippedExpired = false;
   readonly #parts: RepairParts;
   readonly #startedAtMs: Millis;
   #number = 0;
   /** How many cells were requested last; 0 for the sums by partition. */
   #cells = 0;
-  /** The partitions that differ and the peer's sizes of all, once its sums have come. */
+  /**
+   * The differing partitions and the peer's partition sizes. Set once the peer's sums have arrived.
+   */
   #sums: { differing: readonly number[]; sizes: readonly number[] | undefined } | undefined;
-  /** When the `audit` was sent that waits for its answer. */
+  /** When the unanswered `audit` message was sent. */
   #askedAtMs: Millis | undefined;
   /** Slices that wait for `compared`, by their first partition. */
   readonly #compared = new Map<number, Slice>();
   /** Slices that wait for `listed`, which come in order. */
   readonly #listed: Slice[] = [];
-  /** Slices differ alike, so each asks for as many cells as the last one needed. */
+  /**
+   * Slices tend to differ by similar amounts, so each asks for as many cells as the last one
+   * needed.
+   */
   #sliceCells = CELLS_FIRST;
   /** How the differences were found. Events call it `rung`. */
   #method: AuditEvent["rung"] = "none";
@@ -130,7 +138,7 @@ export class Round {
     return this.#askedAtMs === undefined;
   }
 
-  /** Whether everything that it found is repaired. */
+  /** Whether all differences that the round found are repaired. */
   get isDone(): boolean {
     if (!this.hasCompared || this.waiting.size > 0 || this.#slices.length > 0) return false;
     return this.#method === "none" || this.#parts.outboxes.isEmpty(this.peer);
@@ -221,7 +229,7 @@ export class Round {
     else this.#repairPartitions(differing);
   }
 
-  /** How many sessions one of the two nodes lacks at least. */
+  /** A lower bound on the number of sessions that only one of the two nodes has. */
   #missingCount(partitions: readonly number[]): number {
     const { table } = this.#parts.sessions;
     const sizes = this.#sums?.sizes;
@@ -234,7 +242,10 @@ export class Round {
     for (const partition of partitions) this.waiting.add(partition);
   }
 
-  /** The cells of everything have named these. An expired one is left to a slice. */
+  /**
+   * Repairs the sessions that the cells of the whole table identified. Expired ones are left to a
+   * slice.
+   */
   #repairSessions(sessions: readonly SessionId[]): void {
     const { retention } = this.#parts;
     const differing = partitionsOf(sessions);
@@ -286,9 +297,10 @@ export class Round {
   #sliceOf(partitions: readonly number[]): Slice {
     const { membership, retention, sessions } = this.#parts;
     const openedAt = retention.now();
-    // This node may take the only copy with it that a missing member's touch would revive (P7).
+    // A draining node may hold the only copy of an expired session that a missing member has used
+    // since, so it hands expired copies over too (P7).
     const isLast = membership.roster.self.draining && retention.mayBeRevived;
-    // What is kept for a vanished member must stay on several nodes through deploys (P1).
+    // Copies that are kept for a vanished member must stay on several nodes through deploys (P1).
     const isHandedOver = isLast || (this.isThorough && sessions.history.vanished.count > 0);
     if (!isHandedOver) this.hasSkippedExpired = true;
     const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
@@ -326,7 +338,9 @@ export class Round {
     if (sessions.size > 0) this.#listSessions(slice, [...sessions], ALL_PARTITIONS);
   }
 
-  /** Except for the `differing` ones, the peer has no live copy of a session that expired here. */
+  /**
+   * Records the partitions in which the peer has no live copy of a session that has expired here.
+   */
   #clear(slice: Slice, differing: readonly SessionId[]): void {
     const revived = partitionsOf(differing.filter((session) => this.#isExpired(session, slice)));
     const partitions = slice.partitions.filter((partition) => !revived.includes(partition));
@@ -357,7 +371,7 @@ export class Round {
       if (element.expiresAtMs <= expiredByMs) unlisted.add(element.session);
       else entries.push(this.#entryOf(element));
     }
-    // Unless they are marked, every periodic round would bring unreadable sessions again.
+    // Unreadable sessions are listed as skipped, or every periodic round would fetch them again.
     for (const id of this.isThorough ? [] : unreadable.sessions()) {
       if (partitions.includes(partitionOf(id)) && !table.elementOf(id)) entries.push(skipEntry(id));
     }
@@ -409,7 +423,9 @@ export class Round {
     this.#parts.outboxes.offer(this.peer, sessions);
   }
 
-  /** Sessions were merged, or confirmed. Before the differences are known they are not the round's. */
+  /**
+   * Counts merged sessions as progress, except those that arrive before the differences are known.
+   */
   onSync(items: readonly WholeItem[]): void {
     if (!this.hasCompared) return;
     this.#received += items.length;

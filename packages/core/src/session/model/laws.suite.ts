@@ -1,9 +1,9 @@
 /**
- * The merge laws M1–M8, M11 and M12 once more, naively: a session is a set of facts, and what shows is
- * worked out from all of them every time. For tests only.
+ * A naive second implementation of the merge laws M1–M8, M11 and M12, for tests. A session is a set
+ * of facts, and its value is computed from all of them at every read.
  *
- * It shares no code with the session document and knows nothing of Yjs, keys, positions, cells or
- * floors; so it says which elements a list holds, but not in which order.
+ * It shares no code with the session document, and knows nothing of Yjs, keys, positions, cells or
+ * floors. So it says which elements a list holds, but not in which order.
  */
 
 /** The writer and the time of a write. */
@@ -64,7 +64,7 @@ function alive(facts: readonly Fact[]): Alive[] {
   });
 }
 
-/** What kind of value at `path` a fact at or beneath it speaks for. */
+/** The kind of value at `path` that a fact at or beneath it implies. */
 function kindOf(fact: Alive, path: readonly Part[]): Shown {
   const next = fact.path[path.length];
   if (next !== undefined) return next[0] === "." ? "object" : "list";
@@ -159,7 +159,7 @@ export class ModelView {
 }
 
 class ModelCommit {
-  /** By what they are about: of two in one commit the second counts. */
+  /** The facts by their subject. If a commit has two about one subject, the second counts. */
   readonly facts = new Map<string, Fact>();
   readonly #base: ModelView;
   readonly #stamp: ModelStamp;
@@ -222,7 +222,9 @@ class ModelCommit {
     return isChanged;
   }
 
-  /** A write beneath clears what hid there, and says that the object or list is there. */
+  /**
+   * A write beneath `path` clears the hidden values of other kinds, and marks the object or list.
+   */
   #passThrough(path: readonly Part[], shown: "object" | "list"): void {
     this.#erase(path, (fact) => kindOf(fact, path) !== shown);
     const isMarked = this.#base

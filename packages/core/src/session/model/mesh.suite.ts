@@ -102,7 +102,7 @@ export class Mesh {
     }
   }
 
-  /** Everyone finishes, hears of everything, and shows the same. */
+  /** Commits all open requests, exchanges all commits, and checks that the replicas are equal. */
   settle(): void {
     for (const replica of this.replicas) {
       while (replica.open.length > 0) this.#commit(replica, replica.open.shift());
@@ -132,9 +132,9 @@ export class Mesh {
   }
 
   /**
-   * Whether the replica has all that the authors of what it has had seen. Until then an element that
-   * was moved may show before it was made, which the model, knowing no moves, cannot follow.
-   * And a range or a floor may act ahead of its commit. Real nodes treat such a state as a gap.
+   * Whether the replica has every commit that its commits depend on. Until then, a moved element
+   * may show before its insertion, which the model cannot follow, and a range or a floor may act
+   * ahead of its commit. Real nodes treat such a state as a gap.
    */
   #isComplete({ has }: Replica): boolean {
     if (!this.#isCausal && this.removalsMax === 0) return true;

@@ -5,8 +5,8 @@
 import type { ModelScalar, Tree } from "./laws.suite.js";
 
 /**
- * What was done to objects of a list in one request. A new object in place of a removed one counts as
- * an edit of it, which the model cannot tell: so no request does both to one list.
+ * What one request did to the objects in a list. A new object in place of a removed one counts as
+ * an edit, which the model cannot tell. So no request both inserts and removes objects in one list.
  */
 const touched = new WeakMap<Tree, "inserted" | "removed">();
 
@@ -30,11 +30,11 @@ export interface Request {
   readonly live: Live;
   /** Whether there was a list `items` when the request began. */
   readonly hadItems: boolean;
-  /** Names new list elements, and makes them tell apart. */
+  /** Returns a unique name for a new list element. */
   readonly nextUid: () => string;
 }
 
-/** Attribute names; some would be trouble if they were code. */
+/** Attribute names, including some that need escaping or are special in JavaScript. */
 const NAMES = ["a", "b", "__proto__", "", "x/y~@z"];
 const SCALARS: readonly ModelScalar[] = [0, 1, "a", "\ud83d\ude00 \u00e9", null, true];
 
