@@ -1,7 +1,10 @@
 /** The sizes of the sidecar's own caches, which shrink in a small process as the node's limits do. */
 import { processMemory } from "session-mesh/records";
 
-/** With this much, the caches have their full sizes, together about 200 MB. */
+/**
+ * In a process with this much heap and memory, the caches have their full sizes, about 200 MB in
+ * all.
+ */
 const HEAP_BYTES = 1024 ** 3;
 const TOTAL_BYTES = 2 * 1024 ** 3;
 

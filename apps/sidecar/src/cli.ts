@@ -1,5 +1,5 @@
 /**
- * The verbs of the binary `session-mesh`, and how it ends.
+ * The verbs of the binary `session-mesh`, and its exit codes.
  *
  * It uses commander, which derives a verb's help from its flags and has no dependencies. `serve`
  * exits with 0 or 1 as P7 describes. Exit code 78 means a wrong configuration or damaged storage,
@@ -120,7 +120,7 @@ function fail(error: unknown): void {
     process.exitCode = WRONG_CONFIGURATION;
     return;
   }
-  // Its help or its complaint was printed already.
+  // Commander has already printed its help or its error.
   if (error instanceof CommanderError) {
     process.exitCode =
       error.exitCode === 0 || error.code === "commander.help" ? 0 : WRONG_CONFIGURATION;

@@ -1,4 +1,4 @@
-/** What a door shows among the node's metrics. */
+/** The metrics of the Redis and memcached ports. */
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { SocketDoor } from "./door.js";
 

@@ -41,7 +41,7 @@ export type DoorAddress =
 export interface DoorBounds {
   readonly clientsMax: number;
   readonly clientsBytesMax: number;
-  /** Without it, a new connection may stay silent. */
+  /** How long a handshake may take. Without this bound, a new connection may stay silent. */
   readonly handshakeDeadlineMs?: number;
   readonly frameDeadlineMs: number;
 }
@@ -79,7 +79,7 @@ export abstract class SocketDoor<
   readonly clients: Map<number, Connection> = new Map();
   /** The first TCP port; 0 without one. */
   port = 0;
-  /** What a client beyond `clientsMax` is told. */
+  /** The reply to a client beyond `clientsMax`. */
   protected abstract readonly fullReply: string;
   readonly #servers: Server[] = [];
   #sweeper: NodeJS.Timeout | undefined;

@@ -12,7 +12,9 @@ const BACKSLASH = 92;
 const CARET = 94;
 const DASH = 45;
 
-/** Whether the whole text matches. Bytes are compared as they are; for other cases fold both before. */
+/**
+ * Whether the whole text matches. It is case-sensitive; to ignore case, fold both arguments first.
+ */
 export function matchesGlob(pattern: Uint8Array, text: Uint8Array): boolean {
   let at = 0;
   let patternAt = 0;
@@ -48,7 +50,7 @@ function matchOne(pattern: Uint8Array, at: number, byte: number): number {
   return first === byte ? at + 1 : -1;
 }
 
-/** One byte against `a-z]`; a class that is not closed ends with the pattern. */
+/** Matches one byte against a class such as `a-z]`. An unclosed class ends with the pattern. */
 function matchClass(pattern: Uint8Array, start: number, byte: number): number {
   const isNegated = pattern[start] === CARET;
   let at = isNegated ? start + 1 : start;

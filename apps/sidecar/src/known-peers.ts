@@ -13,7 +13,7 @@ import { originOf } from "./setup/origin.js";
 
 const LOOK_MS = 1_000;
 
-/** How old the time of a linked peer may get in the file. */
+/** How often the file's time for a linked peer is refreshed. */
 const REFRESH_MS = 3_600_000;
 
 /** A peer is dropped once this node has been linked to others for this long without it. */
@@ -36,7 +36,9 @@ export function knownPeersOf(config: Config, log: (line: string) => void): Known
   return new KnownPeers(config.peersFile, log);
 }
 
-/** Undefined wherever {@link knownPeersOf} is: such a sidecar may come and go. */
+/**
+ * Undefined whenever {@link knownPeersOf} is, because such a sidecar does not count as a machine.
+ */
 export function machinesFileOf(
   config: Config,
   log: (line: string) => void,

@@ -12,7 +12,7 @@ export function isLoopbackHost(host: string): boolean {
   return /^(.+\.)?localhost$/i.test(host);
 }
 
-/** The same of `host:port`, with or without a scheme, as seeds are written. */
+/** Like `isLoopbackHost`, for a seed written as `host:port`, with or without a scheme. */
 export function isLoopbackAddress(address: string): boolean {
   const text = address.replace(/^dns:(?!\/\/)/i, "");
   const url = /^[a-z+.-]+:\/\//i.test(text) ? text : `ws://${text}`;

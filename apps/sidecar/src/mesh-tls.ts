@@ -1,4 +1,4 @@
-/** TLS between nodes from files: what the mesh listens and dials with. */
+/** Reads the files for TLS between nodes. */
 import { readFileSync } from "node:fs";
 import type { DialTls, ListenTls } from "session-mesh";
 import type { TlsFiles } from "./config/config.js";

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { logLine } from "session-mesh/records";
 
-/** Files beside connections: the mesh's links, storage, logs. */
+/** The descriptors that are needed beside clients: the mesh's links, storage and logs. */
 const OTHERS = 512;
 
 /** The kernel's list of this process's limits, or undefined if it cannot be read. */
@@ -18,7 +18,9 @@ export function readLimits(): string | undefined {
   }
 }
 
-/** What is to be said of `clientsMax`, from the text of `/proc/self/limits`; undefined if nothing. */
+/**
+ * A warning if the limits in `/proc/self/limits` are too low for `clientsMax`; otherwise undefined.
+ */
 export function openFilesWarning(
   clientsMax: number,
   limits: string | undefined,

@@ -33,7 +33,9 @@ export type Reply =
   /** Text for people; RESP2: a bulk string. */
   | { readonly kind: "verbatim"; readonly text: string };
 
-/** Why Redis would not have sent an error: it has no such bound, or it may know that command. */
+/**
+ * Why a command that Redis would run is refused: it exceeds a bound of ours, or is unknown here.
+ */
 type Refusal = "bound" | { readonly unknown: string };
 
 /** The protocol of a connection: 2 until HELLO asks for another. */

@@ -1,4 +1,6 @@
-/** `session-mesh serve`: a mesh node with its front doors, until it is told to go. */
+/**
+ * `session-mesh serve`: runs a mesh node with its Redis and memcached ports until it is stopped.
+ */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import {
@@ -27,7 +29,9 @@ import { openStorage } from "./storage.js";
 import { notifyWhenReady } from "./systemd.js";
 import { warmUp } from "./warm-up.js";
 
-/** Where a node that serves is found; `serve` prints it as one line of JSON once all doors are open. */
+/**
+ * The addresses of a running node. `serve` prints them as one line of JSON once all ports are open.
+ */
 export interface ServingPlaces {
   readonly node: string;
   /** Where peers dial it. */
@@ -38,15 +42,17 @@ export interface ServingPlaces {
   readonly admin?: string;
 }
 
-/** Redis takes larger values than an app server keeps in a session. */
+/**
+ * The sidecar's limit for a value. Redis clients store larger values than apps keep in a session.
+ */
 const VALUE_BYTES_MAX = 8_388_608;
 
-/** What stops a door, a port and a mesh again, the last opened first. */
+/** Closes a port or the mesh. Closers run in the reverse order of opening. */
 type Closer = () => Promise<unknown>;
 
 /**
- * Opens everything; leaves on SIGTERM and SIGINT as P7 says, with `process.exit`. Rejects where a door
- * cannot be opened, with what was opened before closed again.
+ * Opens the node and its ports. On SIGTERM or SIGINT, it drains and exits (P7). If a port cannot be
+ * opened, it closes everything again and rejects.
  */
 export async function serve(config: Config, log: (line: string) => void): Promise<ServingPlaces> {
   const opened: Closer[] = [];
@@ -140,7 +146,7 @@ function together(doors: readonly Door[]): Door {
 
 function failureLogger(mesh: Mesh, log: (line: string) => void): SocketDoor["onFailure"] {
   return (failure, commandName) => {
-    // A write may wait for peers that do not answer for longer than this node can stay.
+    // A write may still wait for silent peers when the node closes, which is no fault.
     if (failure instanceof MeshError && failure.code === "closed") return;
     const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
     const line = logLine("SM_COMMAND_FAILED", { command: commandName });

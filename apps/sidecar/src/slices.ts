@@ -8,10 +8,10 @@ import type { Millis } from "session-mesh";
 /** How long work may keep others waiting at a time. */
 const SLICE_MS: Millis = 8;
 
-/** Work that gives a `T` in the end. */
+/** Work in steps that finally returns a `T`. */
 export type Steps<T> = Generator<Promise<unknown> | undefined, T>;
 
-/** Does work at once where it is short, else a slice now and the rest in the turns to come. */
+/** Runs the first slice at once. If the work is not done by then, the rest runs in later turns. */
 export function inSlices<T>(steps: Steps<T>): T | Promise<T> {
   const step = doSlice(steps);
   if (step.done) return step.value;
@@ -23,7 +23,7 @@ export function inSlices<T>(steps: Steps<T>): T | Promise<T> {
 
 interface Job<T> {
   readonly steps: Steps<T>;
-  /** What its first slice ended with. */
+  /** The promise that the job's first slice yielded, if any. */
   readonly awaited: Promise<unknown> | undefined;
   isTakenOver: boolean;
 }
@@ -54,7 +54,7 @@ export function sliceEndMs(): Millis {
 
 const waiting: (() => void)[] = [];
 
-/** Resolves when it is the caller's turn to go on with long work. */
+/** Resolves when it is the caller's turn to continue its long work. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     waiting.push(resolve);

@@ -1,11 +1,8 @@
-/**
- * Listening on a unix socket: its file has its mode from the first moment on, and one that a dead
- * process left behind is no obstacle.
- */
+/** Listens on a Unix socket. Its file never has too open a mode, and a stale file is replaced. */
 import { chmodSync, existsSync, statSync, unlinkSync } from "node:fs";
 import { connect, type ListenOptions, type Server } from "node:net";
 
-/** Listens. Rejects where it cannot be, with node's error. */
+/** Listens, or rejects with Node's error. */
 export function bind(server: Server, options: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);

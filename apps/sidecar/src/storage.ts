@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { SessionStorage } from "session-mesh";
 import { configError } from "./config/config-error.js";
 
-/** Installs where this package is, from wherever it is called. */
+/** The command that installs `lmdb` beside this package, from any working directory. */
 const [place, ...within] = fileURLToPath(import.meta.url).split(`${sep}node_modules${sep}`);
 const INSTALL = `npm install ${within.length > 0 ? `--prefix ${place} ` : ""}lmdb`;
 

@@ -1,6 +1,4 @@
-/**
- * The verb `tomcat-jar`: puts the jars that keep Tomcat's sessions in the mesh where they are wanted.
- */
+/** The verb `tomcat-jar`, which writes the jars of Tomcat's session manager to a directory. */
 import { placeJars, TomcatJarError } from "@session-mesh/tomcat";
 import { Command } from "commander";
 

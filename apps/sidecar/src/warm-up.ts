@@ -44,7 +44,8 @@ type Client = (...args: string[]) => Promise<string>;
 async function writeSessions(clients: Client[], isNeeded: () => boolean): Promise<number> {
   let storedCount = 0;
   for (let i = 0; i < WARM_UP_SESSIONS && isNeeded(); i++) {
-    // The nodes take turns. V8 would tie its code to the closures of a single writer.
+    // The nodes take turns, because V8 would otherwise optimize for the closures of a single
+    // writer.
     const call = clients[i % clients.length] as Client;
     const key = `sess:${i}`;
     if ((await call("SET", key, '{"views":1}', "EX", "1800")) === "+OK\r\n") storedCount += 1;

@@ -71,7 +71,10 @@ interface Reading {
   warn(line: string): void;
 }
 
-/** Valid JSON that may not mean what it says: a key that stands twice, and `100.000`. */
+/**
+ * Warns of valid JSON that may not mean what was intended: a repeated key, or a number like
+ * `100.000`.
+ */
 function warnOfDoubts(node: Node, path: readonly string[], reading: Reading): void {
   const { file, text, warn } = reading;
   const placeOf = ({ offset }: Node): string => `${file}:${positionOf(text, offset)}`;

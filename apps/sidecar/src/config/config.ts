@@ -14,7 +14,7 @@ export interface TlsFiles {
   readonly servername?: string | undefined;
 }
 
-/** How this node is set up. Secrets that came from files are in their own keys by now. */
+/** This node's configuration. Secrets from files have already been read into their own keys. */
 export interface Config {
   readonly node?: string | undefined;
   readonly cluster: string;

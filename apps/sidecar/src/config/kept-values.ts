@@ -7,7 +7,7 @@ import { logLine } from "session-mesh/records";
 import type { Config } from "./config.js";
 import { bare } from "./written-text.js";
 
-/** The keys that are not tidied when they are read. */
+/** The keys whose values are used exactly as written. */
 export const KEPT_AS_WRITTEN: readonly string[] = [
   "node",
   "cluster",

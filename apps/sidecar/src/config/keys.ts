@@ -1,6 +1,6 @@
 /**
- * The keys of the configuration, one by one: what each is called in a file, as a flag and as a
- * variable, found by walking the schema.
+ * Lists the keys of the configuration by walking the schema. Each has a name in the file, a flag
+ * and a variable.
  */
 import { withoutUnit } from "session-mesh/records";
 import { z } from "zod";
@@ -20,7 +20,7 @@ export interface ConfigKey {
   readonly isSecret: boolean;
   /** The value that applies if none is given. Undefined means that there is no default. */
   readonly defaultValue: unknown;
-  /** The value that a text of a flag or variable stands for; the schema judges it. */
+  /** Parses the text of a flag or a variable. The schema validates the result. */
   fromText(text: string): unknown;
   /** Normalizes a value from any source: its blanks, its letter case and its unit. */
   meant(value: unknown): unknown;

@@ -12,7 +12,9 @@ import { DEFAULT_REDIS_SETTINGS } from "../resp/redis-settings.js";
 import type { Config } from "./config.js";
 import { listenSchema } from "./listen.js";
 
-/** What is known of a key beyond its shape. (No interface: zod takes any record for it.) */
+/**
+ * A key's description and notes. It is a type, because zod needs a record and no interface is one.
+ */
 export type KeyNotes = {
   readonly description: string;
   /** Not to be given on the command line, where every user of the machine can read it. */
@@ -45,7 +47,9 @@ const checkOf =
   (given) =>
     optionProblem(option, name === undefined ? given : { [name]: given });
 
-/** A value that the library judges. `shape` only says how to read it from a flag or a variable. */
+/**
+ * A value that the library validates. `shape` only says how to read it from a flag or a variable.
+ */
 function checked<Shape extends z.ZodType>(
   shape: (params: { error: (issue: { input?: unknown }) => string | undefined }) => Shape,
   check: Check,
@@ -315,7 +319,7 @@ const drain = object({
     ),
 });
 
-/** The configuration: what it must be. */
+/** The schema of the configuration. */
 export const configSchema: z.ZodType<Config> = object({
   node: checkedText(checkOf("node"))
     .optional()

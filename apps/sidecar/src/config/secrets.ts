@@ -40,7 +40,7 @@ export function readSecrets(
     redis: { ...redis, password: meantPassword, otherPasswords },
     admin: admin && {
       ...admin,
-      // A header cannot carry blanks. The admin server refuses a token that has them within.
+      // A header cannot carry blanks, so the admin server refuses a token that contains them.
       token: token && (oneOrList(spellings(token).filter(isBearer)) ?? token),
     },
   };
@@ -109,7 +109,8 @@ function readLines(key: string, file: string): string[] {
   const linesOf = (text: string): string[] => text.split(/\r?\n/).filter(Boolean);
   const written = linesOf(bytes.toString());
   const isUtf16 = /^(fffe|feff)/.test(bytes.toString("hex", 0, 2));
-  // Without a line end, UTF-16 has always passed as UTF-8, and nodes may run with those keys.
+  // A UTF-16 file without a line end has always been read as UTF-8, and nodes may run with those
+  // keys.
   const isInUse = written.length === 1 && (key === "idKey" || key === "secret");
   if (!isUtf16 || (isInUse && key === "idKey")) return written;
   return [...(isInUse ? written : []), ...linesOf(decodeText(bytes))];

@@ -43,14 +43,14 @@ export interface ExclusiveCommand<R> {
   runUndecided?(): Outcome<R>;
 }
 
-/** What a message needs beside a command or its reply. */
+/** The space that a message needs in addition to its command or reply. */
 const FRAMING_BYTES = 1_024;
 
 /** How many claimed keys are remembered, and how long their names may be. */
 const CLAIMED_MAX = 16_384;
 const CLAIMED_NAME_BYTES_MAX = 512;
 
-/** How many keys of one command are with their deciders at a time. */
+/** How many keys of one command are sent to their deciders at a time. */
 export const AT_ONCE_MAX = 256;
 
 const error = (text: string): Failure => ({ kind: "error", text });
@@ -64,7 +64,7 @@ const TOO_LARGE: Failure = {
   text: "ERR an exclusive command or its reply is above `limits.frameBytesMax`; send less, or raise it",
   refusal: "bound",
 };
-/** Also the answer of a sidecar that lacks the door, so this text must stay as it is. */
+/** An older sidecar that lacks the door sends this same text, so it must not change. */
 const BROKEN = error("ERR internal error, see the log of session-mesh on the other machines");
 
 export class ExclusiveCommands {
@@ -135,7 +135,7 @@ export class ExclusiveCommands {
   }
 
   /**
-   * Resolves when this node and the deciders of these keys have all that the other has now, or a
+   * Resolves when this node and the deciders of these keys have each other's current changes, or a
    * decider is silent. Undefined if there is nothing to wait for.
    */
   syncWithDeciders(ids: readonly KeyId[]): Promise<unknown> | undefined {
@@ -158,9 +158,9 @@ export class ExclusiveCommands {
   }
 
   /**
-   * Runs a deletion of keys that may be locks. Their deciders first get all that the holder has
-   * written, through whichever node, and the reply waits until they know that the locks are free.
-   * The deletion itself runs here, so that a logout does not fail with a decider (P3).
+   * Runs a deletion of keys that may be locks. Their deciders first get everything that the lock's
+   * holder has written on any node, and the reply waits until they know that the locks are free.
+   * The deletion itself runs here, so that a logout does not fail if a decider is down (P3).
    */
   releasing<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
     const announce = (done: Done<R>): Done<R> => {
@@ -188,7 +188,7 @@ export class ExclusiveCommands {
       const [door, ...parts] = this.#sealed.open(command);
       reply = (await this.#doors.get(String(door))?.(parts)) ?? BROKEN;
     } catch {
-      // The door has logged it.
+      // The door has already logged the failure.
     }
     const answer = this.#sealed.seal(partsOf(reply));
     return this.#fits(answer) ? answer : this.#sealed.seal(partsOf(TOO_LARGE));

@@ -13,7 +13,7 @@ const LENGTH_BYTES = 4;
 
 export class SealedParts {
   readonly #key: Uint8Array;
-  /** Counts up from a random start. */
+  /** The IV, which counts up from a random start. */
   readonly #iv = randomFillSync(Buffer.alloc(IV_BYTES));
 
   constructor(records: SessionRecords) {

@@ -15,11 +15,14 @@ const FILL_MAX = 0.75;
 const SAMPLE_SIZE = 16;
 const EVICTED_OF_SAMPLE = 4;
 
-/** How many sessions a write looks at, and how many one that would be refused. 10 µs each. */
+/**
+ * How many sessions a write checks, and how many if it would otherwise be refused. Each takes 10
+ * µs.
+ */
 const CHECKS_PER_WRITE = 64;
 const CHECKS_PER_REFUSAL = 10_000;
 
-/** After a search of all sessions in vain, the pause is ten times as long as the search. */
+/** After a search of all sessions finds nothing, the pause is ten times as long as the search. */
 const PAUSE_MS_PER_CHECK: Millis = 0.1;
 
 /** A live key that a session holds. */
@@ -44,7 +47,7 @@ export class Eviction {
   /** What is left of the partition that is being searched. */
   #sessions: SessionId[] = [];
   #partition = 0;
-  /** The search since the last key that it found. */
+  /** How far the search has gone since it last found a key. */
   #inVain = { partitions: 0, checks: 0 };
   #pausedUntilMs: Millis = 0;
 
@@ -93,7 +96,7 @@ export class Eviction {
     return [...sample.values()];
   }
 
-  /** The sessions in turn. Undefined after a whole round without a key of the cache. */
+  /** The next session to check. Undefined after a whole round that found no key of the cache. */
   #next(): SessionId | undefined {
     while (this.#sessions.length === 0) {
       if (this.#inVain.partitions++ > PARTITION_COUNT) {

@@ -52,7 +52,7 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   const { atMs } = expiry;
   const ttlMs = Math.max(1, expiry.ttlMs);
   const stepMs = Math.min(STEP_MS_MAX, Math.floor(ttlMs / STEPS_PER_TTL));
-  // The envelope rounds a use by steps of its own, so it can expire before the exact end.
+  // The envelope rounds its last use in steps of its own, so it can expire before the exact end.
   const isSaid = copy?.idleMs === ttlMs && Math.min(endMs ?? 0, copy.expiresAtMs) >= atMs;
   if (expiry.isAtLeast === true) return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
   if (!copy || endMs === undefined) return endAt(atMs, ttlMs);

@@ -15,7 +15,7 @@ import type { Millis, SessionId } from "session-mesh";
 import type { Reader, SessionRecords } from "session-mesh/records";
 import { type KeyId, rawIdOf } from "./key.js";
 
-/** How the session of a key is opened. Its content is read apart. */
+/** How the session of a key is opened. Its content is read separately. */
 export const KEY_READER: Reader = { depth: "envelope", isKey: true };
 
 /** The `n`th session of a key in a window. */
@@ -53,8 +53,8 @@ export class Instances {
   }
 
   /**
-   * Opens the current instance of each window with the peers' answers. Resolves with whether core
-   * knows of each that it exists or not (P9). `bornAtMs` is when the key's name was made.
+   * Opens the current instance of each window with the peers' answers. Resolves with whether it is
+   * certain for each that it exists or does not (P9). `bornAtMs` is when the key's name was made.
    */
   async open(windows: readonly number[], bornAtMs?: Millis): Promise<boolean> {
     const reader = { ...KEY_READER, bornAtMs };

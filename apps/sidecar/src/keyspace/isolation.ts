@@ -12,12 +12,15 @@ import type { Millis, SessionId } from "session-mesh";
 import type { SessionRecords } from "session-mesh/records";
 import type { Steps } from "../slices.js";
 
-/** For all transactions in one turn of the event loop. Peers allow a heartbeat to be 1 s late. */
+/**
+ * How long all transactions together may run without a pause. Peers allow a heartbeat to be 1 s
+ * late.
+ */
 const UNPAUSED_MS_MAX: Millis = 250;
 
 interface Run<T = unknown> {
   readonly work: Steps<T>;
-  /** Time stands still, so that no key expires between two commands. */
+  /** The transaction's fixed time, so that no key expires between two of its commands. */
   readonly nowMs: Millis;
   /** The sessions that it has used. */
   readonly sessions: Set<SessionId>;

@@ -71,8 +71,9 @@ export interface Validity {
 }
 
 /**
- * `session` is for MESH.*, which takes an expired copy rather than none and waits for no
- * reservation. Its ids are not used again, so it needs no generations. `glance` reads no content.
+ * How a key is read. `key` is for Redis commands. `session` is for MESH.* commands: it accepts an
+ * expired copy, waits for no reservation, and needs no generations because its ids are not reused.
+ * `glance` reads no content.
  */
 export type Mode = "key" | "session" | "glance";
 
@@ -145,7 +146,7 @@ export class KeySession {
     return this.#lastCopy;
   }
 
-  /** Like `copy`, but also the proof of a deletion. */
+  /** Like `copy`, but includes a session that only records a deletion. */
   get record(): Copy | undefined {
     if (this.#isOutdated) this.#refresh();
     return this.#lastRecord;
@@ -192,7 +193,7 @@ export class KeySession {
     // A nearly full node records every read too, to choose the keys that may use its reserve.
     if (this.#mode === "key" && this.keys.reserve.isNear) return undefined;
     const newer = this.entry.instances.last(window).session;
-    // A live instance hides the window before it.
+    // While this instance is live, the one in the previous window cannot show.
     const older = this.isLive ? this.session : this.entry.instances.last(window - 1).session;
     return { sessions: [newer, older], untilMs };
   }
@@ -241,8 +242,8 @@ export class KeySession {
   }
 
   /**
-   * Core never forgets a tombstone early that ends on a whole minute, because stored keys of
-   * version 0.5 are numbered by those. New sessions need no such exception.
+   * When a window's sessions end. It is 1 ms short of a whole minute, because core never forgets a
+   * tombstone early that ends on one. Only the keys that version 0.5 stored need that exception.
    */
   #absoluteEndOf(window: number): Millis {
     return (window + 2) * this.keys.lifetimeMs - 1;
@@ -267,7 +268,9 @@ export class KeySession {
     return !this.read(this.keys.nowMs()).mayLiveOn || this.askOnce();
   }
 
-  /** Takes a key without a copy here for absent if the node is up to date. Returns whether it did. */
+  /**
+   * If the node is up to date, treats a key without a local copy as absent. Returns whether it did.
+   */
   trustMiss(): boolean {
     return (this.#isMissTrusted = !this.#lastCopy && this.keys.records.isCaughtUp);
   }
@@ -343,7 +346,10 @@ export class KeySession {
     return !this.isLive && (this.#mode === "key" || this.record?.hasGenerations === true);
   }
 
-  /** `stated-never` is a client's wish, and `never` only the default of a new key. */
+  /**
+   * As `wish`, `stated-never` means that the client asked for no expiry. `never` is only a new
+   * key's default.
+   */
   protected commit(
     operations: readonly Operation[],
     wish: Expiry | "stated-never",
@@ -374,7 +380,7 @@ export class KeySession {
       commit.birth = { ...commit.birth, isStandIn: true, hasEnded: record !== undefined };
     }
     const { eviction, records } = this.keys;
-    // Eviction comes first, so that the node reports only what it does refuse.
+    // Evict first, so that the node reports a refusal only if the write really fails.
     if (isWrite && !isShrinking) eviction.beforeWrite(id);
     const result = records.commit(session, commit);
     if (result.status === "full") {

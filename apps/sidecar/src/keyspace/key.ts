@@ -20,7 +20,7 @@ export type Field = [name: string, value: Uint8Array];
 
 export const NO_VALUE: Uint8Array = new Uint8Array(0);
 
-/** When a key ends: as before, never, or at a time. */
+/** A key's new expiry: unchanged, never, or at a given time. */
 export type Expiry = "keep" | "never" | End;
 
 /** A time at which a key ends. */
@@ -47,7 +47,10 @@ export interface Key {
   readonly nowMs: Millis;
   /** The bytes of a string, not to be changed; undefined for anything else. */
   readonly bytes: Uint8Array | undefined;
-  /** What was stored with a string. It always belongs to the write whose value is visible. */
+  /**
+   * The metadata that was stored with a string. It always belongs to the write whose value is
+   * visible.
+   */
   readonly tag: Uint8Array | undefined;
   /** Identifies the latest write to the value. */
   readonly lastWrite: string;
@@ -61,7 +64,9 @@ export interface Key {
   noteRead(): void;
   /** Records why the next write creates the key, so that a full node may let it use its reserve. */
   notePurpose(purpose: Purpose): void;
-  /** Makes it a string, whatever it was. With a tag, an equal value is written too. */
+  /**
+   * Sets the key to a string, whatever its type was. With a tag, an unchanged value is written too.
+   */
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void;
   /** Sets hash fields, and returns how many are new. */
   setFields(fields: ReadonlyMap<string, Uint8Array>): number;
@@ -76,7 +81,7 @@ export interface Key {
   deleteFields(names: readonly string[]): number;
   /** Adds to the integer in the string, or in `field`, which the caller has read as `from`. */
   add(by: bigint, from: bigint, field?: string): void;
-  /** Changes when it ends. */
+  /** Changes the key's expiry. */
   expire(expiry: Expiry): void;
   /** Removes the key, and returns whether it existed. */
   remove(): boolean;

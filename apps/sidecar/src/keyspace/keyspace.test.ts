@@ -1,4 +1,4 @@
-/** What two sidecars make of the same keys: what is seen where, and what stays destroyed. */
+/** Two sidecars with the same keys: what each one shows, and what stays destroyed. */
 import { describe, expect, test, vi } from "vitest";
 import { createRig } from "./model/rig.suite.js";
 

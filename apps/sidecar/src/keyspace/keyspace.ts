@@ -80,8 +80,8 @@ export interface Client {
 }
 
 /**
- * A command that `overwrites` a key without reading it need not ask the peers for a missing key: they
- * confirm their own writes only once this node has them.
+ * A command that `overwrites` a key without reading it need not ask the peers for a missing key,
+ * because peers confirm their own writes only once this node has them.
  */
 type Access = "reads" | "overwrites";
 
@@ -205,8 +205,7 @@ export class Keyspace {
   }
 
   /**
-   * How long the key of the last call of `one` stays unchanged. Only valid if that call did not
-   * wait.
+   * How long the key of the last `one` call may be cached. Valid only if that call did not wait.
    */
   get lastValidity(): Validity | undefined {
     return this.#lastKey instanceof MeshKey ? this.#lastKey.validity : undefined;
@@ -234,7 +233,7 @@ export class Keyspace {
     return this.manyIn(ids, run, clientId);
   }
 
-  /** {@link Keyspace.many} for keys of several databases; one named twice is one key. */
+  /** {@link Keyspace.many} for keys of several databases. A key that is named twice counts once. */
   manyIn<R extends AnyReply>(
     ids: readonly KeyId[],
     run: (keys: readonly Key[]) => R,
@@ -383,7 +382,7 @@ export class Keyspace {
     return { ids, distinct, settled };
   }
 
-  /** Removes every key of a database, or of all of Redis', that is held here. */
+  /** Removes all keys that this node holds in one database, or in all Redis databases. */
   flush<R extends AnyReply>(db: number | undefined, done: R): Outcome<R> {
     return inSlices(this.#runSteps(this.#flush(db, done)));
   }
@@ -393,7 +392,7 @@ export class Keyspace {
     return done;
   }
 
-  /** Visits the keys of a database, or of all of Redis', and returns their number. */
+  /** Visits the keys of one database, or of all Redis databases, and returns their number. */
   *walk(db: number | undefined, visit?: (id: KeyId) => void): Steps<number> {
     let count = 0;
     for (let step = 0; step < SCAN_STEPS; step++) count += yield* this.scan(db, step, visit);

@@ -1,4 +1,4 @@
-/** What two sidecars that wrote at the same time agree on, law by law. */
+/** How two sidecars merge concurrent writes, for each merge rule. */
 import { describe, expect, test, vi } from "vitest";
 import { type Client, createRig, type Rig } from "./model/rig.suite.js";
 
@@ -13,7 +13,7 @@ async function pair(options: Parameters<typeof createRig>[1] = {}): Promise<Pair
   return { rig, a: rig.client(0), b: rig.client(1) };
 }
 
-/** Both answer a question alike, and with this. */
+/** Asserts that both sidecars give the expected reply. */
 async function both({ a, b }: Pair, ...args: readonly (string | number)[]) {
   return {
     are: (expected: unknown) =>
@@ -23,7 +23,7 @@ async function both({ a, b }: Pair, ...args: readonly (string | number)[]) {
   };
 }
 
-/** Lets each side write what the other does not hear of, one a little later than the other; and meet. */
+/** Cuts the sidecars apart, runs the writes one shortly after another, and heals the cut. */
 async function apart({ rig }: Pair, ...writes: readonly (() => unknown)[]): Promise<void> {
   await rig.cut();
   for (const write of writes) {

@@ -44,7 +44,9 @@ function cellOf(register: View | undefined, sums: View | undefined): Cell | unde
   return register || counted ? { register, sum: counted } : undefined;
 }
 
-/** The name of the counter that counts from a register; undefined for one that is no integer. */
+/**
+ * The name of the counter that counts from a register; undefined if the register is not an integer.
+ */
 function baseOf(register: View | undefined): string | undefined {
   const bytes = registerBytes(register);
   if (!bytes) return register ? undefined : "";
@@ -94,7 +96,7 @@ export class RecordContent {
     if (!root) return undefined;
     const { fields } = root;
     const cell = cellOf(fields.get("v"), fields.get("c"));
-    // Most keys are strings, and nothing else.
+    // A fast path, since most keys hold only a string.
     if (cell && fields.size === 1) return new RecordContent(root, cell);
     const order = fields.get("o");
     const parts = order && { order, parts: fields.get("m") };

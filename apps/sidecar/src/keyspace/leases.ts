@@ -51,7 +51,8 @@ export class Leases {
     records.changes.listen((session) => {
       if (this.#leases.size === 0) return;
       if (session !== undefined) return end(this.#leases.get(session));
-      // Another member may lack what all had so far, and responses need version cookies again (P5).
+      // The members have changed. A new one may lack sessions, so responses need version cookies
+      // again (P5).
       for (const lease of this.#leases.values()) end(lease);
       this.#leases.clear();
     });

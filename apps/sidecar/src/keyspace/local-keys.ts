@@ -38,13 +38,13 @@ export class LocalKeys {
     this.#keysMax = keysMax;
   }
 
-  /** Whether a key is one that never leaves this node, by its name. */
+  /** Whether a key's name matches a pattern of local keys. */
   owns(id: KeyId): boolean {
     const name = nameOf(id);
     return this.#patterns.some((pattern) => matchesGlob(pattern, name));
   }
 
-  /** How many there are, those that have ended included. */
+  /** How many local keys are stored, including expired ones. */
   get size(): number {
     return this.#values.size;
   }
@@ -53,7 +53,7 @@ export class LocalKeys {
     return new LocalKey(this, id, nowMs);
   }
 
-  /** The keys that live. */
+  /** The ids of the live keys. */
   *ids(nowMs: Millis): Iterable<KeyId> {
     for (const id of this.#values.keys()) if (this.get(id, nowMs)) yield id;
   }

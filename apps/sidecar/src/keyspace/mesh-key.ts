@@ -172,7 +172,8 @@ export class MeshKey extends KeySession implements Key {
         ? withTag(setBytesOperations(root, result, undefined), this.tag)
         : setFieldOperations(root, field, result);
     const operations = [...this.#clearExpired(), ...(added ?? set())];
-    // A counter gets its lifetime from a later command. A hash may be a session.
+    // A new counter is treated like a lock, since a later command sets its lifetime. A hash is not,
+    // because it may be a session.
     if (field === undefined) this.notePurpose("lock");
     this.#admit(result.length, "never");
     this.commit(operations, this.content ? "keep" : "never");

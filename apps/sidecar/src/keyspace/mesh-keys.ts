@@ -127,7 +127,10 @@ export class MeshKeys implements SharedByKeys {
     return nowMs < Math.min(copy.exactEndMs ?? Infinity, copy.expiresAtMs);
   }
 
-  /** The live key that a session holds, if it is in that database. Undefined means all of Redis'. */
+  /**
+   * The live key that a session holds, if it is in database `db`. Undefined means any Redis
+   * database.
+   */
   keyIn(session: SessionId, db: number | undefined): KeyId | undefined {
     const nowMs = this.nowMs();
     const copy = this.records.get(session, "envelope");

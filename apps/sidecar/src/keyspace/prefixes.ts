@@ -11,7 +11,9 @@ const NEAR_SHARE = 0.8;
 const SAMPLE_SIZE = 400;
 const SHOWN_MAX = 4;
 
-/** A word and a separator. The rest of a name may be a session id, which must not be logged. */
+/**
+ * Matches a word and a separator. The rest of a name may be a session id, which must not be logged.
+ */
 const PREFIX = /^[:\d]{0,4}[A-Za-z][A-Za-z_-]{0,23}[:.|/]/;
 const OTHERS = "other keys";
 

@@ -9,7 +9,7 @@ import type { SessionId } from "session-mesh";
 const CHANGES_MAX = 20_000;
 
 export interface Changes {
-  /** What to pass next time. */
+  /** The cursor to pass to the next call. */
   readonly cursor: string;
   /** Oldest first. Undefined if the changes since the caller's cursor are not known. */
   readonly versions: readonly string[] | undefined;
@@ -17,7 +17,7 @@ export interface Changes {
 
 export class RecentChanges {
   readonly #versionOf: (session: SessionId) => string;
-  /** Changed since the last call. Undefined while no server asks. */
+  /** The sessions that changed since the last call. Undefined while no server asks. */
   #changed: Set<SessionId> | undefined;
   #versions: string[] = [];
   /** Names a series of changes without gaps. */

@@ -3,8 +3,8 @@ import type { Steps } from "../slices.js";
 import type { KeyId } from "./key.js";
 
 /**
- * Open work, which contains a script, can ask for further keys while it holds some. Only one client
- * has open work at a time, so two never wait for each other.
+ * Work is `open` if it contains a script, which can ask for further keys while it holds some. Only
+ * one client has open work at a time, so two never wait for each other.
  */
 export type Scope = "fixed" | "open";
 

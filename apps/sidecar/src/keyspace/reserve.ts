@@ -2,25 +2,31 @@
  * Decides which new keys may use the reserve of a full node (P14). The reserve is for users who
  * already have a session.
  *
- * The Redis protocol does not say whom a key serves, and PHP even connects again to change an id. So
- * this goes by what the whole node has just seen. A wrong guess only lets a new visitor in.
+ * The Redis protocol does not say whom a key serves, and PHP even connects again to change an id.
+ * So the decision rests on the node's recent reads and deletions. A wrong guess only lets a new
+ * visitor in.
  */
 import type { Bytes, Millis } from "session-mesh";
 import type { SessionRecords } from "session-mesh/records";
 import type { KeyId, Purpose } from "./key.js";
 
-/** Below this share of its limits, a node remembers nothing. */
+/** Below this share of its limits, a node does not track reads and deletions. */
 const FILL_MIN = 0.95;
 
 /** A key within both bounds is a lock or a counter, and soon frees its space. */
 const BRIEF_BYTES_MAX: Bytes = 256;
 const BRIEF_MS_MAX: Millis = 300_000;
 
-/** How long after a session was read or deleted its successor may come, and for how many. */
+/**
+ * How long after a session was read or deleted its successor may come, and how many are awaited.
+ */
 const AWAITED_MS: Millis = 60_000;
 const AWAITED_MAX = 1_024;
 
-/** A successor has the beginning of the old value near its own. A shorter one would match by chance. */
+/**
+ * A successor is recognized by containing the start of the old value near its own start. A shorter
+ * start would match by chance.
+ */
 const HEAD_BYTES_MIN: Bytes = 16;
 const HEAD_BYTES_MAX: Bytes = 256;
 const SEARCHED_BYTES_MAX: Bytes = 1_024;
@@ -30,12 +36,12 @@ export interface KeyShape {
   readonly size: Bytes;
   /** Undefined if it never expires. */
   readonly ttlMs: Millis | undefined;
-  /** Of a string. */
+  /** The value, if the key is a string. */
   readonly bytes?: Uint8Array | undefined;
 }
 
 interface Awaited {
-  /** Undefined once the successor has come. */
+  /** The start of the session's value. Undefined once its successor has come. */
   head: Buffer | undefined;
   readonly untilMs: Millis;
 }
@@ -45,7 +51,7 @@ export class Reserve {
   readonly #elapsedMs: () => Millis;
   /** The sessions that were read or deleted, oldest first. */
   readonly #awaited = new Map<KeyId, Awaited>();
-  /** Until when each deleted session leaves its place to any new key, oldest first. */
+  /** Until when any new key may take the place of each deleted session, oldest first. */
   readonly #places = new Map<KeyId, { readonly untilMs: Millis }>();
 
   constructor(records: SessionRecords, elapsedMs: () => Millis) {
@@ -69,12 +75,13 @@ export class Reserve {
   noteDeletion(id: KeyId, key: KeyShape): void {
     const awaited = this.#awaited.get(id);
     if (isBrief(key) || (awaited && !awaited.head)) return;
-    // A visitor may take the place first, so the content is awaited too.
+    // A new visitor may take the freed place first, so the successor is also recognized by its
+    // content.
     this.noteRead(id, key);
     keep(this.#places, id, { untilMs: this.#elapsedMs() + AWAITED_MS });
   }
 
-  /** Whether a new key may use the reserve. A session lets one successor in. */
+  /** Whether a new key may use the reserve. Each read or deleted session admits one successor. */
   admits(key: KeyShape, purpose: Purpose | undefined): boolean {
     if (purpose === "successor" || isBrief(key)) return true;
     if (purpose === "lock" && isBrief({ ...key, ttlMs: key.ttlMs ?? 0 })) return true;

@@ -29,7 +29,10 @@ const COOKIE_PREFIX = "mesh-token";
 /** A new session with this field continues an existing one, as after a login. */
 const FORMER_IDS = "f";
 
-/** `foreign` is `unknown` for an id that the cluster did not make, and that is never adopted. */
+/**
+ * `foreign` is like `unknown`, for an id that the cluster did not make. Such an id is never
+ * adopted.
+ */
 export type LoadStatus = "found" | "absent" | "unknown" | "foreign" | "destroyed" | "expired";
 
 export interface Loaded {
@@ -42,7 +45,9 @@ export interface Loaded {
   readonly fields: readonly [name: string, value: Uint8Array][] | undefined;
   /** The user has seen changes that did not arrive in time. */
   readonly isStale: boolean;
-  /** A response that shows it needs a version cookie: some member may lack a part of it. */
+  /**
+   * Some member may lack a part of the session, so a response that shows it needs a version cookie.
+   */
   readonly isUnshared: boolean;
   readonly version: string;
   /** For how long this version is leased; 0 if it is not. */
@@ -77,7 +82,7 @@ export interface Save {
   readonly beforeMs: Millis;
   /** The response can set no cookie, so the reply waits for all peers. */
   readonly isCookieless: boolean;
-  /** Undefined deletes. */
+  /** The fields to write. An undefined value deletes its field. */
   readonly fields: ReadonlyMap<string, Uint8Array | undefined>;
   readonly versionCookies: ReadonlyMap<string, string>;
 }
@@ -146,7 +151,7 @@ export class Sessions {
     const { rawId, versionCookies } = load;
     const isOwnId = rawId !== undefined && ids.isOwn(rawId);
     const bornAtMs = isOwnId ? ids.bornAtMs(rawId) : undefined;
-    // A key is a series of sessions. The first question finds the current one.
+    // A key can have several sessions over time, so the peers are first asked for the current one.
     let isSettled = key.isLive || (await key.ask(bornAtMs));
     let opened = this.#open(this.#reread(key), versionCookies);
     if (key.isLive && opened.mustAsk) {
@@ -219,8 +224,8 @@ export class Sessions {
   }
 
   /**
-   * Leases a session that all members have, for as long as another load would neither return nor do
-   * anything new. That ends when the idle time has to be renewed (P4).
+   * Leases a session that all members have. The lease lasts until the idle time has to be renewed
+   * (P4), because another load would change nothing before then.
    */
   #lease(key: MeshKey, { lease, versionCookies }: Load | Save): Millis {
     if (!lease) return 0;
@@ -274,7 +279,7 @@ export class Sessions {
   }
 
   /**
-   * Issues version cookies for what a member may lack. If they cannot say it all, waits for all
+   * Issues version cookies for what a member may lack. If they cannot hold it all, waits for all
    * peers.
    */
   async #share(session: SessionId, shown: Shown, save: Save): Promise<readonly TokenCookie[]> {

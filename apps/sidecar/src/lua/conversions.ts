@@ -26,7 +26,7 @@ const TAG = {
 /** Text has one character for each byte. */
 type Content = Uint8Array | string;
 
-/** Counts what does not fit, and writes none of it. */
+/** Writes into a fixed buffer. What does not fit is counted, but not written. */
 class Writer {
   length: Bytes = 0;
   readonly #space: Buffer;

@@ -16,7 +16,7 @@ import type { Script } from "./script-cache.js";
 const WAIT_MS: Millis = 1;
 const START_DEADLINE_MS: Millis = 30_000;
 
-/** With its commands and all waiting, a script may take so many times its deadline. */
+/** Including its commands and all waiting, a script may take this many times its deadline. */
 const DEADLINES_MAX = 12;
 
 /** The thread's program: beside this module if it is compiled, else in the build's output. */
@@ -37,7 +37,7 @@ interface Thread {
   readonly mailbox: Mailbox;
   readonly startedAtMs: Millis;
   isReady?: boolean;
-  /** Why it has ended by itself. */
+  /** The error with which the thread ended, if it did. */
   failure?: Error;
 }
 
@@ -83,7 +83,8 @@ export class Interpreter {
           return input || reply.kind === "error" ? reply : bulk(sha);
         }
         const reply = yield* call(readCall(mailbox.message));
-        // The pause comes first, so that the thread does not compute while nobody measures it.
+        // Pause before replying, so that the thread does not compute while its time is not
+        // measured.
         yield;
         length = writeReply(mailbox.space, reply, report === "call-resp3" ? 3 : 2);
       }

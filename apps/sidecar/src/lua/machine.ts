@@ -24,7 +24,10 @@ const PROBE_BYTES: Bytes = 512 * 1024;
 /** The place of the flag `readonly` in the `Table` of Redis' lobject.h, with 32-bit pointers. */
 const READ_ONLY_OFFSET = 8;
 
-/** A script can catch the error at this number of instructions, so the node bounds time instead. */
+/**
+ * The largest instruction limit. A script could catch that limit's error, so the node bounds time
+ * instead.
+ */
 const FUEL_MAX = 2 ** 32 - 1;
 
 type Address = number;

@@ -8,7 +8,7 @@
  */
 import { WIDE_INTEGERS } from "./wide-integers.js";
 
-/** The node copies and encodes a reply while its other clients wait. */
+/** Replies are bounded, because the node copies and encodes them while its other clients wait. */
 const VALUES_MAX = 262_144;
 const DEPTH_MAX = 128;
 
@@ -20,7 +20,7 @@ export const PRELUDE_CHANGES: readonly string[] = ["_G", "string", "struct", "ma
 
 /** The program of one run. Every run starts from the same memory, so it needs a new seed. */
 export function entryOf(seed: number): string {
-  // As a tail call, it leaves no line that could be taken for one of the script.
+  // A tail call leaves no stack frame whose line could be mistaken for a line of the script.
   return `return redis(${seed})`;
 }
 

@@ -21,7 +21,10 @@ export type Request =
       key: Buffer;
       run(item: Item): Answer;
       refuse: Refusal;
-      /** Without it, the request never runs at the decider of its key. */
+      /**
+       * The original request, for forwarding. Without it, the request never runs at its key's
+       * decider.
+       */
       sent: { readonly effect: Effect; bytes(): readonly Buffer[] } | undefined;
     }
   | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
@@ -30,7 +33,9 @@ export type Request =
   | {
       kind: "answer" | "error" | "quit" | "garbage";
       answer: Answer;
-      /** Memcached might have run it. Without a reason, the command is unknown. */
+      /**
+       * Set if memcached might have run the command. Without a reason, the command is unknown here.
+       */
       refused?: { name: string; reason?: string };
     };
 

@@ -28,7 +28,7 @@ import { textRequests } from "./text.js";
 const PREFETCHED_MAX = 64;
 
 const USAGES_MAX = cacheSize(65_536);
-/** Within the range of a timer. */
+/** The longest delay of a flush, which must fit into a timer. */
 const FLUSH_DELAY_DAYS_MAX = 24;
 
 export interface MemcachedSettings extends DoorBounds {
@@ -77,7 +77,10 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     }
   }
 
-  /** The outcome is OK or an error. What the protocol answers goes to `take`. */
+  /**
+   * Runs a request on its item. The outcome is OK or an error, and the protocol's answer goes to
+   * `take`.
+   */
   runOnItem(client: Client, request: ItemRequest, take: (answer: Answer) => void): Outcome {
     return this.keyspace.one(client, request.key, (key) => {
       take(request.run(new Item(key, request.key, this)));
@@ -305,7 +308,7 @@ class MemcachedConnection {
     return exclusive.run({ door: "memcached", id, effect, runHere, parts, take });
   }
 
-  /** Releases a reply once the keyspace has its verdict, or replaces it with the refusal. */
+  /** Releases a reply once the keyspace has its result, or replaces it with the refusal. */
   #take(outcome: Outcome, slot: Slot, refuse: Refusal): void {
     const takeLater = (pending: Promise<Reply | Deferred>): Promise<void> =>
       pending

@@ -29,9 +29,9 @@ export interface FrameLimits {
 export const UNAUTHENTICATED: FrameLimits = { bulkBytesMax: 16_384, argumentsMax: 10 };
 
 const LINE_BYTES_MAX = 64 * 1024;
-/** What is kept of a command with too many arguments: enough to see what it is. */
+/** How many arguments are kept of a command with too many: enough to identify it. */
 const CUT_ARGUMENTS = 8;
-/** What an argument takes beside its bytes. Measured. */
+/** The measured memory of an argument, without its bytes. */
 const ARGUMENT_BYTES = 107;
 const PEEKED_BYTES_MAX = 256;
 /** `*1\r\n` or `$3\r\n` */
@@ -47,7 +47,7 @@ export class CommandDecoder {
   limits: FrameLimits;
   #bytes: Buffer = EMPTY;
   #at = 0;
-  /** Received after `#bytes`, which could not be finished without them. */
+  /** Chunks that arrived while the command in `#bytes` was incomplete. */
   #later: Buffer[] = [];
   #laterBytes = 0;
   /** How many bytes there must be from `#at` on before it is worth looking again. */
@@ -271,7 +271,10 @@ function isPlain(bytes: Buffer, start: number, end: number): boolean {
   return end - start === 1 || (end > start && bytes[start] !== 48);
 }
 
-/** Tells commands apart without making a string: a name's length and its first three letters. */
+/**
+ * A number that tells commands apart without creating a string: a name's length and first three
+ * letters.
+ */
 export function signatureOf(bytes: Buffer, at: number, length: number): number {
   let signature = length;
   for (let i = at; i < at + 3; i++) signature = (signature << 5) | ((bytes[i] ?? 0) & 31);

@@ -6,7 +6,7 @@ import type { RedisSettings } from "./redis-settings.js";
 
 export type KeyPositions = Pick<Command, "name" | "firstKey" | "lastKey" | "step">;
 
-/** With one key missing, two transactions could deadlock. */
+/** The keys of a command. If one were missing from this list, two transactions could deadlock. */
 export function keyIdsOf(
   command: KeyPositions,
   args: readonly Buffer[],

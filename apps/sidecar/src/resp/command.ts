@@ -28,7 +28,7 @@ export type CommandFlag =
   | "fast"
   | "no_auth";
 
-/** One command; some see more of their connection than the context that all get. */
+/** One command. Some commands need more of their connection than a `CommandContext`. */
 export interface Command<Context extends CommandContext = CommandContext> {
   /** Lower case; a subcommand is named `client|id`. */
   readonly name: string;
@@ -82,7 +82,7 @@ export function container<Context extends CommandContext = CommandContext>(
   return { ...entry, subcommands: new CommandTable(subcommands, [help(name, subcommands)]) };
 }
 
-/** What the error for an unknown subcommand says to try. */
+/** The HELP subcommand, which the error for an unknown subcommand points to. */
 function help<Context extends CommandContext>(
   name: string,
   subcommands: readonly Command<Context>[],
@@ -215,7 +215,8 @@ export function refusalOfName(name: Buffer | undefined): Reply | undefined {
 /** The limits of an authenticated client. */
 export function frameLimitsOf(settings: RedisSettings): FrameLimits {
   const { bulkBytesMax, argumentsMax, keysMax, fieldsMax } = settings;
-  // Beyond, every command is refused: none takes more than two for a key or a field.
+  // A command with more arguments is always refused, since none takes more than two for a key or a
+  // field.
   const argumentsKeptMax = 2 * Math.max(keysMax, fieldsMax) + 3;
   return { bulkBytesMax, argumentsMax, argumentsKeptMax };
 }

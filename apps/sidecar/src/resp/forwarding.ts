@@ -129,7 +129,7 @@ function scriptOf(call: Call, { scripts }: Door): Script | Reply | undefined {
   return name.includes("sha") ? scripts.find(source) : parseScript(source);
 }
 
-/** The decider may never have seen the script. */
+/** Sends a script's text instead of its hash, because the decider may never have seen it. */
 function withScript({ command, args }: Call, script: Script | undefined): Args {
   if (!script) return args;
   const name = Buffer.from(command.name.replace("sha", ""));

@@ -6,7 +6,7 @@ export interface RedisSettings {
   readonly user: string;
   /** The password for AUTH. If it is not set, every client is let in. */
   readonly password?: string;
-  /** The same password as it was written, with its quotes or its line end. */
+  /** Other accepted spellings of the password, such as with its quotes or its line end. */
   readonly otherPasswords?: readonly string[];
   /** How many namespaces SELECT knows. @default 16 */
   readonly databasesMax: number;

@@ -99,7 +99,7 @@ export class ReplyEncoder {
     if (chunks.length > 1) socket.uncork();
   }
 
-  /** The kinds that RESP3 brought. */
+  /** Writes the kinds of reply that were added in RESP3. */
   #writeNewer(reply: Reply, protocol: Protocol): void {
     const isOld = protocol === 2;
     switch (reply.kind) {
@@ -172,7 +172,7 @@ export class ReplyEncoder {
     this.#put(text);
   }
 
-  /** Space must be reserved. */
+  /** Writes text into space that the caller has reserved. */
   #put(text: string): void {
     const slab = this.#slab;
     if (text.length > SHORT_TEXT_MAX) slab.write(text, this.#end, "latin1");

@@ -65,7 +65,7 @@ export function routeOf(
   const ids = named.filter((id) => keyspace.exclusive.isDecided(id, effect));
   const released = named.filter((id) => keyspace.exclusive.mayRelease(id, effect));
   if (ids.length + released.length === 0) return undefined;
-  // A decider has other local keys than this node.
+  // A write that includes local keys stays here, because the decider has other local keys.
   const isPassedWhole = named.length > 1 && effect === "writes";
   return isPassedWhole && named.some((id) => keyspace.isLocal(id))
     ? undefined
@@ -91,7 +91,7 @@ function runDecided(connection: Caller, call: Call, { ids, effect }: Route): Out
   return forward(connection, { id, effect }, call);
 }
 
-/** The other keys go first, since a lock among the decided ones may guard them. */
+/** The undecided keys are deleted first, since a lock among the decided ones may guard them. */
 async function deleteEach(
   connection: Caller,
   call: Call,
@@ -153,7 +153,7 @@ function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Targe
   return id === undefined ? undefined : { id, effect: "writes" };
 }
 
-/** The keys of a transaction that runs here which may be locks that it releases. */
+/** The keys that a local transaction deletes and that may be locks. */
 export function releasedBy({ keyspace }: Caller, { calls, ids }: Content): KeyId[] {
   const deletes = calls.some(({ command, args }) => effectOf(command, args) === "deletes");
   return deletes ? ids.filter((id) => keyspace.exclusive.mayRelease(id, "deletes")) : [];

@@ -52,7 +52,7 @@ export class ScriptRun {
 
   *#isolated(): Steps<Reply | Deferred> {
     const connection = this.#connection;
-    // Time stands still for a script, so that must not include the start of the interpreter.
+    // Start the interpreter first, because time stands still while a script runs.
     yield* connection.door.interpreter.started();
     const ids = this.#input?.keys.map((name) => keyIdOf(connection.db, name)) ?? [];
     return yield* takeOver(connection.keyspace.atomically(connection, ids, this.#run(), "open"));

@@ -85,14 +85,20 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     exclusive.serve("redis transaction", (parts) => decide(this, parts, decideTransaction));
   }
 
-  /** Commands that another sidecar passes on use no more of a connection than a `Caller` has. */
+  /**
+   * Looks up a forwarded command. Such commands use only the parts of a connection that a `Caller`
+   * has.
+   */
   callOf(caller: Caller, args: readonly Buffer[]): Call | Reply {
     const command = this.table.lookUp(args);
     if ("kind" in command) return command;
     return { command, args, run: (given) => command.run(given, caller as Connection) };
   }
 
-  /** Logs the first command of each kind that could be taken for exclusive, and is not. */
+  /**
+   * Logs the first command of each kind that a client may expect to be exclusive, although it is
+   * not.
+   */
   noteNotExclusive(what: string, caller: Caller): void {
     if (this.#notExclusive.has(what)) return;
     this.#notExclusive.add(what);
@@ -198,7 +204,10 @@ export class Connection {
     this.#decoder.limits = value ? frameLimitsOf(this.door.settings) : UNAUTHENTICATED;
   }
 
-  /** A client that needs no password may stay silent: pools connect long before they ask. */
+  /**
+   * A client that needs no password may stay silent, since pools connect long before their first
+   * command.
+   */
   get isWelcome(): boolean {
     return this.#isAuthenticated;
   }
@@ -382,7 +391,7 @@ export class Connection {
   }
 
   #call(found: Command<Connection>, args: readonly Buffer[], route?: Route): Outcome {
-    // Other commands wait within the keyspace.
+    // Commands other than MESH.* wait for reserved keys within the keyspace.
     const isOfSession = found.firstKey === 1 && found.name.startsWith("mesh.");
     const released = isOfSession && this.keyspace.released(this, args[1] as Buffer);
     if (released) return released.then(() => this.#call(found, args));

@@ -9,7 +9,10 @@ import { say } from "./changes.js";
 import { ask, canAsk } from "./input.js";
 import { setupError } from "./setup-error.js";
 
-/** The address that was given, or the one that leads to a seed, or the only one, or the answer. */
+/**
+ * Chooses this machine's address: the given one, the one that leads to a seed, or the only one.
+ * Otherwise it asks.
+ */
 export async function chooseAddress(
   given: string | undefined,
   seeds: readonly string[],

@@ -1,4 +1,4 @@
-/** Where a machine that was set up by `init` or `join` keeps what. */
+/** The paths on a machine that was set up by `init` or `join`. */
 
 /** The user and the group of the service, and the name of its unit. */
 export const SERVICE = "session-mesh";

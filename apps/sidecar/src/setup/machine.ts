@@ -176,7 +176,7 @@ function describe(check: PathCheck, own: string): string {
   }
 }
 
-/** Without `settings`, the machine has its configuration, and the keys that this names. */
+/** Without `settings`, the machine already has its configuration and the keys that it names. */
 async function setUp(
   cluster: Token,
   settings: MachineSettings | undefined,

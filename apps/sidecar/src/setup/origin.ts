@@ -59,7 +59,10 @@ export function originProblems(node: string, { doubt }: Origin): Finding[] {
   return [finding({ id: "machine-copied", node }, "SM_MACHINE_COPIED", { doubt })];
 }
 
-/** Marks the directories at their first start, which for an earlier version's is the upgrade. */
+/**
+ * Marks the directories as this machine's at their first start, or at the upgrade from an earlier
+ * version.
+ */
 export function markDirectories(config: Config, log: (line: string) => void): void {
   const files = stampFiles(config);
   const isSetUp =

@@ -52,7 +52,7 @@ function setAside(dataDir: string): void {
 }
 
 async function hasPeer(config: Config): Promise<boolean> {
-  // The sidecar may be running, and have its port.
+  // Listen on a free port, because the sidecar may be running on its own.
   const listen = { ...config.listen, port: 0 };
   const asked = { ...config, listen, storage: undefined, seeds: addressesToCheck(config, say) };
   const options = await meshOptions(asked, () => {});

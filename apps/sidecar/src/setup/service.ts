@@ -21,7 +21,7 @@ const START_MS = 20_000;
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 
-/** In a package, and in a clone. */
+/** Where the unit's template is in a package, and in a clone. */
 const UNIT_TEMPLATES = [join(HERE, UNIT), join(HERE, "../../../../deploy/systemd", UNIT)];
 
 /** The words that run this program on a machine without Node on its path. */

@@ -41,7 +41,7 @@ export function run(program: string, ...args: string[]): string {
   throw setupError("SM_SETUP_COMMAND", { command: [program, ...args].join(" "), reason });
 }
 
-/** The same for a question: undefined if the program fails. */
+/** Like `run`, but returns undefined if the program fails. */
 export function query(program: string, ...args: string[]): string | undefined {
   try {
     return run(program, ...args);
@@ -50,7 +50,7 @@ export function query(program: string, ...args: string[]): string | undefined {
   }
 }
 
-/** By name or number. */
+/** Finds a user by name or by number. */
 export function findAccount(user: string): Account | undefined {
   const [uid, gid] = ["-u", "-g"].map((flag) => query("id", flag, "--", user));
   return uid && gid ? { uid: Number(uid), gid: Number(gid) } : undefined;

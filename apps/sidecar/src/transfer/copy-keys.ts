@@ -4,7 +4,10 @@ import type { ChainableCommander, Redis } from "ioredis";
 /** How many keys a SCAN is asked for, and how many are copied together. */
 const BATCH_KEYS = 200;
 
-/** A lifetime that is shorter by less than this has only run on during the copy. */
+/**
+ * A lifetime that shrinks by less than this does not count as shortened, since time passes during
+ * the copy.
+ */
 const SHORTENED_MS_MIN = 600_000;
 
 /** Reasons for skipped keys beyond this many count as one. */
@@ -19,7 +22,7 @@ export interface Ends {
   readonly to: Redis;
   /** A larger value would close the connection. */
   readonly bytesMax: number;
-  /** So would more fields and values, or members. */
+  /** The most fields and values, or members, of one key. More would close the connection. */
   readonly partsMax: number;
   /** The target may cut a longer lifetime short. */
   readonly sureLifeMs: number;

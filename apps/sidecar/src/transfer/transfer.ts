@@ -183,7 +183,7 @@ function redisPassword({ passwordFile }: TransferOptions): string {
   }
 }
 
-/** Without any word on the sidecar, it is the one that `init` or `join` has set up. */
+/** Without options that name a sidecar, this is the configuration that `init` or `join` wrote. */
 function configOf({ config, sidecar }: TransferOptions): Config {
   const isNamed =
     sidecar !== undefined ||

@@ -1,4 +1,4 @@
-/** What is taken apart is put together to the same bytes; what cannot be is left whole. */
+/** A split blob joins to the same bytes, and a blob that would not is left whole. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type BlobFormat, decodeOrder, encodeOrder, joinBlob, splitBlob } from "./blob.js";

@@ -1,7 +1,6 @@
 /**
- * A blob in a format that is safe to take apart: its fields, each with the very bytes that stand for
- * it, in their order. Nothing is interpreted beyond where a field begins and ends, and what would not
- * be put together to the same bytes again is not taken apart.
+ * Splits a blob into its fields, keeping their exact bytes and their order. Only the boundaries of
+ * fields are parsed. A blob that would not join to the same bytes again is not split.
  */
 import { matchesGlob } from "../../glob.js";
 import { type KeyId, nameOf } from "../key.js";
@@ -12,12 +11,12 @@ import { joinPhp, joinPhpArray, splitPhp, splitPhpArray } from "./php-blob.js";
 /** The formats: JSON objects, PHP's two session formats, and msgpack maps. */
 export type BlobFormat = "json" | "php" | "php_serialize" | "msgpack";
 
-/** The fields of a blob in their order, by the text (latin1) of the bytes that name them. */
+/** The fields of a blob in their order, by their names as latin1 text. */
 export type BlobFields = ReadonlyMap<string, Uint8Array>;
 
-/** The bytes of a blob as text, a unit for each byte. */
+/** Splits and joins one format. It works on text with one character for each byte. */
 interface Codec {
-  /** How it is named in documents. */
+  /** The format's name in stored documents. */
   readonly tag: string;
   /** Returns undefined if the text does not have this format. */
   split(text: string): Map<string, string> | undefined;
@@ -43,7 +42,7 @@ export function splitBlob(bytes: Uint8Array, format: BlobFormat): BlobFields | u
   return new Map([...fields].map(([name, value]) => [name, Buffer.from(value, "latin1")]));
 }
 
-/** The blob that fields make. */
+/** Joins fields into a blob. */
 export function joinBlob(fields: BlobFields, format: BlobFormat): Buffer {
   const texts = new Map([...fields].map(([name, value]) => [name, latin1(value)]));
   return Buffer.from(CODECS[format].join(texts), "latin1");

@@ -1,8 +1,9 @@
 /**
- * The attributes of a JSON object as `JSON.stringify` writes it, as text with a unit for each byte.
+ * Splits a JSON object, as `JSON.stringify` writes it, into its attributes. It works on text with
+ * one character for each byte.
  */
 
-/** The attributes by the text between their quotes; undefined for what is no JSON object. */
+/** The attributes by their names without quotes. Undefined if the text is not a JSON object. */
 export function splitJson(text: string): Map<string, string> | undefined {
   if (text[0] !== "{" || !isJson(text)) return undefined;
   const fields = new Map<string, string>();
@@ -15,7 +16,7 @@ export function splitJson(text: string): Map<string, string> | undefined {
   return fields;
 }
 
-/** The object that attributes make. */
+/** Joins attributes into a JSON object. */
 export function joinJson(fields: ReadonlyMap<string, string>): string {
   return `{${[...fields].map(([name, value]) => `"${name}":${value}`).join(",")}}`;
 }
@@ -29,14 +30,14 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Behind the quote that ends the string which begins at `at`. */
+/** The position after the closing quote of the string that begins at `at`. */
 function stringEnd(text: string, at: number): number {
   let end = at + 1;
   while (end < text.length && text[end] !== '"') end += text[end] === "\\" ? 2 : 1;
   return end + 1;
 }
 
-/** Where the value that begins at `from` is over: at a comma or a brace of the object around it. */
+/** The end of the value that begins at `from`: the next comma or brace of the enclosing object. */
 function endOfValue(text: string, from: number): number {
   let depth = 0;
   let at = from;

@@ -62,7 +62,7 @@ export function splitMsgpack(text: string): Map<string, string> | undefined {
   return at === text.length ? fields : undefined;
 }
 
-/** The map that entries make, with the shortest head. */
+/** Joins entries into a map, with the shortest possible header. */
 export function joinMsgpack(fields: ReadonlyMap<string, string>): string {
   const { size } = fields;
   const bytes =

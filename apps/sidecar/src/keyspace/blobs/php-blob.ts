@@ -95,7 +95,7 @@ function endOfValue(text: string, at: number, depth: number): number | undefined
   }
 }
 
-/** Behind the closing quote of `s:3:"abc"`. */
+/** The position after the closing quote of a string such as `s:3:"abc"`. */
 function endOfString(text: string, at: number): number | undefined {
   const count = text[at + 1] === ":" ? countAt(text, at + 2) : undefined;
   if (!count || text[count.end] !== '"') return undefined;

@@ -14,14 +14,14 @@ import type { BlobFields } from "./blob.js";
 /** The bound for all clients together. The oldest client's oldest reading is evicted first. */
 const READINGS_BYTES_MAX: Bytes = cacheSize(64 * 1024 * 1024);
 
-/** What a field takes beside its bytes. Measured. */
+/** The measured memory of a field, without its bytes. */
 const FIELD_BYTES: Bytes = 170;
 
 /** A client and a key. */
 export interface Reader {
   readonly clientId: number;
   readonly id: KeyId;
-  /** The instance of the key: what was read of another one says nothing of this. */
+  /** The key's current session. A reading of an earlier one does not apply to it. */
   readonly session: SessionId;
 }
 
@@ -57,7 +57,7 @@ export class Readings {
 
   /**
    * The reading on which a write builds; undefined if the write replaces everything. `written` is
-   * undefined if the old or the new value is no blob.
+   * undefined if the old or the new value is not a blob.
    */
   takeBase(reader: Reader, written: BlobFields | undefined): BlobFields | undefined {
     if (!written) this.#forget(reader);
@@ -65,7 +65,8 @@ export class Readings {
     if (!reading) return undefined;
     const { fields, hasWritten } = reading;
     this.used(reader);
-    // Another request would have changed something: this takes back what the last write changed.
+    // A second write that equals the reading is taken to undo the first, since an overlapping
+    // request would have changed something.
     if (hasWritten && isSame(fields, written)) return undefined;
     reading.hasWritten = true;
     return fields;

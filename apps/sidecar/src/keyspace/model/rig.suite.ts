@@ -16,7 +16,7 @@ export interface Rig {
   readonly keyspaces: readonly Keyspace[];
   /** A new connection to the sidecar of that number. */
   client(sidecar?: number, context?: Partial<CommandContext>): Client;
-  /** Starts another sidecar; a client of it, before it has met anyone. */
+  /** Starts another sidecar, and returns a client for it before it has met any peer. */
   add(): Promise<Client>;
   /** Cuts all sidecars off from each other; resolves when they know. */
   cut(): Promise<void>;

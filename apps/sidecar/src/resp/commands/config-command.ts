@@ -78,7 +78,7 @@ function get(args: readonly Buffer[], { door }: Connection): Reply {
   const known = parameters(door);
   const found = args.slice(2).flatMap((asked) => {
     const pattern = asked.toString("latin1").toLowerCase();
-    // A name without wildcards is told as it was asked for.
+    // A name without wildcards is returned in the client's own spelling.
     if (!/[[*?]/.test(pattern)) {
       const value = known.get(pattern);
       return value === undefined ? [] : [[asked.toString("latin1"), value] as const];

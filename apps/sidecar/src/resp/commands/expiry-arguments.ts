@@ -86,7 +86,7 @@ export function parseEnd(
   return ms > LARGEST ? invalid : endOf(ms, unit, nowMs);
 }
 
-/** The end at a time in milliseconds. */
+/** The expiry for an absolute time in milliseconds. */
 export function endOf(ms: bigint, unit: TimeUnit, nowMs: Millis): Exclude<Expiry, string> {
   const atMs = Number(ms > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : ms);
   return { atMs, ttlMs: atMs - nowMs, isRelative: !unit.isAbsolute };

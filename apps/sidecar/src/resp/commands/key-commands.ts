@@ -48,7 +48,10 @@ function move(args: Args, context: CommandContext): Outcome {
   );
 }
 
-/** Counts the keys that `is` true of, those named twice twice. */
+/**
+ * A command that counts the keys for which `is` returns true. A key that is named twice counts
+ * twice.
+ */
 function counting(name: string, flags: readonly CommandFlag[], is: (key: Key) => boolean): Command {
   const one = (key: Key): Reply => (is(key) ? ONE : ZERO);
   function* each(keys: Iterable<Key>): Steps<Reply> {
@@ -68,7 +71,7 @@ function counting(name: string, flags: readonly CommandFlag[], is: (key: Key) =>
 
 const isThere = (key: Key): boolean => key.type !== "none";
 
-/** Makes `target` what `source` is. */
+/** Copies the value and the expiry of `source` to `target`. */
 function copyTo(target: Key, source: Key): void {
   const { bytes, expiresAtMs, nowMs } = source;
   const end = expiresAtMs;
@@ -136,7 +139,7 @@ function copy(args: Args, context: CommandContext): Outcome {
   );
 }
 
-/** How Redis would keep it, by what it is. */
+/** The encoding that Redis would use for this value. */
 function encodingOf(key: Key): string {
   if (key.type === "set") {
     const isNumber = ([name]: Field): boolean =>
@@ -164,7 +167,7 @@ function object(name: string, tell: (key: Key) => Reply): Command {
   });
 }
 
-/** About what a key takes beside its bytes. */
+/** The approximate memory of a key, without its bytes. */
 const KEY_BYTES = 250;
 
 function memoryUsage(args: Args, context: CommandContext): Outcome {

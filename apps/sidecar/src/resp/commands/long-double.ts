@@ -7,10 +7,10 @@
 
 const MANTISSA_BITS = 64;
 
-/** What is printed after the point, before zeros are left off. */
+/** How many digits are printed after the point, before trailing zeros are removed. */
 const DIGITS = 17;
 
-/** Beyond these powers of ten nothing is a long double. */
+/** The range of a long double, in powers of ten. */
 const POWER_MAX = 4_932;
 const POWER_MIN = -4_950;
 
@@ -18,10 +18,10 @@ const FLOAT = /^([+-]?)(?:([0-9]*)(?:\.([0-9]*))?(?:e([+-]?[0-9]+))?|(inf(?:init
 
 const HEXADECIMAL = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?(?:p([+-]?[0-9]+))?$/i;
 
-/** Beyond these powers of two nothing is a long double. */
+/** The largest power of two in a long double. */
 const BINARY_POWER_MAX = 16_383;
 
-/** A number; see the head of this file. */
+/** The number `mantissa × 2^exponent`. */
 export interface LongDouble {
   readonly mantissa: bigint;
   readonly exponent: number;
@@ -70,7 +70,7 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): LongDouble | undef
   return rounded(scaled(a) + scaled(b), exponent, false);
 }
 
-/** As Redis prints it for people: 17 digits after the point, less the zeros at the end. */
+/** Formats a number as Redis does: 17 digits after the point, without trailing zeros. */
 export function formatLongDouble({ mantissa, exponent }: LongDouble): string {
   const scaled = (mantissa < 0n ? -mantissa : mantissa) * 10n ** BigInt(DIGITS);
   const digits = exponent >= 0 ? scaled << BigInt(exponent) : halfEven(scaled, -exponent, false);
@@ -89,7 +89,9 @@ function ratio(numerator: bigint, denominator: bigint): LongDouble {
   return rounded(quotient, -shift, quotient * denominator !== scaled);
 }
 
-/** The nearest number with few enough bits; `hasMore` says that a little is missing away from zero. */
+/**
+ * Rounds to 64 bits of mantissa. `hasMore` says that the exact value is slightly further from zero.
+ */
 function rounded(mantissa: bigint, exponent: number, hasMore: boolean): LongDouble {
   const size = mantissa < 0n ? -mantissa : mantissa;
   const excess = bitLength(size) - MANTISSA_BITS;

@@ -241,7 +241,7 @@ function watch(args: readonly Buffer[], connection: Connection): Reply {
   return error("ERR leases need a direct loopback connection on Linux; load without LEASE");
 }
 
-/** Unlike the others, it needs a real connection. */
+/** Unlike the other MESH.* commands, MESH.WATCH needs a real connection. */
 export const watchCommand: Command<Connection> = command("mesh.watch", 2, {
   flags: ["fast"],
   run: watch,

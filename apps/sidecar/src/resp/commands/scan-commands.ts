@@ -196,7 +196,7 @@ const COUNT_RANGE = error(
 );
 const OUT_OF_RANGE = error("ERR value is out of range");
 
-/** No reply has more fields. */
+/** The most fields in a reply of HRANDFIELD or SRANDMEMBER. */
 const DRAWN_MAX = 1_000_000n;
 
 /** HRANDFIELD or SRANDMEMBER. */

@@ -39,7 +39,7 @@ const NO_OPTIONS: ValueOptions = {
 };
 const NO_BYTES = Buffer.alloc(0);
 
-/** What no string may be longer than, in Redis; ours are bounded by `sessionBytesMax` long before. */
+/** Redis' limit for a string. Here, `sessionBytesMax` is reached long before. */
 const STRING_BYTES_MAX = 512 * 1024 * 1024;
 const TOO_LONG = error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
 const OUT_OF_RANGE = error("ERR offset is out of range");
@@ -54,7 +54,10 @@ function read(key: Key): Reply {
   return bulkOrNull(key.bytes);
 }
 
-/** Sets where nothing forbids it; `hit` and `miss` are the replies, unless the old value is asked for. */
+/**
+ * Sets a key if the options allow it. `hit` and `miss` are the replies, unless the old value is
+ * requested.
+ */
 function write(
   key: Key,
   value: Buffer,
@@ -246,7 +249,7 @@ function setRange(args: Args, context: CommandContext): Outcome {
     if (offset + BigInt(part.length) > STRING_BYTES_MAX) return TOO_LONG;
     const { sessionBytesMax } = context.keyspace.mesh.limits;
     const size = Math.max(old.length, Number(offset) + part.length);
-    // What is refused anyway is not made first.
+    // Do not allocate all of a value that will be refused as too large.
     const whole = Buffer.alloc(Math.min(size, sessionBytesMax + 1));
     whole.set(old.subarray(0, whole.length));
     if (size <= sessionBytesMax) whole.set(part, Number(offset));

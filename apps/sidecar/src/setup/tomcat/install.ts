@@ -143,7 +143,7 @@ async function whileStopped(base: string, { restart }: Flags, edit: () => void):
   const start = await stopTomcat(running);
   say("Stopped Tomcat");
   try {
-    // Tomcat could have made links until now.
+    // Check again, because Tomcat could have created links until it stopped.
     filesOf(base);
     edit();
   } finally {

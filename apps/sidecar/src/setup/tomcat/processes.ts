@@ -19,7 +19,10 @@ export interface TomcatProcess {
   readonly home: string;
 }
 
-/** The Tomcats whose directory is the one that this process sees under its name. */
+/**
+ * The running Tomcats, except those that see another directory under the same path, as in a
+ * container.
+ */
 export function runningTomcats(): TomcatProcess[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
