@@ -101,7 +101,7 @@ export class CheckedWorkload {
     this.#diskCount += checkDisks(this.#simulator, this.#cluster);
   }
 
-  /** The cluster was healed just now. */
+  /** Called when the cluster has just been healed. */
   healed(): void {
     const isWhole = this.#cluster.names.every((name) => {
       const run = this.#cluster.runOn(name);
@@ -111,7 +111,7 @@ export class CheckedWorkload {
     if (isWhole) this.#traffic.healed(this.#copies.inspect());
   }
 
-  /** All nodes are equal. */
+  /** Called when all nodes have become equal. */
   converged(): void {
     this.#traffic.converged();
     this.checkAll();

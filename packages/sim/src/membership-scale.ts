@@ -48,8 +48,8 @@ const SEEDS = 3;
 const STARTED_WITHIN_MS: Millis = 1_000;
 
 /**
- * How long news may take at most, and how long is counted after all know; longer if a node is
- * suspected, until all have given it up too.
+ * How long news may take at most, and how long traffic is counted after all nodes know. That is
+ * longer if a node is suspected, until all have given it up.
  */
 const SPREAD_MS_MAX: Millis = 120_000;
 const AFTERMATH_MS: Millis = 600;
@@ -74,7 +74,10 @@ export class MembershipScale {
   readonly #network: Network;
   readonly #cluster: Cluster;
   readonly #random: Prng;
-  /** Pairs of nodes of which one knows the other to be alive, and of which one is linked to it. */
+  /**
+   * The pairs of nodes in which one knows the other to be alive, and in which one is linked to the
+   * other.
+   */
   readonly #alive = new Pairs();
   readonly #linked = new Pairs();
   readonly #nodes: number;
@@ -247,7 +250,7 @@ export class MembershipScale {
     return this.#cluster.runs().map(({ machine }) => machine);
   }
 
-  /** The last node that runs, which is no seed, and all others. */
+  /** Picks the last running node, which is not a seed, and makes all others the audience. */
   #without(states: readonly MemberState[]): MemberNews & { name: string } {
     const names = this.#names();
     const name = names.at(-1) as string;

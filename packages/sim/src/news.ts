@@ -12,7 +12,7 @@ export interface Spread {
   readonly halfMs: Millis;
   /** The time until all nodes knew it; undefined if some never did. */
   readonly allMs: Millis | undefined;
-  /** Through how many links it came at most: 1 is first hand. */
+  /** The most links that the news crossed to reach a node. 1 is first hand. */
   readonly hopsMax: number;
   /** How many frames with the news a node received, on average. */
   readonly receipts: number;
@@ -21,13 +21,13 @@ export interface Spread {
   readonly bytes: Bytes;
 }
 
-/** What makes a piece of news. */
+/** What a measurement of news needs. */
 export interface NewsPort {
   readonly simulator: Simulator;
   readonly network: Network;
-  /** Whether a frame is sent on account of it. */
+  /** Whether a frame is sent because of the news. */
   isCounted(frame: Uint8Array): boolean;
-  /** Whether a frame says it. */
+  /** Whether a frame carries the news. */
   carriesNews(frame: Uint8Array): boolean;
 }
 
@@ -43,7 +43,7 @@ export class News {
   #frames = 0;
   #bytes: Bytes = 0;
 
-  /** `audience`: the machines that shall know. */
+  /** `audience` are the machines that must learn the news. */
   constructor(port: NewsPort, audience: Iterable<string>) {
     this.#port = port;
     this.#audience = new Set(audience);
@@ -59,7 +59,9 @@ export class News {
     return this.#knows.size === this.#audience.size;
   }
 
-  /** A machine knows it: from its own observation, or from the frame that it takes in now. */
+  /**
+   * Records that a machine has learned the news, by its own observation or from the current frame.
+   */
   learned(machine: string, { isFirstHand }: { isFirstHand: boolean }): void {
     if (!this.#audience.has(machine) || this.#knows.has(machine)) return;
     const sender = isFirstHand ? undefined : this.#knows.get(this.#sender ?? "");

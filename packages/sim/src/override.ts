@@ -2,7 +2,7 @@
  * Replaces parts of the run that a seed generates. Used by `--nodes`, and to shrink a failing run.
  */
 
-/** Parts of `T` in place of those drawn; null takes a part away. */
+/** Replacements for parts of `T`. Null removes a part. */
 export type Override<T> = {
   readonly [K in keyof T]?: T[K] extends readonly unknown[] | string | number | boolean
     ? T[K] | null
@@ -11,7 +11,7 @@ export type Override<T> = {
 
 type Plain = Record<string, unknown>;
 
-/** What was drawn, with the parts that `override` names in place of its own. */
+/** The drawn options, with the parts that `override` names replaced. */
 export function overridden<T extends object>(drawn: T, override: Override<T> | undefined): T {
   const merged: Plain = { ...(drawn as Plain) };
   for (const [name, value] of Object.entries(override ?? {})) {

@@ -6,12 +6,12 @@ import type { Cluster } from "./world/cluster.js";
 import type { Network } from "./world/network.js";
 import type { Failure, Simulator } from "./world/simulator.js";
 
-/** A run that was stopped, and how it stands. */
+/** The state of a run that was stopped early. */
 export interface StoppedRun {
   readonly simulator: Simulator;
   readonly network: Network;
   readonly cluster: Cluster;
-  /** The promise that was broken before. */
+  /** The promise that was broken before the stop, if any. */
   readonly failure: Failure | undefined;
 }
 

@@ -52,7 +52,7 @@ export interface ScenarioOptions {
   readonly disks?: Partial<DiskOptions> & { readonly durability?: Durability };
 }
 
-/** The disk of a scenario that asks for no other. */
+/** The default disk of a scenario. */
 const DISK: DiskOptions = { latencyMs: 2, jitterMs: 4, failureRate: 0 };
 
 /** The cluster that a scenario asks for. */
@@ -73,7 +73,7 @@ export interface Asked {
 /** What a session must be: plain data, or how it ended. */
 export type Expected = JsonObject | "destroyed" | "absent" | "expired";
 
-/** The network of a scenario that asks for no other: fast and without faults of its own. */
+/** The default network of a scenario: fast and without faults. */
 export const NETWORK: NetworkOptions = {
   latencyMs: 1,
   jitterMs: 1,

@@ -236,13 +236,13 @@ export class Scenario {
     return this;
   }
 
-  /** kill -9; `silent` takes the machine's power. */
+  /** Kills a node's process. With `silent`, its machine loses power. */
   crash(node: string, options: CrashOptions = {}): this {
     this.cluster.crash(node, options);
     return this;
   }
 
-  /** A new process, empty, at the same address. */
+  /** Starts a new process at the same address. */
   restart(node: string): this {
     this.cluster.start(node);
     return this;
@@ -274,7 +274,7 @@ export class Scenario {
     return outcomes;
   }
 
-  /** Drain, end, and a new process; returns when the new one runs, with how the drain ended. */
+  /** Drains a node and restarts it. Returns the drain's outcome once the new process runs. */
   deploy(node: string): DrainOutcome {
     let drained: DrainOutcome | undefined;
     let isDone = false;

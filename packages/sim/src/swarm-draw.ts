@@ -25,7 +25,7 @@ import {
   type WorkloadOptions,
 } from "./users/workload-draw.js";
 
-/** A swarm's draw. */
+/** The options that a seed draws. */
 export interface SwarmOptions extends ClusterOptions {
   readonly nodes: number;
   readonly faultsMs: Millis;
@@ -46,13 +46,13 @@ type DiskSettings = NonNullable<ClusterOptions["disks"]>;
 /** The share of seeds in which all users change one session, on both sides of cuts. */
 const CROWD_RATE = 0.1;
 
-/** How many seeds have queues that overflow again and again, all of them at once. */
+/** The share of seeds in which all queues overflow again and again. */
 const OVERFLOW_RATE = 0.08;
 
 /** The share of seeds in which users stay away for longer than their sessions live. */
 const ABSENCE_RATE = 0.06;
 
-/** How many seeds have cuts that outlast sessions, and users on both sides. */
+/** The share of seeds with cuts that outlast sessions, and users on both sides. */
 const CUT_CROSSING_RATE = 0.08;
 
 /**
@@ -62,7 +62,7 @@ const CUT_CROSSING_RATE = 0.08;
 const WRONG_CLOCK_RATE = 0.05;
 const WRONG_MS: Millis = 180_000;
 
-/** How many seeds have hundreds of sessions, and how fast the links of half of these are. */
+/** The share of seeds with hundreds of sessions, and the link speed in half of them. */
 const BULK_RATE = 0.08;
 const SLOW_BYTES_PER_MS = 50;
 
@@ -77,19 +77,19 @@ const TINY_QUEUES: Partial<Limits> = {
 /** The ways to configure seeds. Common ones appear twice. */
 const SEEDINGS: readonly Seeding[] = ["first", "first", "itself", "name", "others", "others"];
 
-/** How many seeds have a balancer that sends requests to whatever process runs. */
+/** The share of seeds whose balancer sends requests to any running process, ready or not. */
 const PLAIN_BALANCER_RATE = 0.3;
 
 /** The highest weight of a fault. */
 const WEIGHT_MAX = 4;
 
-/** What clocks drift apart in a run, and the time that a heartbeat takes. */
+/** The smallest clock margin. It covers the drift in a run and the delay of a heartbeat. */
 const MARGIN_MS_MIN: Millis = 1_500;
 
 /** A clock that is an hour off would end sessions with a shorter lifetime. */
 const FAR_OFF_LIFE_MS_MIN: Millis = 86_400_000;
 
-/** What a seed draws. */
+/** Draws the options of a seed. */
 export function drawOptions(seed: number): SwarmOptions {
   const random = createPrng(seed * 4_096 + 4_037);
   const drawn = overridden(drawSituation(seed), drawScale(random));

@@ -33,7 +33,7 @@ export const CONVERGENCE_MS_MAX: Millis = 60_000;
 const QUIET_AUDITS = 2;
 const QUIET_MS_MAX: Millis = 20_000;
 
-/** The longest drain, with the time that a machine is down: after it every deploy is over. */
+/** The longest drain plus the time that a machine is down. Every deploy is over after this long. */
 const DEPLOY_MS_MAX: Millis = 30_000;
 
 /** No run is longer, so a session with a longer life never ends in one. */
@@ -48,7 +48,7 @@ const CARRIED_MS: Millis = 500;
 /** Heartbeats and audits that find nothing put less than this on a link. */
 const isCongested = ({ bufferedBytes }: LinkEnd): boolean => bufferedBytes > 2_000;
 
-/** How long a node may wait for more sessions before it is ready without. */
+/** How long a node may wait for more sessions before it is ready anyway. */
 const READY_MS_MAX: Millis = 10_000;
 
 const CHECK_INTERVAL_MS: Millis = 250;
@@ -199,8 +199,8 @@ export class SwarmRun {
     this.simulator.tell({ type: "phase", phase: "quiet" });
     if (this.#isQuiet) this.#checked.quiet();
     this.simulator.runFor(this.#quietMs());
-    // Each node drops what has expired in its own time, once it has audited all others.
-    // But not as long as it misses one that may still come back and revive it (P4).
+    // Each node drops expired sessions at its own time, once it has audited all others. It keeps
+    // them while a missing member may still return and revive them (P4).
     const isKept = (excuse: Excuse, applies: boolean): boolean =>
       this.#checked.ledger.excuses.use(excuse, this.#shortLifeMs > 0 && applies);
     const isInDoubt = this.cluster.runs().some((run) => run.replica.health().isClockInDoubt);
@@ -276,7 +276,7 @@ export class SwarmRun {
     while (isCarrying() && this.simulator.nowMs < untilMs) this.simulator.runFor(CHECK_INTERVAL_MS);
   }
 
-  /** A node that holds everything by other ways is still sent what it asked for in bulk. */
+  /** A node that already got everything by other means is still sent what its join asked for. */
   #finishJoins(): void {
     const untilMs = this.simulator.nowMs + CONVERGENCE_MS_MAX;
     const joining = (): NodeRun | undefined => [...this.#joining].find((run) => run.isAlive);

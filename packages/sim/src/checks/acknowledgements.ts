@@ -18,7 +18,7 @@ export interface AwaitedChange {
   readonly seq: number;
   /** What is known of the session that it changed. */
   readonly record: SessionRecord;
-  /** What it wrote; undefined for a destruction. */
+  /** The revision that it wrote; undefined for a logout. */
   readonly wrote: VersionVector | undefined;
 }
 
@@ -26,10 +26,10 @@ export class AckChecker {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
-  /** By origin: its changes in order, and how many of them each acker was asked for. */
+  /** For each origin: its changes in order, and how many of them were checked for each peer. */
   readonly #changes = new Map<NodePort, AwaitedChange[]>();
   readonly #checked = new Map<NodePort, Map<NodePort, number>>();
-  /** When each node last linked, or believed, each other one. */
+  /** When each node last linked to each other node, or trusted it again. */
   readonly #trustedAtMs = new Map<NodePort, Map<NodeId, Millis>>();
   #count = 0;
 
@@ -52,14 +52,14 @@ export class AckChecker {
     return this.#count;
   }
 
-  /** A change of `origin` is waited for. */
+  /** Records that a request waits for a change of `origin`. */
   expect(origin: NodePort, change: AwaitedChange): void {
     const changes = this.#changes.get(origin) ?? [];
     this.#changes.set(origin, changes);
     changes.push(change);
   }
 
-  /** The wait is over. */
+  /** Checks the outcome of a wait for acknowledgements. */
   settled(
     origin: NodePort,
     change: AwaitedChange,
@@ -98,7 +98,10 @@ export class AckChecker {
     this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
   }
 
-  /** While a node of another computer is linked, unsuspected and stays, one of them has confirmed. */
+  /**
+   * If a peer on another computer is linked, unsuspected and stays, one such peer must have
+   * confirmed.
+   */
   #checkApart(origin: NodePort, { record }: AwaitedChange, holding: readonly NodePort[]): void {
     const { zone } = origin.config;
     if (zone === undefined || holding.some(({ config }) => config.zone !== zone)) return;

@@ -6,7 +6,7 @@ import type { NodeRun } from "../world/node-run.js";
 
 const PUSH_CODE = 7;
 
-/** Windows above this are never full in a run, and looking at each push costs time. */
+/** Larger windows are never full in a run, so their pushes are not checked, which saves time. */
 const WINDOW_BYTES_MAX: Bytes = 10_000;
 
 export class Bounds {
@@ -17,13 +17,13 @@ export class Bounds {
     this.#simulator = simulator;
     this.#cluster = cluster;
     cluster.onEvent((run, event) => {
-      // A queue that is full is seen when it refuses, not a second later.
+      // Check a full queue when it refuses, because it may have drained a second later.
       if (event.type !== "limit-refused" || !isQueueLimit(event.limit)) return;
       this.#most(run, event.limit, [event.value, run.config.limits[event.limit]]);
     });
   }
 
-  /** Watches every push: one may go as long as the window is open, and hang over its edge. */
+  /** Checks every push. A push may start while the window has space, and may then exceed it. */
   watch(network: Network): void {
     const { pushWindowBytesMax } = this.#cluster.limits;
     if (pushWindowBytesMax > WINDOW_BYTES_MAX) return;
@@ -38,14 +38,14 @@ export class Bounds {
     };
   }
 
-  /** What holds at every moment. */
+  /** Checks the bounds that must hold at every moment. */
   moment(): void {
     for (const run of this.#cluster.runs()) {
       const status = run.replica.status();
       const { limits } = run.config;
       const { sessions, logFill, members } = status;
       this.#most(run, "hotSessionsMax", [sessions.hot, limits.hotSessionsMax]);
-      // The one in use is hot, however large.
+      // The session in use is always hot, however large it is.
       if (sessions.hot > 1) this.#most(run, "hotBytesMax", [sessions.hotBytes, limits.hotBytesMax]);
       this.#most(run, "changeLogEntriesMax", [logFill.entries, 1]);
       this.#most(run, "changeLogBytesMax", [logFill.bytes, 1]);
@@ -87,7 +87,7 @@ export class Bounds {
   }
 }
 
-/** Limits of queues: merging can bring what is held above the others. */
+/** Whether a limit bounds a queue. Merging may exceed the other limits. */
 function isQueueLimit(limit: string): limit is "ackWaitersMax" | "pullsMax" | "tokenWaitersMax" {
   return limit === "ackWaitersMax" || limit === "pullsMax" || limit === "tokenWaitersMax";
 }
@@ -113,7 +113,7 @@ export class Deadlines {
     });
   }
 
-  /** What holds at every moment. */
+  /** Checks the deadlines that must hold at every moment. */
   moment(): void {
     for (const run of this.#cluster.runs()) {
       if (run.isPaused) continue;

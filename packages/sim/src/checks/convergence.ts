@@ -32,7 +32,7 @@ export interface Comparison {
   readonly areFingerprintsCompared?: boolean;
 }
 
-/** What two nodes do not agree on; undefined when all agree. */
+/** Describes a difference between two of the nodes; undefined if all agree. */
 export function difference(
   runs: readonly ComparedNode[],
   sessions: Iterable<SessionId>,
@@ -74,7 +74,7 @@ function differenceOfValues(
     const seen = runs.map((run) => {
       const result = run.input((replica) => replica.read(session));
       if (result.status === "found") return `${canonical(result.value)} ${surroundings(result)}`;
-      // What has expired is dropped by each in its own time.
+      // Each node drops expired sessions at its own time, so expired counts as absent.
       return result.status === "expired" ? "absent" : result.status;
     });
     if (new Set(seen).size === 1) continue;

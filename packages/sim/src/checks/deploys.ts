@@ -16,7 +16,10 @@ import type { Network } from "../world/network.js";
 import type { Excuses } from "./excuses.js";
 import { type Lifetimes, meshMs } from "./expiry.js";
 
-/** Sessions that are over sooner may be dropped by one node and not by another: clocks differ. */
+/**
+ * Sessions with a shorter life may be dropped by one node and not by another, because clocks
+ * differ.
+ */
 const LIFE_MS_MIN: Millis = 4 * 3_600_000;
 
 /** What each other run held when a node started, or when its join began for the first time. */
@@ -110,17 +113,17 @@ export class HandoverChecker {
 }
 
 /**
- * Which of `runs` has confirmed the drain of `run`, asked in the moment in which it is confirmed.
+ * The `runs` that have confirmed the drain of `run`. Call it at the moment of the confirmation.
  *
- * Told by their writers: a second process may have the name of one of them, and a connection to
- * `run`, and yet have confirmed nothing.
+ * They are identified by their writers, because a second process may have the same name and a
+ * connection to `run` without having confirmed anything.
  */
 export function heirsOf(run: NodePort, runs: readonly NodePort[]): NodePort[] {
   const writers = new Set(staying(run).map(({ writer }) => writer));
   return runs.filter(({ config }) => writers.has(config.writer));
 }
 
-/** Linked, alive and not draining, as `run` sees them itself. */
+/** The members that `run` sees as linked, alive and not draining. */
 function staying(run: NodePort): MemberStatus[] {
   return run.replica.status().members.filter(({ state, isDraining, isLinked }) => {
     return state === "alive" && isLinked && !isDraining;
@@ -140,7 +143,7 @@ interface Start {
   readonly ready: readonly NodePort[];
   /** The nodes that were ready then, whatever the network did. */
   readonly serving: readonly NodePort[];
-  /** What each of those held. */
+  /** The sessions that each of those nodes held. */
   readonly held: Begun;
   /** The nodes that it was linked to and trusted, up to the last check before it became ready. */
   linked: readonly NodePort[];

@@ -71,7 +71,9 @@ export class DurabilityChecker {
     this.#check(run, { record, result, isOwed: (write) => write.holders.has(run) });
   }
 
-  /** A write or a touch was refused as one to a session that is over, or that it may not begin. */
+  /**
+   * Checks a write or a touch that was refused because its session is over, or may not be created.
+   */
   refused(run: NodePort, session: SessionId, { mayBegin }: { mayBegin: boolean }): void {
     const { status } = run.input((replica) => replica.read(session));
     if (status !== "found" && !(mayBegin && status === "absent")) return;
@@ -333,7 +335,7 @@ function formerWrites(
   return new Set([...former, ...hiddenBy(known, times, writes, slackMs)]);
 }
 
-/** The writes before a moment, where they leave a session that had ended by then. */
+/** The writes before a moment, if the session had ended by then. */
 export function endedBefore(
   times: Times,
   writes: readonly Write[],
@@ -361,7 +363,7 @@ function hiddenBy(
   return writes.filter((write) => (lifeOf(write)?.since ?? 0) < since);
 }
 
-/** A touch is of the latest life that its node knew. */
+/** The stand-in that a touch belongs to: the latest one that its node knew. */
 function lifeOf({ follows }: Write): StandIn | undefined {
   return follows.reduce<StandIn | undefined>(
     (latest, standIn) => (latest && latest.since > standIn.since ? latest : standIn),

@@ -20,7 +20,7 @@ export interface RaceResult {
   answeredCount: number;
   /** Their clients got an error. */
   failedCount: number;
-  /** Answers that another command got before. */
+  /** The answers that an earlier command had already got. */
   readonly doubleWins: string[];
   /** The machines that decided. */
   readonly deciders: Set<string>;
@@ -29,7 +29,7 @@ export interface RaceResult {
 export class ExclusiveCommands {
   readonly #mesh: Scenario;
   readonly #random: Prng;
-  /** For each process, which keys are in use: a node runs the commands of a key one by one. */
+  /** For each process, which keys are in use. A node runs the commands of a key one by one. */
   readonly #hosts = new Map<NodeRun, boolean[]>();
   readonly #won = new Set<string>();
   #result: RaceResult = noResult();

@@ -1,5 +1,5 @@
 /**
- * Every condition under which a checker lets pass what would otherwise fail. Each use is counted in
+ * Every condition under which a checker accepts what would otherwise fail. Each use is counted in
  * the report. Each excuse names a canary that the same check still catches.
  */
 

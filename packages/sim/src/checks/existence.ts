@@ -147,7 +147,10 @@ export class ExistenceChecker {
     );
   }
 
-  /** The case in which a member that left still counts: it may have made this id behind a cut. */
+  /**
+   * Whether a member that left is back behind a cut and may have made this id. It then still
+   * counts.
+   */
   #isBackBehindCut(run: NodePort, holder: NodePort, { session, bornAtMs }: SessionRecord): boolean {
     if (bornAtMs === undefined || run.replica.describe(session)) return false;
     if ((this.#network?.cutForMs(run.machine, holder.machine) ?? 0) < NOTICED_MS) return false;
@@ -190,7 +193,7 @@ export class ExistenceChecker {
     opinions.set(member, { state: to, knownSinceMs, doubtedAtMs });
   }
 
-  /** Whether a node holds a session that lives by its own time and by that of another one. */
+  /** Whether a node holds a session that is live by its own clock and by that of another node. */
   #holdsAlive(
     holder: NodePort,
     run: NodePort,
@@ -212,7 +215,7 @@ export class ExistenceChecker {
     return waitedMs >= run.config.limits.goneAfterMs;
   }
 
-  /** Whether `run` was told of members, and none of its peers counted `other` when it asked. */
+  /** Whether `run` had a list of members, and none of its peers knew `other` when it asked. */
   #isNews(run: NodePort, other: NodePort, askedAtMs: Millis): boolean {
     const linked = this.#cluster.runs().filter((each) => isLinked(run, each));
     const knew = (each: NodePort): boolean => {
@@ -346,8 +349,9 @@ export function givenUpBy(run: NodePort, cluster: ClusterPort): NodePort[] {
 }
 
 /**
- * Whether the age of an id may prove a session absent that lives: one that began as a stand-in is younger
- * than its id, and a member out of reach may have got it since from one that was given up.
+ * Whether an id's age may wrongly prove a live session absent. A session that began as a stand-in
+ * is younger than its id. Also, an unreachable member may have got the session later from a member
+ * that was given up.
  */
 export function mayAgeMislead(
   { bornAtMs, standIns }: SessionRecord,

@@ -10,7 +10,7 @@ import type { Mark, SessionRecord, Times, Write } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Excuses } from "./excuses.js";
 
-/** Touches move in steps of the idle time over this. */
+/** Touches are rounded up to the idle time divided by this. */
 const QUANTA_PER_IDLE = 20;
 
 /** A run is shorter than this on every clock. */
@@ -57,7 +57,7 @@ export class Lifetimes {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #excuses: Excuses;
-  /** How far the times by which nodes marked touches were ahead of the true one. */
+  /** How far the clocks with which nodes marked touches were ahead of the true time. */
   #offMsMin = Number.POSITIVE_INFINITY;
   #offMsMax = Number.NEGATIVE_INFINITY;
 
@@ -139,16 +139,16 @@ export class Lifetimes {
   }
 
   /**
-   * Whether a node may have forgotten by now that a session was destroyed, since any copy of it is dead
-   * by itself, whatever clock within the margin is asked. It forgets by the slowest clock of all, which
-   * its own one is at most ahead of.
+   * Whether a node may have forgotten a session's logout by now, because every copy has expired by
+   * every clock within the margin. The node forgets by the slowest clock, which is never ahead of
+   * its own.
    */
   mayBeForgotten(run: NodePort, times: Times): boolean {
     const endsAtMs = times.createdAtMsMin + times.absoluteMs;
     return run.wallMs() >= endsAtMs + 2 * run.config.limits.clockMarginMs - ROUNDING_MS;
   }
 
-  /** A node says that a session has expired, or drops it for that. */
+  /** Checks a session that a node reports as expired, or drops as expired. */
   expired(run: NodePort, record: SessionRecord, writes: readonly Write[]): void {
     if (writes.length === 0 || this.mayBeOver(run, record, writes)) return;
     const touchedAtMs = Math.max(...writes.map((write) => write.markedMs));

@@ -16,7 +16,7 @@ import { type ModelView, textOf } from "../model/merge-model.js";
 import type { Timeline, NodePort } from "../users/node-port.js";
 import { ROUNDING_MS } from "./expiry.js";
 
-/** What users write beside their data, of each join (users/actions.ts). */
+/** The envelope fields that users write, one for each join (users/actions.ts). */
 const FIELDS = ["most", "least", "latest"];
 
 type Found = Extract<ReadResult, { status: "found" }>;
@@ -102,7 +102,7 @@ export class MergeChecker {
     }
   }
 
-  /** A commit with the clock `hlc` is made on top of `held`. */
+  /** Checks a commit with the clock `hlc` that is made on top of `held`. */
   commit(
     run: NodePort,
     session: SessionId,
@@ -124,7 +124,7 @@ export function sinceOn(run: NodePort, session: SessionId): Hlc | undefined {
   return named && shownSince({ named });
 }
 
-/** Where two texts part. */
+/** Shows where two texts begin to differ. */
 function differing(is: string, due: string): string {
   let at = 0;
   while (at < is.length && is[at] === due[at]) at += 1;

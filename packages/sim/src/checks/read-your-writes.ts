@@ -30,7 +30,7 @@ export interface Visited {
   readonly session: SessionId;
   /** What the node holds now. */
   readonly held: VersionVector;
-  /** What the request brought along. */
+  /** The revisions in the request's version cookies. */
   readonly brought: VersionVector;
   /** What its user had seen when it was sent. */
   readonly seen: VersionVector;

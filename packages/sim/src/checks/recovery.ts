@@ -80,7 +80,7 @@ export class Recovery {
     });
   }
 
-  /** Puts the cluster to work. */
+  /** Runs all checks on the healed cluster. */
   check(): void {
     this.#calm();
     const runs = this.#cluster.runs();
@@ -203,7 +203,7 @@ export class Recovery {
     for (const run of this.#cluster.runs()) this.#write(run, session);
   }
 
-  /** Sessions that are over are dropped by each node in its own time. */
+  /** Fingerprints are not compared, because each node drops expired sessions at its own time. */
   #areEqual(): boolean {
     const comparison = { areFingerprintsCompared: false };
     return difference(this.#cluster.runs(), NEIGHBOURS, comparison) === undefined;
@@ -269,7 +269,7 @@ export class Recovery {
     return asked.outcome;
   }
 
-  /** All others confirm a change, whether they are wanted as all or by their number. */
+  /** Checks that all peers confirm a change, both with `acks: "all"` and with their number. */
   #acknowledged(run: NodeRun, seq: number): void {
     const others = this.#cluster.runs().length - 1;
     const acks = seq % 2 === 0 ? others : ("all" as const);

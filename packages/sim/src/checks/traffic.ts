@@ -1,13 +1,12 @@
 /**
- * What travels: no frame or chunk is larger than its limit, a converged cluster sends no documents,
- * and what a repair costs is in proportion to the difference that it mends.
+ * Checks the traffic. No frame or chunk exceeds its limit, a converged cluster sends no documents,
+ * and a repair costs bytes in proportion to the difference.
  *
- * The bound on a repair, for n nodes, in bytes: `COPIES_MAX` copies of every differing session on
- * each of the n(n − 1) ways, `SESSION_BYTES` for each differing session on each way to find it, and
- * `ROUND_BYTES` for each audit round that has time to happen; and the changes that each node's log
- * keeps, twice to each other node, since a node that missed them gets them one by one as long as
- * they are kept; so do the changes that requests still under way make after the heal. Signs of life
- * and hearsay about members are not counted.
+ * Among n nodes, a repair may send `COPIES_MAX` copies of each differing session on each of the n(n
+ * − 1) paths, `SESSION_BYTES` on each path to find that session, and `ROUND_BYTES` for each audit
+ * round that has time to run. Each node may also send the changes in its log twice to each peer,
+ * including those that requests make after the heal. Heartbeats and news about members are not
+ * counted.
  */
 import {
   type Bytes,
@@ -24,7 +23,7 @@ import type { NodeRun } from "../world/node-run.js";
 import type { Difference } from "./convergence.js";
 import type { Excuses } from "./excuses.js";
 
-/** Bytes of copies that may travel for each byte that differs: repaired by several peers at once. */
+/** How many copies of a differing session may travel, since several peers may repair it at once. */
 const COPIES_MAX = 4;
 
 /** What finding one differing session costs: its name, digest and envelope, several times over. */
@@ -47,7 +46,7 @@ const SYNC = 13;
 const PULLED = 16;
 const RANGED = 20;
 const CARRIERS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, PULLED, RANGED]);
-/** The carriers that hold many sessions, and are cut into chunks of a limited size. */
+/** The types of frames that carry many sessions, and are cut into chunks of a limited size. */
 const CHUNKS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, RANGED]);
 
 /** Types of frames by which nodes find and mend differences, or join. */
@@ -79,7 +78,7 @@ export class Traffic {
   /** Pulls since the heal that have no answer yet. */
   #openPulls = 0;
   readonly #frameBytesMax: Bytes;
-  /** Smaller frames are no chunk that is too large. */
+  /** A frame below this size cannot be an oversized chunk. */
   readonly #chunkBytesMin: Bytes;
 
   constructor(simulator: Timeline, cluster: ClusterPort, excuses: Excuses) {
@@ -129,7 +128,7 @@ export class Traffic {
     };
   }
 
-  /** The cluster has healed, and differs so far. */
+  /** Records that the cluster has healed, and how much the nodes differ. */
   healed(difference: Difference): void {
     const logBytes = this.#cluster.runs().reduce((sum, run) => {
       return sum + run.replica.status().logFill.bytes * run.config.limits.changeLogBytesMax;
@@ -144,7 +143,7 @@ export class Traffic {
     };
   }
 
-  /** All nodes are equal. */
+  /** Checks the cost of the repair, once all nodes are equal. */
   converged(): void {
     if (!this.#repair) return;
     const { bytes, difference, byType, logBytes, restartBytes } = this.#repair;
@@ -162,7 +161,7 @@ export class Traffic {
     this.#simulator.fail("repair in proportion", detail);
   }
 
-  /** From now on no document may travel, or again any may. */
+  /** Forbids sending documents from now on, or allows it again. */
   quiet(isQuiet: boolean): void {
     this.#isQuiet = isQuiet;
   }
@@ -192,7 +191,7 @@ export class Traffic {
     if (this.#isQuiet && CARRIERS.has(frame[1])) this.#checkQuiet(from, frame);
   }
 
-  /** Pulls that a fault held back arrive after the heal. Their answers are no repair. */
+  /** Pulls that a fault held back arrive after the heal. Their answers do not count as repair. */
   #answersEarlierPull([, type]: Uint8Array): boolean {
     if (type === PULL) this.#openPulls += 1;
     if (type !== PULLED) return false;
@@ -201,7 +200,10 @@ export class Traffic {
     return false;
   }
 
-  /** A chunk that was large enough without its last item should have gone without it. */
+  /**
+   * A chunk that had reached its limit before its last item should have been sent without that
+   * item.
+   */
   #checkChunk(from: string, frame: Uint8Array): void {
     const message = decodeFrame(frame);
     if (message.type !== "push" && message.type !== "sync") return;
@@ -245,7 +247,7 @@ const LISTED = 12;
 
 type Entries = Extract<Message, { type: "list" }>["entries"];
 
-/** A list that arrived after all other frames: what its receiver sends now answers it. */
+/** The list that a node received last, so that what the node sends now is its answer. */
 interface Heard {
   readonly from: Endpoint;
   readonly to: Endpoint;

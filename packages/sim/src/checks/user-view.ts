@@ -65,7 +65,7 @@ interface Terms extends DoorPromises {
   readonly forgetsLogouts: boolean;
 }
 
-/** A request, and what became of it. */
+/** A request and its response. */
 interface Exchange extends AppRequest {
   readonly server: Process;
   readonly sentAtMs: Millis;
@@ -301,7 +301,7 @@ export class UserView {
     });
   }
 
-  /** What was written before a pause of more than the idle time never shows again. */
+  /** Data that was written before a pause of more than the idle time must never show again. */
   #checkExpiry(exchanges: readonly Exchange[], read: Exchange): void {
     let lastUseMs: Millis | undefined;
     for (const use of exchanges.slice(0, exchanges.indexOf(read) + 1)) {

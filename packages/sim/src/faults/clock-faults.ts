@@ -9,7 +9,7 @@ import type { NodeClock } from "../world/node-clock.js";
 const HOUR_MS: Millis = 3_600_000;
 const TEN_MINUTES_MS: Millis = 600_000;
 
-/** A fault of one clock. */
+/** Builds a fault that affects one clock. */
 function ofClock(
   name: string,
   inject: (context: FaultContext, clock: NodeClock) => Omit<InjectedFault, "targets"> | undefined,

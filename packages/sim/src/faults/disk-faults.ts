@@ -2,7 +2,7 @@
 import type { Disk } from "../world/disk.js";
 import { type Fault, type FaultContext, pickRun, revive, type InjectedFault } from "./fault.js";
 
-/** A fault of the disk beneath a node that runs. */
+/** Builds a fault that affects the disk of a running node. */
 function ofDisk(
   name: string,
   inject: (

@@ -19,7 +19,7 @@ function pickEnd({ cluster, network, random }: FaultContext): LinkEnd | undefine
 
 const victimsOf = ({ owner, peer }: LinkEnd): string => `${owner.machine} ${peer.owner.machine}`;
 
-/** A fault of one link. */
+/** Builds a fault that affects one link. */
 function ofLink(
   name: string,
   inject: (context: FaultContext, end: LinkEnd) => Omit<InjectedFault, "targets"> | undefined,
@@ -59,7 +59,7 @@ const truncated: Damage = (frame) => ({ kind: "frame", frame: frame.slice(0, fra
 const ACK_WAIT_MS = 1_000;
 
 /**
- * What one end sends arrives, its acknowledgement does not, and then the link is reset: everything is
+ * Delivers one end's frames, drops the acknowledgement, and resets the link, so that everything is
  * sent again.
  */
 function resetUnheard(context: FaultContext, end: LinkEnd): Partial<InjectedFault> {

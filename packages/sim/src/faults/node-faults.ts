@@ -4,7 +4,7 @@
 import { type Fault, type FaultContext, pickRun, revive, type InjectedFault } from "./fault.js";
 import type { NodeRun } from "../world/node-run.js";
 
-/** A fault of one node that runs. */
+/** Builds a fault that affects one running node. */
 function ofRun(
   name: string,
   inject: (context: FaultContext, run: NodeRun) => Omit<InjectedFault, "targets"> | undefined,

@@ -1,4 +1,4 @@
-/** What was done to a cluster and when, as an operator would have noted it. It asks no node. */
+/** The faults of a run and their times, as an operator would have noted them. It asks no node. */
 import type { Millis } from "@session-mesh/core";
 import type { Recorder } from "../trace/happening.js";
 

@@ -30,7 +30,7 @@ export interface Committed {
   readonly fields: ShellFields | undefined;
   /** Its facts; empty if the session is not modelled. */
   readonly facts: readonly Fact[];
-  /** Whether its clock is in the session from now on: a commit that writes nothing leaves none. */
+  /** Whether the commit leaves its clock in the session. A commit that writes nothing does not. */
   readonly isClocked: boolean;
   /** The clock from which its node showed the session then, if that was a stand-in. */
   readonly since?: Hlc | undefined;
@@ -154,7 +154,7 @@ class SessionHistory {
    */
   view(run: NodePort, revisions: VersionVector, since = 0): ModelView | undefined {
     let copy = this.#copies.get(run);
-    // What was dropped and came back may be less than what was there before.
+    // A session that was dropped and fetched again may have fewer commits than before.
     if (!copy || !dominates(revisions, copy.have)) {
       copy = { model: new ModelSession(), have: [] };
       this.#copies.set(run, copy);

@@ -30,7 +30,7 @@ const PUSH_CODE = 7;
 const EMPTY_PUSH_BYTES_MAX = 40;
 
 export class Ledger {
-  /** What the checkers that read this ledger have let pass. */
+  /** The excuses that the checkers of this ledger have used. */
   readonly excuses: Excuses = new Excuses();
   readonly #records = new Map<SessionId, SessionRecord>();
   /** By origin, then by acker: the last change that it acknowledged. */
@@ -218,7 +218,10 @@ export class Ledger {
     this.#skipped.set(origin, byAcker);
   }
 
-  /** A peer acknowledges only what it has stored. The origin is asked. */
+  /**
+   * The disks that have a change. A peer acknowledges only what it has stored, and the origin is
+   * asked directly.
+   */
   #durableOn(holders: ReadonlySet<NodePort>, { origin, seq }: Settlement): Set<object> {
     const disks = new Set<object>();
     for (const run of holders) {
@@ -272,14 +275,16 @@ export type Trace =
   | { readonly kind: "push"; readonly value: string }
   | { readonly kind: "increment"; readonly by: number }
   | { readonly kind: "touch" }
-  /** What a newer version wrote, which no reader of this one shows. */
+  /** A write of a newer version, which this version never shows. */
   | { readonly kind: "unknown"; readonly mark: string; readonly number: number };
 
 /** The effect of a write on its session's lifetime. Every write is a touch. */
 export interface Mark {
   /** When it was made, by the clock of its node. */
   readonly markedMs: Millis;
-  /** The stand-ins that its node held then: it is a touch of the latest of them, and of none before. */
+  /**
+   * The stand-ins that its node held then. The write counts as a touch only of the latest of them.
+   */
   readonly follows: readonly StandIn[];
 }
 
@@ -298,7 +303,7 @@ export interface StandIn {
   readonly since: Hlc;
   /** When, by its node's time. */
   readonly atMs: Millis;
-  /** What had been written before and had ended by then, whatever clock is asked. */
+  /** The earlier writes whose session had expired by then on every clock. */
   readonly ended: readonly Write[];
 }
 

@@ -94,7 +94,7 @@ class Writing {
     }
   }
 
-  /** Takes back what was said within a path, and states its value as one. */
+  /** Replaces the facts within a path by one assignment of its value. */
   #assign(path: Path, view: ModelView | undefined, value: JsonValue | undefined): true {
     for (const [about, fact] of this.facts) if (isWithin(fact.path, path)) this.facts.delete(about);
     this.#eraseOverruled(path);

@@ -1,9 +1,9 @@
 /**
- * The merge laws M1–M8, M12, M14 and M15 once more, by an independent model: a session is the facts that its
- * commits stated, and what shows follows from the facts that live.
+ * An independent model of the merge laws M1–M8, M12, M14 and M15. A session is the set of facts
+ * that its commits stated, and its value follows from the facts that are still live.
  *
- * It knows nothing of Yjs, keys, slots, cells or floors, and shares no code with the session
- * document. Nor does it know in which order a list stands: replicas are compared for that.
+ * The model knows nothing of Yjs, keys, slots, cells or floors, and shares no code with the session
+ * document. It does not know the order of lists, which is checked by comparing replicas.
  */
 /** The writer and time of a fact, compared by clock, then by writer. */
 export interface FactStamp {
@@ -21,7 +21,9 @@ export type Own =
   | { readonly kind: "scalar" | "atomic"; readonly text: string; readonly number?: number }
   | { readonly kind: "object" | "list" };
 
-/** An assigned value overrules what is older in it. Its parts count only while it stands (M14). */
+/**
+ * An assigned value overrules older facts within it. Its parts count only while it stands (M14).
+ */
 export type Standing = "assigned" | "part";
 
 /** One effect of a commit. */

@@ -1,6 +1,6 @@
 /**
- * A made-up next version of the protocol: what a node of it sends has a field more wherever there is
- * space for one, and comes with a message and items that this version does not know.
+ * A made-up next version of the protocol. Its nodes add a field wherever there is space for one,
+ * and send a message and items that this version does not know.
  */
 import { DIGEST_VERSION } from "@session-mesh/core";
 import type { Dialect } from "../world/dialect.js";
@@ -66,7 +66,7 @@ export function nextVersion({
       const wire = wireOf(frame);
       const [min = 0, max = 0, theirs = 0] = wire.slice(1, 4).map(numberIn);
       const isUnderstood = min <= protocols[1] && max >= protocols[0];
-      // The replica is of this version, so it gets the hello that leads to the right result.
+      // The replica really is of this version, so it gets a hello that leads to the same verdict.
       const told = isUnderstood ? [1, 1] : [max + 1, max + 1];
       wire.splice(
         1,
@@ -86,7 +86,7 @@ function grown(wire: Wire[]): Wire[] {
   if (code === CODES.push) wire[3] = grownItems(wire[3] as Wire[][]);
   if (code === CODES.sync) wire[2] = grownItems(wire[2] as Wire[][]);
   if (code === CODES.pulled && !isNil(wire[2])) wire[2] = grownItem(wire[2] as Wire[]);
-  // What this version may leave out keeps its place.
+  // Pad the optional fields of this version, so that the new field does not take their place.
   const length = code === CODES.hello ? HELLO_FIELDS - wire.length : 0;
   return [...wire, ...Array.from({ length }, () => NIL), NEWER];
 }

@@ -44,7 +44,7 @@ export class Accounts {
   readonly #simulator: Timeline;
   readonly #ledger: Ledger;
   readonly #indexes = new Map<NodePort, Index>();
-  /** What really happened, which no node knows all of. */
+  /** The true logins and cutoffs, which no single node knows completely. */
   readonly #logins = new Map<SessionId, Login>();
   readonly #cutoffs = new Map<AccountName, Millis>();
   readonly #acked: AckedCutoff[] = [];
@@ -54,7 +54,8 @@ export class Accounts {
     this.#ledger = parts.ledger;
     const { cluster } = parts;
     cluster.onRestore((run) => {
-      // Listing would read all of it at once. Such a disk is drawn only without accounts.
+      // Listing the sessions would load the whole disk. Gradual disks are drawn only without
+      // accounts.
       if (run.isReadingGradually) return;
       for (const session of run.replica.held()) this.#heard(run, session);
     });
@@ -141,7 +142,7 @@ export class Accounts {
     if (record) record.isDestroyTried = true;
   }
 
-  /** Everything that began until then may be destroyed from now on, wherever it is. */
+  /** Raises a user's cutoff. Any node may now destroy the sessions that began up to then. */
   #raise(account: AccountName, atMs: Millis): void {
     this.#cutoffs.set(account, Math.max(atMs, this.#cutoffs.get(account) ?? -1));
     for (const [session, login] of this.#logins) {

@@ -58,7 +58,9 @@ function write(replica: Replica, session: SessionId, n: number, lifetimes: Lifet
   replica.commit(session, { operations, ...(read.status !== "found" && { birth }) });
 }
 
-/** In 16 partitions, so that each has enough sessions for cells to be shorter than its list. */
+/**
+ * Uses only 16 partitions, so that each has enough sessions for cells to be shorter than its list.
+ */
 function drawId(random: Prng): SessionId {
   const first = random.pick(BASE64URL.slice(0, 4));
   return `${first}${Array.from({ length: 21 }, () => random.pick(BASE64URL)).join("")}` as SessionId;

@@ -270,7 +270,10 @@ function birthAt(createdAtMs: Millis, absoluteMs: Millis): Birth {
   return { createdAtMs, absoluteExpiresAtMs: createdAtMs + absoluteMs };
 }
 
-/** Whether a touch, which is no revision, may have joined lives of a session since it was read (P9). */
+/**
+ * Whether a touch, which adds no revision, may have joined a session's lives since it was read
+ * (P9).
+ */
 function hasJoined(
   { standIns }: SessionRecord,
   { snapshot }: Change,

@@ -1,6 +1,6 @@
 /**
- * A browser's version cookies, which core's `VersionCookies` fills. Beside them, for the checker
- * alone, is everything that the user has seen.
+ * A browser's version cookies, which core's `VersionCookies` fills. For the checker, the jar also
+ * records everything that the user has seen.
  */
 import {
   joinVectors,

@@ -1,9 +1,9 @@
 /**
- * What a request does to a session's plain data, and the traces by which a checker can tell later
- * whether it is still there.
+ * The changes that requests make to a session's plain data, and the traces by which a checker finds
+ * them later.
  *
- * Whatever is put into a list can be told from everything else in it, and in one step no list of
- * objects both loses and gains elements: the model could not tell that from an edit.
+ * Each list element can be told from all others, and no step both adds and removes objects in one
+ * list, because the model could not tell that from an edit.
  */
 import type { JsonValue, Prng } from "@session-mesh/core";
 import type { Trace } from "../model/ledger.js";
@@ -27,7 +27,7 @@ export interface Draft {
   visits?: number;
   /** Changes its type now and then (M12). */
   shape?: JsonValue;
-  /** One leaf, whatever is in it. */
+  /** An atomic value. */
   whole?: JsonValue;
   /** Equal elements, never removed (M5). */
   same?: string[];
@@ -49,7 +49,7 @@ export interface Draft {
 /** Attributes that belong together. */
 export const GROUP: readonly string[] = ["basket", "total", "coupon"];
 
-/** What a change may be made of. */
+/** The kinds of changes. */
 export const ACTIVITIES = [
   "mark",
   "push",

@@ -263,7 +263,7 @@ export class Requests {
     const isNameShared = this.#parts.cluster.isNameShared(run);
     const record = this.#parts.ledger.record(session);
     if (record) this.#parts.existence.found(run, record, found);
-    // The name may have passed to another session while the request waited.
+    // The id may belong to another session by now, since the request waited.
     const seen = jar.openFor(record) ? NOTHING : seenBefore;
     const visited = {
       run,

@@ -39,7 +39,9 @@ export interface WorkloadOptions {
   readonly boundaryRate: number;
   /** How likely a user stays away for longer than the session's idle time. */
   readonly absenceRate: number;
-  /** How likely a user takes part in another's session instead of a login: two browsers, one session. */
+  /**
+   * How likely a user shares another user's session instead of logging in, as with two browsers.
+   */
   readonly companionRate: number;
   /** How likely a change writes fields of the envelope too, one of each join. */
   readonly fieldsRate: number;
@@ -61,7 +63,7 @@ export interface WorkloadOptions {
 
 const DAY_MS: Millis = 86_400_000;
 
-/** What a seed draws of its users. */
+/** Draws the users of a seed. */
 export function drawWorkload(
   seed: number,
   { isShortLived }: { isShortLived: boolean },

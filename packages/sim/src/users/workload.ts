@@ -146,7 +146,7 @@ export class Workload {
     });
   }
 
-  /** What is known of a session that begins anew, where the one before it was dropped. */
+  /** The record of a new session under an id whose earlier session was dropped. */
   #renewed(run: NodePort, record: SessionRecord): SessionRecord {
     const { session, times, bornAtMs } = record;
     if (!times.isCollected || record.isDestroyTried) return record;
@@ -155,7 +155,7 @@ export class Workload {
     if (!hasSurelyEnded(times, meshMs(run), run.config.limits.clockMarginMs)) return record;
     const { idleMs, absoluteMs } = this.#options;
     const { createdAtMsMin, createdAtMsMax } = times;
-    // An expired copy that is left says when it was created.
+    // A remaining expired copy still carries the old creation time.
     const renewed = { ...timesOf(idleMs, absoluteMs), createdAtMsMin, createdAtMsMax };
     return this.#parts.ledger.open(session, renewed, bornAtMs);
   }
@@ -214,7 +214,7 @@ export class Workload {
     this.#parts.simulator.after(1_000, () => (user.isLoggingIn = false));
   }
 
-  /** Takes part in the session of another user of the same account, if it so happens. */
+  /** Sometimes shares the session of another user of the same account. Returns whether it did. */
   #joins(user: User): boolean {
     const { companionRate } = this.#options;
     if (companionRate === 0 || !this.#random.chance(companionRate)) return false;

@@ -1,8 +1,8 @@
 /**
- * Machines and the runs of nodes on them: start, crash, drain, pause, and clocks that run on.
+ * Machines and the runs of nodes on them: starts, crashes, drains and pauses.
  *
- * Only the machine's name, address, clock and disk outlast a process. A
- * node that comes back has what that disk has, and a new writer.
+ * Only a machine's name, address, clock and disk outlast a process. A restarted node has the
+ * content of that disk, and a new writer id.
  */
 import {
   assert,
@@ -42,7 +42,7 @@ export interface ClusterOptions {
   readonly keepsNodeIds: boolean;
   /** @default "others" */
   readonly seeding?: Seeding;
-  /** How many machines a node names as seeds where it names others. */
+  /** How many other machines a node names as seeds. */
   readonly seedsMax: number;
   /** How many consecutive nodes run on one computer, and share its zone and its power. @default 1 */
   readonly workers?: number;
@@ -83,12 +83,12 @@ export function isSafeEnd({
   return confirmed || (peers === 0 && soleHeldCount === 0) || (isStored && isLast);
 }
 
-/** The replacement of a process. It drains first, unless it is `hasty`. */
+/** The replacement of a process. It drains first, unless `isHasty` is set. */
 export interface Deploy {
   readonly downMs: Millis;
   /** Ends at once, as a process does that does not wait for its drain. */
   readonly isHasty?: boolean;
-  /** The new process runs. */
+  /** Called when the new process runs. */
   readonly done?: () => void;
 }
 
@@ -97,7 +97,7 @@ interface Machine {
   readonly address: string;
   readonly zone: string;
   readonly clock: NodeClock;
-  /** The node's id where it is not drawn from the machine's name. */
+  /** The node's id, if it is not derived from the machine's name. */
   readonly node: string | undefined;
   readonly disk: Disk | undefined;
   run: NodeRun | undefined;
@@ -106,7 +106,7 @@ interface Machine {
 }
 
 export class Cluster {
-  /** The late waits that its nodes were allowed. */
+  /** The excuses that were used for late waits on its nodes. */
   readonly excuses: Excuses = new Excuses();
   readonly #simulator: Simulator;
   readonly #network: Network;
@@ -219,7 +219,7 @@ export class Cluster {
     return this.#machine(name).dialect;
   }
 
-  /** Installs another version on a machine, or with undefined this one: from its next start on. */
+  /** Installs another version on a machine from its next start on. Undefined means this version. */
   install(name: string, dialect: Dialect | undefined): void {
     this.#machine(name).dialect = dialect;
   }

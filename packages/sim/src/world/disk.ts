@@ -21,7 +21,7 @@ export interface DiskOptions {
   readonly jitterMs: Millis;
   /** How likely a batch fails, half applied. */
   readonly failureRate: number;
-  /** A node reads it while it serves, as it does a large one. */
+  /** A node reads this disk while it serves, as it would a large one. */
   readonly isReadGradually?: boolean;
   /** It takes only whole records, as a user's own storage does. */
   readonly hasNoJournal?: boolean;
@@ -67,7 +67,7 @@ export class Disk {
   readonly #simulator: Simulator;
   readonly #random: Prng;
   #records = new Map<SessionId, Uint8Array>();
-  /** Ends with zeros. It counts, and exists here, once its first entry is whole. */
+  /** The journal's file, which ends with zeros. It is set once its first entry is complete. */
   #journal: Uint8Array | undefined;
   #journalEnd: number | undefined;
   #underWay: { readonly batch: StorageBatch } | undefined;
@@ -78,7 +78,7 @@ export class Disk {
     this.options = options;
   }
 
-  /** Without those in the journal. */
+  /** How many records are stored outside the journal. */
   get recordCount(): number {
     return this.#records.size;
   }

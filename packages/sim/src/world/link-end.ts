@@ -1,8 +1,8 @@
 /**
- * One end of a link with what it has sent and the other end has not yet received, in order.
+ * One end of a link, with the frames that it has sent and that have not arrived yet.
  *
- * Frames leave one after the other, as fast as the path carries bytes; what has not arrived yet is
- * what a socket would call its buffered amount.
+ * Frames leave in order, at the speed of the path. Those under way count as the socket's buffered
+ * amount.
  */
 import type { Bytes, LinkId, Millis } from "@session-mesh/core";
 import type { Endpoint } from "./endpoint.js";

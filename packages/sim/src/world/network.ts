@@ -79,7 +79,7 @@ export class Network {
 
   listen(address: string, endpoint: Endpoint): void {
     this.#listeners.set(address, endpoint);
-    // A machine that came back answers what is left of its old connections with a reset.
+    // A restarted machine resets what is left of its old connections.
     for (const end of this.#ends.values()) {
       const isStale = end.peer.owner.machine === endpoint.machine && !end.peer.owner.isAlive;
       if (isStale) this.#enqueue(end.peer, { kind: "close", reason: "reset by a new process" });
@@ -157,7 +157,7 @@ export class Network {
     return ends.length;
   }
 
-  /** Ends a link at one of its ends, which alone is told; what it had sent is lost. */
+  /** Breaks a link at one end. Only that end is told, and what it had sent is lost. */
   breakOff(end: LinkEnd, reason: string): void {
     this.counts.lostFrames += end.drop();
     end.isClosing = true;
@@ -319,7 +319,7 @@ export class Network {
     if (this.#ends.get(end.id) !== end) return;
     end.isClosing = true;
     this.#ends.delete(end.id);
-    // A link that never opened is a dial that failed.
+    // A link that closes before it opened is reported as a failed dial.
     if (end.dialled !== undefined) end.owner.dialFailed(end.dialled, { detail: reason });
     else end.owner.linkClosed(end.id, reason);
   }

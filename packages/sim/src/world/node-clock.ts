@@ -25,7 +25,7 @@ export class NodeClock {
   readonly #simulator: Simulator;
   /** Milliseconds of this clock in one true millisecond. */
   readonly rate: number;
-  /** How far the wall clock is ahead, drift apart. */
+  /** How far the wall clock is ahead, without its drift. */
   offsetMs: Millis;
   /** The offset while a fault has moved the clock beyond the margin. */
   farOffMs: Millis | undefined;
@@ -49,7 +49,7 @@ export class NodeClock {
     return (this.#simulator.nowMs - this.suspendedMs) * this.rate;
   }
 
-  /** True milliseconds in which this clock shows `delayMs`. */
+  /** How many true milliseconds pass while this clock advances by `delayMs`. */
   trueDelayMs(delayMs: Millis): Millis {
     return delayMs / this.rate;
   }

@@ -1,8 +1,8 @@
 /**
  * One run of a node, from its start to its crash or end: a real replica on a simulated runtime.
  *
- * What the replica asks for takes effect after its input, never inside. A paused run takes its
- * inputs when it goes on, in order, as a stopped process does.
+ * The replica's outputs take effect after its input, never during it. A paused run gets its inputs
+ * in order when it resumes, as a stopped process does.
  */
 import {
   CALLERS_MS,
@@ -70,7 +70,10 @@ export class NodeRun implements Endpoint, Runtime {
   readonly #port: NodeRunPort;
   readonly #waits = new Waits();
   #backlog: (() => void)[] = [];
-  /** Moves with each pause, which does not count as waiting for callers. */
+  /**
+   * The start of the run. It moves forward with each pause, which does not count as waiting for
+   * callers.
+   */
   #startedAtMs: Millis = 0;
   #pausedAtMs: Millis = 0;
   #isAlive = true;
@@ -117,13 +120,13 @@ export class NodeRun implements Endpoint, Runtime {
     return this.#port.disk;
   }
 
-  /** Whether requests are sent here: it is ready, where a balancer asks for that. */
+  /** Whether requests are sent here. If the balancer checks readiness, the node must be ready. */
   get isServing(): boolean {
     if (!this.#isAlive || this.#isPaused || this.isDraining) return false;
     return this.#port.isReadinessIgnored || this.isReady;
   }
 
-  /** What it last answered to a balancer that asks whether it is ready. */
+  /** The node's last answer to a readiness check. */
   get isReady(): boolean {
     const { nowMs } = this.#port.simulator;
     if (nowMs - this.#readyAskedAtMs >= READINESS_INTERVAL_MS) {
@@ -194,7 +197,7 @@ export class NodeRun implements Endpoint, Runtime {
     for (const input of backlog) this.whenRunning(input);
   }
 
-  /** Everything it held in memory is gone. */
+  /** Kills the process, which loses everything in memory. */
   crash(death: CrashOptions = {}): void {
     this.#end();
     this.#port.disk?.cut();

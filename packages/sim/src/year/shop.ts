@@ -90,7 +90,7 @@ export class Shop {
     this.write(node, this.kiosk, { state: { [`nonce ${visit}`]: { scopes: ["mail"] } } });
   }
 
-  /** A write that must be found from now on. */
+  /** Writes a value that every later check must find. */
   write(node: string, session: string, patch: JsonObject, idle?: Duration): void {
     this.#create(node, session, patch, idle);
     this.#live.set(session, { ...this.#live.get(session), ...patch });
@@ -101,7 +101,9 @@ export class Shop {
     this.#live.delete(session);
   }
 
-  /** Old cookies are tried on a node, and every user must find the last write there. */
+  /**
+   * Checks a node: logged-out cookies must stay invalid, and every user must find the last write.
+   */
   check(node: string): void {
     const mesh = this.#mesh;
     for (const { session } of this.#loggedOut) {

@@ -23,13 +23,19 @@ const CYCLE_DAYS = 30;
 /** The days of a cycle. The backup is older than the horizon when it is restored. */
 const CALENDAR = { backup: 3, cut: 5, clock: 8, crashes: [12, 20], restore: 26 };
 
-/** A measure is level if its peak in the second half is at most this much above that in the first. */
+/**
+ * A measure has levelled off if its peak in the second half is at most this factor of that in the
+ * first.
+ */
 const GROWTH_MAX = 1.2;
 
 /** The formula may be this far from the median of the run. */
 const FORMULA_ERROR_MAX = 0.25;
 
-/** The kiosk has 560 names in its life. It keeps the latest, and a vector entry for each process. */
+/**
+ * The kiosk's session has 560 names in its life. It keeps the latest, and a vector entry for each
+ * process.
+ */
 const OLDEST_SESSION_BYTES_MAX: Bytes = 10_000;
 
 /** What the sizing page counts for a tombstone. */
