@@ -1,6 +1,6 @@
 /**
- * session-mesh/records: what front doors for other languages are made of, such as the sidecar's Redis
- * protocol. Applications want `session-mesh` itself.
+ * session-mesh/records: the building blocks for servers that offer sessions to other languages,
+ * such as the sidecar's Redis port. Applications import `session-mesh` instead.
  */
 export {
   beyond,

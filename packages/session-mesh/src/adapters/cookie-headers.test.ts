@@ -1,4 +1,4 @@
-/** What is taken from a Cookie header is what a parser of all of it finds under our names. */
+/** Our cookies are read from a Cookie header exactly as a full parser would read them. */
 import { parseCookie } from "cookie";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

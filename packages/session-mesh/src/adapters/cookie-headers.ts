@@ -9,7 +9,9 @@ import { sign, unsign } from "cookie-signature";
 import { RecentMap } from "../sessions/recent-map.js";
 import { isVersionCookieName } from "./version-cookies.js";
 
-/** A browser has one for each domain and path under which the cookie was ever set. */
+/**
+ * How many session cookies are read. A browser has one for each domain and path that was ever used.
+ */
 const SESSIONS_MAX = 4;
 
 /** Our cookies in one request. */
@@ -71,16 +73,21 @@ function decoded(text: string): string {
 
 const PREFIX = "s:";
 
-/** How many cookies are known again without their signatures being computed: 300 bytes each. */
+/**
+ * How many verified cookies are cached, to save computing their signatures. Each takes 300 bytes.
+ */
 const VERIFIED_MAX = 16_384;
 
 /** A session id whose signature was verified. */
 export interface VerifiedId {
   /** The id under which the session is stored. */
   readonly id: string;
-  /** The id in the cookie, if that is another. */
+  /** The id in the cookie, if it differs from `id`. */
   readonly inCookie?: string;
-  /** Signed with a secret that is not the first any more: to be issued anew before it is retired. */
+  /**
+   * The cookie was signed with an older secret, and must be set again before that secret is
+   * removed.
+   */
   readonly isStale: boolean;
 }
 
@@ -167,7 +174,7 @@ export function addCookies(fields: ResponseFields, cookies: readonly string[]): 
   for (const cookie of cookies) fields.append("Set-Cookie", cookie);
 }
 
-/** Forbids shared caches to store this response; what the app says to browsers stays. */
+/** Forbids shared caches to store this response. The app's directives for browsers are kept. */
 function keepFromSharedCaches(fields: ResponseFields): void {
   // Without its own field, a CDN follows Cache-Control, unless it is set up to ignore that.
   for (const name of targetedFields(fields)) {

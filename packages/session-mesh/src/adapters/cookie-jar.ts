@@ -34,7 +34,7 @@ export interface JarAttributes {
 export interface CookieJar {
   get(name: string): string | { readonly value: string } | undefined;
   set(name: string, value: string, attributes: JarAttributes): unknown;
-  /** Without it, the version cookies that other handlers have set are not read. */
+  /** If a jar lacks this method, the version cookies that other handlers have set are not read. */
   getAll?(): readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -64,7 +64,8 @@ export class JarSessions {
     try {
       return await handle(visit.session);
     } finally {
-      // Also when it throws: Next's `redirect()` does, and its response has the jar's cookies.
+      // Deliver even if the handler throws. Next's `redirect()` throws, and still sends the jar's
+      // cookies.
       await visit.deliver();
     }
   }
@@ -106,7 +107,7 @@ class JarVisit extends Visit {
     set: (cookies: readonly string[]) => void,
   ) {
     const { name, cookie } = adapter.settings;
-    // A jar does not tell how the client is connected: an app that asks for TLS is taken to have it.
+    // A jar does not tell how the client is connected. If the app's cookie needs TLS, assume TLS.
     const isSecure = new SessionCookie(cookie).needsTls(name);
     super({
       cookies: cookiesIn(jar, name, adapter.slots.more.name),

@@ -11,7 +11,7 @@ declare global {
     interface Request {
       /** The session. Undefined after `destroy`, although the type cannot say so. */
       session: RequestSession;
-      /** The raw id of the session. It is the user's key: don't log it. */
+      /** The raw id of the session. It grants access to the session, so do not log it. */
       sessionID: string;
     }
   }

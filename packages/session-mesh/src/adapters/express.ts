@@ -53,8 +53,9 @@ interface MaybeExpressRequest extends IncomingMessage {
  * Gives every request its session as `req.session`, and holds each response that changed it until
  * the change is acknowledged (P1). Throws a MeshError when an option is wrong.
  *
- * The cookie's path limits it to requests beneath; a request that already has a session is left alone.
- * On a WebSocket's upgrade, `{}` may stand for the response: the session can be read and saved.
+ * The middleware skips requests outside the cookie's path, and requests that already have a
+ * session. On a WebSocket upgrade, you can pass `{}` as the response, and still read and save the
+ * session.
  */
 export function meshSession(mesh: MeshOrPromise, options: MeshSessionOptions): SessionMiddleware {
   const remedy = 'call app.set("trust proxy", 1) (without Express: proxy: true)';

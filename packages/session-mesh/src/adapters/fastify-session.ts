@@ -21,7 +21,7 @@ export class FastifySession<Data = object> extends Session {
     else Reflect.set(this, name, value);
   }
 
-  /** As in other frameworks; the new session starts with the attributes named in `keep`. */
+  /** Like `Session.regenerate`, but the new session starts with the attributes named in `keep`. */
   override regenerate(keep?: readonly string[]): Promise<AckResult>;
   override regenerate(callback: Callback): this;
   override regenerate(keep: readonly string[] | undefined, callback: Callback): this;

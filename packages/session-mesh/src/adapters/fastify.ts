@@ -40,9 +40,9 @@ export interface MeshSessionOptions extends SessionOptions<FastifyRequest> {
 }
 
 /**
- * Gives every request its session from `onRequest` on, and holds each response that changed it until the
- * change is acknowledged (P1). Fails with a MeshError when an option is wrong. The cookie's path limits
- * it to requests beneath. A write that fails is logged by the request's logger.
+ * Gives every request its session from `onRequest` on, and holds each response that changed it
+ * until the change is acknowledged (P1). Fails with a MeshError when an option is wrong. It applies
+ * only to requests within the cookie's path. A failed write is logged by the request's logger.
  */
 export const meshSession: FastifyPluginCallback<MeshSessionOptions> = (app, options, done) => {
   const { mesh, ...session } = options;

@@ -1,6 +1,6 @@
 /**
- * From what a fetch handler returned or threw to the response that carries its cookies. An app may
- * use one `Response` or `Headers` for all its users, so cookies are only ever added to a copy.
+ * Turns what a fetch handler returned or threw into a response with the session's cookies. An app
+ * may use one `Response` or `Headers` for all its users, so cookies are only added to a copy.
  */
 import { passToNextPage } from "./next-proxy.js";
 import type { SessionRequest, Visit } from "./visit.js";
@@ -11,7 +11,7 @@ export function isResponse(value: unknown): value is Response {
   return typeof status === "number" && typeof headers?.append === "function";
 }
 
-/** `response` with its cookies, or what takes its place when the session could not be written. */
+/** Returns `response` with its cookies, or a substitute if the session could not be written. */
 export async function answered(
   visit: Visit,
   request: SessionRequest,
@@ -38,7 +38,7 @@ export async function answered(
   return new Copy(response.body, { status, statusText, headers });
 }
 
-/** Deno's answer to an upgrade cannot be copied, and Bun has sent its own by now. */
+/** Deno's response to an upgrade cannot be copied, and Bun has already sent its own. */
 function canCarryCookies(request: SessionRequest, { status }: Response): boolean {
   if (status !== 200) return status > 200;
   return process.versions["bun"] === undefined || request.headers.get("upgrade") === null;

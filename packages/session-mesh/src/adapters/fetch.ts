@@ -46,25 +46,26 @@ export type MeshSessionOptions = SessionOptions<SessionRequest | CookieJar>;
 /** What {@link meshSession} returns. */
 export interface WithSession {
   /**
-   * Calls `handle` with the request's session, and returns its response once what was changed is
-   * acknowledged (P1). After `session.regenerate()` and `session.destroy()` the same object is the
-   * user's new, empty session. What changes after `handle` has returned, as in a stream, is written by
-   * `await session.save()`.
-   * A `redirect()` of Next or SvelteKit that `handle` throws keeps its cookies.
+   * Calls `handle` with the request's session, and returns its response once the changes are
+   * acknowledged (P1). After `session.regenerate()` or `session.destroy()`, the same object is the
+   * user's new, empty session. To save changes after `handle` has returned, as in a stream, call
+   * `await session.save()`. If `handle` throws a `redirect()` of Next or SvelteKit, the cookies are
+   * still set.
    */
   (
     request: SessionRequest | SessionEvent,
     handle: (session: RequestSession) => Response | Promise<Response>,
   ): Promise<Response>;
   /**
-   * The same where there is no request, but a jar of cookies: Next's `await cookies()` in a server
-   * action. Returns what `handle` returns; throws when the session could not be written.
+   * For code that has a cookie jar instead of a request, such as a Next server action with
+   * `await cookies()`. Returns the result of `handle`, and throws if the session could not be
+   * written.
    */
   <Result>(
     cookies: CookieJar,
     handle: (session: RequestSession) => Result | Promise<Result>,
   ): Promise<Result>;
-  /** The neutral adapter, for any other framework: request headers in, response headers out. */
+  /** For any other framework: opens a request's session, which `finish` later saves. */
   open(request: SessionRequest): Promise<OpenSession>;
 }
 
@@ -73,8 +74,9 @@ export interface OpenSession {
   /** After `regenerate` and `destroy`, the same object is the user's new, empty session. */
   readonly session: RequestSession;
   /**
-   * Saves the changes, waits for acknowledgements (P1), and adds the cookies to the response's
-   * `headers`, which must be its own. If the session could not be saved, returns the response to send instead.
+   * Saves the changes, waits for acknowledgements (P1), and adds the cookies to `headers`. Do not
+   * share those headers between responses. If the session could not be saved, returns the response
+   * to send instead.
    */
   finish(headers: ResponseFields): Promise<SubstituteAnswer | undefined>;
   /** For a response that cannot carry cookies: saves an existing session and waits for every peer. */
@@ -144,7 +146,10 @@ async function serve(
   return answered(visit, request, response);
 }
 
-/** Whether all cookies of `response` are in `jar` now. SvelteKit closes its jar after `resolve`. */
+/**
+ * Moves the cookies of `response` into `jar`, and returns whether that worked. SvelteKit closes its
+ * jar after `resolve`.
+ */
 function moveCookies(response: Response, jar: CookieJar | undefined): boolean {
   const cookies = response.headers.getSetCookie();
   // Caches keep a permanent redirect, unless it has the Cache-Control of our own response.

@@ -14,7 +14,7 @@ import { addCookies, requestCookies, type ResponseFields } from "./cookie-header
 import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
 
-/** What is left to the framework. */
+/** The parts of a {@link SessionHost} that each framework's adapter provides. */
 export interface FrameworkHost extends Pick<
   SessionHost,
   "publish" | "published" | "answerTo" | "isOneObject" | "keepsEnded" | "kind"
@@ -61,7 +61,7 @@ export function serveSession(
   return undefined;
 }
 
-/** On a WebSocket's upgrade `{}` may stand for the response. */
+/** On a WebSocket upgrade, the app may pass `{}` as the response. */
 function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
   res.setHeader?.("Session-Mesh-Stale", "1");
 }
@@ -97,7 +97,7 @@ export function holdResponse(
 class ResponseHold {
   readonly #res: ServerResponse;
   readonly #gates: ResponseGates;
-  /** The methods as found, which may be another middleware's. */
+  /** The response's methods before they were patched. Another middleware may have wrapped them. */
   readonly #beneath: Record<Method | "on", AnyMethod>;
   readonly #heldBytesMax: number;
   #held: HeldCalls | undefined;
@@ -137,7 +137,7 @@ class ResponseHold {
   }
 
   #writeHead(args: readonly unknown[]): unknown {
-    // Headers that are out already, and arguments that Node refuses, are Node's to answer.
+    // If the headers were already sent or the arguments are invalid, let Node throw its own error.
     if (this.#res.headersSent || isBadHead(args)) return this.#toBeneath("writeHead", args);
     const plain = applyHead(this.#res, args);
     this.#pass("writeHead", plain);
@@ -145,7 +145,8 @@ class ResponseHold {
   }
 
   #flushHeaders(): void {
-    // Through the outermost writeHead, where middleware such as compression decides on the body.
+    // Call the outermost writeHead, where middleware such as compression decides how to encode the
+    // body.
     if (!this.#res.headersSent) this.#res.writeHead(this.#res.statusCode);
     this.#pass("flushHeaders", []);
   }
@@ -193,7 +194,7 @@ class ResponseHold {
   }
 
   #onClose(): void {
-    // After every other 'close' listener, since a handler tidies its session up there.
+    // Run after every other 'close' listener, since a handler may still change its session there.
     if (!this.#isEnded) setImmediate(() => this.#askEnd());
   }
 
@@ -233,7 +234,7 @@ class ResponseHold {
       const result = this.#toBeneath(method, args);
       if (method === "write") isFlowing = result !== false;
     }
-    // A response beneath that is full says 'drain' by itself.
+    // If the underlying response is full, it emits 'drain' itself.
     if (isFlowing) this.#drain();
   }
 
@@ -265,7 +266,8 @@ class ResponseHold {
 
   #drain(): void {
     if (this.#held?.takeOwedDrain() !== true || this.#isEnded) return;
-    // Compression hands drain listeners to its own stream; the emitter they reach is what `on` returns.
+    // Compression redirects drain listeners to its own stream. `on` returns the emitter that got
+    // them.
     const ignore = (): void => {};
     const emitter = this.#beneath.on.call(this.#res, "drain", ignore) as ServerResponse;
     emitter.off("drain", ignore);
@@ -365,10 +367,12 @@ const ACCESSORS: readonly (readonly [keyof Shadow, PropertyDescriptor])[] = [
   ["writableNeedDrain", { configurable: true, get: writableNeedDrain }],
 ];
 
-/** Undone in this order a response gets its former hidden class back. */
+/** Deleting the accessors in this order gives a response its former hidden class back. */
 const REVERSED: readonly (keyof Shadow)[] = ACCESSORS.map(([name]) => name).reverse();
 
-/** Read by `headersSent`, setHeader and writeHead of HTTP/1; of HTTP/2's responses it can only be read. */
+/**
+ * Node's internal field behind `headersSent`, setHeader and writeHead. It is read-only for HTTP/2.
+ */
 interface NodeHead {
   _header: string | boolean | null;
 }
@@ -380,20 +384,20 @@ function isHttp2(res: ServerResponse): boolean {
   return typeof (res as ServerResponse & NodeHead)._header === "boolean";
 }
 
-/** Shows the head as sent until {@link showHead}. */
+/** Makes the response report its headers as sent, until {@link showHead} is called. */
 function showHeadSent(res: ServerResponse): void {
   if (!isHttp2(res)) (res as ServerResponse & NodeHead)._header = PLACEHOLDER;
   else Object.defineProperty(res, "headersSent", { configurable: true, value: true });
 }
 
-/** Shows whether the head was sent. */
+/** Makes the response report truthfully again whether its headers were sent. */
 function showHead(res: ServerResponse): void {
   const head = res as ServerResponse & NodeHead;
   if (isHttp2(res)) Reflect.deleteProperty(res, "headersSent");
   else if (head._header === PLACEHOLDER) head._header = null;
 }
 
-/** Shows `shown` until {@link unshadow}. */
+/** Makes the response report the state `shown`, until {@link unshadow} is called. */
 function shadow(res: ServerResponse & Shadowed, shown: Shadow): void {
   res[SHADOW] = shown;
   for (const [name, accessor] of ACCESSORS) Object.defineProperty(res, name, accessor);
@@ -477,7 +481,7 @@ function applyList(res: ServerResponse, list: readonly unknown[]): void {
   for (const [name, value] of pairs) if (name) appendHeader(res, name, value);
 }
 
-/** Node's `appendHeader` adds to the array that the app has set, which it may set for all users. */
+/** Node's own `appendHeader` changes the array that the app has set, which all users may share. */
 function appendHeader(res: ServerResponse, name: string, value: string | readonly string[]): void {
   const before = res.getHeader(name);
   res.setHeader(name, before === undefined ? value : ([before, value].flat() as string[]));

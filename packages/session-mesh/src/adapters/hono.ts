@@ -39,8 +39,8 @@ export type MeshSessionOptions = SessionOptions<Context>;
 
 /**
  * Gives every context its session, and holds each response that changed it until the change is
- * acknowledged (P1). Throws a MeshError when an option is wrong. The cookie's path limits it to
- * requests beneath.
+ * acknowledged (P1). Throws a MeshError when an option is wrong. It applies only to requests within
+ * the cookie's path.
  */
 export function meshSession(mesh: MeshOrPromise, options: MeshSessionOptions): MiddlewareHandler {
   const adapter = new SessionAdapter(mesh, options, "set proxy: true");
@@ -52,7 +52,7 @@ export function meshSession(mesh: MeshOrPromise, options: MeshSessionOptions): M
     try {
       await next();
     } catch (thrown) {
-      // Hono makes a response of every Error, so this is something else.
+      // Hono turns every thrown Error into a response, so this value is not an Error.
       await visit.leave();
       throw thrown;
     }

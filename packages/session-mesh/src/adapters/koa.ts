@@ -26,11 +26,13 @@ export interface SessionData {}
 /** The type of `ctx.session`: a `Session` with your attributes. */
 export type RequestSession = Session & Partial<SessionData>;
 
-/** What a context has behind {@link meshSession}: `new Koa<DefaultState, SessionContext>()`. */
+/**
+ * The context type that {@link meshSession} provides: `new Koa<DefaultState, SessionContext>()`.
+ */
 export interface SessionContext {
   /**
-   * The user's session. `ctx.session = null` ends it, as `destroy()` does, and an object in its place
-   * replaces its attributes; `ctx.session` is then the user's new, empty session or the same one.
+   * The user's session. Assigning `null` ends it like `destroy()`, and `ctx.session` is then a new,
+   * empty session. Assigning an object replaces the session's attributes.
    */
   get session(): RequestSession;
   set session(attributes: object | null);
@@ -47,8 +49,8 @@ interface Holder {
 
 /**
  * Gives every context its session, and holds each response that changed it until the change is
- * acknowledged (P1). Throws a MeshError when an option is wrong. The cookie's path limits it to
- * requests beneath. A write that fails is told to the app's "error" listeners.
+ * acknowledged (P1). Throws a MeshError when an option is wrong. It applies only to requests within
+ * the cookie's path. A failed write is reported to the app's "error" listeners.
  */
 export function meshSession(
   mesh: MeshOrPromise,

@@ -1,4 +1,4 @@
-/** A cookie can promise a longer life than the mesh gives its session. */
+/** Warns if a cookie lives longer than the mesh keeps its session. */
 import type { Millis } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import type { Mesh } from "../node/mesh.js";

@@ -21,7 +21,7 @@ export function passToNextPage(
   const listed = response.get(OVERRIDES)?.split(",");
   if (!listed) for (const [name, value] of request) response.set(OVERRIDE + name, value);
   const names = new Set(listed ?? request.keys());
-  // An app that has removed the cookies from the request wants them to stay here.
+  // If the app has removed the request's cookies, the page must not get ours either.
   if (!names.has("cookie") && request.has("cookie")) return;
   response.set(OVERRIDES, [...names.add("cookie")].join(","));
   response.set(`${OVERRIDE}cookie`, withCookies(response.get(`${OVERRIDE}cookie`), setCookies));
@@ -30,7 +30,7 @@ export function passToNextPage(
     response.set("cache-control", "private, no-store");
 }
 
-/** A browser's Cookie header once it has taken `setCookies`. */
+/** The Cookie header that a browser would send after receiving `setCookies`. */
 function withCookies(header: string | null, setCookies: readonly string[]): string {
   const nameOf = (pair: string): string => pair.slice(0, pair.indexOf("=")).trim();
   const added = setCookies.map((line) => line.split(";", 1)[0] as string);

@@ -12,9 +12,9 @@ import { meshSession, type MeshSessionOptions, type WithSession } from "./fetch.
 
 /** The options of `meshSession`, and those of the node. */
 export interface NextSessionOptions extends MeshSessionOptions {
-  /** For `meshFromEnv`. */
+  /** The options for `meshFromEnv`. */
   readonly mesh?: MeshOptions;
-  /** For `drainOnSignal`. */
+  /** The options for `drainOnSignal`. */
   readonly drain?: DrainOnSignalOptions;
 }
 
@@ -23,7 +23,9 @@ export interface NextSession {
   readonly withSession: WithSession;
   /** Call it once, in `instrumentation.ts`. It starts the node, which in production drains on SIGTERM. */
   readonly start: () => Promise<void>;
-  /** The `GET` of the load balancer's route: 200 if this node may have traffic, or else 503. */
+  /**
+   * The `GET` handler for the load balancer's health check: 200 if the node is ready, or else 503.
+   */
   readonly readyz: () => Promise<Response>;
   readonly getMesh: () => Promise<Mesh>;
 }

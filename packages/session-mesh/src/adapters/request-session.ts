@@ -70,16 +70,18 @@ export interface SessionHost {
   readonly avoidsVersionCookies?: boolean;
   /** The handler keeps one object, which becomes a new session after `destroy` and `regenerate`. */
   readonly isOneObject: boolean;
-  /** Whether `regenerate(callback)` makes a new object all the same. */
+  /** Whether `regenerate(callback)` creates a new object despite `isOneObject`. */
   readonly keepsEnded?: (() => boolean) | undefined;
   /** A subclass with the methods that the framework's libraries expect. */
   readonly kind?: typeof Session | undefined;
-  /** Browsers do not send the cookie here, so a new session would replace one that is not seen. */
+  /**
+   * The request is outside the cookie's path. A new session would replace one that it cannot see.
+   */
   readonly isOutsidePath?: boolean;
   isSecure(): boolean;
   /** Gives the handler its session; undefined after `destroy`. */
   publish(session: Session | undefined): void;
-  /** What the handler has in place of its session now. */
+  /** The current value of `req.session`, which the handler may have replaced. */
   published(): unknown;
   /** Whether headers can still be set. */
   isHeadOpen(): boolean;
@@ -146,13 +148,16 @@ export class Session {
   #hasWritten = false;
   /** Stored attributes with reserved names. */
   #hidden: SessionValue | undefined;
-  /** What the counters of this id change. */
+  /** The attributes that this id's counter handles change. */
   #counted: { attributes: object } | undefined;
 
-  // These outlast `regenerate`.
+  // The following fields are kept across `regenerate`.
   /** The id in the request's cookie. */
   #incoming: VerifiedId | undefined;
-  /** This request has ended it. After another request's logout, the peers may not know yet. */
+  /**
+   * This request has destroyed the incoming session. If another request did, the peers may not know
+   * yet.
+   */
   #isIncomingDestroyed = false;
   #isStale = false;
   /** Revisions that the user has seen and no member has. */
@@ -161,7 +166,8 @@ export class Session {
   #endedCookie: SessionCookie | undefined;
   #pending: PendingWrites | undefined;
 
-  // Under Express, a handler can keep an ended session. It must not reach the next one.
+  // Under Express, a handler can keep an ended session object. Its writes must not reach the next
+  // session.
   #ended: Promise<AckResult> | undefined;
   #successor: Session | undefined;
 
@@ -251,7 +257,7 @@ export class Session {
         this.#adapter.mesh.note("miss-incomplete", id);
         return this.#begin(blank(sessions.context, id, this.#birth(true)), "unknown");
       case "destroyed": {
-        // The cookie is not cleared: a slow response must not wipe that of a newer login.
+        // Do not clear the cookie, because a slow response could erase the cookie of a newer login.
         const { regeneratedAtMs: atMs } = result;
         const ageMs = this.#adapter.mesh.nowMs() - atMs;
         const isRetired = atMs > 0 && ageMs < sessions.regenerateGraceMs;
@@ -424,7 +430,10 @@ export class Session {
     return isForSharedCaches(this.#host.fields());
   }
 
-  /** Adds version cookies for what other nodes may lack. Without a free one, waits for those nodes. */
+  /**
+   * Adds version cookies for revisions that other nodes may lack. If none can be set, waits for
+   * those nodes.
+   */
   #withVersionCookies(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
     const verdict: HeadVerdict = { send: true, setCookies };
     const unshared = unsharedOf(this.#baseline);
@@ -496,7 +505,7 @@ export class Session {
     return changes.operations.length > 0 ? changes : undefined;
   }
 
-  /** For changes that no cookie can follow. */
+  /** Throws for a new session, because its cookie can no longer be sent. */
   #requireCookie(): void {
     if (this.#status === "new") throw new Error(errorText("SM_SESSION_TOO_LATE", {}));
   }
@@ -516,12 +525,14 @@ export class Session {
 
   // What the handler calls
 
-  /** The raw id. It is the user's key: don't log it. */
+  /** The session's raw id. It grants access to the session, so do not log it. */
   get id(): string {
     return (this.#hasIncomingId && this.#incoming?.inCookie) || this.#baseline.id;
   }
 
-  /** Whether it may lack a change, because a node that could have one did not answer (P5, P9). */
+  /**
+   * Whether the session may lack a change, because a node that may have it did not answer (P5, P9).
+   */
   get isStale(): boolean {
     return this.#isStale;
   }
@@ -540,7 +551,7 @@ export class Session {
     return this.#cookie;
   }
 
-  /** Restarts the idle time. Every request that has the session does so by itself. */
+  /** Restarts the idle time. Every request with a session does this automatically. */
   touch(): this {
     this.#cookie.renew();
     touch(this.#baseline);
@@ -554,9 +565,9 @@ export class Session {
   }
 
   /**
-   * Writes what has changed, and waits for the acknowledgements asked for. Done by itself before the
-   * response's headers go. A session that was destroyed meanwhile stays so: `status` is "gone".
-   * Fails for a new session whose cookie can no longer be sent.
+   * Writes the changes and waits for acknowledgements. This happens automatically before the
+   * response's headers are sent. If the session was destroyed meanwhile, nothing is written and
+   * `status` is "gone". Fails for a new session whose cookie can no longer be sent.
    */
   save(): Promise<CommitOutcome>;
   save(callback: Callback): this;
@@ -564,14 +575,16 @@ export class Session {
     return this.#answer(this.#thenCookies(this.#save()), callback);
   }
 
-  /** Reads the session again and drops what was not saved. Fails when it is gone. */
+  /** Reads the session again and discards unsaved changes. Fails if the session has ended. */
   reload(): Promise<void>;
   reload(callback: Callback): this;
   reload(callback?: Callback): this | Promise<void> {
     return this.#answer(this.#reload(), callback);
   }
 
-  /** Ends the session on every node, for good (P3), waits until they know, and clears the cookie. */
+  /**
+   * Ends the session permanently on every node (P3), waits for the peers, and clears the cookie.
+   */
   destroy(): Promise<AckResult>;
   destroy(callback: Callback): this;
   destroy(callback?: Callback): this | Promise<AckResult> {
@@ -682,7 +695,7 @@ export class Session {
     return ended;
   }
 
-  /** Ends this session, and whatever else may live under the cookie's id on any node (P3). */
+  /** Ends this session, and any other session that a node may hold under the cookie's id (P3). */
   #end(regenerated: boolean, isKept = false): Promise<AckResult> {
     if (this.#ended) return this.#ended;
     const ids = new Set<string>();
@@ -797,7 +810,10 @@ function setAttributes(session: Session, value: SessionValue): SessionValue | un
   return hidden;
 }
 
-/** Gives `session` the attributes of `value` in place of its own. A name that is taken is a TypeError. */
+/**
+ * Replaces the attributes of `session` with those of `value`. Throws a TypeError for a reserved
+ * name.
+ */
 export function replaceAttributes(session: Session, value: object): void {
   const taken = Object.keys(value).find((name) => RESERVED.has(name));
   if (taken !== undefined) {

@@ -32,46 +32,58 @@ export interface SubstituteAnswer {
 /** Why a session could not be written as asked. */
 export interface SessionFailure {
   /**
-   * `degraded`: fewer acknowledgements than asked for, and `onDegraded` is "fail"; the write may stand.
-   * `full`: the mesh is at its limit of sessions or bytes; nothing was written (P14).
-   * `unsupported-value`: the session holds what cannot be stored; nothing was written.
-   * `unexpected`: anything else, such as a mesh that was closed.
+   * `degraded`: too few peers acknowledged the write, and `onDegraded` is "fail". The write may
+   * still take effect. `full`: the mesh is at its limit of sessions or bytes, and nothing was
+   * written (P14). `unsupported-value`: the session holds a value that cannot be stored, and
+   * nothing was written. `unexpected`: any other error, such as a closed mesh.
    */
   readonly code: "degraded" | "full" | "unsupported-value" | "unexpected";
-  /** What the client is answered, unless its headers have gone. */
+  /** The HTTP status for the client, unless the headers were already sent. */
   readonly status: 500 | 503;
   /** Names the cause and the remedy. Meant for logs: it may name attributes of the session. */
   readonly error: Error;
-  /** Whether the response's headers had gone, so that the client cannot be told. */
+  /** Whether the response's headers were already sent, so that the client cannot be told. */
   readonly isTooLate: boolean;
 }
 
 /** Options that all HTTP adapters share; `Incoming` is what the framework calls a request. */
 export interface SessionOptions<Incoming = IncomingMessage> {
-  /** Signs the cookie. Of several, the first signs and any verifies: put a new one in front to rotate. */
+  /**
+   * Signs the cookie. In a list, the first secret signs and all verify, so put a new one in front.
+   */
   readonly secret: string | readonly string[] | undefined;
   /** The cookie's name. @default "sm.sid" */
   readonly name?: string;
-  /** How many characters a new id has. One of 32 does not tell when it was made. @default 48 */
+  /**
+   * The length of a new id. An id of 32 characters does not contain its creation time. @default 48
+   */
   readonly idLength?: 32 | 48;
   /** The cookie's attributes, see {@link CookieAttributes}; `maxAge` is the session's idle time too. */
   readonly cookie?: Partial<CookieAttributes>;
-  /** How many peers must hold a write before its response's headers go. @default the mesh's `acks` */
+  /**
+   * How many peers must hold a write before the response's headers are sent. @default the mesh's
+   * `acks`
+   */
   readonly acks?: number | "all";
   /**
-   * What a client gets when fewer acknowledged: its response all the same, or a 503, although the
-   * write may stand. @default "serve"
+   * What the client gets if too few peers acknowledge. "serve" sends the normal response. "fail"
+   * sends a 503, although the write may still take effect. @default "serve"
    */
   readonly onDegraded?: "serve" | "fail";
-  /** Sets the cookie on every response that has a session, to count `maxAge` from it. @default false */
+  /**
+   * Sets the cookie on every response that has a session, which restarts `maxAge`. @default false
+   */
   readonly rolling?: boolean;
-  /** Stores sessions that nothing was put into, and sets their cookie. @default false */
+  /** Also stores empty sessions, and sets their cookie. @default false */
   readonly saveUninitialized?: boolean;
-  /** Attributes that overlapping requests never mix, such as `[["cart", "total"]]`; or "all". @default [] */
+  /**
+   * Groups of attributes in which the changes of overlapping requests are never mixed, such as
+   * `[["cart", "total"]]`. With "all", the whole session is one group. @default []
+   */
   readonly together?: Together;
   /** The `prefix` of the `MeshStore` whose sessions this app takes over. @default "sess:" */
   readonly storePrefix?: string;
-  /** Believes `X-Forwarded-Proto`. Under Express leave it out and set `trust proxy`. @default false */
+  /** Trusts `X-Forwarded-Proto`. Under Express, set `trust proxy` instead. @default false */
   readonly proxy?: boolean;
   /**
    * Called whenever a session cannot be written, and may return the response to send. By default
@@ -93,7 +105,7 @@ export interface SessionSettings extends Required<
 // RFC 6265: a cookie's name is a token.
 const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
 
-/** Shorter ones can be guessed. */
+/** Shorter secrets can be guessed. */
 const SECRET_LENGTH_MIN = 16;
 
 const OPTIONS: readonly (keyof SessionOptions)[] = [
@@ -111,7 +123,7 @@ const OPTIONS: readonly (keyof SessionOptions)[] = [
   "onFailure",
 ];
 
-/** What the values of `cookie` are. */
+/** The valid values of each `cookie` option, for error messages. */
 const ATTRIBUTES: Readonly<Record<keyof CookieAttributes, string>> = {
   maxAge: "a positive number of milliseconds or null",
   path: 'a text that begins with "/"',
@@ -123,7 +135,7 @@ const ATTRIBUTES: Readonly<Record<keyof CookieAttributes, string>> = {
   priority: '"low", "medium" or "high"',
 };
 
-/** Checks and completes. Throws a {@link MeshError} with the remedy. */
+/** Checks the options and fills in defaults. Throws a {@link MeshError} that names the remedy. */
 function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSettings {
   requireOptions(options, OPTIONS, "meshSession");
   const { name = "sm.sid", idLength = 48, acks, onDegraded = "serve", onFailure } = options;
@@ -210,7 +222,9 @@ function check(isRight: boolean, option: string, problem: string): void {
 export class SessionWriteError extends Error {
   override readonly name = "SessionWriteError";
   readonly code: "degraded" | "full";
-  /** The error handlers of Express, Fastify and Koa answer with these. */
+  /**
+   * The error handlers of Express, Fastify and Koa use `status` and `headers` for their response.
+   */
   readonly status = 503;
   readonly headers: Readonly<Record<string, string>>;
 
@@ -225,7 +239,7 @@ export class SessionWriteError extends Error {
     return new SessionWriteError("full", errorText("SM_SESSION_LIMIT", { limit }));
   }
 
-  /** Fewer acknowledged than asked for. The write may stand. */
+  /** Too few peers acknowledged the write. It may still take effect. */
   static degraded(acks: number): SessionWriteError {
     return new SessionWriteError("degraded", errorText("SM_WRITE_DEGRADED", { acks }));
   }
@@ -245,7 +259,7 @@ export function failureOf(thrown: unknown, isTooLate: boolean): SessionFailure {
   };
 }
 
-/** Says no more than the status, since an error may name attributes of the session. */
+/** The default response. It has no details, since an error may name attributes of the session. */
 function plainAnswer({ code, status }: SessionFailure): SubstituteAnswer {
   return {
     status,
@@ -281,8 +295,8 @@ export class SessionAdapter<Incoming> {
   #wasOutsidePath = false;
 
   /**
-   * Throws a MeshError when an option is wrong. `proxyRemedy` says how an app of this framework is told
-   * that a proxy before it ends TLS.
+   * Throws a MeshError when an option is wrong. `proxyRemedy` says how to tell this framework that
+   * a proxy terminates TLS.
    */
   constructor(mesh: MeshOrPromise, options: SessionOptions<Incoming>, proxyRemedy: string) {
     this.settings = sessionSettings(options);
@@ -319,8 +333,8 @@ export class SessionAdapter<Incoming> {
   }
 
   /**
-   * Where `MeshStore` may have put the session of a cookie. An id that this cluster made is looked
-   * for there only if this node has it.
+   * The id under which `MeshStore` may have stored a cookie's session. For an id that this cluster
+   * made, it is returned only if this node has that session.
    */
   storePlaceOf(cookie: VerifiedId): VerifiedId | undefined {
     const { sessions } = this.mesh;
@@ -336,14 +350,14 @@ export class SessionAdapter<Incoming> {
     return this.mesh.sessions.createId().slice(0, this.settings.idLength);
   }
 
-  /** Says once that a handler got a session that is not saved. */
+  /** Warns once that a handler outside the cookie's path got a session that is not saved. */
   outsidePath(): void {
     if (this.#wasOutsidePath) return;
     this.#wasOutsidePath = true;
     this.mesh.warn(logLine("SM_OUTSIDE_COOKIE_PATH", { path: this.settings.cookie.path }));
   }
 
-  /** Says once that browsers would have dropped the session cookie. */
+  /** Warns once that the session cookie was not set, because browsers would have dropped it. */
   cookieWithheld(): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;

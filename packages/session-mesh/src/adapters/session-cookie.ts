@@ -9,7 +9,10 @@ import { errorText } from "../messages/mesh-error.js";
 
 /** The options of the session cookie, as in express-session. Times are in milliseconds. */
 export interface CookieAttributes {
-  /** How long the cookie and the idle session live; null for until the browser closes. */
+  /**
+   * How long the cookie and an idle session live. With null, the cookie ends when the browser
+   * closes.
+   */
   readonly maxAge: number | null;
   readonly path: string;
   readonly domain: string | undefined;
@@ -56,8 +59,8 @@ const PLAIN = [
 ] as Exclude<keyof CookieAttributes, "maxAge">[];
 
 /**
- * `req.session.cookie`. Changes take effect when the response's headers go; a value that no cookie can
- * have is a TypeError where it is assigned.
+ * `req.session.cookie`. Changes take effect when the response's headers are sent. Assigning an
+ * invalid value throws a TypeError.
  */
 export class SessionCookie {
   declare path: string;
@@ -98,7 +101,9 @@ export class SessionCookie {
     this.maxAge = attributes.maxAge;
   }
 
-  /** How long this cookie, and the session when idle, live from each request on; null: see `maxAge`. */
+  /**
+   * The full lifetime that `maxAge` is reset to. Null if the cookie ends when the browser closes.
+   */
   get originalMaxAge(): number | null {
     return this.#attributes.maxAge;
   }
@@ -107,7 +112,7 @@ export class SessionCookie {
     this.maxAge = maxAge;
   }
 
-  /** When the cookie expires; null for when the browser closes. */
+  /** When the cookie expires. Null if it ends when the browser closes. */
   get expires(): Date | null {
     return this.#expires;
   }
@@ -117,7 +122,10 @@ export class SessionCookie {
     this.maxAge = isDated ? new Date(date).getTime() - Date.now() : null;
   }
 
-  /** Milliseconds until it expires; setting it also sets the session's idle time. Null: see `expires`. */
+  /**
+   * Milliseconds until the cookie expires, or null if it ends when the browser closes. Setting it
+   * also sets the session's idle time.
+   */
   get maxAge(): number | null {
     return this.#expires === null ? null : this.#expires.getTime() - Date.now();
   }
@@ -152,7 +160,7 @@ export class SessionCookie {
     return /^__(?:host|secure|http)-/i.test(name);
   }
 
-  /** The attributes as they stand. */
+  /** A copy of the current attributes. */
   attributes(): CookieAttributes {
     return { ...this.#attributes };
   }
@@ -183,7 +191,10 @@ export class SessionCookie {
     return stringifySetCookie({ ...this.#scope(name, isSecure), value: "", ...epoch });
   }
 
-  /** The Set-Cookie header of a cookie that goes with this one, for `lifeMs`, never seen by scripts. */
+  /**
+   * The Set-Cookie header of an HttpOnly cookie that has this cookie's scope and lives for
+   * `lifeMs`.
+   */
   companionHeader(
     { name, value }: { readonly name: string; readonly value: string },
     { isSecure, lifeMs }: { readonly isSecure: boolean; readonly lifeMs: number },

@@ -1,4 +1,4 @@
-/** What a request's version cookies say, and what its response gives its user to take along. */
+/** Reading a request's version cookies, and issuing those of its response. */
 import type { Unshared, VersionVector, WriterId } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { requestCookies } from "./cookie-headers.js";

@@ -1,4 +1,4 @@
-/** Tokens as text: what comes back of them, and what is refused. */
+/** Encoding version cookies as text, and refusing malformed ones. */
 import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

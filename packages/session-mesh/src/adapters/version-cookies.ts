@@ -74,10 +74,10 @@ const WRITER_BYTES = 7;
 /** A safe integer takes up to 8 bytes as LEB128. */
 const REVISION_BYTES_MAX = WRITER_BYTES + 8;
 
-/** With this, a cookie's name and its usual attributes a Set-Cookie line has at most 120 bytes. */
+/** This keeps a Set-Cookie line within 120 bytes, including the name and the usual attributes. */
 const VALUE_BYTES_MAX = 37;
 
-/** No value that was made here is longer. */
+/** The longest value that `encodeRevisions` can produce. */
 const VALUE_LENGTH_MAX = Math.ceil((VALUE_BYTES_MAX * 4) / 3);
 
 /** A cookie that came, not verified yet. */

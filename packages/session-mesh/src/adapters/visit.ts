@@ -13,7 +13,10 @@ export type SessionRequest = Pick<Request, "url" | "headers"> & {
   readonly method?: string | undefined;
 };
 
-/** A form may log in from anywhere, and a proxy may have taken the cookie's path off the URL. */
+/**
+ * Whether a GET or HEAD request is outside the cookie's path. Other methods never count, because a
+ * form may log in from anywhere. Neither do requests whose URL has lost a prefix at a proxy.
+ */
 function isOutsidePath(
   adapter: Pick<SessionAdapter<never>, "covers">,
   request: SessionRequest,

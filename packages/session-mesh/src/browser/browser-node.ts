@@ -28,7 +28,10 @@ import { createCredentials } from "../transports/handshake.js";
 import { Links } from "../transports/links.js";
 import type { Transport } from "../transports/transport.js";
 
-/** As for `createMesh`. Every visitor of the page can read `secret`, and with it all sessions. */
+/**
+ * The options of `createBrowserNode`, which mean the same as for `createMesh`. Every visitor of the
+ * page can read `secret`, and with it all sessions.
+ */
 export interface BrowserNodeOptions {
   /** Such as `createWebRtcTransport(…)`. The mesh port of a server refuses web pages. */
   readonly transport: Transport;
@@ -47,7 +50,7 @@ export interface BrowserNodeOptions {
 const OPTIONS = ["transport", "secret", "cluster", "idKey", "node", "seeds", "limits", "onEvent"];
 const SECRET_LENGTH_MIN = 16;
 
-/** A link may fall this many of the largest frames behind before it is cut. */
+/** A link is closed when this many frames of the largest size wait to be sent on it. */
 const SEND_BUFFER_FRAMES_MAX = 4;
 
 /** Starts a node. It resolves when the transport listens; the node then joins in the background. */
@@ -59,7 +62,7 @@ export async function createBrowserNode(options: BrowserNodeOptions): Promise<Br
 
 /** Reads and writes this node's copies. It waits for no peer: changes spread in the background. */
 export class BrowserNode {
-  /** Runs the replica, for what the methods do not offer. */
+  /** The runtime of the replica, for operations that this class does not offer. */
   readonly runtime: SystemRuntime;
   /** Where peers can dial this node, once it has started. */
   address = "";
@@ -116,7 +119,7 @@ export class BrowserNode {
       address: this.address,
       digestKey: this.#keys.digestKey,
       idKeyHashes: this.#keys.idKeyHashes,
-      // 53 random bits: two equal ones would lose data.
+      // 53 random bits, because two nodes with the same writer id would lose data.
       writer: ((high & 0x1fffff) * 2 ** 32 + low) as WriterId,
       seeds: seeds.filter((seed) => seed !== this.address),
       limits: this.#limits,
@@ -154,7 +157,7 @@ export class BrowserNode {
     return this.runtime.run((replica) => replica.destroy(this.#nameOf(id)));
   }
 
-  /** Says farewell to the peers and closes the transport. */
+  /** Leaves the cluster and closes the transport. */
   async close(): Promise<void> {
     this.runtime.feed((replica) => replica.stop());
     this.runtime.end(meshError("SM_MESH_CLOSED", {}));

@@ -32,7 +32,7 @@ export type Report =
   | { readonly report: "closed"; readonly id: number; readonly closing: Closing }
   | { readonly report: "ended" };
 
-/** Says something; a frame is copied once, and its copy handed over. */
+/** Posts a message. A frame is copied once, and the copy is transferred. */
 export function say(port: Port, said: Order | Report): void {
   if (!("frame" in said)) return port.postMessage(said, []);
   const frame = Uint8Array.from(said.frame);

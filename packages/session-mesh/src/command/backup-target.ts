@@ -21,7 +21,7 @@ export async function openTarget(file: string): Promise<BackupTarget> {
   if (!entry || entry.isFile()) return replacing(file);
   const [found, output] = [await stat(file), fstatSync(1)];
   if (found.dev === output.dev && found.ino === output.ino) return standardOutput();
-  // Otherwise any user could lead root's backup over a file of the system.
+  // Otherwise any user could plant a link that makes root's backup overwrite a system file.
   const isForeign = entry.isSymbolicLink() && entry.uid !== 0 && entry.uid !== process.getuid?.();
   if (isForeign) throw usageError("SM_CLI_BACKUP_TARGET", { file, kind: "a link of another user" });
   if (found.isFile()) return replacing(await realpath(file));

@@ -20,7 +20,7 @@ const PIPED_BYTES_MAX = 2 ** 31;
 
 const TOKEN_FILE = "/etc/session-mesh/join-token";
 
-/** What a rebuild needs beside the backup. */
+/** Tells the operator which keys are needed to restore the backup on a rebuilt cluster. */
 function keepToo(): string {
   const keys = existsSync(TOKEN_FILE)
     ? `a copy of ${TOKEN_FILE}`
@@ -88,7 +88,9 @@ async function countRecords(chunks: Readable): Promise<number> {
   return count;
 }
 
-/** `-` is standard input. What a pipe gave is kept, and never written to a disk unencrypted. */
+/**
+ * `-` is standard input. Piped data is kept in memory, so that it never reaches a disk unencrypted.
+ */
 async function rereadable(file: string): Promise<() => Readable> {
   const found = file === "-" ? undefined : await stat(file).catch(() => undefined);
   if (file !== "-" && !found?.isFIFO() && !found?.isSocket()) return () => createReadStream(file);

@@ -35,7 +35,10 @@ const RETRY_MS: Millis = 500;
 /** Enough to read a large storage. */
 const STORAGE_MS: Millis = 60_000;
 
-/** A doctor on another machine needs this one for its own next attempt. */
+/**
+ * How long to keep listening, because a doctor on another machine may need this one for its next
+ * attempt.
+ */
 const LINGER_MS: Millis = 2_500;
 
 /** One line of the result. */

@@ -96,7 +96,9 @@ export async function findLocalNodes(): Promise<{
   nodes: LocalNode[];
   frozen: number[];
   dead: number[];
-  /** These close each connection at once, as Node does when it has no descriptor for it. */
+  /**
+   * The processes that close each connection at once, as Node does when it is out of descriptors.
+   */
   full: number[];
 }> {
   const found: Awaited<ReturnType<typeof findLocalNodes>> = {
@@ -122,7 +124,7 @@ export async function findLocalNodes(): Promise<{
   return found;
 }
 
-/** The same, but throws with the likely reason if no node answers. */
+/** Like `findLocalNodes`, but throws with the likely reason if no node answers. */
 export async function localNodes(): ReturnType<typeof findLocalNodes> {
   const found = await findLocalNodes();
   const { nodes, frozen, dead, full } = found;

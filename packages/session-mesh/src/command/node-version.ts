@@ -1,6 +1,6 @@
 /** Loaded before anything else by both binaries, so it uses only syntax that Node 12 knows. */
 
-/** Says so and returns true if this Node is older than `engines` allows. */
+/** Prints an error and returns true if this Node is older than `engines` allows. */
 export function refusesOldNode(): boolean {
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   if (major > 20 || (major === 20 && minor >= 19)) return false;

@@ -15,14 +15,17 @@ import { createWebSocketTransport } from "../transports/ws.js";
 
 const RETRY_MS: Millis = 500;
 
-/** What one seed showed. */
+/** The result of testing one seed. */
 export type PathCheck = { readonly seed: string } & (
   | { readonly result: "ok" }
   | { readonly result: "unreachable" | "no-way-back" | "refused"; readonly reason: string }
   | { readonly result: "clock"; readonly aheadMs: Millis }
 );
 
-/** Listens as the node would, and tries the seeds until one answers or `waitMs` is over. */
+/**
+ * Tests whether this machine and its seeds can reach each other, without joining. It listens as the
+ * node would, and tries the seeds until one answers or `waitMs` is over.
+ */
 export async function checkPaths(options: MeshOptions, waitMs: Millis): Promise<PathCheck[]> {
   const { cluster, secrets, listen, limits, tls, seeds, advertise } = checkOptions(options);
   const endpoint: Endpoint = {

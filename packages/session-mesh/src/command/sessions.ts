@@ -7,7 +7,7 @@ import type { Logout } from "../node/control-handler.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table, usageError } from "./output.js";
 
-/** Escaped, it still fits into Node's 16 KiB of headers. */
+/** A cookie of this size still fits into Node's 16 KiB of headers after escaping. */
 const COOKIE_BYTES_MAX = 5_000;
 
 /** Names the user, or else the cookie on the first line of standard input. */
@@ -27,7 +27,7 @@ export async function readQuery(user: string | undefined): Promise<OutgoingHttpH
   return cookie === "" ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
 }
 
-/** How many, how old, how large. */
+/** Reports the number, ages and size of a node's sessions. */
 export async function census(target: Target): Promise<Outcome> {
   const json = await ask<Census>(target, "/census");
   const { node, live, expired, bytes, ageMs } = json;

@@ -24,7 +24,10 @@ import { OtherListeners, ours } from "../servers/other-listeners.js";
 import { awaitSuccessor } from "../node/worker-handover.js";
 import { logLine } from "../messages/log-lines.js";
 
-/** A server to drain that is not a single HTTP server, such as a Redis port. */
+/**
+ * A server that `drainOnSignal` can drain although it is not a single HTTP server, such as a Redis
+ * port.
+ */
 export interface Door {
   /** Begins to tell clients that they should reconnect elsewhere, if the protocol can say so. */
   announce(): void;
@@ -60,7 +63,9 @@ const DEADLINE_MS: Millis = 25_000;
 /** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
 
-/** How long other listeners of the signal get after the handover, if no work of theirs is seen. */
+/**
+ * How long the signal's other listeners get after the handover, if they have no visible work left.
+ */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
 /**
@@ -188,7 +193,10 @@ function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {
   });
 }
 
-/** Whether nothing is lost, and what an operator must know; nothing where other nodes hold all. */
+/**
+ * Whether the shutdown loses no session, and the line to log. There is no line if the peers hold
+ * everything.
+ */
 function verdictOn({ confirmed, peers, soleHeldCount, isStored, isLast }: CloseOutcome): {
   isSafe: boolean;
   line?: string;

@@ -1,4 +1,4 @@
-/** Exclusive commands for a front door: each key's are run by one node, its decider. */
+/** Runs exclusive commands, such as locks. All commands for a key run on one node, its decider. */
 import type { DecisionOutcome, SessionId } from "@session-mesh/core";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
 
@@ -34,7 +34,10 @@ export class Decisions {
     return id === undefined ? undefined : () => this.#finish(id, NO_ANSWER);
   }
 
-  /** Has a command run by the decider of `key`, at most once. An optional one gives up sooner. */
+  /**
+   * Passes a command to the decider of `key`, which runs it at most once. An optional one gives up
+   * sooner.
+   */
   request(key: SessionId, command: Uint8Array, isOptional = false): Promise<DecisionOutcome> {
     return this.#runtime.ask<DecisionOutcome>("decision", (replica, ticket) => {
       replica.requestDecision(ticket, key, command, isOptional);

@@ -58,7 +58,7 @@ export class GeneratedSessions {
     return this.#latest.get(sid)?.isAdmitted === true;
   }
 
-  /** The ids that end with a session. One that was never stored lives nowhere. */
+  /** The ids to destroy when a session ends. An id that was never stored is left out. */
   endedWith(sid: string): string[] {
     const generated = this.#latest.get(sid);
     if (!generated) return [sid];

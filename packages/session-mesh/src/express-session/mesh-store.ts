@@ -60,7 +60,7 @@ export {
   type MigrationOptions,
 } from "./store-options.js";
 
-/** How many sessions are looked at before other work has its turn. */
+/** How many sessions are scanned before other work gets a turn. */
 const NAMES_A_TURN = 500;
 
 /** koa-session's last argument to `get`, `set` and `destroy`. */
@@ -87,7 +87,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
 
-  /** Throws a MeshError when an option is wrong. The mesh stays the caller's to close. */
+  /** Throws a MeshError when an option is wrong. The store never closes the mesh. */
   constructor(mesh: MeshOrPromise, options: MeshStoreOptions = {}) {
     super();
     this.#settings = storeSettings(options);
@@ -167,7 +167,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return this.#answer(() => this.#migration?.touch(sid, session, inMesh) ?? inMesh(), callback);
   }
 
-  /** Ends sessions on every node, for good (P3), and answers when all unsuspected peers know. */
+  /**
+   * Ends sessions permanently on every node (P3), and answers when all unsuspected peers have
+   * confirmed.
+   */
   override destroy(sid: string | readonly string[]): Promise<void>;
   override destroy(sid: string | readonly string[], callback?: (error?: unknown) => void): void;
   override destroy(
@@ -182,7 +185,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     }, callback);
   }
 
-  /** All live sessions of this store that this node holds, without ids: the mesh has none. */
+  /**
+   * All live sessions of this store on this node. They come without ids, which the mesh does not
+   * store.
+   */
   override all(): Promise<T[]>;
   override all(callback: (error: unknown, sessions?: T[]) => void): void;
   override all(callback?: Answer<T[]>): Promise<T[]> | undefined {
@@ -236,7 +242,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     }, callback);
   }
 
-  /** Ends the request's session only if its successor has space, so a refused login loses nothing. */
+  /** Replaces the request's session. If the new one has no space, the old one is not ended. */
   override regenerate(
     req: Parameters<session.Store["regenerate"]>[0],
     callback: (error?: unknown) => unknown,
@@ -269,7 +275,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return handle !== undefined && this.#staleReads.has(handle);
   }
 
-  /** For express-session, which assigns it: gives a request a new session under a new id. */
+  /** The function that gives a request a new session under a new id. express-session assigns it. */
   get generate(): Generate | undefined {
     return this.#generated.generate;
   }
@@ -315,7 +321,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     );
   }
 
-  /** While an app moves to `meshSession` or back, that stores some of its sessions without a prefix. */
+  /**
+   * While an app moves to `meshSession` or back, some of its sessions are stored without a prefix.
+   */
   #rawIdOf(sid: string): string | undefined {
     const rawId = rawIdOf(sid, this.#settings);
     const isShared = this.#settings.prefix === STORE_PREFIX;
@@ -346,7 +354,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (hasLapsed(handle.value)) return null;
     if (opened.status === "unknown" || opened.staleness) this.#staleReads.add(handle);
     if (!this.#migration && MIRRORED in handle.value) {
-      // From now on the old store falls behind, and a later migration must not believe it.
+      // The old store's copy is outdated from now on, so a later migration must not trust it.
       delete handle.value[MIRRORED];
       handle.write({ acks: 0 });
     }
@@ -397,7 +405,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return isFastifys || isGenerated(data, sid) || this.#sourceOf(sid, data) !== undefined;
   }
 
-  /** Whether a stored session makes way for its successor. Throws if that has no space. */
+  /**
+   * Whether `sid` has a stored session that a new one replaces. Throws if the new one has no space.
+   */
   #admitSuccessorOf(sid: string): boolean {
     const rawId = this.#rawIdOf(sid);
     const status = rawId === undefined ? "absent" : this.#sessions.open(rawId).status;
@@ -476,7 +486,7 @@ function settled({ acknowledged }: Saved): void | Promise<void> {
 
 const READ_MARK = "\0read";
 
-/** One read of one store. */
+/** Identifies one read of a session from one store. */
 class ReadMark {
   readonly #store: object;
   readonly #sid: string;
@@ -527,7 +537,7 @@ class MarkedData {
   }
 }
 
-/** The read of which `session` is the result, or a copy of it. */
+/** The mark of the read that `session` came from, also if `session` is a copy. */
 function markOf(session: object): ReadMark | undefined {
   const mark = (session as { [READ_MARK]?: unknown })[READ_MARK];
   return mark instanceof ReadMark ? mark : undefined;
@@ -538,7 +548,9 @@ function clearMark(copy: object): void {
   Reflect.deleteProperty(copy, READ_MARK);
 }
 
-/** How many are remembered; the one unseen for longest is forgotten first. About 150 bytes each. */
+/**
+ * How many ids are remembered, at about 150 bytes each. The least recently seen is forgotten first.
+ */
 const IDS_MAX = 100_000;
 
 /** The ids that this process has seen. The mesh itself knows only their hashes. */
@@ -561,7 +573,7 @@ class SeenIds {
     this.#ids.delete(sid);
   }
 
-  /** All of them, the latest seen last. */
+  /** All ids, with the most recently seen last. */
   all(): string[] {
     return [...this.#ids];
   }

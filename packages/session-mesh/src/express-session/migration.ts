@@ -156,7 +156,9 @@ export class Migration {
     await this.#endInOldStoreIfEnded(sid);
   }
 
-  /** Replaces the mesh's copy. Two servers that do so at once leave the same session as one. */
+  /**
+   * Replaces the mesh's copy. If two servers do so at once, the result is the same as if one did.
+   */
   async #write(
     rawId: string,
     opened: LoadResult,
@@ -179,7 +181,10 @@ export class Migration {
     await written.acknowledged;
   }
 
-  /** On the way out, the old store lacks even the sessions that it held on the way in. */
+  /**
+   * Copies a session to the old store if that lacks it. When an app moves back, the old store may
+   * lack even the sessions that it once held.
+   */
   async #mirrorIfMissing(sid: string, isAdopting: boolean): Promise<void> {
     const here = this.#open(sid);
     if (here.status !== "found") return;
@@ -247,7 +252,7 @@ export class Migration {
   }
 }
 
-/** Whether the old store can know nothing of a session that the mesh does not. */
+/** Whether the mesh's copy is at least as new as the old store's. */
 function isCurrent(opened: LoadResult, oldDecidedAtMs: Millis): boolean {
   if (opened.status !== "found") return opened.status === "destroyed";
   const mirroredAtMs = opened.session.value[MIRRORED];
@@ -261,7 +266,10 @@ function restoreIdleTime(session: SessionHandle): void {
   session.write({ touch: true, acks: 0, idleMs: Math.round(idleMs) });
 }
 
-/** Lists that two servers create at once would merge into one that has each element twice (M5). */
+/**
+ * Makes all lists atomic. Otherwise a list that two servers create at once would merge into one
+ * with each element twice (M5).
+ */
 function withWholeLists(value: unknown): unknown {
   if (Array.isArray(value)) return atomic(value);
   if (value === null || Object.getPrototypeOf(value ?? 0) !== Object.prototype) return value;

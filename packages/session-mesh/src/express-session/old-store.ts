@@ -10,7 +10,7 @@ const ANSWER_MS: Millis = 2_000;
 /** koa-session keeps a session this much longer than its cookie. */
 export const KOA_GRACE_MS: Millis = 10_000;
 
-/** A session's absolute end, after which it must not be adopted again. It stands in the cookie. */
+/** The cookie field with a session's absolute end, after which it must not be adopted again. */
 const ENDS_AT = "meshEndsAtMs";
 
 /** A session of Koa has no cookie, and hides names that begin with an underscore. */

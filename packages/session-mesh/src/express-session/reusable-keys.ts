@@ -4,7 +4,7 @@
  *
  * Such a key is one attribute of a mesh session that is never destroyed: `set` and `destroy` both
  * overwrite it, and the later one wins (M2). Because every session ends some day, a key moves to
- * another one in each window of 30 days, and each of these lasts for two windows.
+ * another one in each window of 30 days, and each of these sessions lasts for two windows.
  */
 import { createHash } from "node:crypto";
 import { atomic, type Millis } from "@session-mesh/core";
@@ -23,7 +23,7 @@ import {
 
 const WINDOW_MS: Millis = 30 * 86_400_000;
 
-/** What was last done to a key. The time makes a repeated value a write too. */
+/** The last write to a key. Its time makes a repeated value count as a change. */
 interface Entry {
   readonly atMs: Millis;
   /** Null after `destroy`. */

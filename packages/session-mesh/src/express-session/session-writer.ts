@@ -116,7 +116,7 @@ export class SessionWriter {
     return { source: { sid, handle, cookie, unseen: [] }, acknowledged };
   }
 
-  /** Makes an object all there is of a session. */
+  /** Replaces a whole session with `data`. */
   replace(sid: string, opened: OpenResult, data: SessionData, maxAge: Millis | null): Saved {
     if (opened.status === "destroyed") throw destroyedError();
     const cookie = cookieFieldsOf(data.cookie);

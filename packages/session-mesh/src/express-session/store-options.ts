@@ -6,7 +6,7 @@ import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
 import type { KoaStore, OtherStore } from "./old-store.js";
 
-/** The options of a MeshStore; all may be left out. */
+/** The options of a `MeshStore`. All are optional. */
 export interface MeshStoreOptions {
   /**
    * Attributes that are counters, such as `"views"` or `"stats.views"`. The difference that a
@@ -14,12 +14,15 @@ export interface MeshStoreOptions {
    * For other attributes, the later value wins.
    */
   readonly counters?: readonly string[];
-  /** Attributes that overlapping requests never mix, such as `[["cart", "total"]]`; or "all". @default [] */
+  /**
+   * Groups of attributes in which the changes of overlapping requests are never mixed, such as
+   * `[["cart", "total"]]`. With "all", the whole session is one group. @default []
+   */
   readonly together?: Together;
   /**
-   * Asks all live peers for every session read, and waits for their answers, at most the mesh's
-   * `pullDeadlineMs`: a redirect then finds on any node what was written before it. Costs a round
-   * trip a request, and calls back later. @default false
+   * Asks all live peers at every read, and waits up to `pullDeadlineMs` for them. A request that
+   * follows a redirect then sees the earlier write on any node. It costs one round trip for each
+   * request. @default false
    */
   readonly freshReads?: boolean;
   /** How many peers must hold a write before `set` calls back. @default the mesh's `acks` if that is set, or else all reachable ones */
@@ -37,11 +40,11 @@ export interface MeshStoreOptions {
   readonly migration?: MigrationOptions | undefined;
 }
 
-/** One step of a migration. In both, writes and logouts go to both stores. */
+/** One step of a migration. In both steps, writes and logouts go to both stores. */
 export type MigrationOptions =
   /** The old store answers every read. */
   | { readonly store: OtherStore | KoaStore; readonly decides: "old" }
-  /** The mesh answers, and until `adoptUntil` takes the sessions that it lacks from the old store. */
+  /** The mesh answers reads. Until `adoptUntil`, it copies missing sessions from the old store. */
   | {
       readonly store: OtherStore | KoaStore;
       readonly decides: "mesh";
@@ -74,7 +77,10 @@ export type MeshStoreErrorCode = "destroyed" | "full" | "id";
 export class MeshStoreError extends Error {
   override readonly name = "MeshStoreError";
   readonly code: MeshStoreErrorCode;
-  /** Set for `full`. The error handlers of Express, Fastify and Koa answer with these. */
+  /**
+   * Set if `code` is "full". The error handlers of Express, Fastify and Koa use `status` and
+   * `headers` for their response.
+   */
   declare readonly status?: 503;
   declare readonly headers?: Readonly<Record<string, string>>;
 
@@ -98,7 +104,7 @@ const KNOWN = [
   "migration",
 ];
 
-/** Checks and completes. Throws a {@link MeshError} that names the option and the remedy. */
+/** Checks the options and fills in defaults. Throws a {@link MeshError} that names the remedy. */
 export function storeSettings(options: MeshStoreOptions): StoreSettings {
   requireOptions(options, KNOWN, "MeshStore");
   const {

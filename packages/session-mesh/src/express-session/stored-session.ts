@@ -11,13 +11,16 @@ import { setOwn } from "../sessions/counter-handle.js";
 /** A session's stored attributes, `cookie` and the mark among them. */
 type StoredValue = Readonly<Record<string, unknown>>;
 
-/** Begins names that are no attributes of an application. */
+/** The prefix of the store's own names, which are not attributes of the application. */
 const INTERNAL = "\0";
 
 /** Holds the prefix of the store. */
 const MARK = `${INTERNAL}store`;
 
-/** Set while the store of a migration has the session too: when the two last agreed, or 0. */
+/**
+ * Set while the old store of a migration has the session too. It holds when the two last agreed, or
+ * 0.
+ */
 export const MIRRORED = "\0mirrored";
 
 /** Where the cookie is stored; null for a session that has none. */
@@ -60,7 +63,7 @@ export function attributesOf(session: object): [string, unknown][] {
     .map(([name, value]) => [name, withoutMethods(value)]);
 }
 
-/** The names that a stored session has and the session made of it does not show. */
+/** The stored names that the session object does not show. */
 export function unseenNames(value: StoredValue, session: object): string[] {
   return Object.keys(value).filter((name) => name !== COOKIE && !Object.hasOwn(session, name));
 }
@@ -165,8 +168,8 @@ export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
 }
 
 /**
- * The cookie to hand out of a session that expires in `leftMs`, which is never before, and at
- * most one quantum after, the moment at which the cookie expires.
+ * The cookie to hand out for a session that expires in `leftMs`. The session never expires before
+ * its cookie, and at most one quantum after it.
  */
 function cookieToShow(fields: CookieFields, leftMs: Millis): Record<string, unknown> {
   const { originalMaxAge, expires } = fields;

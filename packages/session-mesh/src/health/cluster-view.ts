@@ -31,7 +31,7 @@ export interface ClusterReport extends Evidence {
   readonly vanished: readonly (Absence & { readonly condition: string })[];
 }
 
-/** A node's own problems that say more than "up", the gravest first. */
+/** The problems that are shown instead of "up" as a node's condition, the gravest first. */
 const CONDITIONS: Readonly<Partial<Record<Problem["id"], string>>> = {
   "node-starved": "starved",
   "out-of-files": "out of files",

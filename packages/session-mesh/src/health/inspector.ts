@@ -65,7 +65,10 @@ export class Inspector {
   isRevealing = false;
   /** The id prefixes of this node's stores. */
   readonly prefixes: Set<string> = new Set([""]);
-  /** The sessions that an id may name. A front door with its own naming replaces this. */
+  /**
+   * The sessions that an id may name. A server with its own naming, like the sidecar, replaces
+   * this.
+   */
   namesOf = (id: string): SessionId[] =>
     [...this.prefixes].map((prefix) => this.#mesh.records.nameOf(prefix + id));
   /** Further sessions of these ids, where a front door has to search for them. */
@@ -87,7 +90,7 @@ export class Inspector {
     );
   }
 
-  /** @deprecated The mesh notes its own events. Adds one to those from which it finds problems. */
+  /** @deprecated The mesh notes its own events. This adds one more event for finding problems. */
   hear(event: Extract<EventBody, { type: "persist-failed" | "peer-refused" }>): void {
     this.#mesh.problems.hear(event);
   }

@@ -109,20 +109,23 @@ export class Machines {
     return this.#role === "retired";
   }
 
-  /** Makes this node a machine, whose disk had `stored`. */
+  /** Makes this node a machine. `stored` is the list from its disk. */
   keep(stored: readonly Machine[], keeper: MachineKeeper): void {
     for (const entry of stored) this.#merge(entry);
     this.#role = "starting";
     this.#keeper = keeper;
   }
 
-  /** This machine serves. A start that fails before does not count as its return. */
+  /**
+   * Lists this machine as running. A start that fails before this call does not count as its
+   * return.
+   */
   enrol(): void {
     this.#role = "running";
     this.correctOwnEntry();
   }
 
-  /** This machine will not return. */
+  /** Retires this machine, which will not return. */
   async leave(): Promise<void> {
     this.#role = "retired";
     this.correctOwnEntry();
@@ -130,13 +133,16 @@ export class Machines {
     this.#keeper?.stop();
   }
 
-  /** Another node, or a seed, will not return. */
+  /** Retires another node or a seed, which will not return. */
   retire({ node, address, writer }: Pick<Machine, "node" | "address" | "writer">): void {
     const { isMachine = false, seenAtMs = this.#node.nowMs() } = this.get(node) ?? {};
     this.#change({ node, address, writer, isMachine, seenAtMs, state: "retired" });
   }
 
-  /** Not on every review: two nodes with one name would correct each other without a pause. */
+  /**
+   * Corrects this node's entry. This does not run on every review, because two nodes with one name
+   * would correct each other endlessly.
+   */
   correctOwnEntry(): void {
     const self = this.#node.members().find(({ isSelf }) => isSelf);
     if (!self || this.#role === "starting") return;
@@ -154,7 +160,7 @@ export class Machines {
     this.#tell(peer, this.all);
   }
 
-  /** Notes what the members of the protocol show. */
+  /** Updates the list from the protocol's members. */
   update(members: readonly MemberStatus[]): void {
     for (const member of members) {
       if (this.#listless.has(member.node)) this.#speakFor(member);
@@ -192,7 +198,10 @@ export class Machines {
     }
   }
 
-  /** An older version cannot say that it is a machine, so machines take it for one of them. */
+  /**
+   * Lists a peer of an older version. It cannot say that it is a machine, so machines assume that
+   * it is one.
+   */
   #speakFor(member: MemberStatus): void {
     const { node, writer, isLinked, isDraining } = member;
     const linkedForMs = this.#node.nowMs() - (this.#listless.get(node) ?? 0);
@@ -269,7 +278,7 @@ export function hasGeneratedName(node: string): boolean {
   return /-[\da-f]{8}$/.test(node);
 }
 
-/** An entry in the words of `/status`. */
+/** Converts an entry to the format of `/status`. */
 export function absenceOf({ node, address, writer, seenAtMs, state }: Machine): Absence {
   return { node, address, writer, sinceMs: seenAtMs, isExcused: state !== "running" };
 }

@@ -2,7 +2,7 @@
 import type { Limits, MemberStatus } from "@session-mesh/core";
 import type { Signalling } from "../webrtc/signalling.js";
 
-/** Every node holds all sessions, so the smallest of these decides for the cluster. */
+/** Every node holds all sessions, so for these limits the smallest node decides for the cluster. */
 const CAPACITIES = ["sessionsBytesMax", "sessionsMax"] as const;
 
 /** Apps that share a mesh may differ in these on purpose, so only machines compare them. */

@@ -24,8 +24,8 @@ export function lookupFailure(detail = ""): { host: string; code: string } | und
 }
 
 /**
- * The nodes that belong here and are away, as far as the members do not show it: machines until they
- * are retired, and other nodes if they did not stop in order and a seed names them.
+ * The nodes that are away although the member list does not show it. These are machines that are
+ * not retired, and other nodes that a seed names and that did not shut down cleanly.
  */
 export function awayNodes(state: Pick<NodeState, "health" | "machines" | "remembered">): Machine[] {
   const { members, seeds } = state.health;

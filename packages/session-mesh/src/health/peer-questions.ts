@@ -42,7 +42,7 @@ export class PeerQuestions<Question> {
       if (question === undefined) this.#open.get(`${id} ${from}`)?.(answer);
       else this.#signalling.send(from, JSON.stringify({ id, answer: this.#answer(question) }));
     } catch {
-      // The asking node reports this one as silent.
+      // Send no answer. The asking node then reports this one as silent.
     }
   }
 }

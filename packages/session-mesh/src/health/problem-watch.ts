@@ -22,7 +22,7 @@ import { Symptoms } from "./symptoms.js";
 
 const REVIEW_MS: Millis = 1_000;
 
-/** While one of these stands, stale reads and degraded writes are to be expected. */
+/** While one of these problems lasts, stale reads and degraded writes are expected. */
 const CAUSES: readonly ProblemId[] = [
   "node-down",
   "link-cut",
@@ -81,7 +81,7 @@ export class ProblemWatch {
     this.#conditions = new PeerConditions(node.signalling("condition"));
     this.machines = new Machines({
       signalling: node.signalling,
-      // Retired machines take space beside a full cluster.
+      // Twice the members, because retired machines stay on the list of a full cluster.
       countMax: 2 * node.membersMax,
       nowMs: () => Math.round(node.clock.wallMs()),
       members: () => node.health().members,
@@ -113,7 +113,8 @@ export class ProblemWatch {
     const isNews =
       event.type === "cookie-secrets-differ" ||
       event.type === "clock-offset" ||
-      // Its state lasts only until a successor takes its address, or the member is forgotten.
+      // Review at once, because the state lasts only until a successor takes the member's address,
+      // or the member is forgotten.
       (event.type === "member-changed" && (event.to === "down" || event.to === "left"));
     if (this.#symptoms.hear(event) || isNews) this.review();
   }
@@ -230,7 +231,7 @@ export class ProblemWatch {
       if (this.#standing.has(key)) continue;
       const { sinceMs = clock.wallMs(), elapsedSinceMs = clock.elapsedMs() } =
         before.get(key) ?? {};
-      // The log names a problem that another has turned into, so it must tell its end too.
+      // The end line of a logged problem names its successor, so the successor must be logged too.
       const afterMs = LOG_AFTER_MS[found.id] ?? 0;
       const isSuccessor = Number.isFinite(afterMs) && loggedSubjects.has(found.subject);
       const isLogged = isSuccessor || clock.elapsedMs() - elapsedSinceMs >= afterMs;

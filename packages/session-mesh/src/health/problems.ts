@@ -96,7 +96,7 @@ function ailmentProblems({ health: { node }, ailments, condition, place }: NodeS
   return found;
 }
 
-/** The node that has no peer is the one at fault, since the others agree with each other. */
+/** If a node has no peer at all, it is the one at fault, since the others agree with each other. */
 function refusalProblems({ health, refusals, machines }: NodeState): Finding[] {
   const hasPeer = health.members.some(({ isLinked }) => isLinked);
   return refusals.map(({ address, code, detail, byPeer }) => {
@@ -142,8 +142,8 @@ function limitProblems({ health, limits, nearLimits }: NodeState): Finding[] {
 }
 
 /**
- * Defaults follow a machine's memory, so they are seldom equal. They are too far apart if one node
- * is full before the other warns.
+ * Finds limits that differ too much between nodes: one node would be full before the other warns.
+ * Small differences are normal, since defaults follow a machine's memory.
  */
 function differingLimits({ health, condition, conditions }: NodeState): Finding[] {
   const all = [[health.node, condition] as const, ...conditions];

@@ -1,4 +1,4 @@
-/** When a node may have traffic: the judgement alone, fact by fact. */
+/** Tests each fact that readiness depends on. */
 import type { ReplicaStatus } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { judgeReadiness, type ReadinessFacts } from "./readiness.js";

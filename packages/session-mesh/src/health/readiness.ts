@@ -1,18 +1,21 @@
-/** Whether a node may have traffic: a judgement of facts, without a clock or a socket. */
+/** Decides from given facts whether a node is ready for traffic. It uses no clock and no socket. */
 import type { Refusal, ReplicaStatus } from "@session-mesh/core";
 import { LOG_LINES } from "../messages/log-lines.js";
 import type { Problem } from "../messages/finding.js";
 
-/** Whether a node may have traffic, and if not, why. */
+/** Whether a node is ready for traffic, and if not, why. */
 export interface Readiness {
   readonly ready: boolean;
   /** Why the node is not ready and what to do. Absent when it is ready. */
   readonly message?: string;
   /** Why the node is not ready, one line each. */
   readonly reasons: readonly string[];
-  /** The text of each problem that is not just the lack of readiness. The node may still be ready. */
+  /**
+   * The text of each problem, except the lack of readiness itself. A node with warnings may be
+   * ready.
+   */
   readonly warnings: readonly string[];
-  /** What needs an operator, causes first. Absent when nothing does. */
+  /** The problems that need an operator, with causes before symptoms. Absent if there are none. */
   readonly problems?: readonly Problem[];
   /** How much of the other nodes' sessions this node has fetched since its start, from 0 to 1. */
   readonly filled: number;
@@ -61,7 +64,7 @@ function remedyFor({ code }: Refusal): string {
   return Object.entries(REMEDIES).find(([known]) => known === code)?.[1] ?? "Read the seed's log.";
 }
 
-/** Judges. Once a node is filled, peers that are lost do not make it unready. */
+/** Decides on readiness. Once a node is filled, losing peers does not make it unready. */
 export function judgeReadiness(status: Status, facts: ReadinessFacts): Verdict {
   const obstacles: Obstacle[] = [];
   if (!facts.isAlive) {

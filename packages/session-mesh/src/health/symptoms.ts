@@ -7,7 +7,10 @@ const QUIET_MS: Millis = 60_000;
 /** A refused node dials again within seconds, so an older refusal is over. */
 const REDIAL_MS: Millis = 15_000;
 
-/** A slow moment degrades a few writes, and any port is scanned. These must go on for this long. */
+/**
+ * A slow moment degrades a few writes, and any port gets scanned. Such events count only after this
+ * long.
+ */
 const LASTING_MS: Millis = 10_000;
 
 /** Unauthenticated clients could cause any number of distinct events. */
@@ -70,8 +73,9 @@ export class Symptoms {
   }
 
   /**
-   * The refusals that go on. `known` are the replica's, which end once the address answers. It does
-   * not know callers that failed the handshake: they count unless they may be one of those nodes.
+   * The ongoing refusals. `known` are the replica's, which end once the address answers. The
+   * replica does not see callers that failed the handshake, so those are added unless they may be a
+   * known node.
    */
   refusals(known: readonly Refusal[]): Refusal[] {
     const recent = this.#ongoing().flatMap(({ event }) =>

@@ -7,6 +7,6 @@ export function size(bytes: number): string {
   return `${Math.round(bytes / factor)} ${unit}`;
 }
 
-/** "1 node", "2 nodes". */
+/** A count with its noun, such as "1 node" or "2 nodes". */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? "" : "s"}`;

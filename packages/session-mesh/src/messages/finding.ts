@@ -5,7 +5,7 @@ import { LOG_LINES } from "../messages/log-lines.js";
 /** A lost link is often back within this time. */
 const BLIP_MS: Millis = 3_000;
 
-/** Every start passes through this. */
+/** Every node is unready while it starts, so that is logged only after this long. */
 const START_MS: Millis = 60_000;
 
 /** Values can come from the remote end, so their length is bounded. */
@@ -88,7 +88,7 @@ export interface Finding extends About {
   readonly values: Readonly<Record<string, string | number>>;
 }
 
-/** Joins a problem with its log line. */
+/** Creates a problem from its subject and its log line. */
 export function finding<Line extends keyof typeof LOG_LINES>(
   about: About,
   line: Line,
@@ -101,7 +101,7 @@ export function finding<Line extends keyof typeof LOG_LINES>(
   return { subject: about.node, ...about, line, values: Object.fromEntries(cut) };
 }
 
-/** The line for the node's own log. */
+/** The log line that announces a problem. */
 export function beginLine({ line, values }: Finding): string {
   return messageOf(line, LOG_LINES[line], values);
 }
@@ -132,7 +132,7 @@ export function byCause(a: Pick<Problem, "id">, b: Pick<Problem, "id">): number 
   return ORDER.indexOf(a.id) - ORDER.indexOf(b.id);
 }
 
-/** A time span in the largest unit of which it has two. */
+/** Formats a time span in the largest unit that fits into it at least twice. */
 export function duration(ms: Millis): string {
   const units = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000 });
   const [unit, size] = units.find(([, each]) => Math.abs(ms) >= 2 * each) ?? ["ms", 1];

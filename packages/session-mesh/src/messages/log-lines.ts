@@ -4,7 +4,7 @@
  */
 import { messageOf, type MessageValues, type RefusalCode } from "@session-mesh/core";
 
-/** The lines. */
+/** The problem and the remedy of each log line, by id. */
 export const LOG_LINES = {
   SM_PEER_REFUSED: { problem: "Refused {peer} ({code}): {detail}.", remedy: "{remedy}" },
   SM_REFUSED_BY_PEER: {
@@ -370,7 +370,7 @@ export const REFUSAL_REMEDIES: Readonly<Record<RefusalCode, string>> = {
   "node-id": "Give each node its own `node` name, or none.",
 };
 
-/** Writes a line, without the node's name. */
+/** Builds the text of a log line, without the node's name. */
 export function logLine<Id extends keyof typeof LOG_LINES>(
   id: Id,
   values: MessageValues<(typeof LOG_LINES)[Id]>,

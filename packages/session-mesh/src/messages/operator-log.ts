@@ -17,7 +17,7 @@ export class OperatorLog {
     this.#write = write;
   }
 
-  /** Writes one line: texts of users and peers stay within it. */
+  /** Writes one line. Line breaks and control characters from users or peers become spaces. */
   readonly say = (line: string): void => {
     this.#write(`[session-mesh] ${this.#node}: ${line.replace(UNPRINTABLE, " ")}`);
   };
@@ -33,7 +33,7 @@ export class OperatorLog {
     if (event.type === "end-inferred") {
       this.#inferred[event.outcome] += 1;
     } else if (event.type === "audit-finished" || event.type === "stopped") {
-      // One audit can bring thousands, so they share a line.
+      // One audit can infer thousands of ends, so they share a line.
       const { ended, unproven } = this.#inferred;
       if (ended + unproven > 0) this.say(logLine("SM_ENDS_INFERRED", { ended, unproven }));
       this.#inferred = { ended: 0, unproven: 0 };
@@ -44,7 +44,9 @@ export class OperatorLog {
     }
   }
 
-  /** A listener of the app threw: said once, for it may hear thousands of events a second. */
+  /**
+   * Logs an exception from the app's listener once, since it may get thousands of events a second.
+   */
   listenerFailed(error: unknown): void {
     if (this.#hasFailingListener) return;
     this.#hasFailingListener = true;

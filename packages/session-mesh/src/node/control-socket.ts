@@ -38,7 +38,7 @@ export function serviceAccess(): "granted" | "denied" | undefined {
   return process.getuid?.() === 0 ? undefined : "denied";
 }
 
-/** The sockets of this user's nodes. Root also gets that of the sidecar's service. */
+/** The sockets of this user's nodes. Root also gets the socket of the sidecar's service. */
 export function reachableSockets(): string[] {
   const isRoot = process.getuid?.() === 0 && !process.env["SESSION_MESH_CONTROL_DIR"];
   return [...controlSockets(), ...(isRoot && serviceUid() ? socketsIn(SERVICE_FOLDER) : [])];
@@ -122,6 +122,6 @@ function remove(path: string): void {
   try {
     unlinkSync(path);
   } catch {
-    // Another process was first.
+    // Another process removed it first.
   }
 }

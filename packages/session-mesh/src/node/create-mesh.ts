@@ -64,7 +64,7 @@ export async function createMeshOn(clock: Clock, options: MeshOptions): Promise<
   }
 }
 
-/** `opened` is the mesh's port, where it is open already. */
+/** `opened` is the mesh's port, if that is already open. */
 async function assemble(
   given: CheckedOptions,
   opened: Server | undefined,

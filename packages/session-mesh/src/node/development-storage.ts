@@ -37,7 +37,7 @@ export async function openDevelopmentStorage(
   } catch {
     return undefined;
   }
-  // The path of a socket must be short: from here it is, however deep the project lies.
+  // A socket's path must be short. The relative path is, however deep the project lies.
   const unlock = await tryLock(place).catch(() => undefined);
   if (!unlock) {
     // With seeds, the other node is most likely one of them, and keeps these sessions too.

@@ -1,4 +1,4 @@
-/** A name that is used again after its session expired: what the first life held never shows again. */
+/** An id that is used again after its session expired never shows the old session's data. */
 import { expect, test, vi } from "vitest";
 import { startCluster } from "../../../../test/kit/index.js";
 import type { Mesh } from "./mesh.js";

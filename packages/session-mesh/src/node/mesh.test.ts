@@ -410,7 +410,7 @@ describe("readiness", () => {
     expect(a.readiness().ready).toBe(false);
     await vi.waitFor(() => expect(a.readiness().ready).toBe(true));
     expect(b.readiness().reasons).toEqual(["no seed was reached yet, and `requirePeers` is set"]);
-    // From inside it looks as if it were the first of all: an operator must hear why it may not be.
+    // The node cannot tell this from being the first of its cluster, so it must warn the operator.
     const told = `Could not reach any seed (ws://${seeds[0]}: connect ECONNREFUSED`;
     await vi.waitFor(() => expect(lines).toEqual([expect.stringContaining(told)]));
   });

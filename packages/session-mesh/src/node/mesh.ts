@@ -42,7 +42,7 @@ import { logLine } from "../messages/log-lines.js";
 /** How long a drain takes at most, unless its caller says otherwise. */
 const DRAIN_DEADLINE_MS: Millis = 25_000;
 
-/** A link may fall this many of the largest frames behind before it is cut. */
+/** A link is closed when this many frames of the largest size wait to be sent on it. */
 const SEND_BUFFER_FRAMES_MAX = 4;
 
 /** How many events of the start are kept. A normal start emits a handful. */
@@ -50,19 +50,19 @@ const BEGINNING_MAX = 100;
 
 /** The options of `mesh.close`. */
 export interface CloseOptions {
-  /** Ends the wait for peers early; the mesh is closed all the same. */
+  /** Ends the wait for the peers early. The mesh is still closed. */
   readonly signal?: AbortSignal;
-  /** Wait until peers have confirmed what is held here. @default true */
+  /** Whether to wait until the peers have confirmed all of this node's sessions. @default true */
   readonly drain?: boolean;
-  /** How long to wait for them. @default 25_000 */
+  /** How long to wait for the peers. @default 25_000 */
   readonly deadlineMs?: Millis;
 }
 
 /** How closing ended. */
 export interface CloseOutcome extends DrainOutcome {
-  /** Everything that was held is on this node's disk, and comes back with it. */
+  /** All sessions are on this node's disk, and are loaded at its next start. */
   readonly isStored: boolean;
-  /** No other node stays, reached or not. */
+  /** No other node keeps running, reachable or not. */
   readonly isLast: boolean;
 }
 
@@ -88,15 +88,15 @@ function hashOfSecret(secret: string, key: Uint8Array): string {
 export class Mesh {
   readonly node: string;
   readonly sessions: Sessions;
-  /** The same sessions by reference, for protocols whose clients choose the keys. */
+  /** Low-level access to the same sessions, for protocols whose clients choose the keys. */
   readonly records: SessionRecords;
-  /** The bounds and periods in force. */
+  /** The limits in effect, including the defaults. */
   readonly limits: Limits;
   /** @internal For `createObservers`: short texts to other members, linked or not. */
   readonly signalling: MeshSignalling;
   /** @internal For the admin endpoint and the command. */
   readonly inspector: Inspector;
-  /** What needs an operator: `problems.list()`. */
+  /** The problems that need an operator. `problems.list()` returns them. */
   readonly problems: ProblemWatch;
   /** @internal For `session-mesh backup` and `restore`. */
   readonly backups: Backups;
@@ -236,7 +236,7 @@ export class Mesh {
     return this;
   }
 
-  /** Stops a listener of {@link Mesh.on}. */
+  /** Removes a listener that was added with {@link Mesh.on}. */
   off(name: "event", listener: (event: Event) => void): this {
     this.#events.off("event", listener);
     return this;
@@ -261,7 +261,7 @@ export class Mesh {
     this.#runtime.feed((replica) => replica.addCookieSecrets(hashes));
   }
 
-  /** Whether this node may have traffic. Losing peers later does not make it unready. */
+  /** Whether this node is ready for traffic. Losing peers later does not make it unready. */
   readiness(): Readiness {
     const problems = this.problems.list();
     return {

@@ -37,7 +37,10 @@ export interface WorkerPort {
   readonly options: CheckedOptions;
 }
 
-/** Takes a port where this process is a worker that `listen.port` gives ports to; undefined elsewhere. */
+/**
+ * Takes one of the ports from `listen.port` on, if this process is a worker. Otherwise returns
+ * undefined.
+ */
 export async function takeWorkerPort(options: CheckedOptions): Promise<WorkerPort | undefined> {
   const { listen, transport, seeds, log } = options;
   if (transport || "server" in listen || !isWorker()) return undefined;
@@ -66,7 +69,7 @@ export function isWorker(): boolean {
   return process.env["pm_id"] !== undefined || cluster.isWorker;
 }
 
-/** Names the app that this process belongs to, for a mesh of this name: the same in all of its workers. */
+/** An id for this process's app and cluster. It is the same in all workers of the app. */
 export function appOf(meshCluster: string): string {
   const { pm_id: pm2Id, PM2_HOME: home, namespace, name } = process.env;
   // Workers of PM2 may have a shell or npm as their parent. The primary of node:cluster may be a node too.
@@ -129,7 +132,7 @@ function localHost({ host }: OwnPlace): string {
   return host === "::" ? "::1" : "127.0.0.1";
 }
 
-/** The options of the worker on this port. Where others are to dial it moves along with the port. */
+/** The options of the worker on this port. Its advertised port shifts by the same offset. */
 function placedAt(
   port: number,
   options: CheckedOptions,

@@ -45,7 +45,9 @@ export class Access {
   readonly #hosts: ReadonlySet<string>;
   readonly #origins: ReadonlySet<string>;
 
-  /** `isMember` tells whether the admin of another member is at an origin: its page reads all nodes. */
+  /**
+   * `isMember` tells whether an origin is another member's admin, whose page reads from all nodes.
+   */
   constructor({ tokens, hosts, origins }: AccessRules, isMember: (origin: string) => boolean) {
     this.#isMember = isMember;
     this.#tokenHashes = tokens.map(hashOf);
@@ -112,7 +114,7 @@ export class Access {
 
   #isToken(given: string): boolean {
     const hash = hashOf(given);
-    // Every token is compared, so that the time taken says nothing of which one was near.
+    // Every token is compared, so that the timing does not reveal which one matched.
     return this.#tokenHashes.map((known) => timingSafeEqual(known, hash)).includes(true);
   }
 }

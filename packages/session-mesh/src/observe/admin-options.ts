@@ -14,15 +14,15 @@ export interface AdminOptions {
    */
   readonly token?: string | readonly string[];
   /**
-   * Host names, without a port, under which the admin is reached, beside `localhost` and any IP
-   * address. Others are refused: a browser may have been led here by a name that lies.
+   * The host names under which the admin is reached, without a port. `localhost` and IP addresses
+   * are always accepted. Other names are refused, to prevent DNS rebinding.
    */
   readonly hosts?: readonly string[];
-  /** Other sites whose pages may read: `https://ops.example.com`. */
+  /** Other origins whose pages may read the endpoints, such as `https://ops.example.com`. */
   readonly origins?: readonly string[];
   /**
-   * Serves the live page as `/visualizer/`: `true` for the one in this package, or the directory of
-   * another build. Its files need no token; what the page shows does. @default false
+   * Serves the live page at `/visualizer/`. Pass `true` for the page in this package, or the
+   * directory of another build. The page's files need no token, but its data does. @default false
    */
   readonly visualizer?: boolean | string;
   /**
@@ -31,14 +31,14 @@ export interface AdminOptions {
    */
   readonly openProbes?: boolean;
   /**
-   * Lets visitors of the visualizer's rooms (`?room=NAME`), each in a separate browser, find one
-   * another by this node: on the admin's own port, without a token, for any client. They get to
-   * no session of the mesh. @default false
+   * Lets browsers in the visualizer's rooms (`?room=NAME`) find one another through this node. The
+   * relay runs on the admin's own port, and is open to any client without a token. It gives no
+   * access to the mesh's sessions. @default false
    */
   readonly rooms?: boolean;
   /**
-   * For development only: shows the values of sessions, as `/sessions/HASH`. Answers this machine only,
-   * whatever the token, and the admin does not listen beyond it. @default false
+   * For development only: shows the values of sessions at `/sessions/HASH`. Only requests from this
+   * machine are answered, even with a token, and the admin listens only on loopback. @default false
    */
   readonly reveal?: boolean;
   /**

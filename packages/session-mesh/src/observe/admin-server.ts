@@ -6,7 +6,7 @@ import { ownServer } from "../servers/framework-servers.js";
 
 /** Where the admin listens on a port of its own. */
 export interface AdminPlace {
-  /** 0 for any that is free. */
+  /** With 0, the system chooses a free port. */
   readonly port: number;
   /** @default "127.0.0.1" */
   readonly host?: string;

@@ -84,7 +84,7 @@ export class Admin {
   readonly #rooms: RoomRelay | undefined;
   #server: Server | undefined;
 
-  /** For `createAdmin`. */
+  /** Applications call `createAdmin` instead. */
   constructor(mesh: Mesh, options: AdminOptions) {
     const { rules, page, openProbes, rooms, reveal, streamBytesMax } = checkAdminOptions(options);
     this.#rooms = rooms ? new RoomRelay() : undefined;
@@ -126,7 +126,7 @@ export class Admin {
     mesh.on("event", this.#hear);
   }
 
-  /** The node's metrics, for an app that wants its own shown with them: `new Counter({ registers: … })`. */
+  /** The registry of the node's metrics. Add your own with `new Counter({ registers: … })`. */
   get registry(): Registry {
     return this.#metrics.registry;
   }
@@ -161,8 +161,9 @@ export class Admin {
   };
 
   /**
-   * Listens on a port of its own; resolves with the URL. It does not keep the process alive. Rejects
-   * with a MeshError where the port is taken, or is beyond loopback and no `token` is set.
+   * Listens on a port of its own, and resolves with the URL. The port does not keep the process
+   * alive. Rejects with a MeshError if the port is taken, or if the host is not loopback and no
+   * `token` is set.
    */
   async listen({ port, host = "127.0.0.1" }: AdminPlace): Promise<string> {
     if (this.#server) throw meshError("SM_ADMIN_ALREADY_LISTENING", {});
@@ -184,7 +185,7 @@ export class Admin {
     }
   }
 
-  /** Ends every stream and closes the port; the mesh goes on. */
+  /** Ends all event streams and closes the port. The mesh keeps running. */
   async close(): Promise<void> {
     this.#mesh.off("event", this.#hear);
     this.#rooms?.close();
@@ -237,7 +238,7 @@ export class Admin {
     return true;
   }
 
-  /** Answers a request that may not be, or that only asks whether it may be. */
+  /** Answers a request that is not allowed, or a CORS preflight. Returns whether it did. */
   #refuse(request: IncomingMessage, response: ServerResponse, isOpen: boolean): boolean {
     const { method = "" } = request;
     const origin = this.#access.foreignOrigin(request);
@@ -264,7 +265,7 @@ export class Admin {
 
   readonly #answerPage: Endpoint = (request, response) => {
     const name = pathOf(request).slice("/visualizer".length);
-    // Relative, so that it holds wherever the handler is mounted.
+    // The location is relative, so that it works wherever the handler is mounted.
     if (name === "") response.writeHead(302, { location: "visualizer/" }).end();
     else if (!this.#page?.answer(name.slice(1), request, response)) {
       answer(response, 404, { error: errorMessage("SM_HTTP_FILE", {}) });

@@ -10,7 +10,7 @@ import { Gauge, type Registry } from "prom-client";
 const RESOLUTION_MS = 10;
 const NANOSECONDS = 1e9;
 
-/** Share of all moments, and the label it is shown under. */
+/** The quantiles of the delay that the metric reports. */
 const QUANTILES: readonly number[] = [0.5, 0.9, 0.99, 1];
 
 /** Registers the metric and begins to measure. Returns a function that stops measuring. */

@@ -1,8 +1,8 @@
 /**
- * Events as counters and histograms: what happened since the process started.
+ * Counters and histograms of the events since the process started.
  *
- * Every event is counted by its type, so that nothing that happens is without a metric; those whose
- * numbers an operator watches have a metric of their own beside.
+ * Every event is counted by its type. The events that operators watch also have metrics of their
+ * own.
  */
 import type { Event, EventBody, Law, Millis } from "@session-mesh/core";
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
@@ -22,7 +22,8 @@ const LAWS: readonly Law[] = [
 
 /** Registers the metrics. Returns a function that counts one event. */
 export function createEventMetrics(registry: Registry, node: string): (event: Event) => void {
-  // An addition for each event, and labels only when metrics are read: every commit passes here.
+  // Every commit passes here, so an event costs one addition. Labels are built when metrics are
+  // read.
   const tally = new Map<string, number>();
   registry.registerMetric(
     new Counter({

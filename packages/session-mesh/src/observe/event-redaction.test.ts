@@ -1,4 +1,4 @@
-/** The second lock on events: what is not on the list stays inside. */
+/** Event fields that are not on the list never leave the process. */
 import type { Event } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { redactedJson } from "./event-redaction.js";

@@ -20,7 +20,7 @@ export const STREAMS_MAX = 16;
 /** The default limit on one reader's unsent data. */
 export const STREAM_BYTES_MAX: Bytes = 1_024 * 1_024;
 
-/** How often a silent stream shows that it lives; below the idle time-out of common proxies. */
+/** How often an idle stream sends a keep-alive. It is below the idle timeout of common proxies. */
 const KEEP_ALIVE_MS: Millis = 15_000;
 
 /** The readers of one node's events. */

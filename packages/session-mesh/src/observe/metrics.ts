@@ -1,6 +1,6 @@
 /**
- * All metrics of a node as Prometheus text, in a registry of their own: nothing global is touched, and
- * several nodes in one process do not meet.
+ * All metrics of a node as Prometheus text. Each node has its own registry, so several nodes can
+ * run in one process.
  */
 import type { Event } from "@session-mesh/core";
 import { Counter, Gauge, Registry } from "prom-client";
@@ -31,7 +31,7 @@ export class Metrics {
     return this.registry.contentType;
   }
 
-  /** Everything, as of now. */
+  /** The current metrics as Prometheus text. */
   text(): Promise<string> {
     this.#refresh();
     return this.registry.metrics();

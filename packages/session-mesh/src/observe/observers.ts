@@ -20,7 +20,7 @@ import { OfferRelay } from "./offer-relay.js";
 import { createOfferHandler, type OfferHandler } from "./offer-handler.js";
 import { VERSION } from "../runtime/version.js";
 
-/** Channels open at once, those without a token yet included. */
+/** How many channels may be open at once, including those that have not sent a token yet. */
 const OBSERVERS_MAX = 16;
 
 /** How long a channel may be open without a token. */
@@ -61,9 +61,9 @@ export async function createObservers(mesh: Mesh, options: ObserversOptions): Pr
   return observers;
 }
 
-/** The observers of one node. */
+/** Streams one node's events to observers over WebRTC. */
 export class Observers {
-  /** Takes offers by HTTP: for `http.createServer`, or Express before anything that reads bodies. */
+  /** The HTTP handler for observers' offers. In Express, mount it before any body parser. */
   readonly handler: OfferHandler;
   readonly #mesh: Mesh;
   readonly #streamBytesMax: Bytes;
@@ -75,7 +75,7 @@ export class Observers {
   #idLast = 0;
   #droppedCount = 0;
 
-  /** For `createObservers`. */
+  /** Applications call `createObservers` instead. */
   constructor(mesh: Mesh, { tokens, streamBytesMax, wrtc, iceServers }: ObserversOptions) {
     this.#mesh = mesh;
     this.#streamBytesMax = streamBytesMax ?? STREAM_BYTES_MAX;
@@ -87,7 +87,7 @@ export class Observers {
     mesh.on("event", this.#hear);
   }
 
-  /** How many hear events now. */
+  /** How many observers receive events now. */
   get count(): number {
     return [...this.#readers.values()].reduce((count, readers) => count + readers.size, 0);
   }
@@ -97,19 +97,19 @@ export class Observers {
     return this.#droppedCount;
   }
 
-  /** For `createObservers`. */
+  /** Starts to accept observers. `createObservers` calls it. */
   async listen(): Promise<void> {
     await this.#transport?.listen((connection) => this.#accept(connection));
   }
 
-  /** Closes every channel that this token opened; it opens none from now on. */
+  /** Closes every channel that this token opened, and refuses the token from now on. */
   revoke(token: string): void {
     const readers = this.#readers.get(hashOf(token)) ?? [];
     this.#readers.delete(hashOf(token));
     for (const connection of readers) connection.close("the token was revoked");
   }
 
-  /** Ends all observation; the mesh goes on. */
+  /** Disconnects all observers. The mesh keeps running. */
   async close(): Promise<void> {
     this.#mesh.off("event", this.#hear);
     this.#relay.close();

@@ -9,7 +9,7 @@ import type { OfferRelay } from "./offer-relay.js";
 /** Answers a request of an observer. */
 export type OfferHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** An offer, twice as long when JSON within JSON, and the name of a node. */
+/** Space for a node's name and an offer, which can double in length when it is quoted as JSON. */
 const BODY_BYTES_MAX = 2 * SIGNAL_LENGTH_MAX + 1_024;
 
 const HEADERS = {

@@ -21,7 +21,7 @@ type Received = (from: string, signal: string) => void;
 export class OfferRelay implements Signalling {
   readonly name: string;
   readonly #mesh: Signalling;
-  /** By call. */
+  /** The offers that wait for an answer, by the id of their call. */
   readonly #waiting = new Map<string, (answer: string | undefined) => void>();
   readonly #stop: () => void;
   #received: Received | undefined;

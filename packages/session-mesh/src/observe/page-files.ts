@@ -42,11 +42,11 @@ export function packagedPage(): string | undefined {
   return places.find((place) => existsSync(join(place, INDEX)));
 }
 
-/** The files of one page. */
+/** Serves the static files of the visualizer's page. */
 export class PageFiles {
   readonly #files: ReadonlyMap<string, string>;
 
-  /** Throws a MeshError where `directory` holds no page. */
+  /** Throws a MeshError if `directory` holds no page. */
   constructor(directory: string) {
     try {
       this.#files = filesIn(resolve(directory));

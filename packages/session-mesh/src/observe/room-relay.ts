@@ -19,7 +19,7 @@ const PLACE = /^\/rooms\/([0-9a-f]{32})$/;
  */
 const GUESTS_MAX = 32;
 
-/** In one room. Each offers a connection to each. */
+/** The most guests in one room, where each connects to all others. */
 const GUESTS_IN_ROOM_MAX = 12;
 
 /** An offer with the candidates of a machine with a few dozen addresses, quoted. */
@@ -37,7 +37,7 @@ const TEXT_COST: Bytes = 256;
 /** How much may wait for a guest that does not read. */
 const WAITING_BYTES_MAX: Bytes = 1_048_576;
 
-/** A guest that answers no ping within this has gone without a word. */
+/** A guest that answers no ping within this time is disconnected. */
 const PING_MS: Millis = 20_000;
 
 interface Guest {

@@ -96,7 +96,7 @@ export class SystemRuntime implements Runtime {
     this.#elapsedMs = clock.elapsedMs();
   }
 
-  /** Hands over the replica that was built on this runtime; once, before any input. */
+  /** Connects the replica that was built on this runtime. Call it once, before any input. */
   attach(replica: Replica): void {
     this.#replica = replica;
   }
@@ -104,8 +104,8 @@ export class SystemRuntime implements Runtime {
   /**
    * Runs a local input. Throws a MeshError when the mesh is closed or has failed.
    *
-   * A `read` times nothing, so it keeps the monotonic time of an input in the same millisecond. That
-   * saves a tenth in the benchmarks' row "read a session".
+   * A `read` measures no durations, so it reuses the monotonic time of an earlier input in the same
+   * millisecond. That saves a tenth in the benchmarks' row "read a session".
    */
   run<T>(input: (replica: Replica) => T, kind?: "read"): T {
     if (this.#ended) throw this.#ended;

@@ -1,4 +1,4 @@
-/** Timers as Node and browsers have them, behind one face. */
+/** One interface for the timers of Node and of browsers. */
 import type { Millis } from "@session-mesh/core";
 
 interface NodeTimer {
@@ -6,8 +6,8 @@ interface NodeTimer {
 }
 
 /**
- * Runs `action` once, after `delayMs`; what is returned calls it off. In Node the process may end
- * before, unless it `isAwaited`.
+ * Runs `action` once after `delayMs`, and returns a function that cancels it. In Node, the timer
+ * keeps the process alive only if `isAwaited` is set.
  */
 export function after(
   delayMs: Millis,
@@ -35,14 +35,14 @@ export const systemClock: Clock = {
   after,
 };
 
-/** Runs `action` after whatever has arrived by now. */
+/** Runs `action` after the I/O events that are pending now. */
 export function soon(action: () => void): void {
   const { setImmediate } = globalThis as { setImmediate?: (action: () => void) => void };
   if (setImmediate) {
     setImmediate(action);
     return;
   }
-  // Elsewhere a message to oneself is as quick; a timer would take 4 ms.
+  // Without `setImmediate`, a message to oneself is as quick. A timer would take 4 ms.
   const { port1, port2 } = new MessageChannel();
   const onmessage = (): void => {
     port1.close();

@@ -3,5 +3,5 @@ import { readFileSync } from "node:fs";
 
 const text = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
 
-/** As in the package's manifest. */
+/** The version of this package. */
 export const VERSION: string = (JSON.parse(text) as { readonly version: string }).version;

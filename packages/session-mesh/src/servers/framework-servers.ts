@@ -1,4 +1,7 @@
-/** The HTTP servers of a framework that keeps them to itself. Node names each with its requests. */
+/**
+ * Finds the HTTP servers of a framework that does not expose them. Node reports the server with
+ * each request.
+ */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Server } from "node:http";
 import type { Millis } from "@session-mesh/core";

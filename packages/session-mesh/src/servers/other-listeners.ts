@@ -9,7 +9,7 @@ import { StartedWork } from "./started-work.js";
 /** Marks our listeners for every copy of this package in the process. */
 const OURS = Symbol.for("session-mesh.signal-listener");
 
-/** Marks what stands in for another listener. */
+/** Marks the wrapper that replaces another listener. */
 const GATE = Symbol.for("session-mesh.signal-gate");
 
 /** Programs that end because of a signal exit with this number plus the signal's. */
@@ -24,7 +24,7 @@ export function ours<T extends object>(listener: T): T {
   return Object.assign(listener, { [OURS]: true });
 }
 
-/** Stands between the process and the other listeners of signals that have one of ours. */
+/** Holds signals back from the other listeners, for the signals that we listen to. */
 export class OtherListeners {
   /** The failure with which a listener wanted to exit, or 0. */
   exitCode = 0;
@@ -47,7 +47,10 @@ export class OtherListeners {
     this.#held = [];
   }
 
-  /** Lets them hear it. Resolves when the promises that they return have settled, or they exit. */
+  /**
+   * Passes the held signal to the other listeners. Resolves when their promises have settled, or
+   * they exit.
+   */
   async release(onError: (error: unknown) => void): Promise<void> {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
@@ -93,7 +96,7 @@ export class OtherListeners {
     return isFinished;
   }
 
-  /** Leaves signals and the end of the process to the others again. */
+  /** Stops holding back signals and the end of the process. */
   close(): void {
     this.#held = undefined;
     this.#process.off("newListener", this.#onNewListener);
@@ -116,7 +119,8 @@ export class OtherListeners {
         if (this.#held) this.#held.push(call);
         else call();
       };
-      // By `listener`, as for `once`, the owner's `process.off` still finds it.
+      // The wrapper has a `listener` property, as with `once`, so the owner's `process.off` still
+      // finds it.
       this.#process.off(signal, raw);
       this.#process.on(signal, Object.assign(gate, { listener, [GATE]: true }));
     }

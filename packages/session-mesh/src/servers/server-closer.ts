@@ -9,7 +9,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Http2SecureServer, Http2Server, Http2Session } from "node:http2";
 import type { Millis } from "@session-mesh/core";
 
-/** How often it is looked whether connections are left. */
+/** How often to check for remaining connections. */
 const POLL_MS: Millis = 25;
 
 /** How long a connection that has just been opened may take to send its request. */

@@ -5,15 +5,15 @@
 import { declareCounter, resetCounter, type Snapshot } from "@session-mesh/core";
 import { errorText } from "../messages/mesh-error.js";
 
-/** A counter; its changes are committed with the session's. */
+/** A counter in a session. Its changes are committed with the session. */
 export interface CounterHandle {
   /** The current value, including uncommitted changes; 0 if the counter does not exist. */
   readonly value: number;
-  /** Adds; returns the new value. */
+  /** Adds `by`, and returns the new value. */
   increment(by?: number): number;
-  /** Subtracts; returns the new value. */
+  /** Subtracts `by`, and returns the new value. */
   decrement(by?: number): number;
-  /** Back to 0; increments that other nodes make meanwhile and that are not seen here stay. */
+  /** Resets the counter to 0. Concurrent increments on other nodes are kept. */
   reset(): void;
 }
 

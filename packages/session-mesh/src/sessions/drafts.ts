@@ -18,7 +18,7 @@ type Attributes = Record<string, unknown>;
 /** The names of a group's attributes, or the whole session. */
 export type Group = readonly string[] | "all";
 
-/** The group follows as JSON, so that a reader needs no options. */
+/** The prefix of a draft's name. The group follows as JSON, so that a reader needs no options. */
 const PREFIX = "\0draft ";
 
 /** Whether an operation deletes a draft, as the first write after the original's return does. */
@@ -32,7 +32,7 @@ export function groupsOf(rules: MergeRules | "fields" | undefined): readonly Gro
   return rules.groups === "all" ? ["all"] : rules.groups;
 }
 
-/** Puts the attributes of each draft that shows in its place, and returns their groups. */
+/** Replaces each visible draft with its attributes, and returns the groups of those drafts. */
 export function showDrafts(value: Attributes, base: Base): Group[] | undefined {
   let shown: Group[] | undefined;
   // The names are sorted, so hidden ones come first.

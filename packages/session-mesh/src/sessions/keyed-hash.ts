@@ -1,5 +1,6 @@
 /** A fast keyed hash for session ids, keys and version cookies. */
-// An old Node lacks `hash`, and a named import of it would fail before `createMesh` can say why.
+// `hash` is not imported by name. An old Node lacks it, and would fail before `createMesh` can say
+// why.
 import crypto, { createHmac } from "node:crypto";
 
 const BLOCK_BYTES = 64;

@@ -3,7 +3,7 @@
  * drops the entries that were not used meanwhile. A hit in the young one costs one look-up.
  */
 
-/** A cache with two generations. */
+/** A bounded cache that keeps the recently used entries. */
 export class RecentMap<K, V> {
   readonly #generationMax: number;
   #young = new Map<K, V>();

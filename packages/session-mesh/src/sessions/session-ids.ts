@@ -38,7 +38,10 @@ export function rawIdKeys(idKey: Uint8Array, secrets: readonly string[]): Uint8A
 export class RawIds {
   readonly #keys: readonly Uint8Array[];
   readonly #hashes: readonly KeyedHash[];
-  /** One call for many ids, as `crypto.randomUUID` does. A call for each took 5 % of a login. */
+  /**
+   * Random bytes for many ids, drawn at once as in `crypto.randomUUID`. A draw for each id took 5 %
+   * of a login.
+   */
   #random: Buffer = Buffer.alloc(0);
   #randomAt = 0;
 
@@ -92,7 +95,7 @@ export const STORE_PREFIX = "sess:";
 /** Longest raw id that is looked up; a longer one was not made here. */
 export const RAW_ID_LENGTH_MAX = 128;
 
-/** How many raw ids are known again without being hashed: 200 bytes each. */
+/** How many raw ids have their hashes cached. Each takes 200 bytes. */
 const HASHED_MAX = 16_384;
 
 const nameBytes = Buffer.alloc(SESSION_ID_LENGTH);

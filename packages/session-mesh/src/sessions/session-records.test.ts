@@ -1,4 +1,4 @@
-/** What front doors of other languages are given: sessions by name and by reference, at once. */
+/** Synchronous access to sessions by name and by reference, as the sidecar uses it. */
 import { expect, test } from "vitest";
 import { startCluster, startNode } from "../../../../test/kit/index.js";
 import type { Mesh } from "../node/mesh.js";

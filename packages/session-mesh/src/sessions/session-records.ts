@@ -51,11 +51,11 @@ export interface SessionRecordsParts {
  * mesh is closed.
  */
 export class SessionRecords {
-  /** For invalidating caches. */
+  /** Tells which sessions may have changed, for invalidating caches. */
   readonly changes: SessionChanges = new SessionChanges();
   /** Makes ids that say when they were made, and recognizes them. */
   readonly ids: RawIds;
-  /** Has the exclusive commands of a key run on one node. */
+  /** Runs the exclusive commands of a key on one node. */
   readonly decisions: Decisions;
   readonly #frames: PeerFrames;
   readonly #runtime: SystemRuntime;
@@ -82,7 +82,7 @@ export class SessionRecords {
     this.#frames.beforeMerge = hook;
   }
 
-  /** The name of the session of a raw id, as `Sessions` would call it; hashed anew by every call. */
+  /** The name of the session with this raw id. Unlike `Sessions.nameOf`, it caches nothing. */
   nameOf(rawId: string | Uint8Array): SessionId {
     return hashRawId(rawId, this.#idHash);
   }
@@ -119,7 +119,7 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.isBehind);
   }
 
-  /** This node's copy by reference, expired or not. Below `content`, a packed one may stay packed. */
+  /** This node's copy by reference, expired or not. A smaller `depth` can avoid unpacking it. */
   get(session: SessionId, depth: ReadDepth = "content"): SessionLookup {
     return this.#runtime.run((replica) => replica.get(session, depth));
   }
@@ -149,12 +149,12 @@ export class SessionRecords {
     this.#emit({ type: "limit-refused", limit: "sessionBytesMax", value: size });
   }
 
-  /** Destroys for good (M9), held here or not. */
+  /** Destroys a session permanently (M9), even if this node does not hold it. */
   destroy(session: SessionId, options: LocalDestroy = {}): CommitResult {
     return this.#runtime.run((replica) => replica.destroy(session, options));
   }
 
-  /** How full the limits are that refuse sessions. 1 is the limit. */
+  /** The used share of each limit that refuses sessions, where 1 is the limit. */
   get fill(): Replica["fill"] {
     return this.#runtime.run((replica) => replica.fill, "read");
   }
@@ -174,7 +174,9 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.isAnyoneMissing);
   }
 
-  /** Whether every member is reachable, and nothing but its latest changes can be missing here. */
+  /**
+   * Whether every member is reachable, and only the members' latest changes can be missing here.
+   */
   get isCaughtUp(): boolean {
     return this.#runtime.run((replica) => replica.isCaughtUp);
   }
@@ -199,7 +201,7 @@ export class SessionRecords {
     return isCertain;
   }
 
-  /** Waits until what a reader has `seen` elsewhere is held here, or cannot be had (P5). */
+  /** Waits until this node has the revisions that a user has `seen`, or cannot get them (P5). */
   awaitRevisions(
     session: SessionId,
     seen: VersionVector,
@@ -215,12 +217,12 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.unshared(session, revisions));
   }
 
-  /** {@link SessionRecords.awaitAcks} where there is nothing to wait for, else undefined. */
+  /** The result of {@link SessionRecords.awaitAcks} if it would not wait; otherwise undefined. */
   settledAcks(wanted: WantedAcks): AckResult | undefined {
     return this.#runtime.run((replica) => replica.acknowledged(wanted));
   }
 
-  /** How many peers confirmed the change of that number, waiting for them if need be. */
+  /** Waits for the peers to acknowledge a change, and resolves with how many did. */
   awaitAcks(wanted: WantedAcks): Promise<AckResult> {
     return this.#runtime.ask<AckOutcome>("acks", (replica, ticket) => {
       replica.awaitAcks(ticket, wanted);
@@ -293,7 +295,7 @@ class SessionChanges {
     return (high << 10) | (middle << 4) | (session.charCodeAt(2) & 15);
   }
 
-  /** How far a counter is: the same as before means that no session of it has changed. */
+  /** The value of a counter. If it is the same as before, none of its sessions has changed. */
   at(counter: number): number {
     return this.#counters[counter] as number;
   }

@@ -48,12 +48,12 @@ import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { ASSIGNMENTS_ONLY } from "./together.js";
 import type { Revoked, Users } from "./users.js";
 
-/** How many peers confirmed. */
+/** How many peers confirmed a write or a logout. */
 export interface AckResult {
   readonly acks: number;
   /**
-   * Fewer than requested. After a logout, also true if none confirmed although other members
-   * remain.
+   * True if fewer peers confirmed than requested. After a logout, it is also true if no peer
+   * confirmed although other members remain.
    */
   readonly degraded: boolean;
 }
@@ -70,7 +70,7 @@ export type { Staleness };
 
 /** What a reader has seen of a session on other nodes. */
 export interface Seen {
-  /** Waited for, `tokenDeadlineMs` at most. */
+  /** The revisions that the user has seen. The read waits up to `tokenDeadlineMs` for them. */
   readonly seen?: VersionVector;
   /** The reader has seen further, unknown revisions, so every member must be asked. */
   readonly hasSeenMore?: boolean;
@@ -92,10 +92,10 @@ export interface UserSession {
   /** The keyed hash of its raw id; see `sessions.nameOf`. */
   readonly name: SessionId;
   readonly createdAtMs: Millis;
-  /** When it was given this user. */
+  /** When the user logged in to this session. */
   readonly loggedInAtMs: Millis;
   readonly expiresAtMs: Millis;
-  /** Ends it for good on every node (M9); waits for all unsuspected peers. */
+  /** Ends the session permanently on every node (M9), and waits for all unsuspected peers. */
   destroy(options?: DestroyOptions): Promise<AckResult>;
 }
 
@@ -108,17 +108,17 @@ interface Lifetimes {
   readonly fields?: SessionState["fields"];
 }
 
-/** What was found under an id. */
+/** The result of reading a session: the session, or the reason why there is none. */
 export type OpenResult<Value extends object = SessionValue> =
   | { readonly status: "found"; readonly session: SessionHandle<Value> }
   /**
-   * `absent`: no member holds it. `unknown`: a member that could not be asked may hold it. Give its user
-   * an empty session under the same id, of {@link Sessions.createUnder} (P9).
+   * `absent`: no member holds the session. `unknown`: an unreachable member may hold it, so give
+   * its user an empty session under the same id with {@link Sessions.createUnder} (P9).
    */
   | { readonly status: "absent" | "unknown" | "expired" }
   | {
       readonly status: "destroyed";
-      /** When it was regenerated under another id, else 0. */
+      /** When the session was regenerated under another id; 0 if it was not. */
       readonly regeneratedAtMs: Millis;
     };
 
@@ -166,7 +166,7 @@ export class Sessions {
     return this.#context;
   }
 
-  /** A new session under a new random id; nothing is stored before its first commit. */
+  /** Creates a session under a new random id. Nothing is stored before its first commit. */
   create<Value extends object = SessionValue>(
     options: { readonly idleMs?: Millis; readonly absoluteMs?: Millis } = {},
   ): SessionHandle<Value> {
@@ -201,7 +201,7 @@ export class Sessions {
     } = {},
   ): SessionHandle {
     const { isNew = false, ...lifetimes } = options;
-    // An id that was given before must not show what has expired under it.
+    // If the id was used before, the new session must not show the expired session's data.
     const isUsed = (): boolean => get(this.#context, this.nameOf(id), "envelope").status === "held";
     const birth = { ...lifetimes, isStandIn: !isNew || isUsed() };
     return new SessionHandle(blank(this.#context, id, birth));
@@ -294,12 +294,15 @@ export class Sessions {
     return result;
   }
 
-  /** {@link Sessions.destroy} by name. */
+  /** Like {@link Sessions.destroy}, for a session's name instead of its raw id. */
   destroyNamed(name: SessionId): Promise<AckResult> {
     return destroy(this.#context, name, {});
   }
 
-  /** Ends a session for good on every node (M9), held here or not; waits for all unsuspected peers. */
+  /**
+   * Ends a session permanently on every node (M9), even if this node does not hold it. Waits for
+   * all unsuspected peers.
+   */
   async destroy(id: string, options: DestroyOptions = {}): Promise<AckResult> {
     if (!isRawId(id)) return { acks: 0, degraded: false };
     return destroy(this.#context, this.nameOf(id), options);
@@ -336,7 +339,7 @@ export class Sessions {
 }
 
 export function withHandle<Value extends object>(reading: Reading): LoadResult<Value> {
-  // This status says by itself that the answer may be stale.
+  // The status "unknown" already tells the caller that the answer may be stale.
   if (reading.status === "unknown" && !reading.staleness?.missing.length) return UNKNOWN;
   if (reading.status !== "found") return reading;
   const { status, staleness } = reading;
@@ -351,7 +354,7 @@ export interface CommitOutcome extends AckResult {
    * change is discarded (M9). `full`: a limit refused the change, and nothing was written.
    */
   readonly status: "committed" | "unchanged" | "gone" | "full";
-  /** The limit that refused. */
+  /** The name of the limit that refused the change. */
   readonly limit?: string;
 }
 
@@ -359,11 +362,11 @@ export interface CommitOutcome extends AckResult {
 export interface CommitOptions {
   /** How many peers to wait for. Default: the `acks` of the mesh. */
   readonly acks?: number | "all" | undefined;
-  /** How long to wait for them. Default: the `ackDeadlineMs` of the mesh. */
+  /** How long to wait for the peers. Default: the `ackDeadlineMs` of the mesh. */
   readonly deadlineMs?: Millis;
   /** A new idle time for this session. */
   readonly idleMs?: Millis | undefined;
-  /** Say that the session was used now, even if nothing changed. */
+  /** Restarts the session's idle time, even if nothing changed. */
   readonly touch?: boolean;
   /** If `value` is unchanged, neither create the session nor set `idleMs`. */
   readonly onlyIfChanged?: boolean;
@@ -393,10 +396,13 @@ export interface SessionBirth {
 
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 
-/** What a session holds, unless its reader says otherwise. */
+/** The default type of a session's attributes. */
 export type SessionValue = Record<string, unknown>;
 
-/** A private copy of a session. `Value` says what it holds; nothing checks that. */
+/**
+ * A private copy of a session. `Value` is the type of its attributes, and is not checked at run
+ * time.
+ */
 export class SessionHandle<Value extends object = SessionValue> {
   /** The raw id, which leaves this process only in its user's cookie. */
   readonly id: string;
@@ -410,12 +416,14 @@ export class SessionHandle<Value extends object = SessionValue> {
     this.#value = value;
   }
 
-  /** Nothing of it is stored yet: the first commit creates it. */
+  /** Whether the session is not stored yet. Its first commit creates it. */
   get isNew(): boolean {
     return this.#baseline.birth !== undefined;
   }
 
-  /** It was destroyed through this handle, or a commit or reload found that it is gone. */
+  /**
+   * Whether the session was destroyed through this handle, or a commit or reload found it ended.
+   */
   get isDestroyed(): boolean {
     return this.#baseline.isDestroyed;
   }
@@ -429,7 +437,10 @@ export class SessionHandle<Value extends object = SessionValue> {
     this.#value = value as SessionValue;
   }
 
-  /** As of the last read or commit; of a new session, as if it were committed now. */
+  /**
+   * This time and the next three are as of the last read or commit. For a new session, they assume
+   * a commit now.
+   */
   get createdAtMs(): Millis {
     return this.#baseline.lifetimes.createdAtMs;
   }
@@ -446,7 +457,7 @@ export class SessionHandle<Value extends object = SessionValue> {
     return this.#baseline.lifetimes.idleMs;
   }
 
-  /** Each writer's commits in it, as of the last read or commit. */
+  /** How many commits each writer has made to the session, as of the last read or commit. */
   get revisions(): VersionVector {
     return this.#baseline.revisions;
   }
@@ -456,7 +467,7 @@ export class SessionHandle<Value extends object = SessionValue> {
     return unsharedOf(this.#baseline);
   }
 
-  /** Waits until every unsuspected peer holds this node's change of that number. */
+  /** Waits until every unsuspected peer has this node's changes in the result of `unshared`. */
   share({ seq }: Unshared): Promise<AckResult> {
     return awaitAcks(this.#baseline.context, seq, { acks: "all" });
   }
@@ -499,7 +510,10 @@ export class SessionHandle<Value extends object = SessionValue> {
     touch(this.#baseline);
   }
 
-  /** Reads again and drops what was not committed. False when the session is not found any more. */
+  /**
+   * Reads the session again and discards uncommitted changes. Resolves with false if it is not
+   * found.
+   */
   async reload(): Promise<boolean> {
     const value = reset(this.#baseline, await load(this.#baseline.context, this.id, {}));
     if (value) this.#value = value;

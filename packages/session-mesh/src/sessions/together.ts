@@ -12,7 +12,7 @@ import { meshError } from "../messages/mesh-error.js";
  */
 export type Together = readonly (readonly string[])[] | "all" | "nothing";
 
-/** For sessions that have no cookie. */
+/** The rules for sessions that have no cookie: no groups, and only assignments stay whole. */
 export const ASSIGNMENTS_ONLY: MergeRules = { groups: [], isExempt: () => false };
 
 /** The library copies the cookie in order to change it, and hides its own marks behind a NUL. */

@@ -1,4 +1,4 @@
-/** The names of users and of what holds their cutoffs. */
+/** The hashed names of users, and of the sessions that hold their cutoffs. */
 import { isSessionId } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { deriveNamingKeys } from "../transports/naming-keys.js";

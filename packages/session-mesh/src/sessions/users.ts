@@ -202,10 +202,10 @@ export class Users {
 
 const NAME_LENGTH = 22;
 
-/** Names remembered; the one longest unused is then hashed again, which takes microseconds. */
+/** How many hashed names are cached. Hashing one again takes microseconds. */
 const NAMES_MAX = 10_000;
 
-/** Longer users are hashed anew each time, for texts of any length must not pile up here. */
+/** Longer user ids are not cached, so that the cache's memory stays bounded. */
 const TEXT_LENGTH_MAX = 128;
 
 /** Hashes users under a key of their own, so that no cookie can address a cutoff (P12). */
@@ -244,13 +244,13 @@ export class UserNames {
   }
 
   #hash(what: string, text: string): string {
-    // UTF-16 tells lone surrogates apart, where UTF-8 would make one user of many.
+    // Hash as UTF-16, because UTF-8 would make users with different lone surrogates equal.
     const hash = createHmac("sha256", this.#key).update(`${what}\0`).update(text, "utf16le");
     return hash.digest("base64url").slice(0, NAME_LENGTH);
   }
 }
 
-/** Names of properties, from the session's own inwards. */
+/** The property names that lead to the user's attribute, outermost first. */
 export type UserPath = readonly string[];
 
 /** How deep the attribute may lie; a session cannot nest deeper. */

@@ -25,7 +25,7 @@ export interface Machine {
   readonly app?: string | undefined;
 }
 
-/** A value without blanks and quotes. `docker run --env-file`, unlike a shell, keeps the quotes. */
+/** Removes surrounding blanks and quotes from a value. `docker run --env-file` keeps the quotes. */
 export function bare(text: string): string {
   return text.trim().replace(/^"([^"]*)"$|^'([^']*)'$/, "$1$2");
 }
@@ -158,7 +158,7 @@ class Variables {
     throw invalid(key, "must be true or false");
   }
 
-  /** With commas, or in JSON. */
+  /** Reads a list that is separated by commas or written in JSON. */
   list(key: string): string[] | undefined {
     const items = this.text(key)?.replace(/^\[(\s*".*"\s*|)\]$/s, "$1");
     return items?.split(",").map(bare).filter(Boolean);

@@ -1,6 +1,6 @@
 /**
- * What people leave in place of a secret. It is reported and still used, because a cluster that
- * runs with it would otherwise fall apart in the middle of an upgrade.
+ * Detects placeholders that were left in place of a secret. Such a value is reported but still
+ * used, because a cluster that runs with it would otherwise fall apart during an upgrade.
  */
 import { type Finding, finding } from "../messages/finding.js";
 
@@ -36,7 +36,9 @@ export function isComment(line: string): boolean {
   return /\s/.test(text) || text.length < 14 || /^([A-Z]?[a-z\W_]*|[A-Z\W_]*)$/.test(text);
 }
 
-/** The problems of those settings that anyone could guess. They quote no value. */
+/**
+ * Returns a problem for each secret that anyone could guess. The problems do not quote the values.
+ */
 export function falseSecrets(
   node: string,
   settings: Readonly<Record<string, string | readonly string[] | undefined>>,

@@ -58,8 +58,8 @@ export interface MeshOptions {
   /** @default { host: "127.0.0.1", port: 0 } */
   readonly listen?: ListenOptions;
   /**
-   * How nodes with `wss://` addresses are dialled; with it, addresses without a scheme mean `wss://`.
-   * Default: with the key, certificate and authority of `listen.tls`.
+   * TLS options for dialling `wss://` addresses. If they are set, addresses without a scheme mean
+   * `wss://`. Default: the key, certificate and authority of `listen.tls`.
    */
   readonly tls?: DialTls;
   /** Where peers dial this node, as `host:port`. Default: where it listens, unless that is a wildcard. */
@@ -77,12 +77,12 @@ export interface MeshOptions {
    */
   readonly secret?: string | readonly string[];
   /**
-   * Keys the hashes under which sessions travel; the same on every node, and never changed while
-   * sessions live. At least 16 characters. Default: derived from the cluster's name, enough while ids
-   * are made by the mesh.
+   * The key with which session ids are hashed; at least 16 characters. Set the same one on every
+   * node, and do not change it while sessions live. The default is derived from the cluster's name,
+   * which is enough if the mesh creates the ids.
    */
   readonly idKey?: string;
-  /** Nodes of another cluster are refused. @default "default" */
+  /** The cluster's name. Nodes with another one are refused. @default "default" */
   readonly cluster?: string;
   /** This node's name, unique in the cluster. Default: host name and a random part. */
   readonly node?: string;
@@ -93,11 +93,14 @@ export interface MeshOptions {
   readonly zone?: string;
   /** How long after its last use a session expires. @default 86_400_000, one day */
   readonly idleMs?: Duration;
-  /** How long after its creation a session expires whatever happens; finite. @default 30 days */
+  /**
+   * How long after its creation a session expires, even if it is in use. It must be finite.
+   * @default 30 days
+   */
   readonly absoluteMs?: Duration;
   /**
-   * Where a session names its user, as `"user.id"` or `["passport", "user"]`: for `sessions.revoke`
-   * and `sessions.ofUser`. The same on every node.
+   * The attribute that names a session's user, such as `"user.id"` or `["passport", "user"]`.
+   * `sessions.revoke` and `sessions.ofUser` need it. Set the same one on every node.
    */
   readonly userAttribute?: string | readonly string[];
   /** How many peers a commit waits for, unless it says otherwise. @default 1 */
@@ -105,11 +108,11 @@ export interface MeshOptions {
   /** How long a commit waits for acknowledgements. @default 100, or three round trips */
   readonly ackDeadlineMs?: Duration;
   /**
-   * After how long a node whose seeds are all unreachable is ready alone. Default: 10 s, or 45 s
-   * where a seed is a DNS name that stands for this node too, as in Kubernetes.
+   * How long a node waits for unreachable seeds before it becomes ready alone. Default: 10 s, or 45
+   * s if a seed is a DNS name that also lists this node, as in Kubernetes.
    */
   readonly joinGraceMs?: Duration;
-  /** Never ready before a seed was joined. @default false */
+  /** If true, the node is not ready until it has joined a seed. @default false */
   readonly requirePeers?: boolean;
   /** How many ports the workers of an app share, from `listen.port` on. Default: 16 plus the cores. */
   readonly workerPorts?: number;
@@ -120,7 +123,7 @@ export interface MeshOptions {
    * so that the visualizer finds all of them.
    */
   readonly adminUrl?: string;
-  /** Carries frames in place of WebSockets; `listen` is then not used. */
+  /** A transport to use instead of WebSockets. `listen` is then ignored. */
   readonly transport?: Transport;
   /**
    * Adds WebRTC links for nodes behind NAT: pass `webRtc(…)` from session-mesh/webrtc. Without
@@ -130,8 +133,8 @@ export interface MeshOptions {
   /** Disk storage, such as `createLmdbStorage(…)`, so that sessions survive if all nodes stop. */
   readonly storage?: SessionStorage;
   /**
-   * What an acknowledgement says of a node's own copy: that it is on its disk, or only in memory, and
-   * the disk follows. Only with `storage`. @default "disk"
+   * With "disk", a node acknowledges a write once it is on its disk. With "memory", it acknowledges
+   * first and writes to the disk later. It needs `storage`. @default "disk"
    */
   readonly durability?: "disk" | "memory";
   /** Receives every event, including those before `createMesh` resolves. */
@@ -235,7 +238,7 @@ const storage: Check = (value) =>
 const durability: Check = (value) =>
   value === "disk" || value === "memory" ? undefined : 'must be "disk" or "memory"';
 
-/** Every peer keeps it. */
+/** The URL is bounded because every peer keeps it. */
 const ADMIN_URL_LENGTH_MAX = 256;
 
 /** The optional prefix of a DNS seed. */
@@ -288,7 +291,7 @@ function serversProblem(servers: unknown): string | undefined {
       return undefined;
     }
   } catch {
-    // Said below.
+    // The problem is returned below.
   }
   return 'needs `servers` to be a list of IP addresses of DNS servers, such as ["10.0.0.10"]';
 }
@@ -408,7 +411,7 @@ function limitsProblem(value: unknown): string | undefined {
   );
 }
 
-/** The remedy if one limit has an invalid value, whatever the others are. */
+/** Checks one limit by itself. Returns the remedy, or undefined if the value is valid. */
 export function limitProblem(limit: string, amount: unknown): string | undefined {
   if (typeof amount !== "number" || !Number.isFinite(amount)) return "set a finite number";
   const isCount = !limit.includes("Ms");

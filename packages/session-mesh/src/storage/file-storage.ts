@@ -15,7 +15,9 @@ import type { OpenStorage } from "./session-storage.js";
 /** How much is kept, in characters. Beyond it, the sessions that were written longest ago are left out. */
 const KEPT_LENGTH_MAX = 4 * 1_024 * 1_024;
 
-/** The file is written anew when it is so many times as long as what is kept, and not before `SLACK`. */
+/**
+ * The file is rewritten when it is this many times as long as its current records, plus `SLACK`.
+ */
 const STALE_FACTOR = 2;
 const SLACK = 64 * 1_024;
 
@@ -105,7 +107,7 @@ export class FileStorage implements OpenStorage {
     await this.#letGo().finally(this.#unlock);
   }
 
-  /** Returns what says the same in the file. */
+  /** Applies a batch in memory, and returns the lines to append to the file. */
   #take({ puts, removals }: StorageBatch): string {
     const lines: string[] = [];
     for (const { session, bytes } of puts) {
@@ -136,7 +138,7 @@ export class FileStorage implements OpenStorage {
       await file.appendFile(text);
       this.#fileLength += text.length;
     } catch (error) {
-      // What was written of it must not stand before another line.
+      // A partly written line must not be followed by another, so the file has to be rewritten.
       await this.#letGo();
       throw error;
     }

@@ -19,7 +19,7 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;
   let file: { readonly fd: number; readonly ino: number; size: number } | undefined;
-  /** From here on the file has only zeros. Unknown after a failed write. */
+  /** The offset from which the file has only zeros. It is unknown after a failed write. */
   let end: number | undefined;
 
   const put = (fd: number, bytes: Uint8Array, at: number): void => {

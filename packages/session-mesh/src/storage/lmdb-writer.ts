@@ -85,14 +85,14 @@ export function writerProgram(lmdbPath: string): string {
   return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names}, ${journalFile});`;
 }
 
-/** Makes the text of a program that ends well if all of a store can be read. */
+/** Builds the text of a program that exits with 0 if the whole store can be read. */
 export function readerProgram(lmdbPath: string, path: StorePath): string {
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
   const names = JSON.stringify(Object.values(TABLES));
   return `const __name = (f) => f; (${readAll})(${lmdb}, ${JSON.stringify(path)}, ${names});`;
 }
 
-/** Refers to nothing outside itself, as {@link serve}. */
+/** Like {@link serve}, it refers to nothing outside itself, because its text is the program. */
 function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): void {
   const root = lmdb.open({ ...path, readOnly: true });
   for (const name of names) {
@@ -102,7 +102,7 @@ function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): 
       Uint8Array.from(value);
       leftCount -= 1;
     }
-    // At some damaged pages LMDB ends without a word.
+    // At some damaged pages, LMDB stops iterating without an error.
     if (leftCount > 0) process.exitCode = 1;
   }
 }

@@ -41,7 +41,7 @@ import type {
 
 /** Where sessions are stored. */
 export interface LmdbStorageOptions {
-  /** A directory of this node's own, on a disk of its machine; made where it is not there. */
+  /** A directory on a local disk that only this node uses. It is created if it is missing. */
   readonly dataDir: string;
 }
 
@@ -84,7 +84,7 @@ function versionOf(file: string): number[] | undefined {
       const { name, version } = JSON.parse(text) as { name?: string; version?: string };
       if (name === "lmdb" && version !== undefined) return version.split(/[.-]/, 3).map(Number);
     } catch {
-      // Further up.
+      // Try the parent folder.
     }
   }
   return undefined;
@@ -172,9 +172,9 @@ async function openDirectory(dataDir: string): Promise<OpenStorage> {
 }
 
 /**
- * Opens a store, unless a part of its file is missing, as after a copy that broke off: the system ends a
- * process that reads there. Free pages may be missing at the end of any file, so where some are, another
- * process reads it first. Rejects with a MeshError.
+ * Opens a store, unless part of its file is missing, as after an interrupted copy. Reading a
+ * missing page would kill the process. A healthy file may lack free pages at its end too, so a
+ * short file is first read by another process. Rejects with a MeshError.
  */
 async function openWhole(
   path: StorePath & { readonly readOnly?: true },
@@ -213,7 +213,7 @@ async function made(dataDir: string): Promise<string> {
   }
 }
 
-/** How LMDB says that a file is not what it wrote. */
+/** LMDB's errors for a damaged or incompatible file. */
 const DAMAGE = /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|INCOMPATIBLE)/;
 
 function unavailable(place: string, cause: unknown): MeshError {
@@ -263,7 +263,7 @@ class LmdbDirectory implements OpenStorage {
     } catch (cause) {
       throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place }, { cause });
     }
-    // At some damaged pages LMDB ends without a word.
+    // At some damaged pages, LMDB stops iterating without an error.
     if (leftCount > 0) throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place });
   }
 
@@ -283,7 +283,7 @@ class LmdbDirectory implements OpenStorage {
         bytes: value,
       }));
       if (records.length === limit) return records;
-      // At some damaged pages LMDB ends without a word.
+      // At some damaged pages, LMDB stops iterating without an error.
       const [last = ""] = this.#sessions.getKeys({ reverse: true, limit: 1 });
       if (last < start || last === records.at(-1)?.session) return records;
       throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place });
@@ -318,7 +318,7 @@ interface Asked {
   reject(error: Error): void;
 }
 
-/** The thread that writes; started anew where it died. */
+/** The thread that writes. It is restarted if it dies. */
 class Writer {
   readonly #file: OpenFile;
   #worker: Worker | undefined;
@@ -341,7 +341,7 @@ class Writer {
     });
   }
 
-  /** After what was asked for before. */
+  /** Ends the thread after the earlier requests. */
   async end(): Promise<void> {
     const worker = this.#worker;
     this.#worker = undefined;

@@ -1,8 +1,9 @@
 /**
- * Whose sessions a place holds, and in which format: read before anything in it is believed.
+ * The manifest says which cluster a storage belongs to, and which format it has. It is checked
+ * before any record is read.
  *
- * Sessions are stored under keyed hashes of their ids, so under another cluster's name or another
- * `idKey` not one of them could be found: such a place is refused instead.
+ * Sessions are stored under keyed hashes of their ids, so with another cluster name or `idKey` none
+ * of them could be found. Such a storage is refused.
  */
 import { createHmac } from "node:crypto";
 import { meshError } from "../messages/mesh-error.js";
@@ -42,7 +43,7 @@ export function createJournalManifest(owner: StorageOwner, checksumKey: Checksum
   return encode({ format: JOURNAL_FORMAT, cluster, key: keyCheck(idKey), checksumKey });
 }
 
-/** A manifest that was read, for the time after its journal. */
+/** The same manifest after its journal has been removed. */
 export function withoutJournal(bytes: Uint8Array): Uint8Array {
   const { cluster, key } = read(bytes, "");
   return encode({ format: FORMAT, cluster, key });
@@ -69,7 +70,7 @@ function read(bytes: Uint8Array, place: string): Manifest {
   throw meshError("SM_STORAGE_TOO_NEW", { place, format, known: JOURNAL_FORMAT });
 }
 
-/** Throws a MeshError where what is stored at `place` is not for this node. */
+/** Throws a MeshError if the storage at `place` is not for this node. */
 export function checkManifest(bytes: Uint8Array, place: string, owner: StorageOwner): void {
   const { cluster, key } = read(bytes, place);
   if (cluster !== owner.cluster) {

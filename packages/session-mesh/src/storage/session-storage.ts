@@ -11,13 +11,15 @@ import type { StorageBatch, StoredRecord } from "@session-mesh/core";
 export interface SessionStorage {
   /** Names the storage in messages. */
   readonly place: string;
-  /** It was copied from another machine, so the members that it remembers are not dialled. */
+  /**
+   * The storage was copied from another machine, so the members that it remembers are not dialled.
+   */
   readonly isCopy?: boolean;
   /** Opens and locks the storage, or rejects with a MeshError that names the remedy. */
   open(): Promise<OpenStorage>;
   /**
-   * For `doctor`: resolves with the manifest, or rejects as `open` would. It changes nothing, and a
-   * node may have the place open.
+   * For `doctor`: resolves with the manifest, or rejects as `open` would. It changes nothing, and
+   * works while a node has the storage open.
    */
   check?(): Promise<Uint8Array | undefined>;
   /** Reads the storage once without keeping it open, for a node whose disk cannot be written. */
@@ -36,11 +38,11 @@ export interface StoredContent {
 export interface OpenStorage {
   /** The bytes of the last call of {@link OpenStorage.setManifest}; undefined before the first. */
   manifest(): Uint8Array | undefined;
-  /** Resolves when it is durable. */
+  /** Stores the manifest, and resolves when it is durable. */
   setManifest(manifest: Uint8Array): Promise<void>;
-  /** All that is stored, in any order; nothing is written meanwhile. */
+  /** All stored records, in any order. The node writes nothing while it reads them. */
   records(): Iterable<StoredRecord>;
-  /** With this, a node with many records serves while it reads them. */
+  /** If the storage offers this, a node with many records can serve while it still loads them. */
   readonly sorted?: SortedRecords;
   /**
    * Resolves when the whole batch is durable, and rejects otherwise. The node then writes the batch

@@ -1,6 +1,4 @@
-/**
- * A node's hold on its storage: opens it, gives back what is in it, and writes batches.
- */
+/** Opens a node's storage, loads its records into the replica, and writes the replica's batches. */
 import { setTimeout as delay } from "node:timers/promises";
 import type {
   Millis,
@@ -41,7 +39,7 @@ export interface StoredSessionsParts {
   failureChanged(): void;
 }
 
-/** What a disk says that is full, read-only, broken or gone, by name and by number (Linux). */
+/** The errors of a full, read-only, broken or missing disk, by name and by Linux number. */
 const DISK_TROUBLES: ReadonlySet<unknown> = new Set([
   "ENOSPC",
   "EROFS",
@@ -104,8 +102,8 @@ export class StoredSessions {
   }
 
   /**
-   * Opens the storage and then does the rest; where either fails, the storage is closed. Rejects with
-   * a MeshError where the storage cannot be had or is not for this node.
+   * Opens the storage and then calls `rest`. If either fails, the storage is closed. Rejects with a
+   * MeshError if the storage cannot be opened or is not for this node.
    */
   async openBefore<T>(rest: () => Promise<T>): Promise<T> {
     const { storage } = this.#parts;
@@ -152,8 +150,8 @@ export class StoredSessions {
   }
 
   /**
-   * Stands for a place on a disk that cannot be written now: what is there can be read, if at all, and
-   * each write tries to open it again.
+   * A substitute for a storage whose disk cannot be written now. It offers the records that can
+   * still be read, and each write tries to open the storage again.
    */
   async #without(storage: SessionStorage, error: unknown): Promise<OpenStorage> {
     if (!isDiskTrouble(error)) throw error;

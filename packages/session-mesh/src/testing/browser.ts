@@ -18,7 +18,9 @@ export interface Answer {
 
 /** The options of a `Browser`. */
 export interface BrowserOptions {
-  /** Names and values, such as the `cookies` of another browser. They do not expire. */
+  /**
+   * The initial cookies as names and values, such as those of another browser. They do not expire.
+   */
   readonly cookies?: Iterable<readonly [string, string]>;
   /** Cookies expire by this clock. Without one, they stay until a response removes them. */
   readonly clock?: { now(): Millis } | undefined;

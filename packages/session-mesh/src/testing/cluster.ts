@@ -34,7 +34,7 @@ export type TestNodeOptions = Omit<
 export interface TestClusterOptions<Count extends number = number> {
   /** How many nodes, named `n1`, `n2` and so on. @default 2 */
   readonly nodes?: Count;
-  /** For every node. The log is dropped unless `log` is set. */
+  /** The options of every node. The log is discarded unless `log` is set. */
   readonly mesh?: TestNodeOptions;
 }
 
@@ -73,7 +73,7 @@ export class TestCluster {
   readonly #options: TestNodeOptions;
   #addedCount = 0;
   #isClosed = false;
-  /** In the order of their start, stopped ones too. */
+  /** All nodes in the order of their start, including stopped ones. */
   readonly nodes: readonly Mesh[] = this.#nodes;
   readonly clock: TestClock = this.#clock;
 

@@ -59,7 +59,7 @@ export class CuttableNetwork {
     this.#release();
   }
 
-  /** The same, but their connections to other sides close, and waiting frames are lost. */
+  /** Like `stall`, but the connections to other sides close, and waiting frames are lost. */
   cut(addresses: readonly string[]): void {
     this.stall(addresses);
     for (const { address, connection, waiting } of this.#ends) {

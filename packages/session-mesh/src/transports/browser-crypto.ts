@@ -46,7 +46,7 @@ class BrowserKeyShare implements KeyShare {
     try {
       return x25519.getSharedSecret(this.#secretKey(), other);
     } catch {
-      // A point of small order: everyone would know the result.
+      // The share is a point of small order, so anyone could compute the shared key.
       return undefined;
     }
   }

@@ -20,7 +20,7 @@ import type { Duration } from "../values/units.js";
 export interface DiscoveryOptions {
   /** DNS servers to ask, as `"10.0.0.10"` or `"10.0.0.10:5353"`. Default: the machine's own. */
   readonly servers?: readonly string[];
-  /** How long between two lookups, give or take a fifth. @default 10_000 */
+  /** The time between two lookups. It varies at random by up to a fifth. @default 10_000 */
   readonly intervalMs?: Duration;
 }
 
@@ -89,14 +89,14 @@ export class Discovery {
     return undefined;
   }
 
-  /** Begins to look up, if there is a name; `changed` hears of seeds that are others than before. */
+  /** Starts the lookups, if a seed is a DNS name. `changed` is called whenever the seeds change. */
   start(ownAddress: string, changed: SeedsListener): void {
     this.#ownAddress = ownAddress;
     this.#reviewFamily();
     const isNamed = (address: string): boolean => dnsNameOf(address) !== undefined;
     const named = this.#seeds.filter((seed) => seed !== ownAddress && isNamed(seed));
     if (named.length === 0) return;
-    // Its own name leads to addresses at which it would only meet itself.
+    // This node's own name is looked up too, to learn the addresses at which it would meet itself.
     if (ownAddress !== "" && isNamed(ownAddress)) named.push(ownAddress);
     this.#mayBeOutdated = named.some(
       (seed) => seed !== ownAddress && this.#settings.namingSelf?.includes(seed),

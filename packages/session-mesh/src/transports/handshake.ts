@@ -62,12 +62,14 @@ export type HandshakeStep =
     }
   | { readonly status: "malformed"; readonly reason: string };
 
-/** What a node proves itself with, derived once. */
+/** The keys with which a node proves that it knows the cluster's secret. */
 export interface Credentials {
   readonly clusterTag: Uint8Array;
   /** One for each secret, in the order given. */
   readonly keys: readonly Uint8Array[];
-  /** Whether frames are sealed: not where the only key is what everyone can derive. */
+  /**
+   * Whether frames are encrypted. They are not without a secret, since anyone could derive the key.
+   */
   readonly isSealed: boolean;
   readonly crypto: LinkCrypto;
 }
@@ -99,7 +101,7 @@ export class Handshake {
   readonly #credentials: Credentials;
   readonly #crypto: LinkCrypto;
   readonly #share: KeyShare;
-  /** What the two shares have in common. */
+  /** The shared secret of the X25519 exchange. */
   #common: Uint8Array | undefined;
   #open: Uint8Array | undefined;
   #challenge: Uint8Array | undefined;
@@ -207,7 +209,7 @@ export class Handshake {
     return this.#crypto.hkdf(input, { salt: this.#transcript(), info, length });
   }
 
-  /** A digest of open and challenge; the length in front tells where the one ends. */
+  /** A digest of open and challenge. The length in front marks where open ends. */
   #transcript(): Uint8Array {
     const open = this.#open ?? new Uint8Array();
     const challenge = this.#challenge ?? new Uint8Array();

@@ -37,7 +37,7 @@ export interface LinkCrypto {
   randomBytes(length: number): Uint8Array;
   sha256(...parts: readonly Uint8Array[]): Uint8Array;
   hkdf(key: string | Uint8Array, derivation: Derivation): Uint8Array;
-  /** Compares two of equal length in a time that does not tell where they differ. */
+  /** Compares two arrays of equal length in constant time. */
   areEqual(a: Uint8Array, b: Uint8Array): boolean;
   /** Its key is made when first used: an idle connection costs nothing. */
   createShare(): KeyShare;

@@ -21,10 +21,10 @@ import type { Closing, Connection, ConnectionListener, Transport } from "./trans
 /** Accepted connections that may wait for their proof at once: above the size of a mesh. */
 const UNPROVEN_MAX = 256;
 
-/** Links open at once: two for each member that a node remembers by default, and space. */
+/** The most open links: two for each member that a node remembers by default, and a margin. */
 const LINKS_MAX = 1_024;
 
-/** Said of a frame that was altered, repeated, moved or left out on the way. */
+/** The reason for closing a link whose frame was altered, repeated, reordered or dropped. */
 const UNFIT = "a frame that its seal does not fit";
 
 /** A peer that was refused, or that refused us, on a connection that it had opened. */
@@ -59,7 +59,7 @@ interface OpenLink {
   readonly seal: Seal | undefined;
 }
 
-/** All links of a node. */
+/** Opens, authenticates and encrypts all links of a node. */
 export class Links {
   readonly #transport: Transport;
   readonly #credentials: Credentials;

@@ -16,7 +16,7 @@ import {
 
 const FRAME_BYTES_MAX = 16 * 1_024 * 1_024;
 
-/** Transports that reach one another by name. */
+/** A network in memory, whose transports reach one another by name. */
 export interface MemoryNetwork {
   /** The transport of the node that is found under `name`, as `memory://name`. */
   transport(name: string, limits?: { readonly frameBytesMax: number }): Transport;

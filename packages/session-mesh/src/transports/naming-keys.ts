@@ -10,7 +10,7 @@ import type { LinkCrypto } from "../transports/link-crypto.js";
 export interface NamingKeys {
   readonly idKey: Uint8Array;
   readonly digestKey: readonly [number, number];
-  /** By which two nodes see that they name sessions alike. */
+  /** Hashes with which two nodes check that they have the same `idKey`. */
   readonly idKeyHashes: KeyHashes;
   /** @deprecated The former name of `idKeyHashes`. */
   readonly idKeyPrints: KeyHashes;

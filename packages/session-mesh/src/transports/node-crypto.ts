@@ -65,7 +65,7 @@ class NodeKeyShare implements KeyShare {
       const publicKey = createPublicKey({ key, format: "der", type: "spki" });
       return diffieHellman({ privateKey: this.#keys().privateKey, publicKey });
     } catch {
-      // A point of small order: everyone would know the result.
+      // The share is a point of small order, so anyone could compute the shared key.
       return undefined;
     }
   }

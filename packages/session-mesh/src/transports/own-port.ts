@@ -8,10 +8,12 @@ import type { ListenTls } from "./tls-options.js";
 /** How long a stranger may take to send the headers of an upgrade to the mesh's own port. */
 const HEADERS_DEADLINE_MS = 5_000;
 
-/** How often it is looked whether they came; Node's own half a minute would keep members out. */
+/**
+ * How often that deadline is checked. Node's default of 30 s would let strangers keep members out.
+ */
 const HEADERS_CHECK_MS = 500;
 
-/** The header in which a port names its app, to others on the same machine alone. */
+/** The header in which a port names its app. It is sent only to clients on the same machine. */
 export const APP_HEADER = "session-mesh-app";
 
 /** A port to open. */

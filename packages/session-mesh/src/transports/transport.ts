@@ -8,9 +8,9 @@
 
 /** How a connection ended. */
 export interface Closing {
-  /** Why, for logs. */
+  /** Why the connection closed, for logs. */
   readonly reason: string;
-  /** The other end sent what no peer of ours sends: too large, not binary, not of the protocol. */
+  /** True if the other end broke the protocol, for example with an oversized or a text frame. */
   readonly isPeerFault: boolean;
 }
 
@@ -22,24 +22,24 @@ export interface ConnectionListener {
   closed(closing: Closing): void;
 }
 
-/** An open connection to a peer that has proved nothing yet. */
+/** An open connection to a peer that is not authenticated yet. */
 export interface Connection {
   /** Where the other end is, for logs. */
   readonly remote: string;
-  /** Bytes that were sent and are still held here. */
+  /** How many bytes were passed to `send` and are still buffered here. */
   readonly bufferedBytes: number;
-  /** Queues a frame; without effect when the connection is closing. The bytes must not change after. */
+  /** Queues a frame, unless the connection is closing. Do not change the bytes afterwards. */
   send(frame: Uint8Array): void;
   /**
-   * The other end has proved itself: from now on it may send frames up to `frameBytesMax`. Before,
-   * an accepted connection that sends more than {@link UNPROVEN_BYTES_MAX} in all is closed.
+   * Marks the other end as authenticated, so that it may send frames up to `frameBytesMax`. Until
+   * then, an accepted connection is closed if it sends more than {@link UNPROVEN_BYTES_MAX} in all.
    */
   trust(): void;
   /** Flushes what was sent, closes, and tells the other end why. No frame is received from then on. */
   close(reason: string): void;
 }
 
-/** How an attempt to connect ends: exactly one of the two is called, never from inside `dial`. */
+/** Receives the result of a dial. Exactly one method is called, and never from inside `dial`. */
 export interface Dial {
   opened(connection: Connection): ConnectionListener;
   /** `isNobodyThere`: the connection was refused, or the name does not exist. */
@@ -48,16 +48,19 @@ export interface Dial {
 
 /** Moves frames between nodes. */
 export interface Transport {
-  /** Whether frames can leave this machine, so that a secret is required. */
+  /** True if frames never leave this machine. Otherwise a secret is required. */
   readonly isLoopback: boolean;
   /**
-   * Starts to accept connections, and tells where peers can dial this node.
-   * Rejects with a MeshError when that place is taken; nothing is left open then.
+   * Starts to accept connections, and resolves with the address at which peers can dial this node.
+   * If the address is taken, it rejects with a MeshError and leaves nothing open.
    */
   listen(accepted: (connection: Connection) => ConnectionListener): Promise<string>;
-  /** Tries to connect. An address comes from options or from peers, so a bad one fails as any other. */
+  /**
+   * Tries to connect. An invalid address must fail like an unreachable one, since peers supply
+   * addresses.
+   */
   dial(address: string, dial: Dial): void;
-  /** Stops accepting, and closes what is open. Resolves when nothing is. */
+  /** Stops accepting and closes all connections. Resolves when they are closed. */
   close(): Promise<void>;
 }
 

@@ -3,16 +3,18 @@
  */
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 
-/** What is composed. */
+/** The two transports to combine. */
 export interface TwoTransports {
   readonly webSockets: Transport;
   readonly webRtc: Transport;
 }
 
-/** What addresses begin with that lead by WebRTC. */
+/** The scheme of WebRTC addresses. */
 const WEBRTC_SCHEME = "webrtc:";
 
-/** Accepts by both. Peers are told the address of WebRTC, since it is good everywhere. */
+/**
+ * Accepts on both transports. Peers are told the WebRTC address, since it works from everywhere.
+ */
 export function composeTransports({ webSockets, webRtc }: TwoTransports): Transport {
   return {
     isLoopback: false,

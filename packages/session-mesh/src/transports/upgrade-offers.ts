@@ -9,7 +9,7 @@ import { isTlsServer } from "./tls-options.js";
 
 type Decides = (request: IncomingMessage) => boolean;
 
-/** Node 22.21 and 24.9 on ask this which upgrades to accept. */
+/** From Node 22.21 and 24.9 on, this callback decides which upgrades a server accepts. */
 interface DecidingServer {
   shouldUpgradeCallback?: Decides;
 }

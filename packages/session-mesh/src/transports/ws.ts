@@ -109,7 +109,7 @@ class WebSocketTransport implements Transport {
   dial(address: string, dial: Dial): void {
     let socket: WebSocket;
     try {
-      // Members say where they are found: what has another form than our addresses goes nowhere.
+      // Addresses come from other members, so one in an unknown form is not dialled.
       if (!parseAddress(address).ok) throw new TypeError("not an address");
       socket = new WebSocket(urlOf(address), {
         ...this.#socketOptions,
@@ -156,7 +156,7 @@ class WebSocketTransport implements Transport {
     const isFreed = new Promise((resolve) => (server ? server.close(resolve) : resolve(undefined)));
     await Promise.all(areClosed);
     server?.closeAllConnections();
-    // Bun frees the port at once, and never says so if it has had an upgrade.
+    // Bun frees the port at once, but never calls back if the server has had an upgrade.
     if (!IS_BUN) await isFreed;
   }
 
@@ -165,7 +165,7 @@ class WebSocketTransport implements Transport {
     return url?.split("?", 1)[0] === path && headers.upgrade?.toLowerCase() === "websocket";
   };
 
-  /** Node takes this listener to want every upgrade. */
+  /** Node sends every upgrade to this listener, so those that are not ours must be handed back. */
   readonly #onOtherUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     const { server } = this.#place as { server: Server };
     if (isAloneAt(server)) withoutOffer(server, { request, socket, head });

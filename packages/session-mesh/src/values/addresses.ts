@@ -60,7 +60,7 @@ export function addressOf(
   return `${scheme}://${hostPort(host, port)}${path === DEFAULT_PATH ? "" : path}`;
 }
 
-/** Host and port as people write them. */
+/** Formats a host and a port as `host:port`, with brackets around an IPv6 address. */
 export function hostPort(host: string, port: number): string {
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }

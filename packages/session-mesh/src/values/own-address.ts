@@ -11,7 +11,9 @@ export interface Candidate {
   readonly device: string;
 }
 
-/** The addresses worth offering. IPv6 addresses count only on a machine without IPv4. */
+/**
+ * The addresses at which other machines may reach this one. IPv6 counts only if there is no IPv4.
+ */
 export function candidatesOf(devices: ReturnType<typeof networkInterfaces>): Candidate[] {
   const all = Object.entries(devices)
     .filter(([device]) => !LOCAL_BRIDGE.test(device))

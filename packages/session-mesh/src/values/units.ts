@@ -26,7 +26,7 @@ const SIZE_UNITS: Units = [
 
 const PART = /(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gy;
 
-/** What a setting counts, by its name: `ackDeadlineMs`, `clockAheadMsMax`, `sessionBytesMax`. */
+/** Whether a setting is a duration or a size, judged by its name, such as `ackDeadlineMs`. */
 export function quantityOf(name: string): "duration" | "size" | undefined {
   if (/Ms(?![a-z])/.test(name)) return "duration";
   return name.includes("Bytes") ? "size" : undefined;

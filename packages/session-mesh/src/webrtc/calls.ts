@@ -45,7 +45,7 @@ export interface CallObserver {
 /** The calls of one end. */
 export class Calls {
   readonly #settings: CallSettings;
-  /** By the other end's name and the call's. */
+  /** The unfinished calls, by the other end's name and the call's id. */
   readonly #underWay = new Map<string, SimplePeer>();
   /** Calls that were answered. Signalling may deliver an offer twice. */
   readonly #answered = new WeakSet<SimplePeer>();

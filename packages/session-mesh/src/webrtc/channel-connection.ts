@@ -95,7 +95,7 @@ export function adoptChannel(
   });
 }
 
-/** Says farewell, and leaves it to the other end to close, for a while. */
+/** Sends the farewell, and gives the other end some time to close the channel. */
 function leave(peer: SimplePeer, outbox: Outbox, reason: string): void {
   outbox.put([farewellOf(reason)]);
   after(CLOSE_DEADLINE_MS, () => peer.destroy());

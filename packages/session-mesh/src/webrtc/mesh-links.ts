@@ -3,7 +3,7 @@ import type { Transport } from "../transports/transport.js";
 import type { Signalling } from "./signalling.js";
 import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js";
 
-/** Makes the transport of a node that has a way to signal. */
+/** Creates a node's WebRTC transport from its signalling. */
 export type WebRtc = (
   signalling: Signalling,
   limits: { readonly frameBytesMax: number },

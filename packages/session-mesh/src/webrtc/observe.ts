@@ -10,7 +10,7 @@ const FRAME_BYTES_MAX = 2_097_152;
 
 /** The node to observe, and the observer. */
 export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers"> {
-  /** Where a member that can be reached has the `handler` of its observers: a URL. */
+  /** The URL at which a reachable member has mounted the `handler` of its observers. */
   readonly via: string;
   /** The name of the node to watch. */
   readonly node: string;
@@ -21,11 +21,11 @@ export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers
 export interface ObserverListener {
   /** Called first with the node's sessions and members, and then with each event. `id` counts up. */
   told(what: { readonly id: number; readonly status?: unknown; readonly event?: unknown }): void;
-  /** It is over, or came to nothing; said once. */
+  /** Called once, when the observation has ended or could not begin. */
   closed(reason: string): void;
 }
 
-/** Begins to observe a node's events. The function that it returns ends that. */
+/** Starts to observe a node's events. Resolves with a function that stops observing. */
 export async function observe(
   { via, node, token, wrtc, iceServers }: ObserveOptions,
   listener: ObserverListener,

@@ -7,7 +7,7 @@ import type { Description } from "./simple-peer.js";
 
 /** Carries texts of up to 16,384 characters between ends that know each other by name. */
 export interface Signalling {
-  /** What others call this end. */
+  /** The name by which other ends address this one. */
   readonly name: string;
   /** Sends once, without a guarantee. Returns false if the signal cannot arrive. */
   send(to: string, signal: string): boolean;

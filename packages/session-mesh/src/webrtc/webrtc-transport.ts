@@ -14,7 +14,7 @@ const SCHEME = "webrtc://";
 /** What a transport over WebRTC needs. */
 export interface WebRtcOptions {
   readonly signalling: Signalling;
-  /** The largest frame that is taken. */
+  /** The size of the largest frame that is accepted. */
   readonly frameBytesMax: number;
   /** WebRTC for Node, such as `@roamhq/wrtc`; browsers have their own. */
   readonly wrtc?: object | undefined;
