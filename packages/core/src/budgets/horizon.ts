@@ -1,5 +1,5 @@
 /**
- * Keeps tombstones within their budget, and logouts final all the same (P3).
+ * Keeps tombstones within their budget, without letting a logged-out session return (P3).
  *
  * Over the budget, a node raises the *horizon* and forgets the tombstones from before it. Peers
  * follow, and no node stores such a tombstone again.
@@ -7,17 +7,18 @@
  * The proofs of deleted generations have a budget too (capacity.ts), and a horizon of their own,
  * which concerns only sessions with generations.
  *
- * A node that was last in step before the horizon, such as an old disk, may hold a session whose
- * logout is forgotten. So two such nodes first offer each other all that they hold. If the receiver
- * has had a session and lacks it now, it ends the session again (inference.ts).
+ * A node that was last in step before the horizon, such as one with an old disk, may hold a session
+ * whose logout is forgotten. So that node and its peer first offer each other all their sessions. If
+ * the receiver once had a session and lacks it now, it ends the session again (inference.ts).
  *
  *   A ──history(horizon, contacts)──▶ B    both ways on a new link, before any session
  *   A ──history(ask)────────────────▶ B    if they were last in step before either horizon
  *   A ◀─a thorough audit────────────▶ B    by each of them
  *   A ◀─history(offered)───────────── B    now A believes B, and follows its horizon
  *
- * Invariant: a node follows a horizon only once it is in step with its holder, and no tombstone of an
- * unfinished transfer raises its own. Otherwise it would take the rest of that transfer for logouts.
+ * Invariant: a node adopts a peer's horizon only once it is in step with that peer, and tombstones
+ * of an unfinished transfer never raise its own horizon. Otherwise it would mistake the sessions
+ * that have not arrived yet for forgotten logouts.
  */
 import type { Context } from "../context.js";
 import { type History, NO_HORIZONS } from "../members/history.js";

@@ -1,6 +1,6 @@
 /**
- * Leaving on SIGTERM without losing anything (P7): not-ready while still accepting, then the server,
- * then the mesh, then the process.
+ * Shuts down on SIGTERM without losing a session (P7). The node first reports that it is not ready,
+ * while it keeps serving. Then the server closes, the mesh drains, and the process exits.
  *
  *   signal ─▶ not ready ──readinessDelayMs──▶ server closes ──▶ mesh drains ─▶ exit 0, or 1
  *                │          requests are served as always; in the second half of the delay
@@ -10,8 +10,9 @@
  *
  * Other listeners of the signal hear it when the server closes, and cannot end the process earlier.
  *
- * Exit 0 means that every node that stays has confirmed all that was held here; where none stays, that
- * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
+ * Exit code 0 means that every node that stays has confirmed all of this node's sessions. If none
+ * stays, it means that the sessions are on this node's disk, or that there were none. A second
+ * signal exits at once.
  */
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";

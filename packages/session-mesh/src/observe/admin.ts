@@ -1,18 +1,23 @@
 /**
- * session-mesh/admin: what a node tells its operators, over HTTP. Needs `prom-client` (15.1 or later).
+ * session-mesh/admin: a node's HTTP endpoints for operators. Needs `prom-client` 15.1 or later.
  *
- *   /healthz   200 until the mesh met a bug of its own        /members  the node's members and contents
- *   /readyz    200 while the node may have traffic            /metrics  Prometheus text
- *   /drained   200 once the node can be stopped without loss  /events   events as they happen (SSE)
- *   /status, /cluster   problems of this node, of all nodes   /lookup, /census  one session, all
- *   /verdict   what `session-mesh status` prints, for the live page
- *   /visualizer/   the page that shows them, where its directory was given
- *   /rooms/PLACE   where visitors of its rooms meet, where `rooms` says so (WebSocket)
+ *   /healthz       200 until a bug has stopped the node
+ *   /readyz        200 while the node is ready for traffic
+ *   /drained       200 once the node can be stopped without loss
+ *   /members       the node's members and contents
+ *   /metrics       Prometheus text
+ *   /events        events as they happen (SSE)
+ *   /status        the problems of this node
+ *   /cluster       the problems of all nodes
+ *   /verdict       what `session-mesh status` prints, for the live page
+ *   /lookup        the sessions of one cookie or user
+ *   /census        counts of all sessions
+ *   /visualizer/   the live page, with the option `visualizer`
+ *   /rooms/PLACE   the WebSocket relay of the page's rooms, with the option `rooms`
  *
- * Reads only. No raw session id is ever shown, and no value (P12) unless `reveal` says so: then, to
- * this machine alone, `/sessions/HASH` shows one. Balancers that probe from other
- * machines use `readiness(mesh)` on the app's own port, which needs no token and shows that the app
- * answers too.
+ * The endpoints only read. They never show a raw session id. They show values (P12) only with
+ * `reveal`, at `/sessions/HASH`, and only to this machine. Load balancers on other machines use
+ * `readiness(mesh)` on the app's own port, which needs no token and also shows that the app answers.
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";

@@ -4,9 +4,9 @@
  *   manifest ⏎ ["name","bytes"] ⏎ ["name","other bytes"] ⏎ ["name"] ⏎     the last line of a name counts;
  *                                                                         bytes are base64
  *
- * A batch is appended. The first one after opening, and one after a failure or when much of the file is
- * out of date, writes the file anew beside the old one and puts it in its place: a process that is killed
- * meanwhile leaves the old file, or a last line that is cut short and was not acknowledged.
+ * Batches are appended. The file is rewritten by the first batch after opening, after a failure,
+ * and when much of it is outdated. The new file is written beside the old one and then renamed. So a
+ * process that is killed leaves either the old file, or a cut-off line that was not acknowledged.
  */
 import { type FileHandle, open, readFile, rename, writeFile } from "node:fs/promises";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";

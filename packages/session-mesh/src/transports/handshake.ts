@@ -6,16 +6,19 @@
  *   dialer ──proof(one for each secret)──────▶ acceptor   the first that fits is used from here on
  *   dialer ◀─────────────────proof(its own)─── acceptor   open for both
  *
- * A share is an X25519 key made for this one connection. A proof is derived (HKDF-SHA256) from the
- * key of a secret and what the two shares have in common, over the prover's role and the whole of
- * open and challenge: both nonces and shares, both protocol headers, the cluster. The roles differ,
- * so a proof sent back proves nothing; the headers are covered, so no attacker can talk two nodes down to
- * an older protocol. The keys of the frames that follow come from the same: an attacker that records
- * and learns the secret later can open nothing, and cannot test guesses against the recording.
- * The dialer proves first: a stranger learns a nonce and a share, and nothing else.
- * Bytes after the fields known here belong to newer versions: covered, and otherwise ignored.
+ * A share is an X25519 key that is made for this one connection. A proof is derived (HKDF-SHA256)
+ * from a secret's key and the result of the key exchange. It covers the prover's role and all of
+ * `open` and `challenge`: both nonces and shares, both protocol headers, and the cluster.
  *
- * A secret alone decides which nodes may join; node ids, clocks and versions are the replica's business.
+ * - The roles differ, so a proof that is sent back proves nothing.
+ * - The headers are covered, so an attacker cannot force two nodes down to an older protocol.
+ * - The keys of later frames are derived in the same way. An attacker who records a link can
+ *   neither decrypt it with a secret that leaks later, nor test guesses against the recording.
+ * - The dialer proves first, so a stranger learns only a nonce and a share.
+ *
+ * Bytes after the known fields belong to newer versions. The proof covers them, and they are
+ * otherwise ignored. The handshake checks only the secret. The replica then checks node ids, clocks
+ * and versions.
  */
 import { assert, PROTOCOL_MAX, PROTOCOL_MIN, type RefusalCode } from "@session-mesh/core";
 import { concatBytes, printable, toBytes } from "./bytes.js";
