@@ -11,11 +11,14 @@ import type { SessionRecords } from "session-mesh/records";
 export class Acknowledgements {
   readonly #records: SessionRecords;
   readonly #acks: number | "all";
+  readonly #isLogout: boolean;
   #waiting: { seq: number; readonly outcome: Promise<AckResult> } | undefined;
 
-  constructor(records: SessionRecords, acks: number | "all") {
+  constructor(records: SessionRecords, acks: number | "all", of: "writes" | "logouts" = "writes") {
     this.#records = records;
     this.#acks = acks;
+    // With `acks: 0`, nobody asked for a confirmation.
+    this.#isLogout = of === "logouts" && acks !== 0;
   }
 
   /** The acknowledgements of change `seq`; at once if no peer and no disk is waited for. */
@@ -24,7 +27,7 @@ export class Acknowledgements {
       this.#waiting.seq = Math.max(this.#waiting.seq, seq);
       return this.#waiting.outcome;
     }
-    const wanted = { seq, acks: this.#acks };
+    const wanted = { seq, acks: this.#acks, isLogout: this.#isLogout };
     const settled = this.#records.settledAcks(wanted);
     if (settled) return settled;
     const waiting = { seq, outcome: atEndOfTurn().then(() => this.#ask()) };
@@ -35,7 +38,7 @@ export class Acknowledgements {
   #ask(): AckResult | Promise<AckResult> {
     const seq = this.#waiting?.seq ?? 0;
     this.#waiting = undefined;
-    return this.#records.awaitAcks({ seq, acks: this.#acks });
+    return this.#records.awaitAcks({ seq, acks: this.#acks, isLogout: this.#isLogout });
   }
 }
 

@@ -44,6 +44,7 @@ export interface SharedByKeys {
   readonly isAnyoneMissing: boolean;
   readonly isBehind: boolean;
   seq: number;
+  deletionSeq: number;
   missAskedCount: number;
   missUnknownCount: number;
   onWrite(id: KeyId): void;
@@ -64,9 +65,10 @@ export interface CacheEntry {
   asking: Promise<boolean> | undefined;
 }
 
-/** A read of a key may be cached until `untilMs`, unless one of these sessions changes. */
+/** A read of a key may be cached between these times, unless one of these sessions changes. */
 export interface Validity {
   readonly sessions: readonly [SessionId, SessionId];
+  readonly fromMs: Millis;
   readonly untilMs: Millis;
 }
 
@@ -195,7 +197,7 @@ export class KeySession {
     const newer = this.entry.instances.last(window).session;
     // While this instance is live, the one in the previous window cannot show.
     const older = this.isLive ? this.session : this.entry.instances.last(window - 1).session;
-    return { sessions: [newer, older], untilMs };
+    return { sessions: [newer, older], fromMs: nowMs, untilMs };
   }
 
   #select(window: number): void {
@@ -313,8 +315,10 @@ export class KeySession {
   // Deleting
 
   protected deleteKey(): void {
+    const before = this.keys.seq;
     // A deleted key must not return with a missing member (P3).
     this.#startOver(this.mayLiveOn || this.keys.isAnyoneMissing);
+    if (this.keys.seq !== before) this.keys.deletionSeq = this.keys.seq;
   }
 
   /** Ends the session, and always leaves a tombstone in the current window: a logout is final (P3). */

@@ -57,3 +57,30 @@ test("P1, P3: onDegraded also fails a Tomcat's save and logout that reach no pee
   expect(await client("MESH.DESTROY", "s")).toEqual(refused);
   expect(rig.keyspaces[0]?.counts.degradedCount).toBe(2);
 });
+
+test.each([
+  ["DEL", "key"],
+  ["UNLINK", "key", "other"],
+  ["GETDEL", "key"],
+  ["EXPIRE", "key", "0"],
+  ["FLUSHALL"],
+])("P3: %s that reaches no peer is degraded, as a Tomcat's logout is", async (...command) => {
+  const rig = await createRig(2, { onDegraded: "fail" });
+  const client = rig.client();
+  await client("SET", "key", "ada");
+  await rig.cut();
+  expect(await client(...command)).toEqual({ text: expect.stringMatching(/^NOREPLICAS /) });
+  expect(rig.keyspaces[0]?.counts.degradedCount).toBe(1);
+  expect(await client("GET", "key")).toBeNull();
+});
+
+test.each([
+  { when: "the node has no peers", count: 1, acks: "all" },
+  { when: "keys.acks is 0", count: 2, acks: 0 },
+] as const)("P3: DEL is not degraded if $when", async ({ count, acks }) => {
+  const rig = await createRig(count, { acks, onDegraded: "fail" });
+  const client = rig.client();
+  await client("SET", "key", "ada");
+  if (count > 1) await rig.cut();
+  expect(await client("DEL", "key")).toBe(1);
+});

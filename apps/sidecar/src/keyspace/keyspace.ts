@@ -94,7 +94,9 @@ export class Keyspace {
   readonly watches: Watches = new Watches();
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
-  readonly #acknowledgements: Acknowledgements;
+  readonly #writes: Acknowledgements;
+  /** A deletion is how these clients log a user out (P3). */
+  readonly #deletions: Acknowledgements;
   readonly #waitsForAll: boolean;
   readonly #degradations: Degradations;
   readonly #reservations = new Reservations();
@@ -119,7 +121,8 @@ export class Keyspace {
       isReserved: (id) => this.#reservations.of(id) !== undefined,
     });
     this.census = new Census(this.#keys, this.#local);
-    this.#acknowledgements = new Acknowledgements(mesh.records, acks);
+    this.#writes = new Acknowledgements(mesh.records, acks);
+    this.#deletions = new Acknowledgements(mesh.records, acks, "logouts");
     this.#waitsForAll = acks === "all";
     this.#degradations = new Degradations(options.onDegraded ?? "ok");
     this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1, this.#degradations);
@@ -458,23 +461,25 @@ export class Keyspace {
     }
     return this.#keys.seq === before || reply instanceof Promise
       ? reply
-      : this.#acknowledged(reply);
+      : this.#acknowledged(reply, this.#keys.deletionSeq > before);
   }
 
   /** Like `#run`, but other commands may write between the steps. */
   *#runSteps<R extends AnyReply>(work: Steps<R>): Steps<Done<R>> {
     let hasWritten = false;
+    let hasDeleted = false;
     for (;;) {
       const before = this.#keys.seq;
       const step = stepOrRefusal(work);
       hasWritten ||= this.#keys.seq !== before;
-      if (step.done) return hasWritten ? this.#acknowledged(step.value) : step.value;
+      hasDeleted ||= this.#keys.deletionSeq > before;
+      if (step.done) return hasWritten ? this.#acknowledged(step.value, hasDeleted) : step.value;
       yield step.value;
     }
   }
 
-  #acknowledged<R>(reply: R | Failure): Done<R> {
-    const settled = this.#acknowledgements.of(this.#keys.seq);
+  #acknowledged<R>(reply: R | Failure, hasDeleted: boolean): Done<R> {
+    const settled = (hasDeleted ? this.#deletions : this.#writes).of(this.#keys.seq);
     if (!(settled instanceof Promise)) return this.#verdict(reply, settled);
     const waiting = settled.then((outcome) => this.#verdict(reply, outcome));
     return { kind: "deferred", reply: waiting, unconfirmed: reply };

@@ -19,6 +19,8 @@ interface CachedReply {
   readonly protocol: Protocol;
   /** The encoded reply, as latin1. */
   readonly text: string;
+  /** A clock that is set back can bring an expired key back, so the reply has a start too. */
+  readonly fromMs: Millis;
   readonly untilMs: Millis;
   /** The change counters of the key's two sessions, and their sum when it was read. */
   readonly newer: number;
@@ -41,7 +43,8 @@ export class ReplyCache {
     const { changes } = this.#keyspace.mesh.records;
     // Counters only grow, so an equal sum means that neither has moved.
     const isUnchanged = changes.at(cached.newer) + changes.at(cached.older) === cached.changeCount;
-    const isValid = isUnchanged && this.#keyspace.nowMs() < cached.untilMs;
+    const nowMs = this.#keyspace.nowMs();
+    const isValid = isUnchanged && nowMs >= cached.fromMs && nowMs < cached.untilMs;
     // A node that is behind has not counted the changes that it missed.
     return isValid && !this.#keyspace.isBehind ? cached : undefined;
   }
@@ -60,7 +63,7 @@ export class ReplyCache {
     const [bytes, more] = this.#encoder.take();
     if (!bytes || more || bytes.length > REPLY_BYTES_MAX) return;
     const { changes } = this.#keyspace.mesh.records;
-    const { sessions, untilMs } = validity;
+    const { sessions, fromMs, untilMs } = validity;
     const newer = changes.counterOf(sessions[0]);
     const older = changes.counterOf(sessions[1]);
     const changeCount = changes.at(newer) + changes.at(older);
@@ -70,6 +73,7 @@ export class ReplyCache {
       db,
       protocol,
       text,
+      fromMs,
       untilMs,
       newer,
       older,
