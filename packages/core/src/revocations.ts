@@ -83,14 +83,15 @@ export class Revocations {
 
   loginOf(replica: RevokedSessions, session: SessionId): Login | undefined {
     const state = replica.get(session, "envelope");
-    return state.status === "held" ? loginIn(state.fields, this.#latestMs()) : undefined;
+    return state.status === "held" ? loginIn(state.fields, Infinity) : undefined;
   }
 
   /** Call this after each change to a session (invariant 1). Returns the event of a new cutoff. */
   changed(replica: RevokedSessions, session: SessionId): EventBody | undefined {
     const state = replica.get(session, "envelope");
     if (state.status !== "held") return undefined;
-    const login = loginIn(state.fields, this.#latestMs());
+    // A login that seems to lie ahead keeps its time: a wrong clock here must not end it.
+    const login = loginIn(state.fields, Infinity);
     this.index.place(session, login);
     if (login && this.index.isCutOff(login)) replica.destroy(session);
     const cutoff = cutoffIn(state.fields, this.#latestMs());
