@@ -256,3 +256,32 @@ test("P1: a session that a full node dropped during a cut is not taken for a log
   churn(mesh.expect("n1", "ada", "absent").destroy("n1", "eve"), "n1");
   mesh.crash("n2").restart("n2").heal().run("15s").expectEverywhere("ada", { n: 1 });
 });
+
+test("P4: a session that expires on one side of a long cut and is used on the other lives on", () => {
+  const mesh = start({ nodes: 2, limits: { ...LIMITS, changeLogEntriesMax: 4 } });
+  mesh.write("n1", "ada", { n: 1 }, "20s");
+  mesh.write("n1", "bob", { n: 1 }).run("15s").partition(["n1"], ["n2"]).destroy("n1", "bob");
+  for (let i = 0; i < 10; i++) mesh.touch("n2", "ada").touch("n2", "bob").run("3s");
+  for (let i = 0; i < 2 * BUDGET; i++)
+    mesh.destroy("n1", `guest ${i}`).touch("n2", "ada").run("301ms");
+  mesh.expect("n1", "ada", "absent").expect("n1", "bob", "absent");
+  mesh.heal().run("7s").expectEverywhere("ada", { n: 1 });
+  // This one cannot have expired, so its absence still proves the logout.
+  expectEnded(mesh, "bob");
+  expect(new Set(inferred(mesh))).toEqual(new Set(["ended", "unproven"]));
+});
+
+test.each([
+  ["have leapt back", (mesh: Scenario) => mesh],
+  ["were behind at the start", (mesh: Scenario) => mesh.crash("n1").restart("n1").run("2s")],
+])("P3: a logout holds that is made while the clocks %s", (_, restart) => {
+  const mesh = start({ limits: { ...LIMITS, goneAfterMs: 60_000 } }).run("20s");
+  churn(mesh.write("n1", "ada", { n: 1 }), "n1")
+    .write("n1", "bob", { n: 1 })
+    .run("1s");
+  for (const node of mesh.cluster.names) mesh.cluster.clockOf(node).offsetMs = -3_600_000;
+  restart(mesh.run("3s")).destroy("n1", "ada").destroy("n1", "bob").run("5s");
+  for (const session of ["ada", "bob"]) expectEnded(mesh, session);
+  for (const node of mesh.cluster.names) mesh.clock(node, "0s");
+  for (const session of ["ada", "bob"]) expectEnded(mesh.run("5s"), session);
+});

@@ -193,12 +193,13 @@ export class Horizon {
     if (item.kind !== "tombstone" || isPinned(item.absoluteExpiresAtMs)) return item;
     const { sessions } = this.#parts;
     const destroyedAtMs = sessions.table.dateOf(item);
-    if (destroyedAtMs >= this.#history.horizons.horizonMs) return item;
+    const { horizonMs } = this.#history.horizons;
+    if (destroyedAtMs >= horizonMs) return item;
     const local = sessions.table.get(item.session);
     if (!local) return undefined;
     const isIdReused = local.createdAtMs > destroyedAtMs + this.#context.limits.clockMarginMs;
     if (isIdReused && item.destroyedAtMs !== undefined) return undefined;
-    return { ...item, destroyedAtMs: sessions.nowMs() };
+    return { ...item, destroyedAtMs: Math.max(sessions.nowMs(), horizonMs) };
   }
 
   #isBefore(peer: Peer, horizonMs: Millis): boolean {

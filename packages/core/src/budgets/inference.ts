@@ -38,7 +38,7 @@ export interface Meeting {
 }
 
 export function infer(
-  { createdAtMs, absoluteExpiresAtMs, idleStamp, named }: Envelope,
+  { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named }: Envelope,
   { witness, holder, sharedMs, nowMs }: Meeting,
   { goneAfterMs }: Limits,
 ): Inference {
@@ -50,13 +50,20 @@ export function infer(
   const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);
   const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
+  const partedAtMs = witness.contactWith(holder.writer);
   // The witness met the holder recently, so it still has every tombstone that the holder may have
   // missed (absences.ts).
-  if (witness.contactWith(holder.writer) > nowMs - goneAfterMs) return "lives";
+  if (partedAtMs > nowMs - goneAfterMs) return "lives";
   // The witness may have dropped the session as expired, because it was full or its clock leapt.
   if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
 
-  const stamp = (newest && named.get(GENERATION + newest.born)?.stamp) ?? idleStamp;
+  const endStamp = newest && named.get(GENERATION + newest.born)?.stamp;
+  const stamp = endStamp ?? idleStamp;
+  const stampedAtMs = Math.max(beganMs, hlcToMillis(stamp.hlc));
+  // A touch has no stamp. It may have kept the session alive beyond a cut while it expired here (P4).
+  const isUsedApart = !endStamp && partedAtMs > 0 && touchedAtMs > partedAtMs;
+  if (isUsedApart && stampedAtMs + idleMs < nowMs) return "unproven";
+
   const isKnown = (writer: WriterId): boolean =>
     writer === witness.writer || witness.contactWith(writer) > 0;
   const writer = processOf({ named }, stamp.writer, isKnown);
@@ -64,5 +71,5 @@ export function infer(
   // A session that is older than the cluster came from a backup or from an earlier version.
   const inheritedMs = sharedMs > 0 ? Math.min(witness.beganAtMs, holder.beganAtMs) : 0;
   const hadUntilMs = Math.max(witness.contactWith(writer), inheritedMs);
-  return Math.max(beganMs, hlcToMillis(stamp.hlc)) < hadUntilMs ? "ended" : "unproven";
+  return stampedAtMs < hadUntilMs ? "ended" : "unproven";
 }

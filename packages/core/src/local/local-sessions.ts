@@ -406,7 +406,9 @@ export class LocalSessions {
     const regeneratedAtMs = isRegenerated ? nowMs : 0;
     // Without a copy of its own, this node does not know since when a member may have one.
     const createdAtMs = copy && !hasLives(copy.named) ? copy.createdAtMs : 0;
-    const destroyedAtMs = this.#dateOfTombstone(createdAtMs);
+    // If the clock is behind, nodes would take the tombstone for one that they have forgotten.
+    const earliestMs = Math.max(copy?.createdAtMs ?? 0, this.#sessions.history.horizons.horizonMs);
+    const destroyedAtMs = Math.max(earliestMs, this.#dateOfTombstone(createdAtMs));
     const tombstone = { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs };
     table.destroy(session, tombstone);
     const law = isRegenerated ? "M13" : "M9";
