@@ -72,6 +72,22 @@ test("a journal that was left out of a copy is reported as damage", async () => 
   expect(lines.join("\n")).toMatch(/SM_STORAGE_DAMAGED/);
 });
 
+test("a node whose journal is deleted stores its content as records, without a restart", async () => {
+  const dataDir = tempFolder();
+  const { mesh, lines } = await start(dataDir, { limits: { persistRetryMs: 20 } });
+  const [earlier, later] = [mesh.sessions.create(), mesh.sessions.create()];
+  earlier.value["views"] = later.value["views"] = 1;
+  await earlier.commit();
+  await until("an idle disk", () => mesh.status().storage.waiting === 0);
+  rmSync(journalIn(dataDir));
+  await later.commit();
+  await until("an idle disk", () => mesh.status().storage.waiting === 0);
+  expect(lines.join("\n")).toMatch(/its journal was deleted/);
+  expect(await mesh.close()).toMatchObject({ isStored: true });
+  const { valueOf } = await start(dataDir);
+  expect([valueOf(earlier.id), valueOf(later.id)]).toEqual([{ views: 1 }, { views: 1 }]);
+});
+
 test("a node reads the journal of a disk that it cannot write, and goes on when it can", async () => {
   const { dataDir, id } = await crashed();
   const lmdb = createLmdbStorage({ dataDir });

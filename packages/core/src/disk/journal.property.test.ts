@@ -90,6 +90,15 @@ class Machine {
     }
   }
 
+  /** For this many batches, the disk has no room for its journal. */
+  refuseAppends(batchCount: number): void {
+    for (let i = 0; i < batchCount; i++) {
+      this.node.pass(this.node.replica.health().storage.isFailing ? 1_000 : 0);
+      this.endBatch(typeof this.node.batches[0]?.journal === "object" ? "failed" : "stored");
+      this.note();
+    }
+  }
+
   stop(): void {
     while (this.node.replica.health().storage.isFailing) {
       this.node.pass(1_000);
@@ -106,7 +115,7 @@ const step = fc.oneof(
   { weight: 6, arbitrary: fc.record({ do: fc.constant("stored"), n: fc.constant(0) }) },
   { weight: 2, arbitrary: fc.record({ do: fc.constant("wait"), n: fc.nat(5) }) },
   fc.record({
-    do: fc.constantFrom("failed", "failed though stored", "touch", "destroy"),
+    do: fc.constantFrom("failed", "failed though stored", "full", "touch", "destroy"),
     n: fc.nat(IDS.length - 1),
   }),
 );
@@ -127,6 +136,7 @@ test("P10: a power cut at any moment loses nothing that the disk had confirmed",
       else if (what === "destroy") node.replica.destroy(IDS[n]!);
       // An expired session is dropped, and its id can then begin another.
       else if (what === "wait") node.pass(n === 0 ? 700_000 : n * 300);
+      else if (what === "full") machine.refuseAppends(n);
       else if (what !== "write") machine.endBatch(what as "stored");
       machine.note();
     }
@@ -162,6 +172,27 @@ test("the journal stays near its limit while every batch has new changes", () =>
   }
   expect(Math.max(...lengths)).toBeGreaterThan(45_000);
   expect(Math.max(...lengths)).toBeLessThan(65_000);
+});
+
+test("a disk without room for the journal takes records, and gets a journal again later", () => {
+  const machine = new Machine({ persistBatchBytesMax: 100 });
+  const { node } = machine;
+  for (const n of IDS.keys()) {
+    node.write(n);
+    while (machine.endBatch());
+  }
+  node.write(0, { views: 1 });
+  machine.refuseAppends(12);
+  node.write(0, { views: 2 });
+  machine.refuseAppends(1);
+  expect(node.replica.health().storage).toMatchObject({ isFailing: false, waiting: 0 });
+  expect(machine.disk.journal).toBeUndefined();
+  expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
+
+  node.pass(5 * 60_000);
+  node.write(0, { views: 3 });
+  while (machine.endBatch());
+  expect(machine.disk.journal).toBeDefined();
 });
 
 test("a checkpoint that fails at a stop still counts as stored, because the journal has all", () => {

@@ -6,6 +6,9 @@
  * A change costs one short append, and a checkpoint stores its session once for all its changes.
  * The last slice ends the journal in the same transaction.
  *
+ * On a full disk the journal cannot grow, but records can often replace one another. So if appends
+ * keep failing, the writes wait for a checkpoint, and are then stored as records for a while.
+ *
  * Invariants:
  * 1. Once the journal names a record, it gets every later write of that record. So a replay never
  *    puts an older state over a newer one.
@@ -13,7 +16,7 @@
  *    later session with the same id.
  */
 import type { Context, StorageBatch } from "../context.js";
-import type { Bytes, SessionId } from "../ids.js";
+import type { Bytes, Millis, SessionId } from "../ids.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { encodeEntry, type WholeWrite, type Write } from "./journal-format.js";
 
@@ -23,12 +26,21 @@ import { encodeEntry, type WholeWrite, type Write } from "./journal-format.js";
  */
 const BYTES_PER_NAME: Bytes = 1_024;
 
-/** If whole records are this share of a full batch, the journal would only write them twice. */
-const BULK_SHARE = 1 / 4;
+/**
+ * If whole records are this share of a full batch, the journal would only write them twice. One chunk
+ * of a join is safely above it.
+ */
+const BULK_SHARE = 1 / 8;
+
+/** A journal is given up at this failure in a row, and the next one begins after this pause. */
+const GIVE_UP_AT_FAILURE = 2;
+const GIVE_UP_PAUSE_MS: Millis = 5 * 60_000;
 
 export class Journal {
   /** The disk has a journal, or may have. */
   exists = false;
+  /** The journal takes no more, so no batch may have writes until it has ended. */
+  holdsWrites = false;
   readonly #context: Context;
   readonly #diskQueue: DiskQueue;
   readonly #wholeOf: (name: SessionId) => WholeWrite;
@@ -39,6 +51,8 @@ export class Journal {
   /** A failed `end` may have removed the journal anyway, so only another `end` may follow it. */
   #phase: "appending" | "checkpoint" | "ending" = "appending";
   #mayBegin: boolean;
+  #pausedUntilMs: Millis = Number.NEGATIVE_INFINITY;
+  #failureCount = 0;
   #inFlight: { readonly slice: readonly WholeWrite[]; readonly entryBytes: Bytes } | undefined;
 
   constructor(context: Context, diskQueue: DiskQueue, wholeOf: (name: SessionId) => WholeWrite) {
@@ -74,7 +88,8 @@ export class Journal {
 
   /** The batch that stores these writes. */
   plan(writes: readonly Write[]): StorageBatch {
-    if (!this.exists && !this.#mayBegin) return batchOf(writes.map(this.#toWhole));
+    const isPaused = this.#context.elapsedMs() < this.#pausedUntilMs;
+    if (!this.exists && (!this.#mayBegin || isPaused)) return batchOf(writes.map(this.#toWhole));
     const slice = this.#phase === "checkpoint" ? this.#nextSlice(writes) : [];
     if (this.#phase === "ending") return this.#end(writes, slice);
 
@@ -102,8 +117,10 @@ export class Journal {
   persisted(): void {
     const { slice = [], entryBytes = 0 } = this.#inFlight ?? {};
     this.#inFlight = undefined;
+    this.#failureCount = 0;
     if (this.#phase === "ending") {
-      this.exists = false;
+      if (this.holdsWrites) this.#pausedUntilMs = this.#context.elapsedMs() + GIVE_UP_PAUSE_MS;
+      this.exists = this.holdsWrites = false;
       this.#length = 0;
       this.#named.clear();
       this.#ahead.clear();
@@ -112,9 +129,27 @@ export class Journal {
     }
     for (const { name } of slice) this.#ahead.delete(name);
     this.#length += entryBytes;
+    if (this.#isFull && this.#phase === "appending") this.#beginCheckpoint();
+  }
+
+  /** The last batch failed. */
+  failed(): void {
+    const wasAppend = (this.#inFlight?.entryBytes ?? 0) > 0;
+    this.#inFlight = undefined;
+    this.#failureCount += 1;
+    if (wasAppend && this.#failureCount === GIVE_UP_AT_FAILURE) {
+      this.holdsWrites = true;
+      this.#beginCheckpoint();
+    } else if (this.holdsWrites && this.#phase === "checkpoint") {
+      // Records fail too, so a checkpoint would only delay the writes when the disk is back.
+      this.holdsWrites = false;
+      if (this.#mayBegin && !this.#isFull) this.#phase = "appending";
+    }
+  }
+
+  get #isFull(): boolean {
     const usedBytes = Math.max(this.#length, this.#named.size * BYTES_PER_NAME);
-    const isFull = usedBytes >= this.#context.limits.journalBytesMax;
-    if (isFull && this.#phase === "appending") this.#beginCheckpoint();
+    return usedBytes >= this.#context.limits.journalBytesMax;
   }
 
   #beginCheckpoint(): void {

@@ -106,6 +106,7 @@ export class Persister {
   }
 
   failed(reason: string): void {
+    this.#journal.failed();
     this.#diskQueue.failed(reason);
     this.#settleWaits();
   }
@@ -127,7 +128,7 @@ export class Persister {
     if (this.#diskQueue.isWriting) return;
     const writes: Write[] = [];
     let bytes = 0;
-    for (const name of this.#diskQueue.takeNames()) {
+    for (const name of this.#journal.holdsWrites ? [] : this.#diskQueue.takeNames()) {
       const changes = this.#diskQueue.takeChanges(name);
       const write = changes ? { name, changes } : this.#wholeOf(name);
       writes.push(write);

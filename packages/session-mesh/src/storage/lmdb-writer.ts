@@ -145,8 +145,11 @@ function serve(
     }
     // Writes to a deleted file succeed, but no restart would find them.
     const found = fs.statSync(store.path, { throwIfNoEntry: false });
-    if (found?.ino !== ino || found.dev !== dev || !file.isInPlace()) {
+    if (found?.ino !== ino || found.dev !== dev) {
       throw new Error("its file was deleted or unmounted; restart this node");
+    }
+    if (typeof journal === "object" && !file.isInPlace()) {
+      throw new Error("its journal was deleted");
     }
   };
   parentPort?.on("message", (request: Request) => {
