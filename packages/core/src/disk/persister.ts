@@ -34,8 +34,11 @@ import { NEUTRAL } from "../members/upgrade.js";
 /** How often a node that stops flushes again because its app is still writing. */
 const STORE_ROUNDS_MAX = 8;
 
-/** A slice takes about ten milliseconds. Requests are read in the pause after it. */
-const LOAD_SLICE_COUNT = 400;
+/**
+ * A slice takes about three milliseconds. In the pause after it the node reads requests, and a limited
+ * number of bytes from each peer. With longer slices, the answers to its pulls pile up (bench: scale).
+ */
+const LOAD_SLICE_COUNT = 100;
 const LOAD_PAUSE_MS: Millis = 1;
 
 /** What the stored records contained. */

@@ -440,8 +440,8 @@ describe("a pusher", () => {
     expect(logBytes() / whileAway).toBeCloseTo(1, 1);
   });
 
-  test("P9: leaves a long log to the bulk join for a new peer", () => {
-    const [a, b] = pair({ changeLogBytesMax: 300 });
+  test.each([300, 1e6])("P9: leaves a long log of %i bytes to a new peer's bulk join", (bytes) => {
+    const [a, b] = pair({ changeLogBytesMax: bytes });
     for (let i = 0; i < 1_200; i++) a.write(i);
     connect(a, b);
     expect(itemsOf(settle([a, b])).length).toBeLessThan(100);

@@ -35,8 +35,11 @@ const BEHIND_AFTER_MS: Millis = 5_000;
 /** Per-process records outlive links. This many are kept for each of `membersMax`. */
 const PROCESSES_PER_MEMBER_MAX = 4;
 
-/** A new node that would get more whole sessions than this from the log gets them in bulk (P9). */
-const NEWCOMER_STATES_MAX = 1_000;
+/**
+ * A new node that would get more changes than this from the log gets the sessions in bulk (P9). It
+ * would fetch the session of each change, and its requests would wait behind those copies.
+ */
+const NEWCOMER_CHANGES_MAX = 1_000;
 
 /** This many of the latest changes keep their deltas, even if every member has them. */
 const RECENT_CHANGES = 64;
@@ -910,8 +913,9 @@ export class ChangeLog {
 
   /** The last change that a peer resuming at `haveSeq` gets from an audit instead of the log. */
   floorFor(haveSeq: number): number {
-    const isNewcomer = haveSeq === 0 && this.deltaFloorSeq > NEWCOMER_STATES_MAX;
-    return isNewcomer ? this.deltaFloorSeq : this.floorSeq;
+    const oldSeq = Math.max(this.deltaFloorSeq, this.headSeq - RECENT_CHANGES);
+    const isNewcomer = haveSeq === 0 && oldSeq > NEWCOMER_CHANGES_MAX;
+    return isNewcomer ? oldSeq : this.floorSeq;
   }
 
   /** How full the log is, each from 0 to 1. */

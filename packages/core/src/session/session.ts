@@ -623,20 +623,45 @@ export class Session extends SessionDocument {
   }
 
   /** Merges the document of a whole copy. The caller joins the envelopes. */
-  applyState({ update, hlcMax, envelope }: StateItem): Applied {
-    const wasHot = this.isHot;
-    let result: Applied;
-    if (wasHot || this.packed) {
-      const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
-      const forgets = (forgottenUpTo(this) ?? forgottenUpTo(envelope)) !== undefined;
-      result = this.open().apply(update, 2, context, forgets);
-      if (result.verdict === "applied") this.#documentChanged(update.length);
-      if (!wasHot) this.close();
-    } else {
-      result = this.#appendPacked(update, 2, hlcMax);
-    }
+  applyState(item: StateItem): Applied {
+    const { update, hlcMax } = item;
+    const isEmpty = !this.isHot && !this.packed;
+    const result = isEmpty ? this.#appendPacked(update, 2, hlcMax) : this.#mergeCopy(item);
     if (result.verdict === "applied" || result.verdict === "known") this.raiseHlc(hlcMax);
     return result;
+  }
+
+  #mergeCopy(item: StateItem): Applied {
+    const { update, hlcMax, envelope } = item;
+    const wasHot = this.isHot;
+    const forgets = (forgottenUpTo(this) ?? forgottenUpTo(envelope)) !== undefined;
+    const unopened = wasHot || forgets ? undefined : this.#keepLaterCopy(item);
+    if (unopened) return unopened;
+    const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
+    const result = this.open().apply(update, 2, context, forgets);
+    if (result.verdict === "applied") this.#documentChanged(update.length);
+    if (!wasHot) this.close();
+    return result;
+  }
+
+  /**
+   * If one of two documents has all that the other has, it is their merge. That spares a node with an
+   * old disk, and its peers, from opening each session that has changed (bench: scale).
+   */
+  #keepLaterCopy({ update, hlcMax, envelope }: StateItem): Applied | undefined {
+    const inspected = inspectUpdate(update, 2, hlcMax);
+    if (!inspected) return OUTCOMES.rejected;
+    let theirs = EMPTY_VECTOR;
+    for (const { writer, fromInclusive, toExclusive } of inspected.spans) {
+      if (fromInclusive > 0) return undefined;
+      theirs = withVersion(theirs, writer, toExclusive);
+    }
+    if (dominates(this.stateVector, theirs)) return OUTCOMES.known;
+    const mayHaveEnded = (endedIn(envelope.named) ?? -1) < (this.ended ?? -1);
+    if (mayHaveEnded || !dominates(theirs, this.stateVector)) return undefined;
+    this.stateVector = theirs;
+    this.#pack(inspected.bytes);
+    return OUTCOMES.applied;
   }
 
   /**

@@ -608,7 +608,11 @@ export async function load(context: SessionContext, id: string, seen: Seen): Pro
   if (!isRawId(id)) return { status: "absent" };
   const { runtime, ids } = context;
   const name = context.nameOf(id);
-  const here = runtime.run((replica) => replica.open(name, readerOf(seen)), "read");
+  const here = runtime.run((replica) => {
+    // A node that is behind asks for most sessions, and would build their values twice.
+    const first = replica.isBehind && replica.open(name, { ...readerOf(seen), depth: "envelope" });
+    return first && first.mustAsk ? first : replica.open(name, readerOf(seen));
+  }, "read");
   if (!here.mustAsk) return admit(context, id, name, here);
   const reader = readerOf(seen, ids.bornAtMs(id));
   const answers = await runtime.ask<Answers>("answers", (replica, ticket) =>
