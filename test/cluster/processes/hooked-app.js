@@ -15,12 +15,23 @@ const HOOKS = {
     setTimeout(() => console.log("work done"), 6_000);
   },
   "saves a session later": () => void save(),
+  "saves a session after older work": () => void older.then(save),
+  "leaves a promise that nothing settles": () => void server.close(() => never.then(work)),
+  "leaves a watchdog and an older interval"() {
+    globalThis.watchdog = setTimeout(() => process.exit(1), 60_000).unref();
+    server.close();
+  },
   "waits for the handover": () => void awaitHandover(),
   "never finishes": () => void sleep(600_000),
   throws() {
     throw new Error("the hook's own");
   },
 };
+
+const never = new Promise(() => {});
+
+// As with Next's `after()`, the listener did not begin this work, and only waits for it.
+const older = process.argv[3].includes("older work") && sleep(6_000);
 
 async function work() {
   await sleep(3_000);
@@ -50,7 +61,7 @@ function hook(signal) {
 }
 
 // Waiting for the interval would outlast the test.
-const deadlineMs = process.argv[3] === "never finishes" ? 4_000 : 600_000;
+const deadlineMs = /never finishes|the handover/.test(process.argv[3]) ? 4_000 : 600_000;
 const mesh = await createMesh({ seeds: [process.argv[2]], log() {} });
 const server = createServer((_, res) => res.end()).listen(0, "127.0.0.1");
 process.on("SIGTERM", hook);

@@ -29,6 +29,8 @@ test.each([
   ["works after its server has closed", /work done/, /^$/],
   ["works with a callback", /work done/, /^$/],
   ["saves a session later", /work done/, /^$/],
+  ["saves a session after older work", /work done/, /^$/],
+  ["leaves a promise that nothing settles", /^(?!.*work done)/s, /^$/],
   ["waits for the handover", /work done/, /^$/],
   ["leaves an older interval running", /^(?!.*work done)/s, /^$/],
   ["never finishes", /^(?!.*work done)/s, /SM_SHUTDOWN_WORK_CUT_OFF/],
@@ -46,7 +48,10 @@ const hasBun = spawnSync("bun", ["--version"]).status === 0;
 // `.ci/run` installs Bun.
 test.runIf(hasBun).each([
   ["works for three seconds", true],
+  ["works after its server has closed", true],
+  ["saves a session after older work", true],
   ["only closes its server", false],
+  ["leaves a watchdog and an older interval", false],
 ])("under Bun, the process ends when a hook that %s is done", async (hook, hasWork) => {
   const peer = await startNode();
   const program = new Program("bun", [APP, peer.address, hook]);

@@ -69,12 +69,6 @@ const MESH_SHARE = 0.2;
  */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
-/**
- * How long the handover waits for work that other listeners began and did not return. Such a promise
- * may wait for the handover itself, or never settle, and Docker kills ten seconds after the signal.
- */
-const SESSION_WORK_MS: Millis = 3_000;
-
 type Settled = Required<DrainOnSignalOptions>;
 
 /**
@@ -179,12 +173,22 @@ async function leave(
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
-  await others.awaitWork(Math.min(SESSION_WORK_MS, forRequestsMs()));
+  if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
   const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }));
   if (line !== undefined) say(line);
-  const isFinished = await others.finish(LISTENERS_GRACE_MS, leftMs());
+  const isFinished = await others.awaitWork(LISTENERS_GRACE_MS, leftMs());
   if (!isFinished) say(logLine("SM_SHUTDOWN_WORK_CUT_OFF", { deadlineMs: options.deadlineMs }));
   return isSafe ? others.exitCode : 1;
+}
+
+/** Keeps the node open for work that other listeners began, since that may use sessions. */
+async function serveWork(mesh: Mesh, others: OtherListeners, deadlineMs: Millis): Promise<void> {
+  // The work may outlast the supervisor's patience. `close` drains again, and reports the result.
+  mesh.drain({ deadlineMs }).catch(() => {});
+  // As without a node, a promise that nothing can settle any more is not waited for.
+  mesh.keepProcessAlive(false);
+  await others.awaitWork(0, deadlineMs);
+  mesh.keepProcessAlive(true);
 }
 
 function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {

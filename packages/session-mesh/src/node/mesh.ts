@@ -276,6 +276,11 @@ export class Mesh {
     this.#isLeaving = true;
   }
 
+  /** @internal For `drainOnSignal`: whether the node's connections keep the process running. */
+  keepProcessAlive(isKept: boolean): void {
+    this.#parts.transport.keepProcessAlive?.(isKept);
+  }
+
   /**
    * Announces that this node is about to stop, and waits until the nodes that stay have all its
    * sessions. The node can still read and write sessions, also afterwards.

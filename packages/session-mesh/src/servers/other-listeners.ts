@@ -33,6 +33,7 @@ export class OtherListeners {
   #held: (() => unknown)[] | undefined;
   /** Resolves when the released listeners want the process to end. */
   #ended: Promise<void> | undefined;
+  #hasEnded = false;
   readonly #work = new StartedWork();
   #restore = (): void => {};
 
@@ -54,32 +55,25 @@ export class OtherListeners {
   async release(onError: (error: unknown) => void): Promise<void> {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
-    this.#ended = new Promise((resolve) => this.#deferExit(resolve));
+    this.#ended = new Promise<void>((resolve) => this.#deferExit(resolve)).then(() => {
+      this.#hasEnded = true;
+    });
     const running = held
       .map(async (call) => this.#work.run(call))
       .map((result) => result.catch(onError));
     await Promise.race([Promise.all(running), this.#ended]);
   }
 
-  /** Waits until released listeners have no work left or end the process, at most `deadlineMs`. */
-  async awaitWork(deadlineMs: Millis): Promise<void> {
-    if (!this.#ended) return;
-    const endsAtMs = performance.now() + deadlineMs;
-    let timer: NodeJS.Timeout | undefined;
-    const waited = new Promise<void>((resolve) => {
-      timer = setInterval(() => {
-        if (!this.#work.isPending || performance.now() >= endsAtMs) resolve();
-      }, POLL_MS);
-    });
-    await Promise.race([this.#ended, waited]);
-    clearInterval(timer);
+  /** Whether released listeners have work left, and have not asked to end the process. */
+  get isWorking(): boolean {
+    return !this.#hasEnded && this.#work.isPending;
   }
 
   /**
    * Waits until released listeners end the process, or it has nothing left to do. After `graceMs`,
    * it waits only for work that they began. Returns false if some is left after `deadlineMs`.
    */
-  async finish(graceMs: Millis, deadlineMs: Millis): Promise<boolean> {
+  async awaitWork(graceMs: Millis, deadlineMs: Millis): Promise<boolean> {
     if (!this.#ended) return true;
     const startedAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;

@@ -4,59 +4,113 @@
  * from a pool or an interval that never ends.
  */
 import { AsyncLocalStorage, AsyncResource, createHook } from "node:async_hooks";
+import { Server as HttpServer } from "node:http";
 import { Server } from "node:net";
 
 interface Resource {
   hasRef?(): boolean | undefined;
 }
 
-/** Watches from `run` until `stop`. That slows every promise, so use it only for a shutdown. */
+/** One runtime's way to see work. It watches from its creation until `stop`. */
+interface Watch {
+  isPending(): boolean;
+  run<T>(begin: () => T): T;
+  stop(): void;
+}
+
+const { Bun: bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
+
+/** Bun runs this many times as long between two collections as the last one took. */
+const COLLECTION_PAUSE = 10;
+
+/** Watches from `run` until `stop`. That slows the process, so use it only for a shutdown. */
 export class StartedWork {
-  readonly #context = new AsyncLocalStorage<true>();
-  readonly #pending = new Map<number, Resource>();
-  #stop: (() => void) | undefined;
-  #isUnseen = false;
+  #watch: Watch | undefined;
+  #unbind: (() => void) | undefined;
 
   /** Whether a promise, a file operation, or a timer or socket that keeps Node alive is left. */
   get isPending(): boolean {
-    if (this.#isUnseen) return true;
-    return [...this.#pending.values()].some((resource) => resource.hasRef?.() ?? true);
+    return this.#watch?.isPending() ?? false;
   }
 
   /** Calls `begin`, and counts all that follows from it. */
   run<T>(begin: () => T): T {
-    if (process.versions["bun"] === undefined) {
-      this.#stop ??= this.#watch();
-      return this.#context.run(true, begin);
-    }
-    // Bun has no async hooks. There, work whose promise was not returned counts as running until
-    // the process has nothing left to do.
-    const result = begin();
-    if (!(result instanceof Promise)) this.#isUnseen = true;
-    return result;
+    this.#unbind ??= bindCloseCallbacks(bun ? HttpServer.prototype : Server.prototype);
+    this.#watch ??= bun ? watchContexts(() => bun.gc(true)) : watchResources();
+    return this.#watch.run(begin);
   }
 
   stop(): void {
-    this.#stop?.();
-    this.#stop = undefined;
+    this.#watch?.stop();
+    this.#unbind?.();
+    this.#watch = this.#unbind = undefined;
   }
+}
 
-  #watch(): () => void {
-    const done = (id: number): void => void this.#pending.delete(id);
-    const init = (id: number, type: string, _trigger: number, resource: Resource): void => {
-      // Other resources end only when they are collected.
-      const isWork = type === "PROMISE" || type.startsWith("FSREQ") || "hasRef" in resource;
-      if (isWork && this.#context.getStore()) this.#pending.set(id, resource);
+/** The callback of `server.close` would run in the context of the last connection. */
+function bindCloseCallbacks(prototype: Server): () => void {
+  const { close } = prototype;
+  prototype.close = function (callback) {
+    return close.call(this, callback && AsyncResource.bind(callback));
+  };
+  return () => void (prototype.close = close);
+}
+
+function watchResources(): Watch {
+  const context = new AsyncLocalStorage<true>();
+  const pending = new Map<number, Resource>();
+  const done = (id: number): void => void pending.delete(id);
+  const init = (id: number, type: string, _trigger: number, resource: Resource): void => {
+    // Other resources end only when they are collected.
+    const isWork = type === "PROMISE" || type.startsWith("FSREQ") || "hasRef" in resource;
+    if (isWork && context.getStore()) pending.set(id, resource);
+  };
+  const hook = createHook({ init, destroy: done, promiseResolve: done }).enable();
+  return {
+    isPending: () => [...pending.values()].some((resource) => resource.hasRef?.() ?? true),
+    run: (begin) => context.run(true, begin),
+    stop: () => void hook.disable(),
+  };
+}
+
+/**
+ * Bun has no async hooks. But whatever can still continue holds on to its context, so the work is
+ * over once that context has been collected.
+ */
+function watchContexts(collect: () => void): Watch {
+  const context = new AsyncLocalStorage<object | undefined>();
+  let contexts: WeakRef<object>[] = [];
+  let timers: (NodeJS.Timeout & { _destroyed?: boolean })[] = [];
+  let collectsAtMs = 0;
+  const run = <T>(begin: () => T): T => {
+    const own = {};
+    contexts.push(new WeakRef(own));
+    return context.run(own, begin);
+  };
+  // A timer would hold its context even when it is cleared or unreferenced.
+  const apply = (start: typeof setTimeout, _: unknown, args: Parameters<typeof start>): unknown => {
+    const [callback, ...rest] = args;
+    if (!context.getStore() || typeof callback !== "function") return start(...args);
+    const fire = function (this: unknown, ...given: unknown[]): void {
+      run(() => Reflect.apply(callback, this, given));
     };
-    const hook = createHook({ init, destroy: done, promiseResolve: done }).enable();
-    // The callback of `server.close` would run in the context of the last connection.
-    const { close } = Server.prototype;
-    Server.prototype.close = function (callback) {
-      return close.call(this, callback && AsyncResource.bind(callback));
-    };
-    return () => {
-      hook.disable();
-      Server.prototype.close = close;
-    };
+    timers.push(context.run(undefined, () => start(fire, ...rest)));
+    return timers.at(-1);
+  };
+  const originals = { setTimeout, setInterval };
+  for (const [name, start] of Object.entries(originals)) {
+    Reflect.set(globalThis, name, new Proxy(start, { apply }));
   }
+  const isPending = (): boolean => {
+    timers = timers.filter((timer) => !timer._destroyed);
+    if (timers.some((timer) => timer.hasRef())) return true;
+    const startedAtMs = performance.now();
+    if (contexts.length > 0 && startedAtMs >= collectsAtMs) {
+      collect();
+      collectsAtMs = performance.now() + (performance.now() - startedAtMs) * COLLECTION_PAUSE;
+      contexts = contexts.filter((own) => own.deref());
+    }
+    return contexts.length > 0;
+  };
+  return { isPending, run, stop: () => void Object.assign(globalThis, originals) };
 }

@@ -60,6 +60,8 @@ export interface Transport {
    * addresses.
    */
   dial(address: string, dial: Dial): void;
+  /** Sets whether its port and connections keep the process running, as they do at first. */
+  keepProcessAlive?(isKept: boolean): void;
   /** Stops accepting and closes all connections. Resolves when they are closed. */
   close(): Promise<void>;
 }

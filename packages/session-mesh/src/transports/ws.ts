@@ -4,7 +4,7 @@
  * bounded; and headers must arrive in time.
  */
 import type { IncomingMessage, Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { WebSocket, WebSocketServer } from "ws";
 import {
@@ -57,6 +57,9 @@ class WebSocketTransport implements Transport {
   readonly #socketOptions;
   readonly #door: WebSocketServer;
   readonly #sockets = new Set<WebSocket>();
+  /** What the open sockets run on, where the runtime shows it. */
+  readonly #streams = new Set<Socket>();
+  #keeping: "ref" | "unref" = "ref";
   #ownServer: Server | undefined;
   #stopAccepting = (): void => {};
   #accepted: ((connection: Connection) => ConnectionListener) | undefined;
@@ -132,7 +135,7 @@ class WebSocketTransport implements Transport {
     socket.on("close", onClose);
     // ws emits "upgrade" just before "open". Bun's does not.
     let stream: Duplex | undefined;
-    if (!IS_BUN) socket.on("upgrade", (response) => (stream = response.socket));
+    if (!IS_BUN) socket.on("upgrade", (response) => (stream = this.#keep(response.socket)));
     socket.on("open", () => {
       socket.off("error", onError);
       socket.off("close", onClose);
@@ -140,6 +143,11 @@ class WebSocketTransport implements Transport {
         dial.opened(connection),
       );
     });
+  }
+
+  keepProcessAlive(isKept: boolean): void {
+    this.#keeping = isKept ? "ref" : "unref";
+    for (const handle of [this.#ownServer, ...this.#streams]) handle?.[this.#keeping]();
   }
 
   async close(): Promise<void> {
@@ -181,6 +189,7 @@ class WebSocketTransport implements Transport {
       try {
         this.#door.handleUpgrade(request, socket, head, (webSocket) => {
           this.#track(webSocket);
+          if (!IS_BUN) this.#keep(request.socket);
           adoptSocket({ socket: webSocket, remote, stream: socket, isAccepted: true }, accepted);
         });
       } catch {
@@ -193,6 +202,12 @@ class WebSocketTransport implements Transport {
     const { tls = {}, nameOf } = this.#settings;
     const name = nameOf?.(address);
     return name === undefined ? tls : { servername: name, ...tls };
+  }
+
+  #keep(stream: Socket): Socket {
+    this.#streams.add(stream);
+    stream.once("close", () => this.#streams.delete(stream));
+    return stream[this.#keeping]();
   }
 
   #track(socket: WebSocket): void {
