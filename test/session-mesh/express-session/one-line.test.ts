@@ -1,5 +1,8 @@
 /** Apps that do not await their node, and what they can learn from a store. */
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import express, { type RequestHandler } from "express";
 import session from "express-session";
@@ -7,7 +10,7 @@ import { type Mesh, type MeshOrPromise, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { meshSession as fetchSession } from "session-mesh/fetch";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import {
   Browser,
   freePort,
@@ -50,6 +53,21 @@ test("a CommonJS app shares its sessions by the environment, and hands them over
   expect(await browser.json(one.url)).toBe(1);
   expect(await one.program.stop("SIGTERM"), one.program.output).toBe(0);
   expect(await browser.json(two.url)).toBe(2);
+});
+
+test("the sidecar's variable for storage keeps a session through a crash", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+  // The library loads `session-mesh/lmdb` by that name, which it has only where it is installed.
+  const NODE_PATH = fileURLToPath(new URL("../../node_modules", import.meta.url));
+  const env = { ...process.env, NODE_PATH, SESSION_MESH_STORAGE_DATA_DIR: dataDir };
+  const browser = new Browser();
+  for (const views of [1, 2]) {
+    const program = runNode([APP], { env });
+    const url = `http://127.0.0.1:${await program.untilPrinted(/port (\d+)\./)}`;
+    expect(await browser.json(url)).toBe(views);
+    await program.stop("SIGKILL");
+  }
 });
 
 test("a failed start ends the process with its reason", async () => {

@@ -2,6 +2,7 @@
 import { networkInterfaces } from "node:os";
 import { inspect } from "node:util";
 import { logLine } from "../messages/log-lines.js";
+import { meshError } from "../messages/mesh-error.js";
 import { optionsFrom } from "../settings/environment.js";
 import type { MeshOptions } from "../settings/options.js";
 import { createMesh } from "./create-mesh.js";
@@ -36,7 +37,7 @@ export function meshFromEnv(defaults?: MeshOptions): Promise<Mesh> {
 async function start(defaults: MeshOptions): Promise<Mesh> {
   const app = process.env["pm_id"] === undefined ? undefined : appOf("");
   const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker(), app };
-  const { options, unread } = optionsFrom(machine, defaults);
+  const { options, unread } = optionsFrom({ ...machine, storageIn }, defaults);
   for (const variable of unread) warn(defaults, logLine("SM_VARIABLE_NOT_READ", { variable }));
   // A deployment that lacks its variables would otherwise split its users without a word.
   const isPlaced = options.seeds?.length || options.transport || machine.isWorker;
@@ -44,6 +45,19 @@ async function start(defaults: MeshOptions): Promise<Mesh> {
     warn(defaults, logLine("SM_NO_SEEDS", {}));
   }
   return createMesh(options);
+}
+
+/** A bundler must not see this import, or it would fail in every app that lacks `lmdb`. */
+function storageIn(dataDir: string): MeshOptions["storage"] {
+  const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
+  try {
+    load.resolve("lmdb");
+  } catch {
+    const problem = "needs the package lmdb. Run `npm install lmdb`";
+    throw meshError("SM_INVALID_OPTION", { option: "SESSION_MESH_STORAGE_DATA_DIR", problem });
+  }
+  const { createLmdbStorage } = load("session-mesh/lmdb") as typeof import("../storage/lmdb.js");
+  return createLmdbStorage({ dataDir });
 }
 
 function warn({ log = console.warn }: MeshOptions, line: string): void {

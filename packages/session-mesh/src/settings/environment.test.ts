@@ -20,7 +20,8 @@ function read(
   const named = Object.entries(given).map(([name, value]) => [`SESSION_MESH_${name}`, value]);
   const eth0 = addresses.map((address) => ({ address, internal: false }) as NetworkInterfaceInfo);
   const machine = {
-    variables: Object.fromEntries(named),
+    variables: { ...Object.fromEntries(named), NODE_APP_INSTANCE: "0" },
+    storageIn: (place: string) => ({ place, open() {} }) as never,
     devices: () => ({ eth0 }),
     isWorker,
     app,
@@ -65,6 +66,15 @@ test.each([
 ])("with %j and %j, the cluster of an app under PM2 is %s", (variables, defaults, cluster) => {
   const machine = { isWorker: true, app: "shop", defaults: defaults as MeshOptions };
   expect(read(variables, machine).cluster).toBe(cluster);
+});
+
+test.each([
+  [false, "/data"],
+  [true, "/data/worker-0"],
+])("where isWorker is %s, sessions are stored in %s", (isWorker, place) => {
+  const variables = { STORAGE_DATA_DIR: "/data", STORAGE_DURABILITY: "memory" };
+  const expected = { storage: { place }, durability: "memory", unread: [] };
+  expect(read(variables, { isWorker })).toMatchObject(expected);
 });
 
 test("refuses to guess among several addresses", () => {

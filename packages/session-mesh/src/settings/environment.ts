@@ -1,6 +1,7 @@
 /** The options of `createMesh` from the sidecar's environment variables. */
 import { readFileSync } from "node:fs";
 import type { networkInterfaces } from "node:os";
+import { join } from "node:path";
 import { DEFAULT_LIMITS } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
 import { hostOf, isLoopbackAddress, parseAddress, portOf } from "../values/addresses.js";
@@ -23,6 +24,7 @@ export interface Machine {
   readonly isWorker: boolean;
   /** Names the app of a worker, where that name outlasts a restart. */
   readonly app?: string | undefined;
+  readonly storageIn: (dataDir: string) => MeshOptions["storage"];
 }
 
 /** Removes surrounding blanks and quotes from a value. `docker run --env-file` keeps the quotes. */
@@ -51,6 +53,8 @@ export function optionsFrom(
     joinGraceMs: read.value("joinGraceMs"),
     requirePeers: read.flag("requirePeers"),
     workerPorts: read.value("workerPorts"),
+    storage: storageOf(read.text("storage.dataDir"), machine),
+    durability: read.text("storage.durability"),
     limits: over(defaults.limits, Object.fromEntries(limits)),
     discovery: over(defaults.discovery, {
       servers: read.list("discovery.servers"),
@@ -60,6 +64,13 @@ export function optionsFrom(
   const isPlaced = given.transport !== undefined || "server" in (given.listen ?? {});
   const options = isPlaced ? given : placed(keptApart(given, machine), read, machine);
   return { options, unread: read.unread() };
+}
+
+/** Workers share their variables, but not a directory. PM2 gives each a number that it keeps. */
+function storageOf(dataDir: string | undefined, machine: Machine): MeshOptions["storage"] {
+  if (dataDir === undefined) return undefined;
+  const instance = machine.isWorker ? machine.variables["NODE_APP_INSTANCE"] : undefined;
+  return machine.storageIn(instance ? join(dataDir, `worker-${instance}`) : dataDir);
 }
 
 /**
