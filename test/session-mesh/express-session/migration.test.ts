@@ -1,5 +1,6 @@
 /** Moves an app from the real connect-redis to the mesh and back, while users keep shopping. */
 import { createServer } from "node:http";
+import { promisify } from "node:util";
 import { RedisStore } from "connect-redis";
 import express from "express";
 import session, { type SessionData } from "express-session";
@@ -203,6 +204,20 @@ test("on the way back, a read copies a session that an earlier old store had hel
   await storeFor("mesh decides", mesh, emptied, new Date(0)).get("id");
   const copy = await until("it is copied", () => storeFor("old decides", mesh, emptied).get("id"));
   expect(copy).toMatchObject({ n: 1 });
+});
+
+test("on the way back, a copy follows a server that does not copy yet", async () => {
+  const { nodes } = await startCluster({ nodes: 2 });
+  const old = new session.MemoryStore();
+  const copying = storeFor("mesh decides", nodes[0], old, new Date(1));
+  const earlier = storeFor("mesh", nodes[1], old);
+  const inOld = promisify(old.get.bind(old));
+  for (const sid of ["changed", "ended"]) await copying.set(sid, sessionWith({ user: "ada" }));
+  expect(await inOld("ended")).toMatchObject({ user: "ada" });
+  await earlier.set("changed", Object.assign((await earlier.get("changed"))!, { user: "bob" }));
+  await earlier.destroy("ended");
+  await expect.poll(() => inOld("changed"), { timeout: 10_000 }).toMatchObject({ user: "bob" });
+  await expect.poll(() => inOld("ended"), { timeout: 10_000 }).toBeUndefined();
 });
 
 test("while the mesh decides, a read does not wait for the old store's touch", async () => {

@@ -7,11 +7,15 @@
  * so a copy in the mesh may have been changed or logged out behind its back. Each copy therefore
  * says when a server that lets the mesh decide last knew it to be current. A copy that is not newer
  * than the latest start of a server with `decides: "old"` is read from the old store once more.
+ *
+ * A server of the last step writes only to the mesh. So a server that has copied a session to the old
+ * store keeps that copy current, or the way back would undo a logout.
  */
-import { atomic, type Millis } from "@session-mesh/core";
+import { atomic, type Millis, type SessionId } from "@session-mesh/core";
 import type { SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
 import { finding } from "../messages/finding.js";
+import { RecentMap } from "../sessions/recent-map.js";
 import type { LoadResult, SessionHandle } from "../sessions/sessions.js";
 import { leftMsOf, OldStore } from "./old-store.js";
 import type { ReusableKeys } from "./reusable-keys.js";
@@ -35,6 +39,9 @@ const REREAD_MS: Millis = 1_000;
 /** A failed copy is a problem of the node for this long. */
 const FAILURE_SHOWN_MS: Millis = 60_000;
 
+/** A server follows at least half this many of its latest copies. About 200 bytes each. */
+const COPIES_MAX = 200_000;
+
 /** What `MeshStore` would do without a migration. */
 type InMesh<T> = () => T | Promise<T>;
 
@@ -46,6 +53,8 @@ export class Migration {
   readonly #old: OldStore;
   readonly #isOldDeciding: boolean;
   readonly #adoptUntilMs: Millis;
+  /** The ids of the sessions that this server has copied to the old store. The mesh has none. */
+  readonly #copied = new RecentMap<SessionId, string>(COPIES_MAX);
   #announced: Promise<void> | undefined;
   #oldDecided: { readonly atMs: Promise<Millis>; readonly readAtMs: Millis } | undefined;
   #failure: { readonly reason: string; readonly atMs: Millis } | undefined;
@@ -62,6 +71,10 @@ export class Migration {
     this.#old = new OldStore(migration.store);
     this.#isOldDeciding = migration.decides === "old";
     this.#adoptUntilMs = migration.adoptUntilMs;
+    mesh.records.changes.listen((name) => {
+      const sid = name && this.#copied.get(name);
+      if (sid) setImmediate(() => void this.#reportFailure(this.#follow(name, sid)));
+    });
     mesh.problems.addSource(() => {
       const { reason = "", atMs = Number.NEGATIVE_INFINITY } = this.#failure ?? {};
       if (mesh.nowMs() - atMs > FAILURE_SHOWN_MS) return [];
@@ -200,13 +213,26 @@ export class Migration {
     const { session } = here;
     restoreIdleTime(session);
     const nowMs = this.#mesh.nowMs();
-    const data = toSessionData(session.value, session.expiresAtMs - nowMs);
-    await this.#old.set(sid, data as unknown as SessionData, session.absoluteExpiresAtMs);
+    await this.#copyToOld(sid, session);
     if (!(MIRRORED in session.value)) {
       session.value[MIRRORED] = Math.max(nowMs, (await this.#oldDecidedAtMs()) + 1);
       session.write({ acks: 0 });
     }
+    this.#copied.set(this.#mesh.sessions.nameOf(rawIdOf(sid, this.#settings) as string), sid);
     await this.#endInOldStoreIfEnded(sid);
+  }
+
+  /** Passes on what a server without a migration did. Such a server takes the mark off. */
+  async #follow(name: SessionId, sid: string): Promise<void> {
+    if (this.#mesh.sessions.peek(name)?.value[MIRRORED] !== undefined) return;
+    const here = this.#open(sid);
+    if (here.status === "found") await this.#copyToOld(sid, here.session);
+    await this.#endInOldStoreIfEnded(sid);
+  }
+
+  #copyToOld(sid: string, session: SessionHandle): Promise<void> {
+    const data = toSessionData(session.value, session.expiresAtMs - this.#mesh.nowMs());
+    return this.#old.set(sid, data as unknown as SessionData, session.absoluteExpiresAtMs);
   }
 
   /** A logout on another server may have reached the old store just before this server's write. */
