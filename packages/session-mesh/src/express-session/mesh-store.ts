@@ -27,6 +27,7 @@ import {
   withHandle,
 } from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
+import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
 import { ReusableKeys } from "./reusable-keys.js";
@@ -41,6 +42,7 @@ import {
 } from "./session-writer.js";
 import {
   badIdError,
+  destroyedError,
   fullError,
   MeshStoreError,
   type MeshStoreOptions,
@@ -153,6 +155,23 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       if (koa) this.#migration?.noteKoaCaller();
       return this.#migration?.set(sid, session, inMesh) ?? inMesh();
     }, last);
+  }
+
+  /**
+   * For @fastify/session: like `set`, but fails with the code `ENOENT` if this node knows that the
+   * session has been destroyed or regenerated.
+   */
+  compareAndSet(
+    sid: string,
+    generation: string,
+    session: SessionData,
+    callback: (error?: unknown) => void,
+  ): void {
+    this.get(sid, (error, stored) => {
+      if (error) callback(error);
+      else if (stored && generationOf(stored, sid) === generation) this.set(sid, session, callback);
+      else callback(Object.assign(destroyedError(), { code: "ENOENT" }));
+    });
   }
 
   /** Restarts a session's idle time. It saves a changed cookie, but no attributes. */

@@ -12,6 +12,7 @@ import type {
   Sessions,
   Written,
 } from "../sessions/sessions.js";
+import { hasGeneration, RULES_OF_GENERATIONS } from "./generations.js";
 import { destroyedError, fullError, rawIdOf, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,
@@ -166,7 +167,7 @@ export class SessionWriter {
       acks,
       // A store sets no version cookies, so the next request relies on every node having the write.
       isShared: acks === undefined && !this.#sessions.context.isAcksSet,
-      rules,
+      rules: hasGeneration(handle.value) ? RULES_OF_GENERATIONS : rules,
       idleMs: isIdleSame ? undefined : idleMs,
     });
     if (written.status === "full") throw fullError(written.limit);
