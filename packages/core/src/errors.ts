@@ -726,6 +726,10 @@ export const ERRORS = {
     problem: "{node} is not on the list of machines: it has no `peersFile`, or an older version.",
     remedy: "Stop it in order, which is all that such a node needs.",
   },
+  SM_SETUP_UNREADABLE: {
+    problem: "The service cannot start, because its user {user} cannot read {file}.",
+    remedy: "Give the file to the group {user} with mode 640, and let that group enter its folder.",
+  },
   SM_SETUP_PORT_TAKEN: {
     problem: "The sidecar could not listen on {place}, the port of `{name}` ({reason}).",
     remedy: "Stop the program that has the port, or configure another address.",

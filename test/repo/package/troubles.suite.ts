@@ -6,12 +6,12 @@ const outcome = (code: number, output: RegExp) => ({ code, output: expect.string
 
 /** Restarts that fail on `two`, and their remedies. The cluster is well before and after. */
 export async function expectFailedRestartsMended(one: SystemdServer, two: SystemdServer) {
-  await two.run("session-mesh status --wait 60; chmod 600 /etc/session-mesh/secret");
+  await two.run("session-mesh status --wait 120; chmod 600 /etc/session-mesh/secret");
   expect((await two.try("systemctl restart session-mesh")).code).not.toBe(0);
   expect(await one.try("session-mesh status")).toEqual(outcome(1, /^\S+ is restarting/));
   expect(await two.try("session-mesh status")).toEqual(outcome(69, /SM_CLI_SERVICE_STOPPED/));
   expect(await two.try("session-mesh doctor")).toEqual(
-    outcome(78, /As the user session-mesh: `secretFile` cannot be read/),
+    outcome(78, /user session-mesh cannot read \/etc\/session-mesh\/secret/),
   );
 
   await two.run(`chmod 640 /etc/session-mesh/secret

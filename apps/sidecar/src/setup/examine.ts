@@ -14,6 +14,7 @@ import { becomeUser } from "../run-as.js";
 import { meshOptions } from "../serve.js";
 import { listenProblem } from "./address.js";
 import { CONFIG_FILE } from "./layout.js";
+import { isReadable, requireRoot } from "./system.js";
 import { readUnit, type Unit, UNIT } from "./unit.js";
 
 const ok = (text: string): Check => ({ result: "ok", text });
@@ -23,12 +24,13 @@ const failed = (text: string): Check => ({ result: "failed", text });
 export async function examine(file: string, log: (line: string) => void): Promise<Patient> {
   const isService = resolve(file) === CONFIG_FILE;
   const unit = isService ? readUnit() : undefined;
-  const sources = { file, environment: unit?.environment ?? process.env, flags: {} };
-  const first = loadConfig(sources);
-  const user = process.getuid?.() === 0 ? unit?.user || first.config.runAs : undefined;
+  if (isService && existsSync(file) && !isReadable(file)) requireRoot("doctor");
+  const environment = unit?.environment ?? process.env;
+  const { config, warnings } = loadConfig({ file, environment, flags: {} });
+  const user = process.getuid?.() === 0 ? unit?.user || config.runAs : undefined;
   if (user) becomeUser(user);
   // A sidecar that root starts reads its files first, but the service starts as its user.
-  const { config, warnings } = user && isService ? loadAs(user, () => loadConfig(sources)) : first;
+  if (user && isService) requireReadable([file, ...keyFilesOf(config)], user);
   const guessable = falsePasswords("", config).map(beginLine);
   for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
   machinesFileOf(config, () => {})?.refuseRetired();
@@ -43,13 +45,18 @@ export async function examine(file: string, log: (line: string) => void): Promis
   };
 }
 
-function loadAs<Loaded>(user: string, load: () => Loaded): Loaded {
-  try {
-    return load();
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    throw new ConfigError(error.problems.map((problem) => `As the user ${user}: ${problem}`));
-  }
+/** Root has read this configuration, so a file that fails now has the wrong owner or mode. */
+function requireReadable(files: readonly string[], user: string): void {
+  const problems = files
+    .filter((file) => !isReadable(file))
+    .map((file) => errorMessage("SM_SETUP_UNREADABLE", { file, user }));
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+function keyFilesOf({ secretFile, idKeyFile, redis, admin, listen }: Config): string[] {
+  const { keyFile, certFile, caFile } = listen.tls ?? {};
+  const secrets = [secretFile, idKeyFile, redis.passwordFile, admin?.tokenFile];
+  return [...secrets, keyFile, certFile, caFile].filter((file) => file !== undefined);
 }
 
 function unitChecks({ isActive, failure }: Unit): Check[] {
@@ -84,11 +91,9 @@ function folderChecks(config: Config, unit: Unit | undefined): Check[] {
 }
 
 function sandboxChecks(config: Config, unit: Unit): Check[] {
-  const { secretFile, idKeyFile, redis, admin, listen, storage, peersFile } = config;
-  const { keyFile, certFile, caFile } = listen.tls ?? {};
-  const secrets = [secretFile, idKeyFile, redis.passwordFile, admin?.tokenFile];
+  const { storage, peersFile } = config;
   const paths = {
-    read: [...secrets, keyFile, certFile, caFile],
+    read: keyFilesOf(config),
     write: [storage?.dataDir, peersFile, ...socketsOf(config)],
   };
   return (["read", "write"] as const).flatMap((access) =>
