@@ -4,6 +4,8 @@ import { cutsText, type Health, type Member, type Problem, type Verdict } from "
 /** One node cannot tell these apart. The page does, from the views of all nodes. */
 const LOST_PEERS: readonly string[] = ["node-down", "link-cut"];
 
+const UNREACHED: readonly string[] = [...LOST_PEERS, "node-restarting", "node-unknown"];
+
 /** All alarms of a cluster, each once however many nodes report it. */
 export function alarmsOf(health: Health): Problem[] {
   const alarms = new Map<string, Problem>();
@@ -39,10 +41,11 @@ function lostPeers(health: Health): Problem[] {
 
 /** What a node reports, except lost peers. `verdict` speaks for a node that the page cannot read. */
 export function alarmsOfNode({ name, state, status }: Member, verdict?: Verdict): Problem[] {
-  if (!status)
-    return (
-      verdict?.problems.filter(({ id, node }) => node === name && !LOST_PEERS.includes(id)) ?? []
-    );
+  if (!status) {
+    // A node that stops or starts is reported by its state.
+    const relayed = state === "running" ? (verdict?.problems ?? []) : [];
+    return relayed.filter(({ id, node }) => node === name && !UNREACHED.includes(id));
+  }
   if (status.report) {
     return status.report.problems.filter(
       ({ id }) => !LOST_PEERS.includes(id) && !(id === "node-not-ready" && state === "draining"),

@@ -53,15 +53,20 @@ export class Incidents {
       if (states.has(name) || name === "network") continue;
       this.#subjects.delete(name);
       // A node that does not answer has not said that its alarm is over.
-      const isAnswering =
-        verdict !== undefined ||
-        health.members.some((each) => each.name === state.key && each.status);
+      const isAnswering = hasAnswered(state.key, health, verdict);
       if (state.endText && toldKey !== undefined && isAnswering) {
         marks.push({ atMs: nowMs, kind: "heal", text: state.endText });
       }
     }
     return marks;
   }
+}
+
+/** The verdict's table has the version of each node that has answered. */
+function hasAnswered(node: string, health: Health, verdict: Verdict | undefined): boolean {
+  const member = health.members.find(({ name }) => name === node);
+  const [, , version = "-"] = verdict?.table.find(([name]) => name === node) ?? [];
+  return member?.status !== undefined || (member?.state === "running" && version !== "-");
 }
 
 function statesOf(health: Health, verdict: Verdict | undefined): Map<string, State> {

@@ -54,7 +54,8 @@ function rowOf(member: ClusterReport["members"][number]): string[] {
   const figures = report
     ? [report.version, duration(report.uptimeMs), String(report.sessions), memory]
     : ["-", "-", "-", "-"];
-  const lag = member.state === "gone" ? "-" : duration(lagMs);
+  // Peers stop measuring the lag of a node that they do not reach.
+  const lag = report || (lagMs > 0 && member.state !== "gone") ? duration(lagMs) : "-";
   return [node, condition, ...figures, aheadMs === undefined ? "-" : clockOf(aheadMs), lag];
 }
 

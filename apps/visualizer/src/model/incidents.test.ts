@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import type { Health, Member, Problem, Verdict } from "./health.js";
+import { Incidents } from "./incidents.js";
+
+const FULL = { id: "storage-failing", node: "c", text: "The disk of c is full.", remedy: "" };
+const SILENT = { id: "node-unknown", node: "c", text: "c is unknown.", remedy: "" };
+
+/** The lines for a node that the page knows only from the verdict of another. */
+function linesFor(...moments: [state: Member["state"], version: string, ...Problem[]][]): string[] {
+  const incidents = new Incidents();
+  return moments.flatMap(([state, version, ...problems], index) => {
+    const health = { members: [{ name: "c", state }], sides: [], cuts: [] } as unknown as Health;
+    const verdict = { problems, table: [["c", "", version]] } as unknown as Verdict;
+    const marks = [0, 1_000].flatMap((ms) => incidents.update(health, index * 2_000 + ms, verdict));
+    return marks.map(({ text }) => text);
+  });
+}
+
+test("an alarm is over when its node answers without it", () => {
+  expect(linesFor(["running", "0.8.0", FULL], ["running", "0.8.0"])).toEqual([
+    FULL.text,
+    "c: the alarm storage-failing is over",
+  ]);
+});
+
+test("an alarm is not over because its node has fallen silent", () => {
+  expect(linesFor(["running", "0.8.0", FULL], ["running", "-", SILENT], ["down", "-"])).toEqual([
+    FULL.text,
+    "c is down",
+  ]);
+});
