@@ -17,7 +17,11 @@ import { ROOT } from "../tidy/sources.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
 import { guide, pack, type Site } from "./machines.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
-import { expectFailedRestartsMended, expectLeaveToLast } from "./troubles.suite.js";
+import {
+  expectFailedRestartsMended,
+  expectLeaveToLast,
+  expectUnitExamined,
+} from "./troubles.suite.js";
 
 const MINUTES = 60_000;
 const READY = "/META-INF/session-mesh/ready";
@@ -294,6 +298,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
 
   test("learns why a sidecar cannot start, and refills a damaged store", async () => {
     await expectFailedRestartsMended(one, two);
+    await expectUnitExamined(two);
     await untilReady(two);
     await sleep(2_000);
   });

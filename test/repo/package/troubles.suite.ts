@@ -24,6 +24,18 @@ export async function expectFailedRestartsMended(one: SystemdServer, two: System
   expect(await two.try("session-mesh doctor")).toEqual(outcome(0, /as the user session-mesh/));
 }
 
+/** What only systemd knows: the next start would fail, although the sidecar runs now. */
+export async function expectUnitExamined(server: SystemdServer) {
+  const doctorAfter = (harm: string, remedy: string) =>
+    server.try(`${harm}; trap '${remedy}' EXIT; session-mesh doctor`);
+  expect(await doctorAfter("systemctl mask session-mesh", "systemctl unmask session-mesh")).toEqual(
+    outcome(1, /^1 check failed[^]*it is masked/),
+  );
+  expect(
+    await doctorAfter("systemctl disable session-mesh", "systemctl enable session-mesh"),
+  ).toEqual(outcome(1, /^1 check failed[^]*will not start after a reboot/));
+}
+
 /** `two` leaves, stays away, and joins again. */
 export async function expectLeaveToLast(one: SystemdServer, two: SystemdServer) {
   expect(await two.try("session-mesh leave")).toEqual(outcome(0, /has left the cluster/));

@@ -194,8 +194,12 @@ test("a frozen machine is unknown, and never fine", async () => {
   const output = expect.stringMatching(/^c +(unknown|suspect|down|missing)/m);
   expect(await status("a")).toEqual({ code: 1, output });
   expect((await status("c")).output).toContain("SM_CLI_NODE_FROZEN");
+  const { output: checks } = await withConfig("c", "doctor");
+  expect(checks).toContain("SM_CLI_NODE_FROZEN");
+  expect(checks).not.toMatch(/SM_PORT_IN_USE|advertise/);
   await cluster.kill("c");
   expect((await status("c")).output).toContain("SM_CLI_NODE_DEAD");
+  expect((await cluster.command("c", "leave")).output).toContain("`session-mesh forget`");
   await restart();
 });
 

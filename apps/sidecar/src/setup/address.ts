@@ -2,6 +2,7 @@
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { networkInterfaces } from "node:os";
 import { candidatesOf, hostPort } from "session-mesh/records";
@@ -81,4 +82,15 @@ export async function listenProblem(host: string, port: number): Promise<string 
   } catch (error) {
     return (error as NodeJS.ErrnoException).code;
   }
+}
+
+/** Whether another user's process listens on this TCP port. Only Linux tells: see proc_net(5). */
+export function isPortOfOtherUser(port: number): boolean {
+  const tables = ["/proc/net/tcp", "/proc/net/tcp6"].filter((file) => existsSync(file));
+  const rows = tables.flatMap((file) => readFileSync(file, "utf8").split("\n"));
+  return rows.some((row) => {
+    const [, local = "", , state, , , , uid] = row.trim().split(/\s+/);
+    const isListening = state === "0A" && Number.parseInt(local.split(":")[1] ?? "", 16) === port;
+    return isListening && Number(uid) !== process.getuid?.();
+  });
 }

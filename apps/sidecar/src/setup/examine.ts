@@ -12,7 +12,7 @@ import { falsePasswords } from "../config/secrets.js";
 import { addressesToCheck, machinesFileOf } from "../known-peers.js";
 import { becomeUser } from "../run-as.js";
 import { meshOptions } from "../serve.js";
-import { listenProblem } from "./address.js";
+import { isPortOfOtherUser, listenProblem } from "./address.js";
 import { CONFIG_FILE } from "./layout.js";
 import { isReadable, requireRoot } from "./system.js";
 import { readUnit, type Unit, UNIT } from "./unit.js";
@@ -40,7 +40,7 @@ export async function examine(file: string, log: (line: string) => void): Promis
       ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
       ...folderChecks(config, unit),
       ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
-      ...(isRunning ? [] : await portChecks(config)),
+      ...(await portChecks(config, isRunning || unit?.isActive === true)),
     ],
   };
 }
@@ -59,10 +59,16 @@ function keyFilesOf({ secretFile, idKeyFile, redis, admin, listen }: Config): st
   return [...secrets, keyFile, certFile, caFile].filter((file) => file !== undefined);
 }
 
-function unitChecks({ isActive, failure }: Unit): Check[] {
+function unitChecks({ isActive, failure, refusal, program, startsAtBoot }: Unit): Check[] {
+  if (refusal !== undefined) return [failed(`systemd cannot start ${UNIT}: ${refusal}`)];
+  if (program !== undefined && !isReadable(program))
+    return [failed(`The service cannot run ${program}. Install it again, or correct ExecStart.`)];
+  if (isActive && !startsAtBoot)
+    return [failed(`${UNIT} will not start after a reboot. Run \`systemctl enable ${UNIT}\`.`)];
   if (isActive) return [ok(`${UNIT} is running.`)];
   const start = `\`systemctl start ${UNIT}\``;
-  if (failure === undefined) return [{ result: "untested", text: `A start: run ${start}.` }];
+  if (failure === undefined)
+    return [{ result: "untested", text: `${UNIT} is not running. Run ${start}.` }];
   return [failed(`${UNIT} has failed: ${failure} When that is corrected, run ${start}.`)];
 }
 
@@ -107,7 +113,9 @@ function sandboxChecks(config: Config, unit: Unit): Check[] {
   );
 }
 
-async function portChecks({ redis, memcached, admin }: Config): Promise<Check[]> {
+/** The file may have changed since a running sidecar read it, so its ports are checked too. */
+async function portChecks(config: Config, isRunning: boolean): Promise<Check[]> {
+  const { redis, memcached, admin } = config;
   const places = {
     redis: redis.listen,
     memcached: memcached?.listen ?? [],
@@ -119,6 +127,7 @@ async function portChecks({ redis, memcached, admin }: Config): Promise<Check[]>
       if (!("port" in address) || address.port === 0) continue;
       const place = hostPort(address.host, address.port);
       const reason = await listenProblem(address.host, address.port);
+      if (isRunning && reason === "EADDRINUSE" && !isPortOfOtherUser(address.port)) continue;
       checks.push(
         reason === undefined
           ? ok(`The port of \`${name}\`, ${place}, is free.`)

@@ -13,6 +13,12 @@ export interface Unit {
   readonly isActive: boolean;
   /** Its last log lines, if it has failed or restarts in a loop. */
   readonly failure: string | undefined;
+  /** The program that it runs. */
+  readonly program: string | undefined;
+  /** Why systemd would not even try to start it, with the remedy. */
+  readonly refusal: string | undefined;
+  /** Whether it is enabled, or another unit starts it. */
+  readonly startsAtBoot: boolean;
   /** The setting of its sandbox that keeps it from a path, if one does. */
   obstacle(path: string, access: "read" | "write"): string | undefined;
 }
@@ -21,7 +27,7 @@ export interface Unit {
 export function readUnit(): Unit | undefined {
   const lines = (hasSystemd() && query("systemctl", "show", UNIT)) || "";
   const of = (name: string): string => new RegExp(`^${name}=(.*)$`, "m").exec(lines)?.[1] ?? "";
-  if (of("LoadState") !== "loaded") return undefined;
+  if (["", "not-found"].includes(of("LoadState"))) return undefined;
   const isLooping =
     of("ActiveState") === "activating" && (of("NRestarts") !== "0" || of("Result") !== "success");
   const variables = wordsOf(of("Environment")).map((word) => word.split(/=(.*)/s, 2));
@@ -31,8 +37,21 @@ export function readUnit(): Unit | undefined {
     environment: Object.assign(Object.fromEntries(variables), ...files.map(variablesIn)),
     isActive: of("ActiveState") === "active",
     failure: of("ActiveState") === "failed" || isLooping ? lastWords(of("Result")) : undefined,
+    program: /path=(\/.*?) ;/.exec(of("ExecStart"))?.[1],
+    refusal: refusal(of),
+    startsAtBoot: of("UnitFileState") !== "disabled" || of("WantedBy") + of("RequiredBy") !== "",
     obstacle: (path, access) => obstacle(of, path, access),
   };
+}
+
+function refusal(of: (name: string) => string): string | undefined {
+  if (of("LoadState") === "masked") return `it is masked. Run \`systemctl unmask ${UNIT}\`.`;
+  if (of("LoadState") !== "loaded")
+    return `its definition is invalid. \`systemd-analyze verify ${UNIT}\` names the setting.`;
+  // A mount that holds the storage is among these.
+  const needed = wordsOf(of("Requires"));
+  const broken = needed.find((unit) => query("systemctl", "is-failed", "--", unit) === "failed");
+  return broken && `it needs ${broken}, which has failed. Read \`systemctl status ${broken}\`.`;
 }
 
 /** systemd.exec(5) describes these settings. */

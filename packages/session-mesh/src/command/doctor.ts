@@ -1,6 +1,6 @@
 /** `session-mesh doctor`: checks a node's options, storage and paths to its peers, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
-import { decodeFrame, type Millis } from "@session-mesh/core";
+import { decodeFrame, errorMessage, type Millis } from "@session-mesh/core";
 import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
@@ -99,6 +99,13 @@ function outcomeOf(checks: readonly Check[]): Outcome {
   return { code: failed > 0 ? EXIT.problem : EXIT.ok, json: { checks }, lines };
 }
 
+/** A local node that holds its port and does not answer must not be taken for another program. */
+async function stuckNode(): Promise<string | undefined> {
+  const { frozen, full } = await findLocalNodes();
+  if (frozen.length > 0) return errorMessage("SM_CLI_NODE_FROZEN", { pid: frozen.join(", ") });
+  return full.length > 0 ? errorMessage("SM_CLI_NODE_FULL", { pid: full.join(", ") }) : undefined;
+}
+
 class Examination {
   /** The node that the options describe. */
   isRunning = false;
@@ -108,6 +115,8 @@ class Examination {
   readonly #checks: Check[] = [];
   #address = "";
   #mayBeNeeded = false;
+  /** Neither this process nor a node listens at the address, so no peer can dial it. */
+  #isDeaf = false;
 
   constructor(options: CheckedOptions) {
     const { cluster, secrets, idKey, listen, limits, tls } = options;
@@ -175,8 +184,18 @@ class Examination {
     if (!("port" in listen)) throw error;
     const host = listen.host.includes(":") ? `[${listen.host}]` : listen.host;
     const address = advertise ?? `${listen.tls ? "wss" : "ws"}://${host}:${listen.port}`;
-    this.isRunning = !(await visit(this.#endpoint, address));
-    this.#check(this.isRunning, `A node of this cluster runs at ${address}.`, error.message);
+    const failure = await visit(this.#endpoint, address);
+    this.isRunning = failure?.code !== "unreachable";
+    this.#isDeaf = !this.isRunning;
+    if (this.#isDeaf) {
+      const isPortTaken = error.message.includes("SM_PORT_IN_USE");
+      const reason =
+        (isPortTaken && (await stuckNode())) || error.message.replace("[session-mesh] ", "");
+      this.#checks.push({ result: "failed", text: reason });
+      return address;
+    }
+    const ofOther = `The node that runs at ${address} does not match this configuration (${failure?.detail}). A node reads its configuration only when it starts.`;
+    this.#check(!failure, `A node of this cluster runs at ${address}.`, ofOther);
     return address;
   }
 
@@ -195,7 +214,7 @@ class Examination {
           : got.answer?.identity;
       if (identity) Object.assign(got, { identity, atMs: Date.now() });
     };
-    const back = { address: this.#address, heard };
+    const back = this.#isDeaf ? undefined : { address: this.#address, heard };
     let failure = await visit(this.#endpoint, seed, back);
     while (failure?.code === "unreachable" && performance.now() < untilMs) {
       await delay(RETRY_MS);
@@ -212,6 +231,7 @@ class Examination {
       return;
     }
     this.#checks.push({ result: "ok", text: `${seed} answers, with the same cluster and secret.` });
+    if (this.#isDeaf) return;
     if (isLoopbackAddress(this.#address) && !isLoopbackAddress(seed)) {
       this.#checks.push({
         result: "failed",

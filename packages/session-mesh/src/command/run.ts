@@ -206,8 +206,9 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
       (url ?? node) ? status(await target()) : localStatus();
     return awaitWell(look, waitMs ?? 0);
   }
-  if (isDraining)
-    return (name === "drain" ? drain : leave)(await target(), waitMs ?? DRAIN_SECONDS * 1_000);
+  const drainMs = waitMs ?? DRAIN_SECONDS * 1_000;
+  if (name === "drain") return drain(await target(), drainMs);
+  if (name === "leave") return leave(target, drainMs);
   if (given.file !== undefined)
     return (name === "backup" ? backUp : restore)(await target(), given.file);
   if (given.directory !== undefined) return checkpointDirectory(given.directory);
