@@ -8,6 +8,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import type { Door } from "session-mesh";
 import type { Keyspace } from "./keyspace/keyspace.js";
 import { isLoopbackHost } from "./loopback.js";
+import { RefusedClients } from "./refused-clients.js";
 import { RefusedCommands } from "./refused-commands.js";
 import { bind, listenOnPath } from "./socket-file.js";
 
@@ -76,6 +77,7 @@ export abstract class SocketDoor<
   readonly onFailure: DoorOptions<Settings>["onFailure"];
   readonly counts: DoorCounts = noCounts();
   readonly refused: RefusedCommands;
+  readonly refusedClients: RefusedClients;
   readonly clients: Map<number, Connection> = new Map();
   /** The first TCP port; 0 without one. */
   port = 0;
@@ -89,6 +91,7 @@ export abstract class SocketDoor<
     this.keyspace = options.keyspace;
     this.onFailure = options.onFailure;
     this.refused = new RefusedCommands(options.keyspace.mesh);
+    this.refusedClients = new RefusedClients(options.keyspace.mesh);
   }
 
   protected abstract connect(clientId: number, socket: Socket): Connection;
@@ -135,6 +138,7 @@ export abstract class SocketDoor<
     socket.on("error", () => socket.destroy());
     if (this.clients.size >= this.settings.clientsMax) {
       this.counts.closedByBound.clientsMax++;
+      this.refusedClients.note("clientsMax");
       // Unread input would make the kernel reset the connection before the error is read.
       socket.resume().setTimeout(REFUSED_LINGER_MS, () => socket.destroy());
       socket.end(this.fullReply);

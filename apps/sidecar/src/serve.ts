@@ -15,6 +15,7 @@ import { createAdmin } from "session-mesh/admin";
 import { errorMessage, logLine, packagedPage } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
 import { falsePasswords } from "./config/secrets.js";
+import { watchCrashes } from "./crashes.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { searchSessions, sessionsOfId } from "./keyspace/session-search.js";
@@ -26,7 +27,7 @@ import { registerDoorMetrics } from "./door-metrics.js";
 import { RedisServer } from "./resp/server.js";
 import { markDirectories, originOf, originProblems } from "./setup/origin.js";
 import { openStorage } from "./storage.js";
-import { notifyWhenReady } from "./systemd.js";
+import { isSupervised, notifyWhenReady } from "./systemd.js";
 import { warmUp } from "./warm-up.js";
 
 /**
@@ -121,6 +122,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
   drainOnSignal(mesh, together(doors), { ...config.drain, log });
   if (machines) mesh.problems.machines.enrol();
+  if (isSupervised() && config.peersFile !== undefined) watchCrashes(mesh, config.peersFile);
   const warmUntilMs = performance.now() + config.warmUpMs;
   // Real writes warm the process up better, and a node that loads many sessions has no time to spare.
   const isCold = (): boolean =>

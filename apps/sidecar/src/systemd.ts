@@ -9,9 +9,12 @@ import { logLine } from "session-mesh/records";
 const READY_WAIT_MS = 20_000;
 const LOOK_MS = 100;
 
+/** Whether this process is a unit of `Type=notify`. */
+export const isSupervised = (): boolean => Boolean(process.env["NOTIFY_SOCKET"]);
+
 /** Does nothing outside a unit of `Type=notify`. */
 export async function notifyWhenReady(mesh: Mesh, log: (line: string) => void): Promise<void> {
-  if (!process.env["NOTIFY_SOCKET"]) return;
+  if (!isSupervised()) return;
   const untilMs = performance.now() + READY_WAIT_MS;
   while (!mesh.readiness().ready && performance.now() < untilMs) await delay(LOOK_MS);
   // Node has no Unix datagram sockets.

@@ -14,6 +14,7 @@ const VALUE_LENGTH_MAX = 400;
 /** The headings of the monitoring guide. Causes come before their symptoms. */
 export const PROBLEM_IDS = [
   "node-failed",
+  "node-crashing",
   "machine-copied",
   "node-refused",
   "node-name-taken",
@@ -27,6 +28,7 @@ export const PROBLEM_IDS = [
   "node-down",
   "link-cut",
   "seed-unreachable",
+  "clients-refused",
   "limit-reached",
   "migration-failing",
   "peer-behind",

@@ -34,6 +34,20 @@ export const LOG_LINES = {
     problem: "The state of {node} is unknown: it did not answer within a second.",
     remedy: "Ask again. If this lasts, check its load and run `session-mesh status` there.",
   },
+  SM_NODE_CRASHING: {
+    problem: "{node} keeps crashing: each of its last three runs ended within {seconds} s.",
+    remedy:
+      "Read `journalctl -u session-mesh` on its machine. If it was killed for lack of memory, raise MemoryMax or add memory.",
+  },
+  SM_WRONG_PASSWORD: {
+    problem: "{node} keeps refusing a client with a wrong password, so that app has no sessions.",
+    remedy:
+      "Give the app the Redis password of this machine, and restart the sidecar if that has changed. For Tomcat, run `session-mesh tomcat install` again.",
+  },
+  SM_CLIENTS_FULL: {
+    problem: "{node} keeps refusing new clients, because it has as many as `clientsMax` allows.",
+    remedy: "Find the client that keeps connections open, or raise `clientsMax`.",
+  },
   SM_NODE_STARVED: {
     problem: "{node} is starved: it could not run for {percent} % of the last ten seconds.",
     remedy:

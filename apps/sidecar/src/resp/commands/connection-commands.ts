@@ -91,7 +91,10 @@ function auth(args: readonly Buffer[], context: Connection): Reply {
 
 function admit(context: Connection, user: Buffer, password: Buffer): boolean {
   const { settings } = context.door;
-  if (!isAdmitted(settings, user, password)) return false;
+  if (!isAdmitted(settings, user, password)) {
+    context.door.refusedClients.note("password");
+    return false;
+  }
   context.isAuthenticated = true;
   context.user = settings.user;
   return true;
