@@ -203,6 +203,17 @@ test("a frozen machine is unknown, and never fine", async () => {
   await restart();
 });
 
+test("a backup is restored after FLUSHALL, and restore says that the keys stay deleted", async () => {
+  const backup = cluster.file("a", "sessions.backup");
+  await write("a");
+  expect((await cluster.command("a", "backup", backup)).output).toContain("also keep");
+  await cluster.redis("a", "FLUSHALL");
+  expect((await cluster.command("a", "restore", backup)).output).toMatch(
+    /^Merged 0 sessions .*\nLeft out [1-9]\d* .*deleted since/,
+  );
+  expect(await cluster.redis("a", "DBSIZE")).toBe(0);
+});
+
 test("a restart fails for a damaged store, until refill has set that aside", async () => {
   await write("a", "kept");
   const loggedBefore = cluster.log("a").length;

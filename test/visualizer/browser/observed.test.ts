@@ -46,6 +46,15 @@ describe.skipIf(!hasChromium)("the live page", { timeout: TIMEOUT_MS }, () => {
     const name = hidden.mesh.sessions.nameOf(session.id);
     await page.getByText(name.slice(0, 4)).first().waitFor();
 
+    // With this policy and no TURN server, there is no candidate.
+    const blocked = await browser.newPage();
+    await blocked.addInitScript(`RTCPeerConnection = class extends RTCPeerConnection {
+      constructor(config) { super({ ...config, iceTransportPolicy: "relay" }); }
+    }`);
+    await blocked.goto(page.url().replace(/#.*/, `#observe=${via}&node=hidden&token=${TOKEN}`));
+    await blocked.getByText(/No WebRTC connection.*allow UDP/).waitFor({ timeout: TIMEOUT_MS / 2 });
+    await blocked.close();
+
     for (const { observers } of [hub, hidden]) observers.revoke(TOKEN);
     await page.getByText("wrong, missing or revoked").waitFor();
     expect(await page.locator(".members").innerText()).not.toContain("forget");
