@@ -722,6 +722,10 @@ export const ERRORS = {
     remedy:
       "Raise LimitNOFILE, or find the client that keeps connections open; `status` on another machine shows the cluster.",
   },
+  SM_CLI_LEAVE_NO_NODE: {
+    problem: "No sidecar answers on this machine, so it cannot hand its sessions over and leave.",
+    remedy: "Start it first, or run `session-mesh forget` on another machine.",
+  },
   SM_CLI_LEAVE_NO_MACHINE: {
     problem: "{node} is not on the list of machines: it has no `peersFile`, or an older version.",
     remedy: "Stop it in order, which is all that such a node needs.",

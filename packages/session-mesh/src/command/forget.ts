@@ -3,7 +3,7 @@ import type { Millis } from "@session-mesh/core";
 import type { NodeReport } from "../health/node-report.js";
 import { drain } from "./drain.js";
 import { ask, type Target } from "./node-client.js";
-import { CommandError, EXIT, type Outcome, usageError } from "./output.js";
+import { CommandError, EXIT, type Outcome, unreachableError, usageError } from "./output.js";
 
 /** The node that is asked tells the others. */
 export async function forget(target: Target, name: string): Promise<Outcome> {
@@ -16,9 +16,9 @@ export async function forget(target: Target, name: string): Promise<Outcome> {
 /** A machine leaves only when its peers have all of its sessions. */
 export async function leave(find: () => Promise<Target>, deadlineMs: Millis): Promise<Outcome> {
   const target = await find().catch((error: unknown) => {
-    if (!(error instanceof CommandError) || error.exitCode !== EXIT.unreachable) throw error;
-    const advice = "To retire it as it is, run `session-mesh forget` on another machine.";
-    throw new CommandError(error.exitCode, `${error.message} ${advice}`);
+    const isAway = error instanceof CommandError && error.exitCode === EXIT.unreachable;
+    if (!isAway || error.message.includes("SM_CLI_SERVICE_USER")) throw error;
+    throw unreachableError("SM_CLI_LEAVE_NO_NODE", {});
   });
   const { node, isMachine, members } = await ask<NodeReport>(target, "/status");
   if (!isMachine) throw usageError("SM_CLI_LEAVE_NO_MACHINE", { node });
