@@ -21,6 +21,7 @@ import { createAdmin } from "session-mesh/admin";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
+import { watchCrashes } from "../../../apps/sidecar/src/crashes.js";
 import { KnownPeers } from "../../../apps/sidecar/src/known-peers.js";
 import { Machine } from "../../../apps/sidecar/src/lua/machine.js";
 import { MachinesFile } from "../../../apps/sidecar/src/machines-file.js";
@@ -216,6 +217,16 @@ test("the sidecar reports a file that it cannot use, and starts at the next atte
     const server = createServer();
     await listenOnPath(server, "door", 0o600).catch(() => listenOnPath(server, "door", 0o600));
     await new Promise((closed) => server.close(closed));
+  });
+  expect(problems).toEqual([]);
+});
+
+test("a sidecar starts and stops when any one call for its record of crashes fails", async () => {
+  const problems = await failEachCall(/crashes/, async () => {
+    const mesh = await start();
+    watchCrashes(mesh, join(newFolder(), "peers.json"));
+    expect(mesh.problems.list().map(({ id }) => id)).not.toContain("node-crashing");
+    await mesh.close();
   });
   expect(problems).toEqual([]);
 });
