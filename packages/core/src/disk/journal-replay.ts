@@ -82,7 +82,8 @@ export class JournalReplay {
     const { verdict } = session.applyState(base);
     if (verdict === "gap" || verdict === "rejected") return base;
     session.advance(base.envelope);
-    session.open();
+    // Most sessions were only used, which leaves their document alone.
+    if (changes.some(({ commit }) => commit)) session.open();
     if (!changes.every((change) => apply(session, change))) this.damagedCount += 1;
     return session.toState();
   }
