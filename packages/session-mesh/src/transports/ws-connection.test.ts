@@ -7,7 +7,7 @@ import { createWebSocketTransport } from "./ws.js";
 const FRAMES = 100;
 const FRAME_BYTES = 40_000;
 
-test("a connection takes only one chunk's large frames per turn, however many are waiting", async () => {
+test("a connection takes only a few large frames per turn, however many are waiting", async () => {
   const transport = createWebSocketTransport(
     { host: "127.0.0.1", port: 0 },
     { frameBytesMax: FRAME_BYTES },
@@ -31,8 +31,8 @@ test("a connection takes only one chunk's large frames per turn, however many ar
   }
   socket.terminate();
   await transport.close();
-  // The end of one and the whole of the next can come in one chunk.
-  expect(Math.max(...takenInTurn)).toBeLessThanOrEqual(2);
+  // The fourth passes the limit, and the chunk that ends it can end others.
+  expect(Math.max(...takenInTurn)).toBeLessThanOrEqual(6);
 });
 
 test("a reason is cut at a character where a close frame is full, and reaches the peer", async () => {

@@ -18,9 +18,10 @@ const REASON_BYTES_MAX = 123;
 
 /**
  * Bytes read from one peer before other work gets a turn. Node alone would read 2 MB when a node
- * joins, and answer no request for a third of a second.
+ * joins, and answer no request for a third of a second. With much less, a busy node that returns
+ * reads the sessions that it asks for more slowly than its users come (bench: scale).
  */
-const TURN_BYTES_MAX = 32 * 1024;
+const TURN_BYTES_MAX = 128 * 1024;
 
 /** The small frames of one tick share one system call, because the call costs more than a frame. */
 const BATCH_BYTES_MAX = 1_024;
