@@ -251,6 +251,9 @@ export class UserView {
       .map(({ server }) => server)
       .filter(({ endedAtMs }) => endedAtMs === Infinity);
     const isReached = (holder: Process): boolean => this.#isReached(read, holder);
+    const lastUsers = exchanges
+      .filter((each) => each !== read && endOf(each) + this.#terms.idleMs > read.sentAtMs)
+      .map(({ server }) => server);
     this.#harm("a live session gets a new id", read, {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
@@ -258,6 +261,10 @@ export class UserView {
       "a holder that started during a fault": () =>
         !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),
       "beyond the fault model": () => this.#isBeyondModel(),
+      "kept alive only by a node that started during a fault": () =>
+        !this.#isCalm(read) &&
+        lastUsers.length > 0 &&
+        lastUsers.every((server) => server !== read.server && this.#isUnheardOf(server)),
     });
   }
 
