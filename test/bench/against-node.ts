@@ -1,15 +1,13 @@
 /** Two nodes of one build, for against.bench.ts: `against-node CHECKOUT ROW`. */
-import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 import type * as Library from "session-mesh";
+import { libraryOf } from "./builds.js";
 import { rate, sampleSession } from "./workload.js";
 
 const ROUND_MS = 150;
 const ACKNOWLEDGED = { acks: 1, deadlineMs: 10_000 };
 
-const entry = pathToFileURL(join(process.argv[2] ?? "", "packages/session-mesh/dist/index.js"));
-const { createMesh } = (await import(entry.href)) as typeof Library;
+const { createMesh } = await libraryOf(process.argv[2] ?? "");
 const mesh = await createMesh({ listen: { port: 0 } });
 const peer = await createMesh({ listen: { port: 0 }, seeds: [mesh.address] });
 while (!peer.readiness().ready || !mesh.sessions.hasPeers) await delay(20);

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { ROOT } from "../repo/tidy/sources.js";
 import { againstBench } from "./against.bench.js";
 import { filesBench } from "./files.bench.js";
 import { firstKeysBench } from "./first-keys.bench.js";
@@ -10,11 +11,14 @@ import { headlineBench } from "./headline.bench.js";
 import { latencyBench } from "./latency.bench.js";
 import { loginBench } from "./login.bench.js";
 import { memoryBench } from "./memory.bench.js";
+import { readsBench } from "./reads.bench.js";
 import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
-import { printResults, type Result } from "./result.js";
+import { beside, printResults, type Result } from "./result.js";
+import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
-import { sidecarAgainst, sidecarBench } from "./sidecar.bench.js";
+import { bulkBench } from "./sidecar-bulk.js";
+import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import { sizesBench } from "./sizes.bench.js";
 import { springBootBench } from "./spring-boot.bench.js";
 import { storageBench } from "./storage.bench.js";
@@ -23,25 +27,51 @@ import { transferBench } from "./transfer.bench.js";
 import { visualizerBench } from "./visualizer.bench.js";
 import { webRtcBench } from "./webrtc.bench.js";
 
-const benches: Record<string, (redis: RedisServer | undefined) => Promise<Result[]>> = {
+type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
+
+const benches: Record<string, Part> = {
   headline: async (redis) => (redis ? headlineBench(scale.sessions) : []),
+  reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
+  login: async (redis) => (redis ? loginBench(redis) : []),
   growth: growthBench,
   files: filesBench,
   latency: latencyBench,
-  scale: async (redis) => [...(await scaleBench(scale)), ...(redis ? await loginBench(redis) : [])],
-  login: async (redis) => (redis && !only.includes("scale") ? loginBench(redis) : []),
+  scale: () => scaleBench(scale, ROOT),
   reconcile: reconcileBench,
   memory: memoryBench,
   sizes: sizesBench,
   storage: storageBench,
-  sidecar: async (redis) => (redis ? sidecarBench(scale.sessions) : []),
+  save: () => saveBench(scale.sessions, ROOT),
+  sidecar: async (redis) => [
+    ...(redis ? await commandsBench() : []),
+    ...(await bulkBench(scale.sessions, ROOT)),
+  ],
   "first-keys": firstKeysBench,
-  tomcat: tomcatBench,
+  tomcat: () => tomcatBench(ROOT),
   "spring-boot": springBootBench,
-  transfer: async (redis) => (redis ? transferBench(scale.sessions) : []),
+  transfer: async (redis) => (redis ? transferBench(scale.sessions, ROOT) : []),
   visualizer: visualizerBench,
   webrtc: webRtcBench,
 };
+
+/** The parts that can run beside another checkout. */
+const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
+  library: againstBench,
+  reads: (other) => readsBench(scale.sessions, ROOT, other),
+  commands: commandsAgainst,
+  sidecar: async (other) => [
+    ...(await commandsAgainst(other)),
+    ...(await inTurn((checkout) => bulkBench(scale.sessions, checkout))(other)),
+  ],
+  save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
+  transfer: inTurn((checkout) => transferBench(scale.sessions, checkout)),
+  tomcat: inTurn(tomcatBench),
+  scale: inTurn((checkout) => scaleBench(scale, checkout)),
+};
+
+function inTurn(bench: (checkout: string) => Promise<Result[]>) {
+  return async (other: string) => beside(await bench(ROOT), await bench(other), other);
+}
 
 const BRIEF = ["headline", "tomcat"];
 
@@ -50,12 +80,13 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
 
   --only NAME    one part, or several; without it all, which takes half an hour
   --brief        only the parts ${BRIEF.join(" and ")}, which take about six minutes
-  --sessions N   the size of headline, scale, sidecar and transfer (${DEFAULT_SCALE.sessions})
+  --sessions N   the size of headline, reads, save, scale, sidecar and transfer (${DEFAULT_SCALE.sessions})
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
-  --against DIR  compares the library with that of another checkout; with --only sidecar, the sidecar
+  --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON
 
-Parts: ${Object.keys(benches).join(", ")}`;
+Parts: ${Object.keys(benches).join(", ")}
+Parts with --against: ${Object.keys(comparisons).join(", ")}`;
 
 interface Options {
   readonly only: readonly string[];
@@ -79,8 +110,8 @@ function readOptions(): Options {
       },
     });
     const { brief = false, against, report } = values;
-    const { only = against ? [] : brief ? BRIEF : Object.keys(benches) } = values;
-    const unknown = only.find((name) => !(name in benches));
+    const { only = against ? ["library"] : brief ? BRIEF : Object.keys(benches) } = values;
+    const unknown = only.find((name) => !(name in (against ? comparisons : benches)));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
     const scale = {
       sessions: Number(values.sessions ?? DEFAULT_SCALE.sessions),
@@ -99,29 +130,18 @@ function readOptions(): Options {
 }
 
 const { only, scale, against, report } = readOptions();
-const isRedisWanted = [
-  "headline",
-  "sidecar",
-  "scale",
-  "login",
-  "memory",
-  "first-keys",
-  "transfer",
-].some((name) => only.includes(name));
-const redis = isRedisWanted ? await startRedis() : undefined;
-if (isRedisWanted && !redis)
-  console.warn("redis-server is not installed: what compares with it is left out");
+const redis = await startRedis();
+if (!redis) console.warn("redis-server is not installed: what compares with it is left out");
 
 const results: Result[] = [];
-if (against) {
-  const compare = only.includes("sidecar") ? sidecarAgainst : againstBench;
-  results.push(...(await compare(resolve(against))));
+try {
+  for (const name of only) {
+    console.warn(`measuring ${name} …`);
+    const rows = await (against ? comparisons[name]!(resolve(against)) : benches[name]!(redis));
+    printResults(rows);
+    results.push(...rows);
+    if (report !== undefined) writeFileSync(report, JSON.stringify(results, null, 2));
+  }
+} finally {
+  await redis?.stop();
 }
-for (const [name, bench] of Object.entries(benches)) {
-  if (against || !only.includes(name)) continue;
-  console.warn(`measuring ${name} …`);
-  results.push(...(await bench(redis)));
-}
-await redis?.stop();
-printResults(results);
-if (report !== undefined) writeFileSync(report, JSON.stringify(results, null, 2));

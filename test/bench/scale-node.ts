@@ -1,11 +1,11 @@
 /** A node with users, for scale.bench.ts: `scale-node SETTINGS`. It answers each order with what it saw. */
 import { createHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
-import { createMesh } from "session-mesh";
-import { createLmdbStorage } from "session-mesh/lmdb";
+import { libraryOf, lmdbOf } from "./builds.js";
 import { sampleSession } from "./workload.js";
 
 export interface Settings {
+  readonly checkout: string;
   readonly port: number;
   readonly seeds: readonly string[];
   /** Users visit the sessions from 0 up to this. */
@@ -50,6 +50,8 @@ const RESOLUTION_MS = 5;
 const REST_MS = 12_000;
 
 const settings = JSON.parse(process.argv[2] ?? "") as Settings;
+const { createMesh } = await libraryOf(settings.checkout);
+const { createLmdbStorage } = await lmdbOf(settings.checkout);
 const pauses = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
 const visitMicros = createHistogram();
 let since = { atMs: performance.now(), cpu: process.cpuUsage() };

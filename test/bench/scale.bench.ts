@@ -1,6 +1,6 @@
 /**
- * A restart at peak: two nodes with many sessions and users on both. One comes back empty, then with
- * an old disk, and then a tenth of the sessions expires. Every node is a process of its own.
+ * A restart at peak: two nodes with many sessions and users on both. One comes back with an old disk,
+ * then with an empty one, and then a tenth of the sessions expires. Every node is a process of its own.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
@@ -79,12 +79,15 @@ class Node {
 }
 
 /** All figures of this file. */
-export async function scaleBench({ sessions: count, visits }: Scale): Promise<Result[]> {
+export async function scaleBench(
+  { sessions: count, visits }: Scale,
+  checkout: string,
+): Promise<Result[]> {
   const directory = await mkdtemp(join(tmpdir(), "session-mesh-bench-"));
   const [port, otherPort] = [await freePort(), await freePort()];
   const nodes: Node[] = [];
   const start = async (settings: Partial<Settings>): Promise<Node> => {
-    const returning = { port: otherPort, seeds: [`127.0.0.1:${port}`], count };
+    const returning = { checkout, port: otherPort, seeds: [`127.0.0.1:${port}`], count };
     nodes.push(await Node.start({ ...returning, ...settings }));
     return nodes.at(-1) as Node;
   };
@@ -101,12 +104,12 @@ export async function scaleBench({ sessions: count, visits }: Scale): Promise<Re
     const results: Result[] = [];
     for (const [row, dataDir] of [
       ["with an old disk", join(directory, "old")],
-      ["empty", undefined],
+      ["empty", join(directory, "empty")],
     ] as const) {
       console.warn(`  a node returns ${row} …`);
       await nodes.at(-1)?.stop();
       await stays.ask({ kind: "watch" });
-      const returns = await start({ visitsPerSecond: visits, ...(dataDir && { dataDir }) });
+      const returns = await start({ visitsPerSecond: visits, dataDir });
       results.push(...(await comeBack(`a node returns ${row}`, stays, returns, count)));
     }
     console.warn("  sessions expire …");
@@ -122,7 +125,7 @@ async function comeBack(row: string, stays: Node, returns: Node, count: number):
   const stayed = await stays.ask({ kind: "look" });
   const atRest = await returns.ask({ kind: "rest" });
   return [
-    limit(`${row}: complete after`, "s", joined.watchedMs / 1_000, 40),
+    limit(`${row}: complete after`, "s", joined.watchedMs / 1_000, 30),
     ...figuresOf(row, stayed, joined),
     atMostTimes(1.5, {
       name: `${row}: resident memory while it joins`,
@@ -157,6 +160,7 @@ function figuresOf(row: string, stayed: Watched, other: Watched): Result[] {
     limit(`${row}: longest pause, node that stays`, "ms", stayed.pauseMs, 100),
     limit(`${row}: longest pause, other node`, "ms", other.pauseMs, 100),
     limit(`${row}: p99, node that stays`, "ms", stayed.p99Ms, 50),
+    limit(`${row}: p99, other node`, "ms", other.p99Ms, 250),
     informative({
       name: `${row}: processor time, other node`,
       unit: "s",

@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { RespConnection } from "../kit/resp-connection.js";
 import { encodeCommand } from "../kit/resp-frame.js";
+import { sidecarOf } from "./builds.js";
 import { atMost, type Result } from "./result.js";
 import { AS_INIT, AUTH, PASSWORD, startPair } from "./set-ups.js";
 
@@ -13,8 +14,11 @@ const FIELDS = 2_048;
 const HASH_FIELDS = 65_536;
 const VALUE_BYTES = 8_000_000;
 
-export async function bulkBench(keys: number): Promise<Result[]> {
-  const pair = await startPair({ ...AS_INIT, keys: { localKeys: ["lock:*"] } });
+export async function bulkBench(keys: number, checkout: string): Promise<Result[]> {
+  const pair = await startPair(
+    { ...AS_INIT, keys: { localKeys: ["lock:*"] } },
+    { program: sidecarOf(checkout) },
+  );
   const ports = [pair.port, pair.peerPort];
   const clients = await Promise.all(ports.map((port) => RespConnection.open({ port })));
   try {
@@ -27,7 +31,7 @@ export async function bulkBench(keys: number): Promise<Result[]> {
       const waitsMs = await Promise.all(clients.map((client) => longestWaitMs(client, merged)));
       results.push(
         row(name, await work, "s", SECONDS_MAX),
-        row("… longest wait of another client", Math.max(...waitsMs), "ms", WAIT_MS_MAX),
+        row(`${name}: longest wait of another client`, Math.max(...waitsMs), "ms", WAIT_MS_MAX),
       );
     }
     return results;

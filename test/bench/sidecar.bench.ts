@@ -1,6 +1,6 @@
-/** Two sidecars: the processor time of SET and DEL, and commands on very many keys. */
-import { join } from "node:path";
+/** Two sidecars: the processor time of SET and DEL. */
 import { setTimeout as pause } from "node:timers/promises";
+import { sidecarOf } from "./builds.js";
 import { commandText, Lines, type Request } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import {
@@ -12,7 +12,6 @@ import {
   type Store,
   WITHOUT_STORAGE,
 } from "./set-ups.js";
-import { bulkBench } from "./sidecar-bulk.js";
 import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 50;
@@ -31,15 +30,15 @@ const COMMANDS: Readonly<Record<string, (key: string) => Request>> = {
   DEL: (key) => ({ text: commandText("DEL", key), reply: /^:1\r\n$/ }),
 };
 
-export async function sidecarBench(keys: number): Promise<Result[]> {
+/** With storage, beside a Redis server without persistence. */
+export async function commandsBench(): Promise<Result[]> {
   const redis = await startPlainRedis("--requirepass", PASSWORD);
-  return [...(await compare(await startPair(AS_INIT), redis, "Redis")), ...(await bulkBench(keys))];
+  return compare(await startPair(AS_INIT), redis, "Redis");
 }
 
-/** Beside the sidecars of another checkout, which must have been built. The disk is left out. */
-export async function sidecarAgainst(checkout: string): Promise<Result[]> {
-  const program = [join(checkout, "apps/sidecar/dist/main.js")];
-  const other = await startPair(WITHOUT_STORAGE, { program });
+/** Beside the sidecars of another checkout. The disk is left out. */
+export async function commandsAgainst(checkout: string): Promise<Result[]> {
+  const other = await startPair(WITHOUT_STORAGE, { program: sidecarOf(checkout) });
   return compare(await startPair(WITHOUT_STORAGE), other, checkout);
 }
 

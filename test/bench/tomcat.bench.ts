@@ -12,6 +12,7 @@ import { scratchDirectory } from "../kit/folders.js";
 import { freePort } from "../kit/ports.js";
 import type { SidecarConfig } from "../kit/sidecars.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
+import { sidecarOf } from "./builds.js";
 import { compareLoads, type Load, type Result } from "./result.js";
 import { AS_INIT, PASSWORD, startPair, type Store, WITHOUT_STORAGE } from "./set-ups.js";
 import { TomcatLoad, type Traffic } from "./tomcat-load.js";
@@ -31,14 +32,14 @@ const TRAFFIC: readonly Traffic[] = [
 ];
 
 /** All figures of this file; none where something is missing, which is said. */
-export async function tomcatBench(): Promise<Result[]> {
+export async function tomcatBench(checkout: string): Promise<Result[]> {
   const wrk = spawnSync("wrk", ["-v"]).error ? "no wrk: install wrk" : undefined;
   const missing = missingFor("10") ?? wrk;
   if (missing !== undefined) {
     console.warn(`Tomcat is left out: ${missing}`);
     return [];
   }
-  const factory = new TomcatFactory("10");
+  const factory = new TomcatFactory("10", join(checkout, "packages/tomcat/src/main/java"));
   const { path, remove } = scratchDirectory();
   const manager = {
     keyFile: join(path, "key"),
@@ -49,7 +50,7 @@ export async function tomcatBench(): Promise<Result[]> {
   writeFileSync(manager.passwordFile, PASSWORD, { mode: 0o600 });
   const pairs: Store[] = [];
   const withSidecars = async (config: SidecarConfig): Promise<TomcatLoad> => {
-    const pair = await startPair(config);
+    const pair = await startPair(config, { program: sidecarOf(checkout) });
     pairs.push(pair);
     const tomcats = [pair.port, pair.peerPort].map((port) => factory.startFast(port, manager));
     return new TomcatLoad(await Promise.all(tomcats), pair.pids);

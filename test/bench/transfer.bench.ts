@@ -1,6 +1,6 @@
 /** How long the applications are stopped for `session-mesh import`, and for `export`. */
 import { Program } from "../kit/program.js";
-import { BUILT } from "../kit/sidecars.js";
+import { sidecarOf } from "./builds.js";
 import { commandText, Lines } from "./lines.js";
 import { atMost, type Result } from "./result.js";
 import { AS_INIT, call, PASSWORD, startPair, startPlainRedis } from "./set-ups.js";
@@ -9,14 +9,15 @@ const SECONDS_MAX = 20;
 const VALUE = "x".repeat(300);
 
 /** Each time includes the start of the command. */
-export async function transferBench(keys: number): Promise<Result[]> {
+export async function transferBench(keys: number, checkout: string): Promise<Result[]> {
   const redis = await startPlainRedis();
-  const sidecars = await startPair(AS_INIT);
+  const main = sidecarOf(checkout);
+  const sidecars = await startPair(AS_INIT, { program: main });
   const run = async (verb: string): Promise<Result> => {
     const places = [`127.0.0.1:${redis.port}`, "--sidecar", `127.0.0.1:${sidecars.port}`];
     const env = { ...process.env, SESSION_MESH_REDIS_PASSWORD: PASSWORD };
     const startMs = performance.now();
-    const program = new Program(process.execPath, [...BUILT, verb, ...places], { env });
+    const program = new Program(process.execPath, [...main, verb, ...places], { env });
     await program.exited;
     const ours = (performance.now() - startMs) / 1_000;
     if (!program.stdout.startsWith(`Copied ${keys} keys`)) throw new Error(program.output);

@@ -76,10 +76,6 @@ interface HowToStart {
   readonly describe?: (descriptor: string) => string;
 }
 
-/** Else Tomcat's own authenticator looks for the session of every request. */
-const NO_LOGINS = `
-  <Valve className="org.apache.catalina.authenticator.NonLoginAuthenticator" cache="false"/>`;
-
 /** The application of the tests has logins, and is measured as one without. */
 function withoutLogins(descriptor: string): string {
   return descriptor.replace(/<security-constraint>[^]*<\/security-role>/, "");
@@ -135,14 +131,14 @@ export class TomcatFactory {
 
   /** Starts one for measuring, its sidecar at `port`. */
   startFast(port: number, manager: ManagerOptions = {}): Promise<Tomcat> {
-    const context = contextOf(port, manager, NO_LOGINS);
+    const context = contextOf(port, manager);
     return this.#start(1, { context, java: FAST, describe: withoutLogins });
   }
 
   /** Starts one for measuring whose sessions Tomcat itself replicates, between these two ports. */
   startReplicated(own: number, peer: number): Promise<Tomcat> {
     const describe = (descriptor: string): string => distributable(withoutLogins(descriptor));
-    const context = `<Context>${NO_LOGINS}\n</Context>`;
+    const context = "<Context/>";
     return this.#start(1, { context, java: FAST, words: [String(own), String(peer)], describe });
   }
 
@@ -268,10 +264,10 @@ function tomcatOf(program: Program, port: number): Tomcat {
 }
 
 /** The three lines that switch it on. */
-function contextOf(port: number, manager: ManagerOptions, valves = ""): string {
+function contextOf(port: number, manager: ManagerOptions): string {
   const attributes = { port, allow: "shop", ...manager };
   const text = Object.entries(attributes).map(([name, value]) => `${name}="${value}"`);
   return `<Context>
-  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>${valves}
+  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>
 </Context>`;
 }
