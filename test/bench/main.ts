@@ -47,7 +47,7 @@ const benches: Record<string, Part> = {
     ...(await bulkBench(scale.sessions, ROOT)),
   ],
   "first-keys": firstKeysBench,
-  tomcat: () => tomcatBench(ROOT),
+  tomcat: () => tomcatBench(tomcatUsers(), ROOT),
   "spring-boot": springBootBench,
   transfer: async (redis) => (redis ? transferBench(scale.sessions, ROOT) : []),
   visualizer: visualizerBench,
@@ -65,9 +65,14 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   ],
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(scale.sessions, checkout)),
-  tomcat: inTurn(tomcatBench),
+  tomcat: inTurn((checkout) => tomcatBench(tomcatUsers(), checkout)),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
 };
+
+/** Each of them logs in on three pairs of Tomcats, so all would take long. */
+function tomcatUsers(): number {
+  return Math.ceil(scale.sessions / 5);
+}
 
 function inTurn(bench: (checkout: string) => Promise<Result[]>) {
   return async (other: string) => beside(await bench(ROOT), await bench(other), other);
@@ -80,7 +85,8 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
 
   --only NAME    one part, or several; without it all, which takes half an hour
   --brief        only the parts ${BRIEF.join(" and ")}, which take about six minutes
-  --sessions N   the size of headline, reads, save, scale, sidecar and transfer (${DEFAULT_SCALE.sessions})
+  --sessions N   the size of headline, reads, save, scale, sidecar and transfer (${DEFAULT_SCALE.sessions});
+                 tomcat has a fifth as many users
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON

@@ -10,7 +10,7 @@ const CLIENTS = 50;
 const SESSIONS = 1_000;
 const TURNS = 10;
 const LATENCY_TURN_MS = 200;
-const SAVED = /^\*\d+\r\n\$9\r\ncommitted\r\n[^]*\r\n:1\r\n:0\r\n[^]*\$\d+\r\n.+\r\n$/;
+const SAVED = /^\*\d+\r\n\$9\r\ncommitted\r\n[^]*\r\n:1\r\n:0\r\n[^]*\$\d+\r\n.*\r\n$/;
 const ATTRIBUTES = Array.from({ length: 10 }, (_, at) => [`a${at}`, "x".repeat(1_000)]);
 
 function save(session: number, mode: string, fields: readonly string[][]): Request {

@@ -22,17 +22,9 @@ const DURATION_S = 2;
 const ROUNDS = 3;
 /** So few users return within a second, which is the best case for leases. */
 const FEW_USERS = 64;
-const MANY_USERS = 20_000;
-
-const TRAFFIC: readonly Traffic[] = [
-  { users: FEW_USERS, writeShare: 1 },
-  { users: FEW_USERS, writeShare: 0.05 },
-  { users: MANY_USERS, writeShare: 1 },
-  { users: MANY_USERS, writeShare: 0.05 },
-];
 
 /** All figures of this file; none where something is missing, which is said. */
-export async function tomcatBench(checkout: string): Promise<Result[]> {
+export async function tomcatBench(users: number, checkout: string): Promise<Result[]> {
   const wrk = spawnSync("wrk", ["-v"]).error ? "no wrk: install wrk" : undefined;
   const missing = missingFor("10") ?? wrk;
   if (missing !== undefined) {
@@ -60,7 +52,7 @@ export async function tomcatBench(checkout: string): Promise<Result[]> {
       ["with storage", await withSidecars(AS_INIT)],
       ["without storage", await withSidecars(WITHOUT_STORAGE)],
     ]);
-    return await measure(ours, new TomcatLoad(await replicated(factory), []));
+    return await measure(ours, new TomcatLoad(await replicated(factory), []), users);
   } finally {
     await factory.close();
     for (const { stop } of pairs) await stop();
@@ -74,14 +66,21 @@ async function replicated(factory: TomcatFactory): Promise<Tomcat[]> {
   return [await factory.startReplicated(own, peer), await factory.startReplicated(peer, own)];
 }
 
-async function measure(ours: ReadonlyMap<string, TomcatLoad>, peer: TomcatLoad): Promise<Result[]> {
+async function measure(
+  ours: ReadonlyMap<string, TomcatLoad>,
+  peer: TomcatLoad,
+  users: number,
+): Promise<Result[]> {
   const loads = [...ours.values(), peer];
   for (const load of loads) {
-    await load.begin(MANY_USERS);
+    await load.begin(Math.max(users, FEW_USERS));
     await load.run({ users: FEW_USERS, writeShare: 0.5 }, WARM_UP_S);
   }
   const results: Result[] = [];
-  for (const traffic of TRAFFIC) {
+  const traffics: Traffic[] = [FEW_USERS, users].flatMap((count) =>
+    [1, 0.05].map((writeShare) => ({ users: count, writeShare })),
+  );
+  for (const traffic of traffics) {
     const runs = new Map<TomcatLoad, Load[]>(loads.map((load) => [load, []]));
     for (let round = 0; round < ROUNDS; round += 1) {
       for (const [load, taken] of runs) taken.push(await load.run(traffic, DURATION_S));
