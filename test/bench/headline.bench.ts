@@ -61,7 +61,8 @@ const pages = (sessions: number): Workload[] => [
 ];
 const keys = (sessions: number): Workload[] => [
   { name: "sidecar, GET", writeShare: 0, count: Math.ceil(sessions / 15) },
-  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 20) },
+  // Among 100,000 keys, three such turns include a checkpoint.
+  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 15) },
 ];
 
 export async function headlineBench(sessions: number): Promise<Result[]> {

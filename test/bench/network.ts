@@ -3,7 +3,8 @@ import { Child } from "./children.js";
 import { Lines, type Request } from "./lines.js";
 
 const ROUND_TRIP_MS = 0.5;
-const CALIBRATIONS = 3;
+const TOLERANCE_MS = 0.05;
+const CALIBRATIONS_MAX = 10;
 const PING: Request = { text: "PING\r\n", reply: /^\+PONG\r\n$/ };
 
 /** The relays that stand for the network. Closing them leaves loopback. */
@@ -26,11 +27,13 @@ export class Network {
     const far = await Lines.open(await this.to(redisPort), 1);
     const addedMs = async (): Promise<number> =>
       (await far.latencyMs(() => PING, 300)) - (await near.latencyMs(() => PING, 100));
-    for (let round = 0; round < CALIBRATIONS; round++) {
-      this.#holdMs = Math.max(0, this.#holdMs - ((await addedMs()) - ROUND_TRIP_MS) / 2);
+    let roundTripMs = await addedMs();
+    for (let round = 0; round < CALIBRATIONS_MAX; round++) {
+      if (Math.abs(roundTripMs - ROUND_TRIP_MS) <= TOLERANCE_MS) break;
+      this.#holdMs = Math.max(0, this.#holdMs - (roundTripMs - ROUND_TRIP_MS) / 2);
       for (const relay of this.#relays) await relay.ask(this.#holdMs);
+      roundTripMs = await addedMs();
     }
-    const roundTripMs = await addedMs();
     for (const lines of [near, far]) lines.close();
     return roundTripMs;
   }

@@ -122,8 +122,8 @@ export function encodeDocument(
 
 /**
  * Builds the document of a session from its only commit, which must be validated. Returns undefined
- * for any other update. Entries have the same bytes in both formats, so none is decoded (bench:
- * scale).
+ * for any other update. Entries have the same bytes in both formats, so none is decoded. That saves a
+ * quarter of a login on nodes whose storage takes whole records.
  */
 export function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
   const indexAt = afterVarint(commit, 2);

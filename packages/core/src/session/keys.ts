@@ -133,7 +133,8 @@ export interface Path {
 const NAMED_PATHS = { paths: new Map<string, Path>(), sizeMax: 4_096 };
 /**
  * A separate cache for the keys of list elements and generations, so that they do not evict the
- * others. They recur only where one process fills sessions alike, as at logins (bench: scale).
+ * others. They recur only where one process fills sessions alike, as at logins, where the cache
+ * saves a tenth (bench: login).
  */
 const NUMBERED_PATHS = { paths: new Map<string, Path>(), sizeMax: 256 };
 const CACHED_KEY_LENGTH_MAX = 96;

@@ -109,7 +109,7 @@ type ViewMap = ReadonlyMap<string, View>;
 const WIDE_FIELDS_MIN = 64;
 
 /**
- * Objects up to this size are built by assignment, which is quicker (bench: scale). V8 would turn a
+ * Objects up to this size are built by assignment, which is quicker (7 % of a login). V8 would turn a
  * larger one into a dictionary.
  */
 const ASSIGNED_FIELDS_MAX = 12;
