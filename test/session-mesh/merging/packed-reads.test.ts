@@ -42,3 +42,13 @@ describe.each(Object.entries(APPS))("%s", (_, start) => {
     expect((await ada.get(`${origin}/read`)).text).toBe('[{"sku":"A"},{"sku":"A"}]');
   });
 });
+
+test("packs the parts of an assigned object as tightly as other values", async () => {
+  const mesh = await startNode();
+  const session = mesh.sessions.create();
+  const names = Array.from({ length: 20 }, (_, at) => [`n${at}`, at]);
+  session.value["preferences"] = Object.fromEntries(names);
+  await session.commit();
+  // Unpacked, the key and the clock of each part alone take 25 bytes.
+  expect(mesh.status().sessions.bytes).toBeLessThan(20 * 25);
+});

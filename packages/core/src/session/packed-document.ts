@@ -8,7 +8,7 @@
  *   document = [packed], { varint(entries dropped before this delta), packed }
  *   packed   = varint(2 × length + 1), { literals, entry }, literals   or   varint(2 × length), bytes
  *   literals = varint(count), bytes
- *   entry    = suffixLength × 4 + isSameClock × 2 + isTriple, [varint(suffixLength)],
+ *   entry    = suffixLength × 8 + isSameClock × 4 + (arity - 2), [varint(suffixLength)],
  *              varint(prefixLength), suffix, [sharedClockBytes, rest of the clock]
  */
 import { assert } from "../errors.js";
@@ -38,7 +38,7 @@ import {
 const CLOCK_BYTES = 8;
 const KEY_BYTES_MAX = 127;
 /** From this length on, a suffix has its length in a varint of its own. */
-const LONG_SUFFIX = 63;
+const LONG_SUFFIX = 31;
 /** Tag, arity, tag, key length, tag and clock. */
 const ENTRY_BYTES_MIN = 5 + CLOCK_BYTES;
 /** Space for the next few deltas. */
@@ -189,9 +189,9 @@ function packUpdate(out: ByteWriter, update: Uint8Array): ByteWriter {
     const suffix = keyLength - prefix;
     const lastClockAt = literalsAt - CLOCK_BYTES;
     const shared = lastClockAt < 0 ? 0 : sharedLength(update, lastClockAt, clockAt, CLOCK_BYTES);
-    const flags = (shared === CLOCK_BYTES ? 2 : 0) + (update[at + 1] === 3 ? 1 : 0);
+    const flags = (shared === CLOCK_BYTES ? 4 : 0) + (update[at + 1] as number) - 2;
     out.number(at - literalsAt).raw(update, literalsAt, at - literalsAt);
-    out.byte(Math.min(suffix, LONG_SUFFIX) * 4 + flags);
+    out.byte(Math.min(suffix, LONG_SUFFIX) * 8 + flags);
     if (suffix >= LONG_SUFFIX) out.number(suffix);
     out.number(prefix).raw(update, keyAt + prefix, suffix);
     if (shared < CLOCK_BYTES) out.byte(shared).raw(update, clockAt + shared, CLOCK_BYTES - shared);
@@ -209,11 +209,10 @@ function packUpdate(out: ByteWriter, update: Uint8Array): ByteWriter {
 
 /** Whether the array at `at` begins with a short text and a float. */
 function isEntryAt(bytes: Uint8Array, at: number): boolean {
-  const arity = bytes[at + 1];
+  const arity = bytes[at + 1] as number;
   const keyLength = bytes[at + 3] as number;
   const clockAt = at + 5 + keyLength;
-  const hasKey =
-    (arity === 2 || arity === 3) && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
+  const hasKey = arity >= 2 && arity <= 4 && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
   return hasKey && clockAt + CLOCK_BYTES <= bytes.length && bytes[clockAt - 1] === FLOAT64;
 }
 
@@ -235,10 +234,10 @@ function unpackUpdate(reader: RecordReader): Uint8Array {
     at += literalCount;
     if (at >= out.length) break;
     const first = reader.byte();
-    const suffix = first >> 2 === LONG_SUFFIX ? reader.number() : first >> 2;
+    const suffix = first >> 3 === LONG_SUFFIX ? reader.number() : first >> 3;
     const prefix = reader.number();
     out[at++] = ARRAY;
-    out[at++] = 2 + (first & 1);
+    out[at++] = 2 + (first & 3);
     out[at++] = TEXT;
     out[at++] = prefix + suffix;
     copy(out, lastKeyAt, out, at, prefix);
@@ -246,7 +245,7 @@ function unpackUpdate(reader: RecordReader): Uint8Array {
     lastKeyAt = at;
     at += prefix + suffix;
     out[at++] = FLOAT64;
-    const shared = (first & 2) > 0 ? CLOCK_BYTES : reader.byte();
+    const shared = (first & 4) > 0 ? CLOCK_BYTES : reader.byte();
     copy(out, lastClockAt, out, at, shared);
     reader.copyTo(out, at + shared, CLOCK_BYTES - shared);
     lastClockAt = at;
@@ -288,6 +287,8 @@ function overwrittenCount(next: Uint8Array, last: Uint8Array, start: number): nu
   if (count !== last[lastAt++] || varintAt(next, 2) !== varintAt(last, start + 2)) return 0;
   for (let left = count; ; left--) {
     if (next[nextAt] !== ARRAY || !isEntryAt(next, nextAt) || next[nextAt + 4] !== SLASH) return 0;
+    // An entry with a role also decides about other entries.
+    if (next[nextAt + 1] === 4) return 0;
     const hasValue = next[nextAt + 1] === 3;
     for (const end = nextAt + 5 + (next[nextAt + 3] as number); nextAt < end; nextAt++) {
       // A tilde marks list elements and counters, where the later entry does not always win.
