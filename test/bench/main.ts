@@ -43,7 +43,7 @@ const benches: Record<string, Part> = {
   storage: storageBench,
   save: () => saveBench(scale.sessions, ROOT),
   sidecar: async (redis) => [
-    ...(redis ? await commandsBench() : []),
+    ...(redis ? await commandsBench(scale.sessions) : []),
     ...(await bulkBench(scale.sessions, ROOT)),
   ],
   "first-keys": firstKeysBench,
@@ -58,9 +58,9 @@ const benches: Record<string, Part> = {
 const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   library: againstBench,
   reads: (other) => readsBench(scale.sessions, ROOT, other),
-  commands: commandsAgainst,
+  commands: (other) => commandsAgainst(scale.sessions, other),
   sidecar: async (other) => [
-    ...(await commandsAgainst(other)),
+    ...(await commandsAgainst(scale.sessions, other)),
     ...(await inTurn((checkout) => bulkBench(scale.sessions, checkout))(other)),
   ],
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),

@@ -16,7 +16,8 @@ import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 50;
 const TURNS = 10;
-const KEYS_PER_TURN = 2_000;
+/** A turn has this share of the keys that `--sessions` names. */
+const TURN_SHARE = 0.02;
 
 const set = (key: string, value: string): Request => ({
   text: commandText("SET", key, value.repeat(300), "EX", "1800"),
@@ -31,30 +32,36 @@ const COMMANDS: Readonly<Record<string, (key: string) => Request>> = {
 };
 
 /** With storage, beside a Redis server without persistence. */
-export async function commandsBench(): Promise<Result[]> {
+export async function commandsBench(keys: number): Promise<Result[]> {
   const redis = await startPlainRedis("--requirepass", PASSWORD);
-  return compare(await startPair(AS_INIT), redis, "Redis");
+  return compare(await startPair(AS_INIT), redis, "Redis", keys);
 }
 
 /** Beside the sidecars of another checkout. The disk is left out. */
-export async function commandsAgainst(checkout: string): Promise<Result[]> {
+export async function commandsAgainst(keys: number, checkout: string): Promise<Result[]> {
   const other = await startPair(WITHOUT_STORAGE, { program: sidecarOf(checkout) });
-  return compare(await startPair(WITHOUT_STORAGE), other, checkout);
+  return compare(await startPair(WITHOUT_STORAGE), other, checkout, keys);
 }
 
 /** Stops both in the end. */
-async function compare(ours: Store, peer: Store, peerName: string): Promise<Result[]> {
+async function compare(
+  ours: Store,
+  peer: Store,
+  peerName: string,
+  keys: number,
+): Promise<Result[]> {
+  const keysPerTurn = Math.ceil(keys * TURN_SHARE);
   const stores = [ours, peer];
   const clients = await Promise.all(stores.map(({ port }) => Lines.open(port, CLIENTS, AUTH)));
   const micros = async (command: (key: string) => Request, prefix: string, turns: number) => {
     const before = stores.map(({ pids }) => cpuMicrosOf(pids));
     for (let turn = 0; turn < turns; turn++) {
       for (const lines of clients) {
-        await lines.send(KEYS_PER_TURN, (index) => command(`${prefix}:${turn}:${index}`));
+        await lines.send(keysPerTurn, (index) => command(`${prefix}:${turn}:${index}`));
       }
     }
     await pause(SETTLE_MS);
-    return stores.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / turns / KEYS_PER_TURN);
+    return stores.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / turns / keysPerTurn);
   };
   try {
     for (const command of Object.values(COMMANDS)) await micros(command, "warm-up", TURNS / 2);
