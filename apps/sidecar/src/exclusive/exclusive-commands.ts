@@ -10,6 +10,7 @@ import { RecentMap } from "session-mesh/records";
 import { matchesGlob } from "../glob.js";
 import { type KeyId, nameOf } from "../keyspace/key.js";
 import type { AnyReply, Deferred, Done, Failure, Outcome } from "../keyspace/outcome.js";
+import type { Reserve } from "../keyspace/reserve.js";
 import { SealedParts } from "./sealed-parts.js";
 
 /** Sidecars before version 0.8 have no door for transactions. */
@@ -41,6 +42,8 @@ export interface ExclusiveCommand<R> {
   take(decided: Decided): R | Failure;
   /** Runs instead of an error if the command is too large to pass on, or new to its decider. */
   runUndecided?(): Outcome<R>;
+  /** It writes once at most, so a refusal has changed nothing, and it can be sent again. */
+  readonly isOneWrite?: boolean;
 }
 
 /** The space that a message needs in addition to its command or reply. */
@@ -52,6 +55,9 @@ const CLAIMED_NAME_BYTES_MAX = 512;
 
 /** How many keys of one command are sent to their deciders at a time. */
 export const AT_ONCE_MAX = 256;
+
+/** Announces a key that may use the reserve of a full decider. Sidecars before 0.8 ignore it. */
+const SUCCESSOR = "successor";
 
 const error = (text: string): Failure => ({ kind: "error", text });
 
@@ -70,16 +76,27 @@ const BROKEN = error("ERR internal error, see the log of session-mesh on the oth
 export class ExclusiveCommands {
   readonly #mesh: Mesh;
   readonly #sealed: SealedParts;
+  readonly #reserve: Reserve;
   readonly #doors = new Map<string, Decide>();
   readonly #patterns: readonly Buffer[];
   readonly #isLocal: (id: KeyId) => boolean;
   readonly #claimed = new RecentMap<KeyId, true>(CLAIMED_MAX);
 
-  constructor(mesh: Mesh, patterns: readonly string[], isLocal: (id: KeyId) => boolean) {
+  constructor(
+    mesh: Mesh,
+    patterns: readonly string[],
+    isLocal: (id: KeyId) => boolean,
+    reserve: Reserve,
+  ) {
     this.#mesh = mesh;
     this.#patterns = patterns.map((pattern) => Buffer.from(pattern));
     this.#isLocal = isLocal;
     this.#sealed = new SealedParts(mesh.records);
+    this.#reserve = reserve;
+    this.#doors.set(SUCCESSOR, async ([id]) => {
+      reserve.expect(String(id));
+      return { kind: "encoded", bytes: Buffer.alloc(0) };
+    });
   }
 
   /** Lets a door run the commands that this node decides. */
@@ -129,9 +146,24 @@ export class ExclusiveCommands {
     return decisions.request(key, sealed, isRead).then(({ status, answer }) => {
       if (status !== "answered") return isRead ? command.runHere() : FAILURES[status];
       const reply = replyOf(this.#sealed.open(answer));
+      if (this.#isRefusedSuccessor(command, reply)) return this.#runAsSuccessor(command);
       const lacksDoor = reply.kind === "error" && reply.text === BROKEN.text;
       return lacksDoor && runUndecided ? runUndecided() : command.take(reply);
     });
+  }
+
+  /** Django creates a session with SET NX. Only this sidecar has seen the one that it follows. */
+  #isRefusedSuccessor<R>(command: ExclusiveCommand<R>, reply: Decided): boolean {
+    const isFull = reply.kind === "error" && reply.text.startsWith("OOM ");
+    if (!isFull || !command.isOneWrite) return false;
+    return this.#reserve.takeSuccessor(Buffer.concat(command.parts()));
+  }
+
+  async #runAsSuccessor<R>(command: ExclusiveCommand<R>): Promise<Done<R>> {
+    const { id } = command;
+    const announcement = this.#sealed.seal([Buffer.from(SUCCESSOR), Buffer.from(id)]);
+    await this.#mesh.records.decisions.request(this.#keyOf(id), announcement, true);
+    return this.run({ ...command, isOneWrite: false });
   }
 
   /**

@@ -109,7 +109,6 @@ export class Keyspace {
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
-    this.exclusive = new ExclusiveCommands(mesh, options.exclusive ?? [], isLocal);
     this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
     this.#keys = new MeshKeys(mesh, {
       lifetimeMs,
@@ -120,6 +119,12 @@ export class Keyspace {
       cache: options.cache ?? [],
       isReserved: (id) => this.#reservations.of(id) !== undefined,
     });
+    this.exclusive = new ExclusiveCommands(
+      mesh,
+      options.exclusive ?? [],
+      isLocal,
+      this.#keys.reserve,
+    );
     this.census = new Census(this.#keys, this.#local);
     this.#writes = new Acknowledgements(mesh.records, acks);
     this.#deletions = new Acknowledgements(mesh.records, acks, "logouts");

@@ -216,7 +216,8 @@ export class MeshKey extends KeySession implements Key {
   #admit(size: number, expiry: Expiry, bytes?: Uint8Array): void {
     const ttlMs = typeof expiry === "object" ? expiry.ttlMs : undefined;
     this.isAdmitted =
-      !this.record && this.keys.reserve.admits({ size, ttlMs, bytes }, this.#purpose);
+      !this.record &&
+      this.keys.reserve.admits(this.entry.id, { size, ttlMs, bytes }, this.#purpose);
   }
 
   // Operations

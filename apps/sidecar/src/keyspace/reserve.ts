@@ -53,6 +53,8 @@ export class Reserve {
   readonly #awaited = new Map<KeyId, Awaited>();
   /** Until when any new key may take the place of each deleted session, oldest first. */
   readonly #places = new Map<KeyId, { readonly untilMs: Millis }>();
+  /** The successors that other sidecars have announced. */
+  readonly #expected = new Map<KeyId, true>();
 
   constructor(records: SessionRecords, elapsedMs: () => Millis) {
     this.#records = records;
@@ -81,9 +83,14 @@ export class Reserve {
     keep(this.#places, id, { untilMs: this.#elapsedMs() + AWAITED_MS });
   }
 
+  /** Admits a key whose predecessor another sidecar has seen. */
+  expect(id: KeyId): void {
+    keep(this.#expected, id, true);
+  }
+
   /** Whether a new key may use the reserve. Each read or deleted session admits one successor. */
-  admits(key: KeyShape, purpose: Purpose | undefined): boolean {
-    if (purpose === "successor" || isBrief(key)) return true;
+  admits(id: KeyId, key: KeyShape, purpose: Purpose | undefined): boolean {
+    if (purpose === "successor" || isBrief(key) || this.#expected.delete(id)) return true;
     if (purpose === "lock" && isBrief({ ...key, ttlMs: key.ttlMs ?? 0 })) return true;
     return this.takeSuccessor(key.bytes);
   }

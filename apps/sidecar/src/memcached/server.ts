@@ -305,7 +305,7 @@ class MemcachedConnection {
       fill(decided.bytes);
       return OK;
     };
-    return exclusive.run({ door: "memcached", id, effect, runHere, parts, take });
+    return exclusive.run({ door: "memcached", id, effect, runHere, parts, take, isOneWrite: true });
   }
 
   /** Releases a reply once the keyspace has its result, or replaces it with the refusal. */

@@ -69,6 +69,7 @@ export function forward(connection: Caller, { id, effect }: Target, call: Call):
     door: "redis",
     id,
     effect,
+    isOneWrite: !script,
     runHere: () => call.run(call.args),
     parts: () => [headOf(connection), ...withScript(call, script)],
     take(reply) {
