@@ -24,6 +24,7 @@ async function fullNode(): Promise<[Client, Client]> {
 
 test.each([
   ["SET", "old_LOCK", "mine", "NX", "PX", 30_000],
+  ["SET", "old_LOCK", "mine", "NX", "EX", 3_600],
   ["SETEX", "old_LOCK", 10, "mine"],
   ["SETNX", "old_LOCK", "mine"],
   ["INCR", "throttle:7"],

@@ -17,9 +17,10 @@ const FILL_MIN = 0.95;
 const BRIEF_BYTES_MAX: Bytes = 256;
 const BRIEF_MS_MAX: Millis = 300_000;
 
-/**
- * How long after a session was read or deleted its successor may come, and how many are awaited.
- */
+/** PHP's lock lasts for `max_execution_time`. Only its name tells it from a visitor's empty session. */
+const LOCK_NAME = /lock/i;
+
+/** How long after a session was read or deleted its successor may come, and for how many. */
 const AWAITED_MS: Millis = 60_000;
 const AWAITED_MAX = 1_024;
 
@@ -91,8 +92,8 @@ export class Reserve {
   /** Whether a new key may use the reserve. Each read or deleted session admits one successor. */
   admits(id: KeyId, key: KeyShape, purpose: Purpose | undefined): boolean {
     if (purpose === "successor" || isBrief(key) || this.#expected.delete(id)) return true;
-    if (purpose === "lock" && isBrief({ ...key, ttlMs: key.ttlMs ?? 0 })) return true;
-    return this.takeSuccessor(key.bytes);
+    const isLock = purpose === "lock" && (key.ttlMs === undefined || LOCK_NAME.test(id));
+    return (isLock && key.size <= BRIEF_BYTES_MAX) || this.takeSuccessor(key.bytes);
   }
 
   /** Whether a new key with these bytes follows a session that was just read or deleted here. */
