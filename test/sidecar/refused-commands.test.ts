@@ -49,6 +49,7 @@ test("sees refusals within scripts and transactions, and no error that Redis sen
   await send("GET");
   await send("SENTINEL", "MASTERS");
   await send("CLUSTER", "NODES");
+  await send("SUBSCRIBE", "__Booksleeve_MasterChanged");
   await send("INCRBY", "k", "x");
   expect([...door.server.refused.counts.keys()]).toEqual([
     "zadd",

@@ -219,7 +219,11 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
     [
       "redis.call('setrange', 'k', 1e6, 'x') local t = {} for i = 1, 300 do t[i] = 'k' end " +
         "return #redis.call('mget', unpack(t))",
-      "it was given 300001805 bytes at once",
+      "read fewer keys",
+    ],
+    [
+      "redis.call('hset', 'h', 'f', ('x'):rep(1e6)) return redis.call('hrandfield', 'h', -300, 'withvalues')",
+      "bytes at once",
     ],
     [
       "local name = ('k'):rep(65000) for i = 1, 2000 do redis.call('exists', i .. name) end",

@@ -198,7 +198,7 @@ export function readResult(message: Buffer, sha: string): Reply {
     /__RLUA_E__:global-read:(.*)/,
     "Script attempted to access nonexistent global variable '$1'",
   );
-  const code = /^[A-Z][A-Z_]* /.test(text) ? "" : "ERR ";
+  const code = /^[A-Z][A-Z_]+ /.test(text) ? "" : "ERR ";
   const place = line ? ` script: ${sha}, on @user_script:${numberOf(line)}.` : "";
   return error(code + text + place);
 }

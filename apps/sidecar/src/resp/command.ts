@@ -12,6 +12,8 @@ export interface CommandContext extends Client {
   name: string;
   /** Which encoding the replies have, from the next reply on. */
   protocol: Protocol;
+  /** Set while a script runs, which cannot take a larger reply. */
+  replyBytesMax?: number | undefined;
   /** Where the keys are. */
   readonly keyspace: Keyspace;
 }
@@ -149,6 +151,9 @@ const SHOWN_BYTES_MAX = 128;
 const OF_CLUSTER = /^(cluster|readonly|readwrite|asking)$/i;
 const OF_SENTINEL = /^sentinel$/i;
 
+/** StackExchange.Redis subscribes to this as it connects, to hear of a failover. There is none. */
+const FAILOVER_CHANNEL = /^subscribe '__Booksleeve_MasterChanged' $/i;
+
 function unknownCommand(args: readonly Buffer[]): Reply {
   let shown = "";
   for (let index = 1; index < args.length && shown.length < SHOWN_BYTES_MAX; index++) {
@@ -157,7 +162,8 @@ function unknownCommand(args: readonly Buffer[]): Reply {
   const name = beginning(args[0], SHOWN_BYTES_MAX);
   const text = `ERR unknown command '${name}', with args beginning with: ${shown}`;
   if (OF_CLUSTER.test(name)) return error("ERR This instance has cluster support disabled");
-  return OF_SENTINEL.test(name) ? error(text) : refusal(text, { unknown: name });
+  const isProbe = OF_SENTINEL.test(name) || FAILOVER_CHANNEL.test(`${name} ${shown}`);
+  return isProbe ? error(text) : refusal(text, { unknown: name });
 }
 
 function unknownSubcommand(name: string, sub: Buffer | undefined): Reply {

@@ -4,6 +4,7 @@
  */
 import { keyIdOf } from "../keyspace/key.js";
 import type { Input } from "../lua/interpreter.js";
+import { MESSAGE_BYTES_MAX } from "../lua/mailbox.js";
 import { isSyntaxError, type Script } from "../lua/script-cache.js";
 import { inSlices, type Steps, takeOver } from "../slices.js";
 import { type Command, type CommandContext, refusalOf } from "./command.js";
@@ -62,11 +63,13 @@ export class ScriptRun {
     const connection = this.#connection;
     const { db, door } = connection;
     let reply: Reply;
+    connection.replyBytesMax = MESSAGE_BYTES_MAX;
     try {
       reply = yield* door.interpreter.run(this.#script, this.#input, (args) => this.#call(args));
     } finally {
       // A SELECT lasts until the end of the script.
       connection.db = db;
+      connection.replyBytesMax = undefined;
     }
     if (!isSyntaxError(reply)) door.scripts.keep(this.#script);
     if (!this.#lastWrite) return reply;

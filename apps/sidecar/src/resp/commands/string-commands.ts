@@ -13,6 +13,7 @@ import {
   OK,
   ONE,
   type Outcome,
+  refusal,
   type Reply,
   WRONG_TYPE,
   ZERO,
@@ -42,6 +43,9 @@ const NO_BYTES = Buffer.alloc(0);
 /** Redis' limit for a string. Here, `sessionBytesMax` is reached long before. */
 const STRING_BYTES_MAX = 512 * 1024 * 1024;
 const TOO_LONG = error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+const TOO_MUCH_FOR_SCRIPT = refusal(
+  "ERR the values do not fit in the 64 MiB of memory that a script has; read fewer keys at a time",
+);
 const OUT_OF_RANGE = error("ERR offset is out of range");
 
 type Args = readonly Buffer[];
@@ -171,8 +175,13 @@ function getEx(args: Args, context: CommandContext): Outcome {
 function mGet(args: Args, context: CommandContext): Outcome {
   return context.keyspace.each(context, args.slice(1), function* (keys) {
     const values: Reply[] = [];
+    // Reading a value may unpack or join it, so the bound cannot wait for the whole reply.
+    let spareBytes = context.replyBytesMax ?? Infinity;
     for (const key of keys) {
-      values.push(isOtherThan("string", key) ? NULL : read(key));
+      const reply = isOtherThan("string", key) ? NULL : read(key);
+      if (reply.kind === "bulk") spareBytes -= reply.value.length;
+      if (spareBytes < 0) return TOO_MUCH_FOR_SCRIPT;
+      values.push(reply);
       yield;
     }
     return array(values);
