@@ -33,6 +33,29 @@ const WAYS: readonly Way[] = [
     write: `EVAL ${WRITE} 1 data# new`,
     release: ["DEL lock#"],
   },
+  { name: "EXPIRE 0", release: ["EXPIRE lock# 0"] },
+  { name: "RENAME", release: ["RENAME lock# released#"] },
+  { name: "a script with two keys", release: [`EVAL ${RELEASE} 2 lock# data# holder`] },
+  {
+    name: "a script in a transaction",
+    write: "MULTI",
+    release: ["SET data# new", `EVAL ${RELEASE} 1 lock# holder`, "EXEC"],
+  },
+  {
+    name: "a transaction that watches the data",
+    write: "WATCH data#",
+    release: ["MULTI", "SET data# new", "DEL lock#", "EXEC"],
+  },
+  {
+    name: "a transaction on two listed keys",
+    take: "SADD listed:# holder",
+    release: ["MULTI", "INCR listed:count#", "SREM listed:# holder", "EXEC"],
+  },
+  {
+    name: "a script on two listed keys",
+    take: "SADD listed:# holder",
+    release: ["EVAL return(redis.call('del',KEYS[2])) 2 listed:all# listed:#"],
+  },
 ];
 
 /** Passes locks from a to b while a link stalls, and returns what b is told and reads. */

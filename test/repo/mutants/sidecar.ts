@@ -173,8 +173,8 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a release overtakes what the holder wrote through another node",
     file: "apps/sidecar/src/exclusive/exclusive-commands.ts",
-    find: "this.syncWithDeciders(ids)?.then(release) ?? release()",
-    replace: "release()",
+    find: "this.syncWithDeciders(ids)?.then(write) ?? write()",
+    replace: "write()",
     tests: ["test/sidecar/lock-hand-over.test.ts"],
   },
   {

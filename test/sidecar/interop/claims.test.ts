@@ -68,6 +68,7 @@ async function say(port: number, request: string): Promise<string> {
 const CLAIMS: readonly (readonly [before: string, each: string, claim: string, win: unknown])[] = [
   ["PING", "PING", "MULTI; SETNX # 1; EXPIRE # 60; EXEC", [1, 1]],
   ["SET # secret", "PING", "MULTI; GET #; DEL #; EXEC", ["secret", 1]],
+  ["SET # secret", "PING", "MULTI; GETEX #; PEXPIRE # 0; EXEC", ["secret", 1]],
   ["HSET # f v", "PING", "MULTI; HGET # f; HDEL # f; EXEC", ["v", 1]],
   ["SET # 1 EX 60", "WATCH #; GET #", "MULTI; INCR #; EXEC", [2]],
   ["PING", "WATCH #; GET #", "MULTI; SET # mine; SET other# 1; EXEC", ["OK", "OK"]],

@@ -21,7 +21,7 @@ type DoorName = "redis" | "redis transaction" | "memcached";
  *
  *   claims    it must have one winner, so it always runs at the decider
  *   others    they run there only if the key is listed in `keys.exclusive`
- *   deletes   it may release a lock, if this sidecar has claimed the key (see `releasing`)
+ *   deletes   it may release a lock, if this sidecar has claimed the key (see `syncedWith`)
  */
 export type Effect = "claims" | "deletes" | "writes" | "reads";
 
@@ -121,7 +121,7 @@ export class ExclusiveCommands {
     return (effect === "claims" || this.#isListed(id)) && !this.#isLocal(id);
   }
 
-  /** Whether a command with this effect has to run through `releasing`. */
+  /** Whether a command with this effect has to run through `syncedWith`. */
   mayRelease(id: KeyId, effect: Effect): boolean {
     return effect === "deletes" && this.#claimed.get(id) === true && !this.#isListed(id);
   }
@@ -190,11 +190,12 @@ export class ExclusiveCommands {
   }
 
   /**
-   * Runs a deletion of keys that may be locks. Their deciders first get everything that the lock's
-   * holder has written on any node, and the reply waits until they know that the locks are free.
-   * The deletion itself runs here, so that a logout does not fail if a decider is down (P3).
+   * Runs a write away from the deciders of these keys. They first get all that the client has
+   * written, through whichever node, and the reply waits until they have this write too. A lock is
+   * deleted in this way, and not at its decider, so that a logout does not fail with a decider (P3).
    */
-  releasing<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
+  syncedWith<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
+    if (ids.length === 0) return run();
     const announce = (done: Done<R>): Done<R> => {
       const told = this.syncWithDeciders(ids);
       if (!told) return done;
@@ -203,11 +204,11 @@ export class ExclusiveCommands {
         reply: Promise.all([settled(done), told]).then(([reply]) => reply),
       };
     };
-    const release = (): Outcome<R> => {
+    const write = (): Outcome<R> => {
       const outcome = run();
       return outcome instanceof Promise ? outcome.then(announce) : announce(outcome);
     };
-    return this.syncWithDeciders(ids)?.then(release) ?? release();
+    return this.syncWithDeciders(ids)?.then(write) ?? write();
   }
 
   #keyOf(id: KeyId): SessionId {

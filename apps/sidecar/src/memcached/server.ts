@@ -298,7 +298,7 @@ class MemcachedConnection {
     if (!sent || !exclusive.mayDecide(sent.effect)) return runHere();
     const { effect, bytes: parts } = sent;
     const id = keyIdOf(this.db, request.key);
-    if (exclusive.mayRelease(id, effect)) return exclusive.releasing([id], runHere);
+    if (exclusive.mayRelease(id, effect)) return exclusive.syncedWith([id], runHere);
     if (!exclusive.isDecided(id, effect)) return runHere();
     const take = (decided: Decided): Reply => {
       if (decided.kind === "error") return decided;

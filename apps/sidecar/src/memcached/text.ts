@@ -1,4 +1,5 @@
 /** memcached's text protocol. */
+import type { Effect } from "../exclusive/exclusive-commands.js";
 import type { Input, Reading } from "./input.js";
 import { type Item, type Mode, type Status, unsignedOf } from "./item.js";
 import {
@@ -61,12 +62,16 @@ export function* textRequests(input: Input, valueBytesMax: number): Requests {
       const isQuiet = args.at(-1) === "noreply" && (name !== "delete" || args.length > 1);
       const request = /^(set|add|replace|append|prepend|cas)$/.test(name)
         ? yield* storage(name as Mode | "cas", args, input, valueBytesMax)
-        : sentAs(lineRequest(name, args, isQuiet), name === "delete" ? "deletes" : "writes", () =>
+        : sentAs(lineRequest(name, args, isQuiet), effectOf(name, args), () =>
             commandBytes([name, ...args]),
           );
       yield isQuiet && !isUnknown(request) && name !== "version" ? silenced(request) : request;
     }
   }
+}
+
+function effectOf(name: string, [, exptime]: string[]): Effect {
+  return name === "delete" || (name === "touch" && Number(exptime) < 0) ? "deletes" : "writes";
 }
 
 function isUnknown(request: Request): boolean {

@@ -9,13 +9,16 @@ import { integer, type Outcome, type Reply } from "../reply.js";
 export interface Route {
   /** The keys on which it has to run at the decider. */
   readonly ids: readonly KeyId[];
-  /** The keys that it deletes here, and that may be locks. */
-  readonly released: readonly KeyId[];
+  /** The keys that it uses away from their deciders, and that are listed or may be locks. */
+  readonly synced: readonly KeyId[];
   readonly effect: Effect;
 }
 
 /** Commands without a key that give the same reply on every sidecar. */
 const PORTABLE = new Set(["ping", "echo", "time", "unwatch"]);
+
+/** Commands that write, and whose reply is what the key held. */
+const ALSO_READING = new Set(["getex", "getset", "spop"]);
 
 function effectOf({ name, flags }: Call["command"], args: Call["args"]): Effect {
   switch (name) {
@@ -29,15 +32,32 @@ function effectOf({ name, flags }: Call["command"], args: Call["args"]): Effect 
     case "eval_ro":
     case "evalsha":
     case "evalsha_ro":
-      return String(args[2]) === "1" ? "claims" : "writes";
+      // Nothing tells what a script does, so one with several keys may delete them.
+      return String(args[2]) === "1" ? "claims" : "deletes";
     case "del":
     case "unlink":
     case "hdel":
     case "srem":
+    case "rename":
+    case "renamenx":
+    case "move":
+    case "smove":
       return "deletes";
+    case "expire":
+      return expiring(Number(String(args[2])) * 1_000);
+    case "pexpire":
+      return expiring(Number(String(args[2])));
+    case "expireat":
+      return expiring(Number(String(args[2])) * 1_000 - Date.now());
+    case "pexpireat":
+      return expiring(Number(String(args[2])) - Date.now());
     default:
       return flags.includes("readonly") ? "reads" : "writes";
   }
+}
+
+function expiring(leftMs: number): Effect {
+  return leftMs <= 1 ? "deletes" : "writes";
 }
 
 function isNx(arg: Buffer): boolean {
@@ -65,30 +85,31 @@ export function routeOf(
   const ids = named.filter((id) => keyspace.exclusive.isDecided(id, effect));
   const released = named.filter((id) => keyspace.exclusive.mayRelease(id, effect));
   if (ids.length + released.length === 0) return undefined;
-  // A write that includes local keys stays here, because the decider has other local keys.
-  const isPassedWhole = named.length > 1 && effect === "writes";
-  return isPassedWhole && named.some((id) => keyspace.isLocal(id))
-    ? undefined
-    : { ids, released, effect };
+  if (named.length === 1 || isSplit(command, effect)) return { ids, synced: released, effect };
+  // A decider has other local keys than this node.
+  const passed = named.some((id) => keyspace.isLocal(id)) ? [] : ids.slice(0, 1);
+  return { ids: passed, synced: [...ids.slice(passed.length), ...released], effect };
+}
+
+/** Keys have different deciders. Any other command with several runs whole at that of the first. */
+function isSplit(command: Call["command"], effect: Effect): boolean {
+  return command.lastKey < 0 && (effect === "deletes" || effect === "reads");
 }
 
 export function runRouted(connection: Caller, call: Call, route: Route): Outcome {
   const { exclusive } = connection.keyspace;
-  return exclusive.releasing(route.released, () => runDecided(connection, call, route));
+  return exclusive.syncedWith(route.synced, () => runDecided(connection, call, route));
 }
 
-/** Keys have different deciders, so a write to several runs at that of the first. */
 function runDecided(connection: Caller, call: Call, { ids, effect }: Route): Outcome {
   const { command, args } = call;
   const [id] = ids;
   const runHere = (): Outcome => call.run(args);
   if (id === undefined) return runHere();
-  const hasSeveral = command.lastKey < 0 && args.length > 2;
-  if (hasSeveral && effect === "deletes") return deleteEach(connection, call, new Set(ids));
-  if (hasSeveral && effect === "reads") {
-    return connection.keyspace.exclusive.syncWithDeciders(ids)?.then(runHere) ?? runHere();
-  }
-  return forward(connection, { id, effect }, call);
+  if (!isSplit(command, effect) || args.length === 2)
+    return forward(connection, { id, effect }, call);
+  if (effect === "deletes") return deleteEach(connection, call, new Set(ids));
+  return connection.keyspace.exclusive.syncWithDeciders(ids)?.then(runHere) ?? runHere();
 }
 
 /** The undecided keys are deleted first, since a lock among the decided ones may guard them. */
@@ -142,7 +163,9 @@ export function routeOfTransaction(connection: Caller, content: Content): Target
 function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Target | undefined {
   const { exclusive } = keyspace;
   const effects = calls.map(({ command, args }) => effectOf(command, args));
-  const firstRead = effects.indexOf("reads");
+  const firstRead = calls.findIndex(
+    ({ command }, at) => effects[at] === "reads" || ALSO_READING.has(command.name),
+  );
   const isTaking = firstRead >= 0 && effects.includes("deletes", firstRead);
   const isClaim =
     watched.length === 1 || (ids.length === 1 && (isTaking || effects.includes("claims")));
@@ -153,8 +176,16 @@ function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Targe
   return id === undefined ? undefined : { id, effect: "writes" };
 }
 
-/** The keys that a local transaction deletes and that may be locks. */
-export function releasedBy({ keyspace }: Caller, { calls, ids }: Content): KeyId[] {
-  const deletes = calls.some(({ command, args }) => effectOf(command, args) === "deletes");
-  return deletes ? ids.filter((id) => keyspace.exclusive.mayRelease(id, "deletes")) : [];
+/** The keys of a transaction, apart from its target, that are listed or may be locks that it frees. */
+export function syncedBy({ keyspace }: Caller, { calls, ids }: Content, target?: Target): KeyId[] {
+  const { exclusive } = keyspace;
+  const mayDelete = calls.some(({ command, args }) => {
+    const effect = effectOf(command, args);
+    return effect === "deletes" || effect === "claims";
+  });
+  const effect = mayDelete ? "deletes" : "writes";
+  return ids.filter(
+    (id) =>
+      id !== target?.id && (exclusive.isDecided(id, effect) || exclusive.mayRelease(id, effect)),
+  );
 }

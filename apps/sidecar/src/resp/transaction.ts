@@ -8,7 +8,13 @@ import { type KeyId, keyIdOf } from "../keyspace/key.js";
 import { sharedStateOf, Watch } from "../keyspace/watches.js";
 import { type Steps, takeOver } from "../slices.js";
 import { databaseOf, keyIdsOf } from "./command-keys.js";
-import { type Call, type Caller, forwardTransaction, type Origin } from "./forwarding.js";
+import {
+  type Call,
+  type Caller,
+  forwardTransaction,
+  type Origin,
+  type Target,
+} from "./forwarding.js";
 import {
   array,
   type Deferred,
@@ -20,7 +26,7 @@ import {
   type Reply,
   simple,
 } from "../reply.js";
-import { releasedBy, routeOfTransaction } from "./routing.js";
+import { routeOfTransaction, syncedBy } from "./routing.js";
 
 /** The estimated memory of an argument, a watched key or a reply, beside its bytes. */
 const ITEM_BYTES = 128;
@@ -133,15 +139,20 @@ export class Transaction {
   execute(): Outcome {
     if (this.#isAborted) return this.executeHere();
     const connection = this.#connection;
-    const calls = this.queued;
-    const watched = this.#watch.sharedStates;
-    const content = { calls, ids: [...this.#ids], watched: [...watched.keys()] };
-    const runHere = (): Outcome => this.executeHere();
-    const route = routeOfTransaction(connection, content);
-    if (!route)
-      return connection.keyspace.exclusive.releasing(releasedBy(connection, content), runHere);
-    if (this.#hasChanged(route.id)) return runHere();
-    const outcome = forwardTransaction(connection, route, { calls, watched, runHere });
+    const watched = [...this.#watch.sharedStates.keys()];
+    const content = { calls: this.queued, ids: [...this.#ids], watched };
+    const target = routeOfTransaction(connection, content);
+    return connection.keyspace.exclusive.syncedWith(syncedBy(connection, content, target), () =>
+      target && !this.#hasChanged(target.id) ? this.#executeAt(target) : this.executeHere(),
+    );
+  }
+
+  #executeAt(target: Target): Outcome {
+    const outcome = forwardTransaction(this.#connection, target, {
+      calls: this.queued,
+      watched: this.#watch.sharedStates,
+      runHere: () => this.executeHere(),
+    });
     if (outcome instanceof Promise) return outcome.finally(() => this.end());
     this.end();
     return outcome;
