@@ -148,6 +148,7 @@ for (const [name, start, skipped] of [
         expect(await send(`DEL ${a} plain ${b} ${a} ${own}`)).toBe(4);
         await send(`WATCH ${a}; MULTI; SELECT 1; SET plain ${round}; EXEC`);
         expect(await send("GET plain")).toBe(`${round}`);
+        await expect(send(`EVALSHA ${"0".repeat(40)} 3 ${a}`)).rejects.toThrow("Number of keys");
       }
     });
 

@@ -34,7 +34,8 @@ export function databaseOf(
 function keyNamesOf(command: KeyPositions, args: readonly Buffer[]): Buffer[] {
   const { name, firstKey, lastKey, step } = command;
   if (name.startsWith("eval")) {
-    const names = args.slice(3, 3 + Number(parseInteger(args[2]) ?? 0));
+    const end = 3 + Number(parseInteger(args[2]) ?? 0);
+    const names = end > 3 && end <= args.length ? args.slice(3, end) : [];
     return names.filter((each) => !refusalOfName(each));
   }
   if (firstKey === 0) return [];
