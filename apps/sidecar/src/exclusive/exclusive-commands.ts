@@ -190,9 +190,9 @@ export class ExclusiveCommands {
   }
 
   /**
-   * Runs a write away from the deciders of these keys. They first get all that the client has
-   * written, through whichever node, and the reply waits until they have this write too. A lock is
-   * deleted in this way, and not at its decider, so that a logout does not fail with a decider (P3).
+   * Runs a write away from the deciders of these keys. The deciders first get everything that the
+   * client has written on any node, and the reply waits until they have this write too. DEL releases
+   * a lock in this way, so that a logout does not fail if a decider is down (P3).
    */
   syncedWith<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
     if (ids.length === 0) return run();

@@ -17,10 +17,12 @@ const FILL_MIN = 0.95;
 const BRIEF_BYTES_MAX: Bytes = 256;
 const BRIEF_MS_MAX: Millis = 300_000;
 
-/** PHP's lock lasts for `max_execution_time`. Only its name tells it from a visitor's empty session. */
+/** PHP's lock lasts for `max_execution_time`. Only its name tells it from an empty session. */
 const LOCK_NAME = /lock/i;
 
-/** How long after a session was read or deleted its successor may come, and for how many. */
+/**
+ * How long after a session was read or deleted its successor may come, and how many are awaited.
+ */
 const AWAITED_MS: Millis = 60_000;
 const AWAITED_MAX = 1_024;
 

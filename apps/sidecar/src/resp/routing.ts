@@ -32,7 +32,7 @@ function effectOf({ name, flags }: Call["command"], args: Call["args"]): Effect 
     case "eval_ro":
     case "evalsha":
     case "evalsha_ro":
-      // Nothing tells what a script does, so one with several keys may delete them.
+      // A script with several keys is not exclusive, but it may release a lock.
       return String(args[2]) === "1" ? "claims" : "deletes";
     case "del":
     case "unlink":
@@ -86,12 +86,15 @@ export function routeOf(
   const released = named.filter((id) => keyspace.exclusive.mayRelease(id, effect));
   if (ids.length + released.length === 0) return undefined;
   if (named.length === 1 || isSplit(command, effect)) return { ids, synced: released, effect };
-  // A decider has other local keys than this node.
+  // A write that includes local keys stays here, because the decider has other local keys.
   const passed = named.some((id) => keyspace.isLocal(id)) ? [] : ids.slice(0, 1);
   return { ids: passed, synced: [...ids.slice(passed.length), ...released], effect };
 }
 
-/** Keys have different deciders. Any other command with several runs whole at that of the first. */
+/**
+ * Whether each key of a command is handled with its own decider. Any other command with several keys
+ * runs whole at the decider of its first listed key.
+ */
 function isSplit(command: Call["command"], effect: Effect): boolean {
   return command.lastKey < 0 && (effect === "deletes" || effect === "reads");
 }
@@ -176,7 +179,7 @@ function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Targe
   return id === undefined ? undefined : { id, effect: "writes" };
 }
 
-/** The keys of a transaction, apart from its target, that are listed or may be locks that it frees. */
+/** A transaction's keys that are listed or may be locks that it releases, apart from its target. */
 export function syncedBy({ keyspace }: Caller, { calls, ids }: Content, target?: Target): KeyId[] {
   const { exclusive } = keyspace;
   const mayDelete = calls.some(({ command, args }) => {
