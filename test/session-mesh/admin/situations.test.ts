@@ -79,6 +79,18 @@ const SITUATIONS: readonly Situation[] = [
     status: /Set the same `secret` on both/,
   },
   {
+    name: "it returns with another secret after it was given up",
+    id: "node-refused",
+    node: "c",
+    begin: async () => {
+      await cluster.kill("c").then(untilGivenUp);
+      await cluster.start("c", { secret: "ffeeddccbbaa99887766554433221100" });
+    },
+    end: restart,
+    logged: "proof",
+    status: /^a refused c at(?![^]*forget)/,
+  },
+  {
     name: "a disk is full",
     id: "storage-failing",
     node: "c",

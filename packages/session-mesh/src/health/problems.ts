@@ -8,7 +8,7 @@ import { size } from "../messages/amounts.js";
 import { duration, type Finding, finding } from "../messages/finding.js";
 import type { NodeState } from "./node-state.js";
 import type { Condition } from "./peer-conditions.js";
-import { linkProblems, seedProblems } from "./peer-problems.js";
+import { awayNodes, linkProblems, seedProblems } from "./peer-problems.js";
 import type { Symptom } from "./symptoms.js";
 
 /** A limit is reported above this share, and until it has fallen below the second. */
@@ -97,13 +97,15 @@ function ailmentProblems({ health: { node }, ailments, condition, place }: NodeS
 }
 
 /** If a node has no peer at all, it is the one at fault, since the others agree with each other. */
-function refusalProblems({ health, refusals, machines }: NodeState): Finding[] {
+function refusalProblems(state: NodeState): Finding[] {
+  const { health, refusals, machines } = state;
   const hasPeer = health.members.some(({ isLinked }) => isLinked);
   return refusals.map(({ address, code, detail, byPeer }) => {
     const name =
       health.members.findLast((member) => !member.isSelf && member.address === address)?.node ??
       health.seeds.find((seed) => seed.address === address)?.node ??
-      machines.findLast((machine) => machine.address === address)?.node;
+      machines.findLast((machine) => machine.address === address)?.node ??
+      awayMachineAt(state, address);
     const subject = name ?? address;
     const peer = name === undefined ? address || "a peer" : `${name} at ${address}`;
     return finding(
@@ -112,6 +114,14 @@ function refusalProblems({ health, refusals, machines }: NodeState): Finding[] {
       { peer, code, detail, remedy: REFUSAL_REMEDIES[code] },
     );
   });
+}
+
+/** A machine that was given up is not dialled, so a refusal knows only the host that it calls from. */
+function awayMachineAt(state: NodeState, host: string): string | undefined {
+  const [machine, other] = awayNodes(state).filter(
+    ({ isMachine, address }) => isMachine && address.replace(/[[\]]/g, "").includes(`//${host}:`),
+  );
+  return other ? undefined : machine?.node;
 }
 
 /** A node that differs from several peers, and agrees with none, is the one at fault. */
