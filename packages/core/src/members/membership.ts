@@ -691,7 +691,7 @@ export class Membership {
 
   /** Ages members, spreads news and dials. Returns the members that are now forgotten. */
   tick(): { peer: NodeId; writer: WriterId | undefined }[] {
-    const { goneAfterMs } = this.#context.limits;
+    const { goneAfterMs, suspicionMs } = this.#context.limits;
     const nowMs = this.#context.elapsedMs();
     const forgotten = [];
     for (const member of this.roster.members()) {
@@ -703,6 +703,9 @@ export class Membership {
         this.roster.forget(node);
         forgotten.push({ peer: node, writer: this.#linkedWriters.get(node) });
         this.#linkedWriters.delete(node);
+      } else if (member.fact.state === "left" && nowMs - member.sinceMs >= suspicionMs) {
+        // Its close may have been lost, and reads would wait for its answers.
+        if (member.link !== undefined) this.#context.closeLink(member.link, "its node has left");
       }
     }
     this.#dissemination.tick();

@@ -173,6 +173,13 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status: "found" });
   });
 
+  test("closes the link of a member that has left, even if its close was lost", () => {
+    const node = trio({ suspectFloorMs: 60_000 });
+    node.hear("b", { type: "members", members: [factOf("c", { state: "left" })] });
+    node.pass(DEFAULT_LIMITS.suspicionMs + 500);
+    expect(new Set(node.closed)).toEqual(new Set([node.links.get("c")]));
+  });
+
   test("ends as absent at once on a node without seeds", () => {
     expect(pull(new TestNode())()).toMatchObject({ status: "absent" });
   });
