@@ -94,6 +94,7 @@ async function measure(
     for (const start of starts) sides.push(await start(site));
     // Lets V8 compile the code that is measured.
     for (const workload of workloads) await processorMicros(sides, workload, 1);
+    await pause(SETTLE_MS);
     const roundTripMs = await network.calibrate(own(await startPlainRedis()).port);
     console.warn(`the network adds ${roundTripMs.toFixed(2)} ms to a round trip`);
     const results: Result[] = [];

@@ -10,7 +10,8 @@ const PING: Request = { text: "PING\r\n", reply: /^\+PONG\r\n$/ };
 /** The relays that stand for the network. Closing them leaves loopback. */
 export class Network {
   readonly #relays: Child[] = [];
-  #holdMs = ROUND_TRIP_MS / 2;
+  /** Until `calibrate`, the relays add only their own time. */
+  #holdMs = 0;
 
   /** A port that leads to `port` over the network. */
   async to(port: number): Promise<number> {

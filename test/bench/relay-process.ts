@@ -5,13 +5,11 @@
 import { connect, createServer, type Socket } from "node:net";
 
 const target = Number(process.argv[2]);
-const neverSet = new Int32Array(new SharedArrayBuffer(4));
 const held: { dueMs: number; to: Socket; chunk: Buffer }[] = [];
 let holdMs = 0;
 
-/** Node's timers have whole milliseconds, so this blocks until the next chunk is due. */
+/** Node's timers have whole milliseconds, and waking from a sleep is inexact, so this polls. */
 function pass(): void {
-  Atomics.wait(neverSet, 0, 0, Math.max(0, held[0]!.dueMs - performance.now()));
   while (held[0] && held[0].dueMs <= performance.now()) {
     const { to, chunk } = held.shift()!;
     to.write(chunk);

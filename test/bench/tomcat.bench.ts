@@ -17,7 +17,8 @@ import { compareLoads, type Load, type Result } from "./result.js";
 import { AS_INIT, PASSWORD, startPair, type Store, WITHOUT_STORAGE } from "./set-ups.js";
 import { TomcatLoad, type Traffic } from "./tomcat-load.js";
 
-const WARM_UP_S = 15;
+/** Six JVMs share the cores, and each has to compile its code first. */
+const WARM_UP_S = 40;
 const DURATION_S = 2;
 const ROUNDS = 3;
 /** So few users return within a second, which is the best case for leases. */
