@@ -215,7 +215,7 @@ export class Pusher {
     if (fromSeq < headSeq) {
       this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
       const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
-      const method = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
+      const method = fromSeq < floorSeq ? "audit" : fromSeq < deltasFromSeq ? "states" : "deltas";
       this.#context.emit({ type: "catch-up-started", peer, fromSeq, toSeq: headSeq, rung: method });
     }
     this.flush(peer);
