@@ -442,6 +442,11 @@ describe("a pusher", () => {
 
   test.each([300, 1e6])("P9: leaves a long log of %i bytes to a new peer's bulk join", (bytes) => {
     const [a, b] = pair({ changeLogBytesMax: bytes });
+    // For a member that is away, the log keeps its deltas.
+    connect(a, b);
+    settle([a, b]);
+    a.lose("b");
+    b.lose("a");
     for (let i = 0; i < 1_200; i++) a.write(i);
     connect(a, b);
     expect(itemsOf(settle([a, b])).length).toBeLessThan(100);
