@@ -48,6 +48,7 @@ const EXEMPT = [
   '"malformed update',
   '"not an address',
   '"its file was deleted',
+  '"its journal was deleted',
   '"its journal had to be read',
   '"the thread that writes',
 ];
