@@ -254,7 +254,7 @@ const memcached = object({
     .meta(notes("allow connections from other machines; any client can read all items")),
   valueBytesMax: count(1_024)
     .default(1_048_576)
-    .meta(notes("largest value; a larger one is refused, and the old one stays")),
+    .meta(notes("largest value; a larger one is refused")),
   clientsMax: redis.shape.clientsMax,
   replyBacklogBytesMax: redis.shape.replyBacklogBytesMax,
   repliesWaitingMax: redis.shape.repliesWaitingMax,
