@@ -48,7 +48,8 @@ test("two nodes replicate and stop when any one call into ws fails", async () =>
     await using first = await start();
     await using second = await start({ seeds: [first.address] });
     const session = first.sessions.create();
-    session.value["large"] = "x".repeat(40_000);
+    // More than a connection reads in one turn, so that it is paused.
+    session.value["large"] = "x".repeat(200_000);
     await session.commit();
     await vi.waitFor(() => expect(second.sessions.open(session.id).status).toBe("found"), 30_000);
     const stranger = new WebSocket(first.address).on("error", () => {});
