@@ -54,7 +54,9 @@ export function failures(cluster: () => Cluster): void {
       const { factory } = cluster();
       const port = await freePort();
       const sidecar = await startAt(port);
-      const tomcat = await factory.startFast(port);
+      const valve =
+        '<Valve className="org.apache.catalina.authenticator.NonLoginAuthenticator" cache="false"/>';
+      const tomcat = await factory.startFast(port, {}, valve);
       const user = new Browser();
       await user.get(tomcat, "set?name=x&value=1");
       await sidecar.stop();

@@ -130,8 +130,8 @@ export class TomcatFactory {
   }
 
   /** Starts one for measuring, its sidecar at `port`. */
-  startFast(port: number, manager: ManagerOptions = {}): Promise<Tomcat> {
-    const context = contextOf(port, manager);
+  startFast(port: number, manager: ManagerOptions = {}, valves = ""): Promise<Tomcat> {
+    const context = contextOf(port, manager, valves);
     return this.#start(1, { context, java: FAST, describe: withoutLogins });
   }
 
@@ -264,10 +264,10 @@ function tomcatOf(program: Program, port: number): Tomcat {
 }
 
 /** The three lines that switch it on. */
-function contextOf(port: number, manager: ManagerOptions): string {
+function contextOf(port: number, manager: ManagerOptions, valves = ""): string {
   const attributes = { port, allow: "shop", ...manager };
   const text = Object.entries(attributes).map(([name, value]) => `${name}="${value}"`);
   return `<Context>
-  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>
+  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>${valves}
 </Context>`;
 }
