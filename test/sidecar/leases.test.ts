@@ -31,6 +31,9 @@ async function start(ttlMs = 1_800_000) {
   const there = (line: string) => clients[1].call(...line.split(" "));
   await vi.waitUntil(() => near.mesh.readiness().ready && far.mesh.readiness().ready, 10_000);
   await watch();
+  // A lease ends with the step of the idle time, so the last seconds of a step would shorten it.
+  const stepMs = ttlMs / 20;
+  await vi.waitUntil(() => Date.now() % stepMs < stepMs * 0.97, 10_000);
   const version = (await here(`MESH.SAVE s ${ttlMs} create SET 1 a 1`))[6];
   const lease = async (command = "MESH.LOAD s", numbers = "7 0") =>
     (await here(`${command} LEASE ${port} ${numbers}`))[7];
