@@ -2,7 +2,7 @@
  * Decides which new keys may use the reserve of a full node (P14). The reserve is for users who
  * already have a session.
  *
- * The Redis protocol does not say whom a key serves, and PHP even connects again to change an id.
+ * The Redis protocol does not say which user a key belongs to, and PHP reconnects to change an id.
  * So the decision rests on the node's recent reads and deletions. A wrong guess only lets a new
  * visitor in.
  */
