@@ -360,19 +360,20 @@ export class LocalSessions {
     const session = known ?? this.#create(id, birth ?? {});
     if (change.base instanceof PackedBase) change.base.lendTo(session);
     const plan = this.#reuse.plan(session, wanted, !known, nowMs);
+    // The commit can write the session's record, so its numbers are set first.
+    session.pushedSeq = this.#pusher.log.headSeq + 1;
+    session.firstSeq ||= session.pushedSeq;
+    const isOpened = session.isHot || plan.operations.length > 0;
     const item = table.commit(session, {
       operations: plan.operations,
       removalsMax: limits.listRemovalsMax,
       counterWriter: plan.counterWriter,
       idleMs: plan.idleMs,
-      fields: this.#withForgottenNames(session, plan.fields, nowMs),
+      fields: isOpened ? this.#withForgottenNames(session, plan.fields, nowMs) : plan.fields,
       nowMs,
       stamp: plan.stamp,
     });
-    // Set before the push, which can send at once and checks the change against this number.
-    if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
-    session.pushedSeq = this.#push(item);
-    return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
+    return { status: "committed", seq: this.#push(item), rev: item.commit?.rev ?? 0 };
   }
 
   tick(): void {

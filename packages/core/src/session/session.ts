@@ -519,7 +519,10 @@ export class Session extends SessionDocument {
     const rev = versionOf(this.revisions, stamp.writer) + 1;
     const { operations, counterWriter, removalsMax } = change;
     const wasEmpty = this.stateVector.length === 0;
-    const update = this.open().commit(operations, stamp, rev, counterWriter, removalsMax);
+    const update =
+      operations.length > 0
+        ? this.open().commit(operations, stamp, rev, counterWriter, removalsMax)
+        : undefined;
     if (update && wasEmpty && update.length <= HOT_ADDED_BYTES) this.#packFirstCommit(update);
     else if (update) this.#documentChanged(update.length);
     // The next commit must be above this one even if it left no entry.

@@ -4,7 +4,7 @@ import { hexOf } from "./digests.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { DIRTY_SESSIONS_MAX } from "./table.js";
 
-const S = sessionId(1);
+const [S, OTHER] = [sessionId(1), sessionId(2)];
 
 test("the table computes one digest for many writes, on the writer and on its peer", () => {
   const nodes = [new TableNode(11), new TableNode(22)] as const;
@@ -91,8 +91,10 @@ test("the table packs a peer's new sessions later, unless they come in a burst",
 test("P1: the table refuses an outdated session object, which would lose a peer's write", () => {
   const [writer, peer] = [new TableNode(11), new TableNode(22)];
   peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
+  peer.integrate(writer.write(OTHER, (value) => (value["n"] = 1)));
   peer.table.currentSums();
   const outdated = peer.table.get(S);
+  peer.table.get(OTHER);
   peer.integrate(writer.write(S, (value) => (value["n"] = 2)));
   expect(() => outdated && peer.table.use(outdated)).toThrow("outdated object");
 });

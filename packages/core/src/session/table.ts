@@ -148,6 +148,8 @@ export class SessionTable {
   /** The sessions that are hot, dirty, or unfit for a record. */
   readonly #objects = new Map<SessionId, Session>();
   readonly #dirty = new Set<Session>();
+  /** The session last read from its record or written to it. A request looks it up several times. */
+  #lastCold: Session | undefined;
   /** The ends of the list of hot sessions, in order of use. */
   #oldest: Session | undefined;
   #newest: Session | undefined;
@@ -198,12 +200,14 @@ export class SessionTable {
     return this.#objects.has(id) || this.#records.has(id);
   }
 
-  /** Do not keep the result beyond the current input: a record gives each caller a new object. */
+  /** Do not keep the result beyond the current input: a record can give each caller a new object. */
   get(id: SessionId): Session | undefined {
     const session = this.#objects.get(id);
     if (session) return session;
+    const last = this.#lastCold;
+    if (last?.id === id && last.isRecorded && !last.isHot) return last;
     const record = this.#records.get(id);
-    return record && Session.fromRecord(id, record, this.digester);
+    return record && (this.#lastCold = Session.fromRecord(id, record, this.digester));
   }
 
   tombstone(id: SessionId): Tombstone | undefined {
@@ -236,9 +240,10 @@ export class SessionTable {
     return session;
   }
 
-  /** Commits a local change and returns the delta to push. */
+  /** Commits a local change and returns the delta to push. Only operations open the document. */
   commit(session: Session, change: LocalChange): DeltaItem {
-    const item = this.use(session).write(change);
+    if (session.isHot || change.operations.length > 0) this.use(session);
+    const item = session.write(change);
     this.#changed(session, item);
     const event = {
       type: "session-committed",
@@ -605,6 +610,7 @@ export class SessionTable {
     if (isInHotList(session)) this.#delist(session);
     this.#dirty.delete(session);
     this.#objects.delete(session.id);
+    this.#lastCold = undefined;
     this.#records.remove(session.id);
     this.#tally(session, -1);
     this.#sums.change(session.id, session.summedDigest, undefined);
@@ -706,6 +712,7 @@ export class SessionTable {
   #release(session: Session): void {
     this.#assertOnlyObject(session);
     this.#objects.delete(session.id);
+    this.#lastCold = session;
   }
 
   /** Two objects for one session would lose each other's writes. */
