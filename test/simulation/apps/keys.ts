@@ -196,7 +196,8 @@ export class KeysRun {
 
   #delete(run: NodeRun, history: History, key: Key): void {
     this.#simulator.note(run.machine, `deletes ${history.name}`);
-    history.deletions.push({ ...this.#commandOn(run), foundKey: key.remove() });
+    history.deletions.push({ ...this.#commandOn(run), foundKey: key.type !== "none" });
+    key.remove();
   }
 
   #commandOn(run: NodeRun): Command {

@@ -6,7 +6,13 @@
  * is dropped (M9). And a key moves on to a new session in each window of time (instances.ts).
  */
 import type { Mesh, Millis, SessionId } from "session-mesh";
-import type { LocalCommit, Operation, SessionLookup, SessionRecords } from "session-mesh/records";
+import type {
+  LocalCommit,
+  Operation,
+  SessionLookup,
+  SessionRecords,
+  View,
+} from "session-mesh/records";
 import type { BlobFormat } from "./blobs/blob.js";
 import type { Readings } from "./blobs/readings.js";
 import type { Eviction } from "./eviction.js";
@@ -75,9 +81,14 @@ export interface Validity {
 /**
  * How a key is read. `key` is for Redis commands. `session` is for MESH.* commands: it accepts an
  * expired copy, waits for no reservation, and needs no generations because its ids are not reused.
- * `glance` reads no content.
  */
-export type Mode = "key" | "session" | "glance";
+export type Mode = "key" | "session";
+
+/** The document of a copy, and its value if the key is live. */
+interface Shown {
+  readonly root: View | undefined;
+  readonly content: RecordContent | undefined;
+}
 
 /**
  * The session of one key during one command.
@@ -95,7 +106,7 @@ export class KeySession {
   #instance!: Instance;
   #lastRecord: Copy | undefined;
   #lastCopy: Copy | undefined;
-  #lastContent: RecordContent | undefined;
+  #lastShown: Shown | undefined;
   #wasLive = false;
   #isRevived = false;
   #isMissTrusted = false;
@@ -160,8 +171,27 @@ export class KeySession {
   }
 
   protected get content(): RecordContent | undefined {
-    if (this.#isOutdated) this.#refresh();
-    return this.#lastContent;
+    return this.#shown.content;
+  }
+
+  /** What the document of `copy` shows, expired or not. */
+  protected get root(): View | undefined {
+    return this.#shown.root;
+  }
+
+  /** A Redis key without fields does not exist. An app server's session does. */
+  protected get exists(): boolean {
+    return this.#mode === "key" ? this.content !== undefined : this.isLive;
+  }
+
+  /** Opens the document, which stays packed for commands that need only the envelope. */
+  get #shown(): Shown {
+    const { copy } = this;
+    if (this.#lastShown) return this.#lastShown;
+    const opened = copy && this.keys.records.get(this.session);
+    const root = opened?.status === "held" ? opened.root : undefined;
+    const content = this.#wasLive ? RecordContent.of(root) : undefined;
+    return (this.#lastShown = { root, content });
   }
 
   /** Whether any instance that could still be live was destroyed or deleted. */
@@ -207,7 +237,7 @@ export class KeySession {
   }
 
   #refresh(): void {
-    const copy = this.keys.records.get(this.session);
+    const copy = this.keys.records.get(this.session, "envelope");
     this.#take(copy.status === "held" ? copy : undefined);
   }
 
@@ -217,7 +247,7 @@ export class KeySession {
     this.#isOutdated = false;
     this.#lastCopy = copy;
     this.#wasLive = copy !== undefined && (this.#isRevived || this.keys.isLive(copy, this.nowMs));
-    this.#lastContent = this.#wasLive ? RecordContent.of(copy?.root) : undefined;
+    this.#lastShown = undefined;
   }
 
   /** The current instance of each window. */
@@ -240,7 +270,7 @@ export class KeySession {
     const { isolation, records } = this.keys;
     if (this.#mode === "session") isolation.finishUsersOf(session);
     isolation.noteUse(session);
-    return records.get(session, this.#mode === "glance" ? "envelope" : "content");
+    return records.get(session, "envelope");
   }
 
   /**

@@ -83,8 +83,8 @@ export interface Key {
   add(by: bigint, from: bigint, field?: string): void;
   /** Changes the key's expiry. */
   expire(expiry: Expiry): void;
-  /** Removes the key, and returns whether it existed. */
-  remove(): boolean;
+  /** Removes the key, if it exists. */
+  remove(): void;
 }
 
 /** A write that was refused: nothing was changed. `reply` is what its client is told. */

@@ -228,7 +228,7 @@ export class Keyspace {
   prefetch(db: number, name: Buffer): void {
     const id = keyIdOf(db, name);
     // The command itself reports a failure.
-    this.#pullIfMissing(id, this.#keys.glance(id))?.catch(() => {});
+    this.#pullIfMissing(id, this.#keys.key(id, this.nowMs()))?.catch(() => {});
   }
 
   /** Runs a command on a few keys, all of them at once. */
@@ -371,7 +371,7 @@ export class Keyspace {
     for (const id of wanted) {
       ids.push(id);
       distinct.add(id);
-      const key = asking.has(id) ? undefined : this.#keys.glance(id);
+      const key = asking.has(id) ? undefined : this.#keys.key(id, this.nowMs());
       if (this.#trustsMiss(key, access)) settled.add(id);
       const pulling = this.#pullIfMissing(id, key);
       if (pulling) {

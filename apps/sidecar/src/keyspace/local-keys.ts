@@ -199,9 +199,7 @@ class LocalKey implements Key {
     value.endMs = expiry === "never" ? undefined : expiry.atMs;
   }
 
-  remove(): boolean {
-    const wasThere = this.#value !== undefined;
+  remove(): void {
     this.#keys.delete(this.#id);
-    return wasThere;
   }
 }

@@ -44,7 +44,7 @@ export class MeshKey extends KeySession implements Key {
   }
 
   get expiresAtMs(): Millis | undefined {
-    return this.content && this.copy && this.copy.exactEndMs;
+    return this.exists ? this.copy?.exactEndMs : undefined;
   }
 
   get remainingMs(): Millis | undefined {
@@ -61,7 +61,7 @@ export class MeshKey extends KeySession implements Key {
   }
 
   get lastWrite(): string {
-    const latest = this.copy?.root?.latest;
+    const latest = this.root?.latest;
     return latest ? `${latest.hlc} ${latest.writer} ${latest.index}` : "";
   }
 
@@ -95,7 +95,7 @@ export class MeshKey extends KeySession implements Key {
     const operations =
       split ??
       setBytesOperations(
-        this.hidesExpired ? undefined : this.copy?.root,
+        this.hidesExpired ? undefined : this.root,
         new Uint8Array(bytes),
         tag ? undefined : this.content?.bytes,
       );
@@ -124,7 +124,7 @@ export class MeshKey extends KeySession implements Key {
 
   checkSpace(fields: Iterable<Field>, place: "beside" | "instead" = "beside"): void {
     const content = place === "beside" ? this.content : undefined;
-    const root = content && this.copy?.root;
+    const root = content && this.root;
     let growth = 0;
     for (const [name, bytes] of fields) {
       growth += bytes.length - (content?.field(name)?.length ?? -name.length - FIELD_BYTES);
@@ -142,7 +142,7 @@ export class MeshKey extends KeySession implements Key {
   /** Sets and deletes hash fields in one commit. Returns whether any changed. */
   change(fields: ReadonlyMap<string, Uint8Array | undefined>, expiry: Expiry): boolean {
     const operations = this.#clearExpired();
-    const root = this.content ? this.copy?.root : undefined;
+    const root = this.content ? this.root : undefined;
     let growth = 0;
     let isChanged = false;
     for (const [name, bytes] of fields) {
@@ -164,7 +164,7 @@ export class MeshKey extends KeySession implements Key {
   }
 
   add(by: bigint, from: bigint, field?: string): void {
-    const root = this.content ? this.copy?.root : undefined;
+    const root = this.content ? this.root : undefined;
     const added = addOperations(root, by, field);
     const result = new Uint8Array(Buffer.from((from + by).toString(), "latin1"));
     const set = (): Operation[] =>
@@ -180,17 +180,15 @@ export class MeshKey extends KeySession implements Key {
   }
 
   expire(expiry: Expiry): void {
-    if (!this.content) return;
+    if (!this.exists) return;
     // A client that only renews the key is done with what it has read.
     if (this.#reader) this.keys.readings.used(this.#reader);
     this.commit([], expiry);
   }
 
-  remove(): boolean {
-    const wasThere = this.content !== undefined;
+  remove(): void {
     this.#noteDeletion();
     this.deleteKey();
-    return wasThere;
   }
 
   override logOut(how: { regenerated: boolean; isSettled: boolean }): void {
@@ -223,7 +221,7 @@ export class MeshKey extends KeySession implements Key {
   // Operations
 
   #clearExpired(): Operation[] {
-    return this.content || this.hidesExpired ? [] : emptyOperations(this.copy?.root);
+    return this.content || this.hidesExpired ? [] : emptyOperations(this.root);
   }
 
   /** The operations that write a blob field by field. Undefined if it is stored whole. */
@@ -234,7 +232,7 @@ export class MeshKey extends KeySession implements Key {
     const reader = this.#reader;
     const base = reader && this.keys.readings.takeBase(reader, this.content?.blob && fields);
     if (!fields) return undefined;
-    const root = this.content ? this.copy?.root : undefined;
+    const root = this.content ? this.root : undefined;
     return [...this.#clearExpired(), ...setBlobOperations(root, { format, fields, base })];
   }
 

@@ -107,12 +107,6 @@ export class MeshKeys implements SharedByKeys {
     return new MeshKey(this, entry, "key", clientId).read(nowMs);
   }
 
-  /** Like `key`, but only to find out whether the peers must be asked. Its document stays packed. */
-  glance(id: KeyId): MeshKey | undefined {
-    const entry = this.#entry(id);
-    return entry.isLocal ? undefined : new MeshKey(this, entry, "glance").read(this.nowMs());
-  }
-
   /** Reads a key that holds an app server's session. Such a key is never local. */
   sessionKey(id: KeyId): MeshKey {
     return new MeshKey(this, this.#entry(id), "session").read(this.nowMs());

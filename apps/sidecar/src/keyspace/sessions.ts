@@ -270,7 +270,7 @@ export class Sessions {
     return this.#records.open(key.session, this.#readerOf(key, cookies));
   }
 
-  /** What the user's version cookies say about a session. The key has read its content already. */
+  /** What the user's version cookies say about a session. */
   #readerOf({ session, copy }: MeshKey, cookies: ReadonlyMap<string, string>): Reader {
     if (cookies.size === 0) return { depth: "envelope" };
     const versionCookies = this.#versionCookies(cookies);

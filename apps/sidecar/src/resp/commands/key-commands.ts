@@ -71,6 +71,12 @@ function counting(name: string, flags: readonly CommandFlag[], is: (key: Key) =>
 
 const isThere = (key: Key): boolean => key.type !== "none";
 
+function removeIfThere(key: Key): boolean {
+  const wasThere = isThere(key);
+  key.remove();
+  return wasThere;
+}
+
 /** Copies the value and the expiry of `source` to `target`. */
 function copyTo(target: Key, source: Key): void {
   const { bytes, expiresAtMs, nowMs } = source;
@@ -183,8 +189,8 @@ function memoryUsage(args: Args, context: CommandContext): Outcome {
 }
 
 export const keyCommands: readonly Command[] = [
-  counting("del", ["write"], (key) => key.remove()),
-  counting("unlink", ["write", "fast"], (key) => key.remove()),
+  counting("del", ["write"], removeIfThere),
+  counting("unlink", ["write", "fast"], removeIfThere),
   counting("exists", ["readonly", "fast"], isThere),
   counting("touch", ["readonly", "fast"], isThere),
   command("type", 2, {
