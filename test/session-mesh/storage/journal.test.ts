@@ -1,5 +1,5 @@
 /** The journal in a real directory: what a crash leaves, and what the next start makes of it. */
-import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MeshOptions, OpenStorage, SessionStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
@@ -86,6 +86,25 @@ test("a node whose journal is deleted stores its content as records, without a r
   expect(await mesh.close()).toMatchObject({ isStored: true });
   const { valueOf } = await start(dataDir);
   expect([valueOf(earlier.id), valueOf(later.id)]).toEqual([{ views: 1 }, { views: 1 }]);
+});
+
+test("a node notices that another file has taken the place of its journal", async () => {
+  const dataDir = tempFolder();
+  const { mesh, lines } = await start(dataDir, { limits: { persistRetryMs: 20 } });
+  const session = mesh.sessions.create();
+  await session.commit();
+  await until("an idle disk", () => mesh.status().storage.waiting === 0);
+  cpSync(journalIn(dataDir), `${journalIn(dataDir)}.copy`);
+  renameSync(`${journalIn(dataDir)}.copy`, journalIn(dataDir));
+  let views = 0;
+  await until("the node reports it", async () => {
+    session.value["views"] = ++views;
+    await session.commit();
+    return lines.join("\n").includes("its journal was deleted");
+  });
+  await until("an idle disk", () => mesh.status().storage.waiting === 0);
+  await mesh.close();
+  expect((await start(dataDir)).valueOf(session.id)).toEqual({ views });
 });
 
 test("a node reads the journal of a disk that it cannot write, and goes on when it can", async () => {

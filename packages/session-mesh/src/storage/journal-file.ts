@@ -8,7 +8,7 @@ export const JOURNAL_NAME = "sessions.journal";
 export interface JournalFile {
   /** Durably replaces what the journal has from `at` on. `isNew` discards an earlier file. */
   write(bytes: Uint8Array, at: number, isNew: boolean): void;
-  /** False if its file was deleted or unmounted. */
+  /** False if its file was deleted, replaced or unmounted. */
   isInPlace(): boolean;
   remove(): void;
   close(): void;
@@ -18,6 +18,9 @@ export interface JournalFile {
 export function journalFile(fs: typeof Fs, path: string, directory: string): JournalFile {
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;
+  // Comparing the inode after every append would cost a quarter of the append (bench: save).
+  const SAME_FILE_MS = 100;
+  let sameUntilMs = 0;
   let file: { readonly fd: number; readonly ino: number; size: number } | undefined;
   /** The offset from which the file has only zeros. It is unknown after a failed write. */
   let end: number | undefined;
@@ -65,7 +68,13 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
       put(file.fd, bytes, at);
       end = at + bytes.length;
     },
-    isInPlace: () => !file || fs.statSync(path, { throwIfNoEntry: false })?.ino === file.ino,
+    isInPlace() {
+      if (!file) return true;
+      if (performance.now() < sameUntilMs) return fs.existsSync(path);
+      if (fs.statSync(path, { throwIfNoEntry: false })?.ino !== file.ino) return false;
+      sameUntilMs = performance.now() + SAME_FILE_MS;
+      return true;
+    },
     remove() {
       close();
       fs.rmSync(path, { force: true });
