@@ -16,7 +16,7 @@ export function watchCrashes(mesh: Mesh, peersFile: string): void {
   const earlier = onDisk(() => readFileSync(file, "utf8").match(/\d+/g)) ?? [];
   const starts = [...earlier.slice(-CRASHES_MIN).map(Number), Date.now()];
   onDisk(() => writeFileSync(file, `${starts.join("\n")}\n`));
-  mesh.on("event", ({ type }) => {
+  mesh.watch(({ type }) => {
     if (type === "drain-started") onDisk(() => rmSync(file));
   });
   const startedAtMs = performance.now();

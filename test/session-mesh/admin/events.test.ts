@@ -131,3 +131,14 @@ describe("readers", () => {
     await ended;
   });
 });
+
+test("a listener gets digests beside an admin server whose stream has no reader", async () => {
+  const mesh = await startNode();
+  await startAdmin(mesh);
+  const digests: unknown[] = [];
+  mesh.on("event", (event) => event.type === "session-committed" && digests.push(event.digest));
+  const session = mesh.sessions.create();
+  session.value["views"] = 1;
+  await session.commit();
+  expect(digests).toEqual([{ a: expect.any(Number), b: expect.any(Number) }]);
+});

@@ -102,6 +102,8 @@ export class Mesh {
   readonly backups: Backups;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
+  /** The listeners of `watch`, each with whether it reads digests now. */
+  readonly #watchers = new Map<(event: Event) => void, () => boolean>();
   readonly #beginning: Event[] = [];
   readonly #runtime: SystemRuntime;
   readonly #users: Users | undefined;
@@ -137,7 +139,7 @@ export class Mesh {
           if (event.type === "restored") this.#stored.restored(event);
           this.#emit(event, atMs);
         },
-        wantsDigests: () => !this.#isStarted || this.#events.listenerCount("event") > 0,
+        wantsDigests: () => !this.#isStarted || this.#hasDigestReader(),
         readStored: (from, countMax) => this.#stored.read(from, countMax),
         loaded: (sessions) => this.#users?.restored(sessions),
         persist: (batch) => this.#stored.write(batch),
@@ -239,7 +241,22 @@ export class Mesh {
   /** Removes a listener that was added with {@link Mesh.on}. */
   off(name: "event", listener: (event: Event) => void): this {
     this.#events.off("event", listener);
+    this.#watchers.delete(listener);
     return this;
+  }
+
+  /**
+   * @internal Like `on`, but events may lack their `digest` unless `readsDigests` returns true. That
+   * saves 4 % of a write (bench: commands).
+   */
+  watch(listener: (event: Event) => void, readsDigests: () => boolean = () => false): void {
+    this.#watchers.set(listener, readsDigests);
+    this.on("event", listener);
+  }
+
+  #hasDigestReader(): boolean {
+    for (const readsDigests of this.#watchers.values()) if (readsDigests()) return true;
+    return this.#events.listenerCount("event") > this.#watchers.size;
   }
 
   /**

@@ -128,7 +128,7 @@ export class Admin {
       ["/lookup", (request, response) => this.#answerLookup(request, response)],
     ]);
     for (const event of mesh.beginning) this.#metrics.hear(event);
-    mesh.on("event", this.#hear);
+    mesh.watch(this.#hear, () => this.#streams.count > 0);
   }
 
   /** The registry of the node's metrics. Add your own with `new Counter({ registers: … })`. */
