@@ -1,6 +1,6 @@
-/** P10, P11: a rollback to the releases that know no journal, after a stop and after a crash. */
+/** P10, P11: the directory of a stop or a crash, in releases without a journal and with one. */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
@@ -15,6 +15,9 @@ for (const commit of ["f83ab2e0", "abab06c5"]) {
   const release = await buildRelease(commit);
   if (release) RELEASES.push([commit, release]);
 }
+
+/** Version 0.8, which was the first with a journal. */
+const journalling = await buildRelease("3cf16809");
 
 function checkpoint(...args: string[]) {
   const bin = join(ROOT, "packages/session-mesh/dist/command/bin.js");
@@ -81,6 +84,26 @@ describe.each(RELEASES)("release %s", (_, released) => {
     const now = await startNode({ storage: createLmdbStorage({ dataDir }) });
     expect(now.sessions.open(kept).status).toBe("destroyed");
   }, 60_000);
+});
+
+// A clone without history has no release to build.
+test.runIf(journalling)("a journal that version 0.8 has left opens completely", async () => {
+  const [running, dataDir] = [tempFolder(), tempFolder()];
+  const storage = journalling!.createLmdbStorage({ dataDir: running });
+  const old = await journalling!.createMesh({ storage, log: () => {} });
+  whenOver(() => old.close({ drain: false }));
+  const [kept, ended] = [old.sessions.create(), old.sessions.create()];
+  for (const views of [1, 2, 3]) {
+    kept.value["views"] = ended.value["views"] = views;
+    await Promise.all([kept.commit(), ended.commit()]);
+  }
+  await ended.destroy();
+  for (const file of ["sessions.mdb", "sessions.journal"]) {
+    cpSync(join(running, file), join(dataDir, file));
+  }
+  const { sessions } = await startNode({ storage: createLmdbStorage({ dataDir }) });
+  expect(sessions.open(kept.id)).toMatchObject({ session: { value: { views: 3 } } });
+  expect(sessions.open(ended.id).status).toBe("destroyed");
 });
 
 test("`session-mesh checkpoint` refuses a wrong or busy directory, and reports damage", async () => {

@@ -21,6 +21,7 @@ for (const commit of [
   "3a8ac36",
   "f83ab2e0",
   "abab06c5",
+  "3cf16809",
 ]) {
   const release = await buildRelease(commit);
   if (release) RELEASES.push([commit, release]);
