@@ -26,7 +26,9 @@ import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 20;
 const ROUNDS = 3;
-const LATENCY_TURN_MS = 300;
+/** Many short turns, because the speed of a virtual machine changes from second to second. */
+const LATENCY_ROUNDS = 15;
+const LATENCY_TURN_MS = 120;
 const VALUE_BYTES = 300;
 const PAGE = /^HTTP\/1.1 200 [^]*<p>Ada Lovelace has a cart of 59.9.<\/p>$/;
 const VALUE = /^\$300\r\n[^]{302}$/;
@@ -129,7 +131,7 @@ const draw =
 
 async function latenciesMs(sides: readonly Side[], workload: Workload): Promise<number[]> {
   const turns = sides.map((): number[] => []);
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < LATENCY_ROUNDS; round++) {
     for (const [at, side] of sides.entries()) {
       turns[at]!.push(await side.lines.latencyMs(draw(side, workload), LATENCY_TURN_MS));
     }

@@ -14,7 +14,7 @@ import { memoryBench } from "./memory.bench.js";
 import { readsBench } from "./reads.bench.js";
 import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
-import { beside, printResults, type Result } from "./result.js";
+import { printResults, type Result } from "./result.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { bulkBench } from "./sidecar-bulk.js";
@@ -47,7 +47,7 @@ const benches: Record<string, Part> = {
     ...(await bulkBench(scale.sessions, ROOT)),
   ],
   "first-keys": firstKeysBench,
-  tomcat: () => tomcatBench(tomcatUsers(), ROOT),
+  tomcat: () => tomcatBench(tomcatUsers()),
   "spring-boot": springBootBench,
   transfer: async (redis) => (redis ? transferBench(scale.sessions, ROOT) : []),
   visualizer: visualizerBench,
@@ -59,13 +59,10 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   library: againstBench,
   reads: (other) => readsBench(scale.sessions, ROOT, other),
   commands: (other) => commandsAgainst(scale.sessions, other),
-  sidecar: async (other) => [
-    ...(await commandsAgainst(scale.sessions, other)),
-    ...(await inTurn((checkout) => bulkBench(scale.sessions, checkout))(other)),
-  ],
+  sidecar: inTurn((checkout) => bulkBench(scale.sessions, checkout)),
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(scale.sessions, checkout)),
-  tomcat: inTurn((checkout) => tomcatBench(tomcatUsers(), checkout)),
+  tomcat: (other) => tomcatBench(tomcatUsers(), other),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
 };
 
@@ -75,7 +72,10 @@ function tomcatUsers(): number {
 }
 
 function inTurn(bench: (checkout: string) => Promise<Result[]>) {
-  return async (other: string) => beside(await bench(ROOT), await bench(other), other);
+  return async (other: string) => [
+    ...(await bench(ROOT)),
+    ...(await bench(other)).map((row) => ({ ...row, name: `${row.name} (${other})` })),
+  ];
 }
 
 const BRIEF = ["headline", "tomcat"];

@@ -82,11 +82,6 @@ function result(
   return { name, unit, ours, peer: peer.value, peerName: peer.name, ratio, target, met };
 }
 
-/** The rows of one part, beside those of the same part with another checkout. */
-export function beside(ours: readonly Result[], theirs: readonly Result[], name: string): Result[] {
-  return ours.map((row, at) => informative({ ...row, peer: { name, value: theirs[at]!.ours } }));
-}
-
 /** The value that half of `values` are below. */
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5);

@@ -39,6 +39,8 @@ export interface Watched {
   readonly lost: number;
   /** From the time at which a visit was due, so that a pause counts for all that it delays. */
   readonly p99Ms: number;
+  /** The same without the first seconds of the process, in which V8 has not compiled its code. */
+  readonly warmP99Ms: number;
   readonly pauseMs: number;
   readonly residentBytes: number;
   readonly residentBytesMax: number;
@@ -48,12 +50,15 @@ const WRITING_SHARE = 0.1;
 const CREATED_PER_TURN = 50;
 const RESOLUTION_MS = 5;
 const REST_MS = 12_000;
+const COLD_MS = 5_000;
 
 const settings = JSON.parse(process.argv[2] ?? "") as Settings;
 const { createMesh } = await libraryOf(settings.checkout);
 const { createLmdbStorage } = await lmdbOf(settings.checkout);
 const pauses = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
 const visitMicros = createHistogram();
+const warmMicros = createHistogram();
+const warmAtMs = performance.now() + COLD_MS;
 let since = { atMs: performance.now(), cpu: process.cpuUsage() };
 let lost = 0;
 let residentBytesMax = 0;
@@ -81,6 +86,7 @@ async function obey(order: Order): Promise<void> {
     lost = residentBytesMax = 0;
     pauses.reset();
     visitMicros.reset();
+    warmMicros.reset();
   }
 }
 
@@ -117,7 +123,9 @@ async function visit(dueAtMs: number): Promise<void> {
   } else {
     loaded.session.touch();
   }
-  visitMicros.record(Math.max(1, Math.round((performance.now() - dueAtMs) * 1_000)));
+  const micros = Math.max(1, Math.round((performance.now() - dueAtMs) * 1_000));
+  visitMicros.record(micros);
+  if (dueAtMs >= warmAtMs) warmMicros.record(micros);
 }
 
 function idOf(index: number): string {
@@ -137,6 +145,7 @@ function report(): void {
     visits: visitMicros.count,
     lost,
     p99Ms: visitMicros.percentile(99) / 1_000,
+    warmP99Ms: warmMicros.percentile(99) / 1_000,
     pauseMs: Math.max(0, pauses.max / 1e6 - RESOLUTION_MS),
     residentBytes,
     residentBytesMax,

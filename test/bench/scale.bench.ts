@@ -127,6 +127,7 @@ async function comeBack(row: string, stays: Node, returns: Node, count: number):
   return [
     limit(`${row}: complete after`, "s", joined.watchedMs / 1_000, 30),
     ...figuresOf(row, stayed, joined),
+    limit(`${row}: p99 after its first 5 s`, "ms", joined.warmP99Ms, 250),
     atMostTimes(1.5, {
       name: `${row}: resident memory while it joins`,
       unit: "MB",

@@ -10,29 +10,34 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { scratchDirectory } from "../kit/folders.js";
 import { freePort } from "../kit/ports.js";
-import type { SidecarConfig } from "../kit/sidecars.js";
+import { ROOT } from "../repo/tidy/sources.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
-import { sidecarOf } from "./builds.js";
+import { managerOf, sidecarOf } from "./builds.js";
 import { compareLoads, type Load, type Result } from "./result.js";
 import { AS_INIT, PASSWORD, startPair, type Store, WITHOUT_STORAGE } from "./set-ups.js";
 import { TomcatLoad, type Traffic } from "./tomcat-load.js";
 
-/** Six JVMs share the cores, and each has to compile its code first. */
-const WARM_UP_S = 40;
+/** The JVMs have to compile their code first. */
+const WARM_UP_S = 30;
 const DURATION_S = 2;
-const ROUNDS = 3;
+const ROUNDS = 5;
 /** So few users return within a second, which is the best case for leases. */
 const FEW_USERS = 64;
+const SET_UPS = [
+  ["with storage", AS_INIT],
+  ["without storage", WITHOUT_STORAGE],
+] as const;
 
-/** All figures of this file; none where something is missing, which is said. */
-export async function tomcatBench(users: number, checkout: string): Promise<Result[]> {
+/** Measures this checkout, and `other` in the same turns. Says so if a program is missing. */
+export async function tomcatBench(users: number, other?: string): Promise<Result[]> {
   const wrk = spawnSync("wrk", ["-v"]).error ? "no wrk: install wrk" : undefined;
   const missing = missingFor("10") ?? wrk;
   if (missing !== undefined) {
     console.warn(`Tomcat is left out: ${missing}`);
     return [];
   }
-  const factory = new TomcatFactory("10", join(checkout, "packages/tomcat/src/main/java"));
+  const checkouts = other === undefined ? [ROOT] : [ROOT, other];
+  const factories = checkouts.map((checkout) => new TomcatFactory("10", managerOf(checkout)));
   const { path, remove } = scratchDirectory();
   const manager = {
     keyFile: join(path, "key"),
@@ -42,20 +47,21 @@ export async function tomcatBench(users: number, checkout: string): Promise<Resu
   writeFileSync(manager.keyFile, "a key of thirty-two characters or more", { mode: 0o600 });
   writeFileSync(manager.passwordFile, PASSWORD, { mode: 0o600 });
   const pairs: Store[] = [];
-  const withSidecars = async (config: SidecarConfig): Promise<TomcatLoad> => {
-    const pair = await startPair(config, { program: sidecarOf(checkout) });
-    pairs.push(pair);
-    const tomcats = [pair.port, pair.peerPort].map((port) => factory.startFast(port, manager));
-    return new TomcatLoad(await Promise.all(tomcats), pair.pids);
-  };
   try {
-    const ours = new Map([
-      ["with storage", await withSidecars(AS_INIT)],
-      ["without storage", await withSidecars(WITHOUT_STORAGE)],
-    ]);
-    return await measure(ours, new TomcatLoad(await replicated(factory), []), users);
+    const ours = new Map<string, TomcatLoad>();
+    for (const [at, checkout] of checkouts.entries()) {
+      for (const [how, config] of SET_UPS) {
+        const pair = await startPair(config, { program: sidecarOf(checkout) });
+        pairs.push(pair);
+        const ports = [pair.port, pair.peerPort];
+        const tomcats = ports.map((port) => factories[at]!.startFast(port, manager));
+        const name = checkout === ROOT ? how : `${how} (${checkout})`;
+        ours.set(name, new TomcatLoad(await Promise.all(tomcats), pair.pids));
+      }
+    }
+    return await measure(ours, new TomcatLoad(await replicated(factories[0]!), []), users);
   } finally {
-    await factory.close();
+    for (const factory of factories) await factory.close();
     for (const { stop } of pairs) await stop();
     remove();
   }
