@@ -107,6 +107,22 @@ test("a node notices that another file has taken the place of its journal", asyn
   expect((await start(dataDir)).valueOf(session.id)).toEqual({ views });
 });
 
+test("P10: a node notices a replaced journal at its next write, even if no other follows", async () => {
+  const dataDir = tempFolder();
+  const { mesh, lines } = await start(dataDir, { limits: { persistRetryMs: 20 } });
+  const session = mesh.sessions.create();
+  for (const views of [1, 2]) {
+    session.value["views"] = views;
+    await session.commit();
+  }
+  cpSync(journalIn(dataDir), `${journalIn(dataDir)}.copy`);
+  renameSync(`${journalIn(dataDir)}.copy`, journalIn(dataDir));
+  session.value["views"] = 3;
+  await session.commit();
+  await until("an idle disk", () => mesh.status().storage.waiting === 0);
+  expect(lines.join("\n")).toMatch(/its journal was deleted/);
+});
+
 test("a node reads the journal of a disk that it cannot write, and goes on when it can", async () => {
   const { dataDir, id } = await crashed();
   const lmdb = createLmdbStorage({ dataDir });

@@ -8,7 +8,7 @@ export const JOURNAL_NAME = "sessions.journal";
 export interface JournalFile {
   /** Durably replaces what the journal has from `at` on. `isNew` discards an earlier file. */
   write(bytes: Uint8Array, at: number, isNew: boolean): void;
-  /** False if its file was deleted, replaced or unmounted. */
+  /** False if its file was deleted or replaced. */
   isInPlace(): boolean;
   remove(): void;
   close(): void;
@@ -18,10 +18,9 @@ export interface JournalFile {
 export function journalFile(fs: typeof Fs, path: string, directory: string): JournalFile {
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;
-  // Comparing the inode after every append would cost a quarter of the append (bench: save).
-  const SAME_FILE_MS = 100;
-  let sameUntilMs = 0;
-  let file: { readonly fd: number; readonly ino: number; size: number } | undefined;
+  let file:
+    | { readonly fd: number; readonly ino: number; readonly name: string | undefined; size: number }
+    | undefined;
   /** The offset from which the file has only zeros. It is unknown after a failed write. */
   let end: number | undefined;
 
@@ -31,6 +30,14 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
     }
     fs.fdatasyncSync(fd);
   };
+  /** The path of an open file, which changes when it is deleted or replaced. Only Linux tells it. */
+  const nameOf = (fd: number): string | undefined => {
+    try {
+      return process.platform === "linux" ? fs.readlinkSync(`/proc/self/fd/${fd}`) : undefined;
+    } catch {
+      return undefined;
+    }
+  };
   const close = (): void => {
     const fd = file?.fd;
     file = end = undefined;
@@ -39,6 +46,7 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
   const open = (isNew: boolean): NonNullable<typeof file> => {
     const { O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
     const fd = fs.openSync(path, O_RDWR | O_CREAT | (isNew ? O_TRUNC : 0), 0o600);
+    const name = nameOf(fd);
     try {
       // Windows cannot open a directory, and flushes a new name with its file.
       const folder = process.platform === "win32" ? undefined : fs.openSync(directory, "r");
@@ -48,7 +56,7 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
         if (folder !== undefined) fs.closeSync(folder);
       }
       const { ino, size } = fs.fstatSync(fd);
-      return { fd, ino, size };
+      return { fd, ino, name, size };
     } catch (error) {
       fs.closeSync(fd);
       throw error;
@@ -70,10 +78,9 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
     },
     isInPlace() {
       if (!file) return true;
-      if (performance.now() < sameUntilMs) return fs.existsSync(path);
-      if (fs.statSync(path, { throwIfNoEntry: false })?.ino !== file.ino) return false;
-      sameUntilMs = performance.now() + SAME_FILE_MS;
-      return true;
+      // A stat after every append would cost a quarter of the append (bench: save).
+      if (file.name !== undefined && nameOf(file.fd) === file.name) return true;
+      return fs.statSync(path, { throwIfNoEntry: false })?.ino === file.ino;
     },
     remove() {
       close();
