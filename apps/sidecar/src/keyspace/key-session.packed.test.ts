@@ -1,4 +1,5 @@
 /** Which commands leave a session packed. A sidecar keeps what a peer has written packed. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { until } from "../../../../test/kit/index.js";
 import { createRig } from "./model/rig.suite.js";
@@ -42,4 +43,19 @@ test("a session without fields keeps its idle time when it is loaded", async () 
   const { reader } = await savedOnPeer();
   const loaded = await reader("MESH.LOAD", "s");
   expect((loaded as unknown[]).slice(0, 3)).toEqual(["found", 2_000, []]);
+});
+
+test("a sidecar with many open keys reads another one packed, and opens it for a write", async () => {
+  const rig = await createRig(2, { mesh: { limits: { hotBytesMax: 64_000 } } });
+  const [writer, reader] = [rig.client(0), rig.client(1)];
+  const openCount = () => rig.meshes[1]?.health().sessions.hot;
+  await reader("SET", "open", "1");
+  await writer("SET", "packed", "a");
+  // The reader keeps a peer's write as an object until it has been quiet for a second.
+  await sleep(1_500);
+  expect([await reader("GET", "packed"), await reader("EXPIRE", "packed", 60)]).toEqual(["a", 1]);
+  expect(openCount()).toBe(1);
+  expect(await reader("APPEND", "packed", "b")).toBe(2);
+  expect(openCount()).toBe(2);
+  expect(await writer("GET", "packed")).toBe("ab");
 });

@@ -330,13 +330,10 @@ export class LocalSessions {
     const lifetime = lifetimeAt(session, this.#sessions.nowMs());
     const hasContent = depth === "content" || (depth !== "envelope" && lifetime === "live");
     if (!hasContent) return new SessionState(session, lifetime, undefined);
+    if (depth === "content") return new SessionState(session, lifetime, table.show(session));
     const packed = depth === "value" ? table.readPacked(session) : undefined;
-    return new SessionState(
-      session,
-      lifetime,
-      packed ? undefined : table.use(session).shown,
-      packed,
-    );
+    const root = packed ? undefined : table.use(session).shown;
+    return new SessionState(session, lifetime, root, packed);
   }
 
   /** Stamps the operations, applies them to the table, and pushes the delta. */
@@ -363,13 +360,13 @@ export class LocalSessions {
     // The commit can write the session's record, so its numbers are set first.
     session.pushedSeq = this.#pusher.log.headSeq + 1;
     session.firstSeq ||= session.pushedSeq;
-    const isOpened = session.isHot || plan.operations.length > 0;
+    const isWrite = plan.operations.length > 0;
     const item = table.commit(session, {
       operations: plan.operations,
       removalsMax: limits.listRemovalsMax,
       counterWriter: plan.counterWriter,
       idleMs: plan.idleMs,
-      fields: isOpened ? this.#withForgottenNames(session, plan.fields, nowMs) : plan.fields,
+      fields: isWrite ? this.#withForgottenNames(session, plan.fields, nowMs) : plan.fields,
       nowMs,
       stamp: plan.stamp,
     });

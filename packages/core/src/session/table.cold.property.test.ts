@@ -5,9 +5,12 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Item, ShellFields } from "../messages.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
+import { readSnapshot } from "./view.js";
 
 const SESSIONS = Array.from({ length: 6 }, (_, i) => sessionId(i * 64));
 const LIFE = { idleMs: 60_000, absoluteMs: 600_000 };
+/** One hot session is enough for reads to leave the others packed. */
+const COLD = { hotSessionsMax: 1, hotBytesMax: 64_000, coldDeltasMax: 2 };
 /** Longer than what is kept as a record. */
 const LONG = "x".repeat(9_000);
 
@@ -25,7 +28,7 @@ const fieldsOf = (n: number): ShellFields =>
   new Map([["note", { join: "last", value: n === 0 ? 5n : { n: [1, "é"] } }]]);
 
 class Pair {
-  readonly cold = new TableNode(11, { ...LIFE, hotSessionsMax: 1, coldDeltasMax: 2 });
+  readonly cold = new TableNode(11, { ...LIFE, ...COLD });
   readonly warm = new TableNode(11, { ...LIFE, hotSessionsMax: 1_000, coldDeltasMax: 1_000 });
   readonly peer = new TableNode(22, LIFE);
   readonly taken = new Map<string, number>();
@@ -35,11 +38,20 @@ class Pair {
     const session = SESSIONS[which] ?? sessionId(0);
     this.#count += 1;
     this.taken.set(what, (this.taken.get(what) ?? 0) + 1);
+    if (this.#count % 2 === 0) this.#show(session);
     for (const node of [this.cold, this.warm]) this.#act(node, what, session, n);
     if (what === "wait") this.peer.nowMs += n;
     if (what === "merge") this.#merge(session, n);
     // The warm one never evicts: all that it holds are live documents.
     for (const stored of this.warm.table.sessions()) this.warm.table.use(stored);
+  }
+
+  /** The next step then meets an object that is open, although its session counts as packed. */
+  #show(session: (typeof SESSIONS)[number]): void {
+    const stored = this.cold.table.get(session);
+    if (!stored) return;
+    expect(readSnapshot(this.cold.table.show(stored)).value).toEqual(this.warm.read(session));
+    if (stored.hotBytes === 0) this.taken.set("show", (this.taken.get("show") ?? 0) + 1);
   }
 
   #merge(session: (typeof SESSIONS)[number], n: number): void {
@@ -111,7 +123,16 @@ test("M11: a table that evicts at once holds the same sessions as one that never
     for (const [what, count] of pair.taken) taken.set(what, (taken.get(what) ?? 0) + count);
   });
   fc.assert(property, { numRuns: 25 });
-  for (const what of ["write", "merge", "touch", "lengthen", "field", "destroy", "collect"]) {
+  for (const what of [
+    "write",
+    "merge",
+    "touch",
+    "lengthen",
+    "field",
+    "destroy",
+    "collect",
+    "show",
+  ]) {
     expect(taken.get(what), `steps of ${what}`).toBeGreaterThan(2);
   }
 });

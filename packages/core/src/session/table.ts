@@ -63,6 +63,7 @@ import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 import { Tombstones } from "./tombstones.js";
 import { EMPTY_VECTOR, versionOf } from "./version-vector.js";
+import type { View } from "./view.js";
 
 /** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
 export const DIRTY_SESSIONS_MAX = 16_384;
@@ -205,7 +206,7 @@ export class SessionTable {
     const session = this.#objects.get(id);
     if (session) return session;
     const last = this.#lastCold;
-    if (last?.id === id && last.isRecorded && !last.isHot) return last;
+    if (last?.id === id && last.isRecorded) return last;
     const record = this.#records.get(id);
     return record && (this.#lastCold = Session.fromRecord(id, record, this.digester));
   }
@@ -242,7 +243,7 @@ export class SessionTable {
 
   /** Commits a local change and returns the delta to push. Only operations open the document. */
   commit(session: Session, change: LocalChange): DeltaItem {
-    if (session.isHot || change.operations.length > 0) this.use(session);
+    if (isInHotList(session) || change.operations.length > 0) this.use(session);
     const item = session.write(change);
     this.#changed(session, item);
     const event = {
@@ -329,7 +330,7 @@ export class SessionTable {
     const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;
     this.#changed(session, known && { commit: isNewCommit ? commit : undefined }, expectsMore);
     if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
-    if (isInHotList(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
+    if (session.isHot || session.shouldTurnHot(coldDeltasMax)) this.use(session);
     return { verdict: "applied", merges: result.merges, changed: session };
   }
 
@@ -725,12 +726,24 @@ export class SessionTable {
 
   /** Reads a session and leaves it packed. Undefined if the caller should `use` it instead. */
   readPacked(session: Session): PackedRead | undefined {
-    const hasSpace = this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE;
-    if (session.isHot || hasSpace) return undefined;
-    const reads = (this.#recentReads ??= new RecentReads(IDLE_MS));
-    const count = reads.count(session.id, this.#context.elapsedMs());
-    const sole = count > PACKED_READS_MAX ? undefined : session.soleUpdate;
+    const sole = !session.isHot && this.#isSeldomRead(session) ? session.soleUpdate : undefined;
     return sole && PackedRead.of(sole.update, sole.format);
+  }
+
+  /**
+   * What a session shows, as views. If it stays packed, they are built in the object that `get` has
+   * made from its record. A write that follows keeps that object, and otherwise it is garbage.
+   */
+  show(session: Session): View | undefined {
+    const isOfRecord = !this.#objects.has(session.id) && session.packed?.isWhole === true;
+    return (isOfRecord && this.#isSeldomRead(session) ? session : this.use(session)).shown;
+  }
+
+  /** Counts a read, and returns whether the session should stay packed. */
+  #isSeldomRead({ id }: Session): boolean {
+    if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return false;
+    const reads = (this.#recentReads ??= new RecentReads(IDLE_MS));
+    return reads.count(id, this.#context.elapsedMs()) <= PACKED_READS_MAX;
   }
 
   /** Makes a session hot and marks it as the most recently used. */
