@@ -30,6 +30,7 @@ async function startMachine(node: string, seeds: readonly string[]) {
     .replaceAll("/var/lib/session-mesh/", `${directory}/state/`)
     .replace(/"runAs": .*/, '"warmUpMs": 0');
   const sidecar = new SidecarProcess({ config, directory, environment, program: BUILT });
+  whenOver(() => sidecar.stop());
   const status = async (): Promise<string> => {
     const command = runNode([...BUILT, "status"], { env: environment });
     await command.exited;
