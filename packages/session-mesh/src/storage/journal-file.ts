@@ -14,13 +14,18 @@ export interface JournalFile {
   close(): void;
 }
 
+interface OpenFile {
+  readonly fd: number;
+  readonly ino: number;
+  readonly name: string | undefined;
+  size: number;
+}
+
 /** Refers to nothing outside itself: its text is part of the thread's program. */
 export function journalFile(fs: typeof Fs, path: string, directory: string): JournalFile {
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;
-  let file:
-    | { readonly fd: number; readonly ino: number; readonly name: string | undefined; size: number }
-    | undefined;
+  let file: OpenFile | undefined;
   /** The offset from which the file has only zeros. It is unknown after a failed write. */
   let end: number | undefined;
 
@@ -43,10 +48,9 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
     file = end = undefined;
     if (fd !== undefined) fs.closeSync(fd);
   };
-  const open = (isNew: boolean): NonNullable<typeof file> => {
+  const open = (isNew: boolean): OpenFile => {
     const { O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
     const fd = fs.openSync(path, O_RDWR | O_CREAT | (isNew ? O_TRUNC : 0), 0o600);
-    const name = nameOf(fd);
     try {
       // Windows cannot open a directory, and flushes a new name with its file.
       const folder = process.platform === "win32" ? undefined : fs.openSync(directory, "r");
@@ -56,7 +60,7 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
         if (folder !== undefined) fs.closeSync(folder);
       }
       const { ino, size } = fs.fstatSync(fd);
-      return { fd, ino, name, size };
+      return { fd, ino, name: nameOf(fd), size };
     } catch (error) {
       fs.closeSync(fd);
       throw error;
@@ -77,9 +81,8 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
       end = at + bytes.length;
     },
     isInPlace() {
-      if (!file) return true;
       // A stat after every append would cost a quarter of the append (bench: save).
-      if (file.name !== undefined && nameOf(file.fd) === file.name) return true;
+      if (!file || (file.name !== undefined && nameOf(file.fd) === file.name)) return true;
       return fs.statSync(path, { throwIfNoEntry: false })?.ino === file.ino;
     },
     remove() {
