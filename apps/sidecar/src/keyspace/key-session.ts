@@ -184,7 +184,7 @@ export class KeySession {
     return this.#mode === "key" ? this.content !== undefined : this.isLive;
   }
 
-  /** Opens the document, which stays packed for commands that need only the envelope. */
+  /** Decodes the document on first use. Some commands need only the envelope. */
   get #shown(): Shown {
     const { copy } = this;
     if (this.#lastShown) return this.#lastShown;
