@@ -70,11 +70,11 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <include>test/tomcat/java/**/*.java</include>
-              <include>test/spring-boot/variants/**/*.java</include>
+              <include>test/systems/tomcat/java/**/*.java</include>
+              <include>test/systems/spring-boot/variants/**/*.java</include>
               <include>examples/spring-boot/src/**/*.java</include>
               <include>apps/demo/tomcat-shop/**/*.java</include>
-              <include>test/repo/package/shop/*.java</include>
+              <include>test/systems/repo/package/shop/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>1.24.0</version>

@@ -87,7 +87,7 @@
         <configuration>
           <testSourceRoots>
             <root>${project.basedir}/../../examples/spring-boot/src/main/java</root>
-            <root>${project.basedir}/../../test/spring-boot/variants</root>
+            <root>${project.basedir}/../../test/systems/spring-boot/variants</root>
           </testSourceRoots>
         </configuration>
       </plugin>

@@ -50,9 +50,9 @@
         <configuration>
           <testSourceRoots>
             <root>${project.basedir}/src/test/java</root>
-            <root>${project.basedir}/../../test/tomcat/java</root>
+            <root>${project.basedir}/../../test/systems/tomcat/java</root>
             <root>${project.basedir}/../../apps/demo/tomcat-shop</root>
-            <root>${project.basedir}/../../test/repo/package/shop</root>
+            <root>${project.basedir}/../../test/systems/repo/package/shop</root>
           </testSourceRoots>
         </configuration>
       </plugin>

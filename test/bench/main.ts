@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT } from "../repo/tidy/sources.js";
+import { ROOT } from "../kit/sources.js";
 import { againstBench } from "./against.bench.js";
 import { expressBench } from "./express.bench.js";
 import { filesBench } from "./files.bench.js";

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { scratchDirectory } from "../kit/folders.js";
 import { startSidecars } from "../kit/sidecars.js";
-import { portOf } from "../tomcat/cluster.js";
-import { Machine } from "../tomcat/deploy/machine.js";
-import { classesWith, Wars } from "../tomcat/deploy/wars.js";
-import { missingFor } from "../tomcat/tomcats.js";
+import { portOf } from "../systems/tomcat/cluster.js";
+import { Machine } from "../systems/tomcat/deploy/machine.js";
+import { classesWith, Wars } from "../systems/tomcat/deploy/wars.js";
+import { missingFor } from "../systems/tomcat/tomcats.js";
 import { atMost, informative, type Result } from "./result.js";
 
 const AIM_S = 10;

@@ -1,8 +1,8 @@
 /** examples/spring-boot with the starter, beside Spring Session with Redis and with Hazelcast. */
 import autocannon from "autocannon";
 import { freePort } from "../kit/ports.js";
-import { BOOT_3, Builder, starter, type Variant } from "../spring-boot/build.js";
-import { type App, missing, type Properties, Shopper, Site } from "../spring-boot/site.js";
+import { BOOT_3, Builder, starter, type Variant } from "../systems/spring-boot/build.js";
+import { type App, missing, type Properties, Shopper, Site } from "../systems/spring-boot/site.js";
 import { startRedis } from "./redis.js";
 import { compareLoads, type Load, type Result } from "./result.js";
 import { cpuMicrosOf } from "./workload.js";

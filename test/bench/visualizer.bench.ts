@@ -6,8 +6,8 @@
  * after, to tell how much of a late frame is the machine's.
  */
 import type { Browser, Page } from "playwright-core";
-import { serveBuiltPage } from "../visualizer/browser/built-page.js";
-import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
+import { serveBuiltPage } from "../systems/visualizer/browser/built-page.js";
+import { hasChromium, launchChromium } from "../systems/visualizer/browser/chromium.js";
 import { type FrameCosts, measureFrames } from "./page-work.js";
 import { atMost, informative, quantile, type Result } from "./result.js";
 

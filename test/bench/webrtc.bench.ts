@@ -6,7 +6,7 @@ import wrtc from "@roamhq/wrtc";
 import { createMesh, type Mesh, type Transport } from "session-mesh";
 import { createWebRtcTransport, webRtc } from "session-mesh/webrtc";
 import { createWebSocketTransport } from "../../packages/session-mesh/src/transports/ws.js";
-import { createSwitchboard } from "../session-mesh/compliance/switchboard.js";
+import { createSwitchboard } from "../quick/session-mesh/compliance/switchboard.js";
 import { informative, quantile, type Result } from "./result.js";
 
 const SECRET = "a secret for the benchmark";

@@ -1,13 +1,13 @@
 /** Ends a run with what it has not shown: the tests that did not run, and those that needed a retry. */
 import { appendFileSync } from "node:fs";
 import type { Reporter, TestCase, TestModule } from "vitest/node";
-import { EXHAUSTIVE_FILES, IS_EXHAUSTIVE } from "./exhaustive.js";
+import { IS_EXHAUSTIVE } from "./repetition.js";
 
 const ERROR_LENGTH_MAX = 1_000;
 
 /** The only skips that `npm run test:all` accepts, by "file > test". */
 const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
-  { test: /^test\/cluster\/scenarios\//, reason: "the table exempts this door" },
+  { test: /^test\/\w+\/cluster\/scenarios\//, reason: "the table exempts this door" },
   { test: /swarm\.test\.ts > the first seeds/, reason: "the run of all seeds includes them" },
 ];
 
@@ -20,8 +20,6 @@ export const gapsReporter: Reporter = {
     const file = process.env["SESSION_MESH_GAPS_FILE"];
     if (file === undefined) return;
     const lines = [...skipped.map(skipLine), ...retried.flatMap(retryLines)];
-    const leftOut = IS_EXHAUSTIVE ? [] : EXHAUSTIVE_FILES;
-    lines.push(...leftOut.map((name) => `Not run: ${name} (\`npm run test:all\` has it)`));
     const unlisted = skipped.filter((test) => listedReason(test) === undefined);
     if (IS_EXHAUSTIVE && unlisted.length > 0) {
       lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);

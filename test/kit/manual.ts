@@ -1,7 +1,7 @@
 /** Reads the manual, for tests that run its samples or compare it with the code. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../repo/tidy/sources.js";
+import { ROOT } from "./sources.js";
 
 /** The text of a page below a heading, up to the next heading of the same or a higher level. */
 export function sectionOf(page: string, heading: string): string {

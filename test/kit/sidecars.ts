@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ServingPlaces } from "../../apps/sidecar/src/serve.js";
-import { ROOT } from "../repo/tidy/sources.js";
+import { ROOT } from "./sources.js";
 import { bundled } from "./bundled.js";
 import { scratchDirectory } from "./folders.js";
 import { Program } from "./program.js";

@@ -91,7 +91,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/reads/reads.ts",
     find: "if (table.tombstone(session)) return [];",
     replace: "",
-    tests: ["test/session-mesh/version-cookies/freshness.test.ts"],
+    tests: ["test/quick/session-mesh/version-cookies/freshness.test.ts"],
   },
   {
     name: "a drain relies on nodes that are draining too",
@@ -119,7 +119,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/disk/disk-queue.ts",
     find: "seq <= this.#storedSeq",
     replace: "true",
-    tests: ["test/simulation/storage.test.ts"],
+    tests: ["test/quick/simulation/storage.test.ts"],
   },
   {
     name: "a record that the journal names is stored past it",

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../../simulation/canaries/patch.js";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../../kit/sources.js";
 
 export interface Mutant extends Edit {
   /** What goes wrong with the defect. */

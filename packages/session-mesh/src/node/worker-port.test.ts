@@ -1,6 +1,6 @@
 /**
  * What a worker does that gets no port of its own. What workers share:
- * test/cluster/processes/workers.test.ts.
+ * test/processes/cluster/workers.test.ts.
  */
 import cluster from "node:cluster";
 import type { Server } from "node:http";

@@ -1,0 +1,153 @@
+/** The built command against real nodes, as an operator uses it. */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
+import { createAdmin } from "session-mesh/admin";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { SidecarProcess } from "../../../kit/sidecars.js";
+import { ROOT } from "../../../kit/sources.js";
+import { startNode, stored, whenOver } from "../../../kit/index.js";
+
+const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
+const SIDECAR = join(ROOT, "apps/sidecar/dist/main.js");
+const SHARED = { secret: "0123456789abcdef".repeat(4), listen: { host: "127.0.0.1", port: 0 } };
+const PATIENT = { timeout: 15_000 };
+let folder: string;
+let control: string;
+
+beforeEach(() => {
+  folder = mkdtempSync("/tmp/command-");
+  control = join(folder, "control");
+  vi.stubEnv("SESSION_MESH_CONTROL_DIR", control);
+  return () => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  };
+});
+
+/** Resolves with the exit code, a blank, and the output. */
+function run(line: string, input = "", bin = BIN): Promise<string> {
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, [bin, ...line.split(" ")], (error, out, said) => {
+      resolve(`${error?.code ?? 0} ${out}${said}`);
+    });
+    child.stdin?.end(input);
+  });
+}
+
+const start = (node: string, options: MeshOptions = {}): Promise<Mesh> =>
+  startNode({ ...SHARED, node, userAttribute: "user", joinGraceMs: 1, ...options });
+
+function configFile(options: object): string {
+  const file = join(folder, "mesh.json");
+  writeFileSync(file, JSON.stringify({ ...SHARED, ...options }));
+  return file;
+}
+
+test("the command finds and ends sessions, and drains any node but the last", async () => {
+  const a = await start("a");
+  const b = await start("b", { seeds: [a.address] });
+  await expect
+    .poll(() => run("status"), PATIENT)
+    .toMatch(/^0 No problem found: 2 nodes.*\nb +up +\d/s);
+  const id = await stored(a, { user: "ada" });
+  await stored(a, { user: "bob" });
+  await stored(a, { user: "eve" });
+  const cookie = `Cookie: theme=dark; sid=s%3A${id}.signature\n`;
+  expect(await run("sessions")).toMatch(/^0 a has 3 live sessions/);
+  const found = await run("sessions --stdin", cookie);
+  expect(found).toMatch(/^0 Found 1.*\na +live.*\nb +live/s);
+  expect(found).not.toContain('"ada"');
+  expect(await run("logout", cookie)).toMatch(/^0 Ended 1 session. All/);
+  expect(b.sessions.open(id).status).toBe("destroyed");
+  expect(await run("logout", cookie)).toMatch(/^1 No session found/);
+  expect(await run("logout --user bob --json")).toBe('0 {"ok":true,"ended":1,"unconfirmed":[]}\n');
+  expect(await run("drain")).toMatch(/^78 .*--node: a, b/);
+  expect(await run("drain --node b")).toMatch(/^0 b may stop now/);
+  expect(await run("drain --node a")).toMatch(/^1 Do not stop a/);
+  expect([a.readiness().ready, b.readiness().ready]).toEqual([true, false]);
+}, 60_000);
+
+test("the command ends a sidecar's key, and reports its wrong clock and then its death", async () => {
+  const a = await start("a");
+  await start("b", { seeds: [a.address] });
+  const config = { ...SHARED, node: "c", seeds: [a.address], redis: { listen: "127.0.0.1:0" } };
+  const clock = "data:text/javascript,const now=Date.now;Date.now=()=>now()+300000";
+  const sidecar = new SidecarProcess({
+    config,
+    directory: folder,
+    environment: process.env,
+    program: ["--import", clock, SIDECAR],
+  });
+  whenOver(() => sidecar.stop());
+  const { redis } = await sidecar.places();
+  await expect.poll(() => run("status"), PATIENT).toMatch(/^1 The clock of c is 5 min ahead/);
+  const client = connect(Number(redis[0]?.split(":")[1]), "127.0.0.1");
+  client.write("SET sess:0123456789abcdefgh x EX 900\r\n");
+  await once(client, "data");
+  expect(await run("logout --node c", "sid=0123456789abcdefgh", SIDECAR)).toMatch(/^0 Ended 1/);
+  client.write("GET sess:0123456789abcdefgh\r\n");
+  expect(String(await once(client, "data"))).toBe("$-1\r\n");
+  client.destroy();
+  await sidecar.stop();
+  expect(await run("logout", await stored(a, { user: "ada" }))).toMatch(
+    /^2 Ended 1 session. Not confirmed by c/,
+  );
+  expect(await run("status")).toMatch(/^1 a has not reached c/);
+  const lagOf = (name: string): unknown =>
+    a.status().members.find(({ node }) => node === name)?.lagMs;
+  expect(lagOf("c")).toBeGreaterThan(500);
+  expect(lagOf("b")).toBe(0);
+}, 60_000);
+
+test("an admin token lets the command report a full disk and a near limit, but not drain", async () => {
+  const memory = createMemoryStorage();
+  const write = (): Promise<void> => Promise.reject(new Error("ENOSPC"));
+  const storage = {
+    place: "full",
+    open: async () => Object.assign(await memory.open(), { write }),
+  };
+  const a = await start("a", { storage, limits: { sessionsMax: 10 } });
+  const admin = createAdmin(a, { token: SHARED.secret });
+  onTestFinished(() => admin.close());
+  const url = await admin.listen({ port: 0 });
+  for (let i = 0; i < 9; i++) stored(a, { user: "ada" }).catch(() => {});
+  expect(await run(`status ${url}`)).toMatch(/^69 .*SESSION_MESH_ADMIN_TOKEN/);
+  vi.stubEnv("SESSION_MESH_ADMIN_TOKEN", SHARED.secret);
+  await expect
+    .poll(() => run(`status ${url}`), PATIENT)
+    .toMatch(/^1 a cannot write.*ENOSPC.*90 % of sessionsMax/s);
+  const headers = { authorization: `Bearer ${SHARED.secret}` };
+  expect((await fetch(`${url}/drain`, { method: "POST", headers })).status).toBe(405);
+}, 60_000);
+
+test("doctor tests both directions without joining, and status names a wrong idKey", async () => {
+  const a = await start("a");
+  const other = { seeds: [a.address], idKey: "fedcba9876543210".repeat(4) };
+  expect(await run(`doctor --config ${configFile({ seeds: [a.address] })}`)).toMatch(
+    /^0 .*can dial.*same idKey/s,
+  );
+  const closed = await start("closed");
+  await closed.close();
+  const wrong = configFile({ ...other, advertise: closed.address });
+  expect(await run(`doctor --config ${wrong}`, "", SIDECAR)).toMatch(
+    /^1 .*cannot dial.*another idKey/s,
+  );
+  expect(a.status().members).toHaveLength(1);
+  await start("b", other);
+  await expect.poll(() => run("status"), PATIENT).toMatch(/^1 .*same `idKey`/);
+}, 60_000);
+
+test("the control socket is removed with its node, and is not created in a folder open to others", async () => {
+  const a = await start("a");
+  expect(statSync(control).mode & 0o777).toBe(0o700);
+  expect(readdirSync(control)).toHaveLength(1);
+  await a.close();
+  chmodSync(control, 0o755);
+  await start("b");
+  expect(readdirSync(control)).toEqual([]);
+  expect(await run("status")).toMatch(/^78 .*mode 0700/);
+});

@@ -1,0 +1,80 @@
+/** Redis ports of three nodes in this process, with a link that can stall in one direction. */
+import { createMemoryNetwork, createMesh, type Transport } from "session-mesh";
+import { onTestFinished } from "vitest";
+import { type FrontDoor, openDoorOf } from "../../kit/front-door.js";
+import { untilJoined } from "../../kit/index.js";
+import { RespConnection } from "../../kit/resp-connection.js";
+import { encodeCommand, valueOf } from "../../kit/resp-frame.js";
+
+type Dial = Parameters<Transport["dial"]>[1];
+type Listener = ReturnType<Dial["opened"]>;
+type Send = (...lines: string[]) => Promise<unknown>;
+
+export class StallingDoors {
+  readonly doors: FrontDoor[] = [];
+  readonly #network = createMemoryNetwork();
+  #stalled: string | undefined;
+  #held: (() => void)[] = [];
+
+  async start(suspectFloorMs: number): Promise<void> {
+    for (const node of ["a", "b", "c"]) {
+      const mesh = await createMesh({
+        node,
+        transport: this.#transport(node),
+        seeds: this.doors.map((door) => door.mesh.address),
+        idKey: "the same deciders in every run of this test",
+        ackDeadlineMs: 5,
+        limits: { suspectFloorMs, heartbeatIntervalMs: 100 },
+        log: () => {},
+      });
+      this.doors.push(await openDoorOf(mesh, { keys: { exclusive: ["listed:*"] } }));
+    }
+    await untilJoined(...this.doors.map(({ mesh }) => mesh));
+  }
+
+  /** `ab` holds back what a sends to b. */
+  stall(link: string): void {
+    this.#stalled = link;
+  }
+
+  heal(): void {
+    this.#stalled = undefined;
+    for (const deliver of this.#held.splice(0)) deliver();
+  }
+
+  async stop(): Promise<void> {
+    this.heal();
+    await Promise.all(this.doors.map((door) => door.close()));
+  }
+
+  /** A client that pipelines lines, and returns the last reply. */
+  async client(machine: number, key: string): Promise<Send> {
+    const connection = await RespConnection.open(this.doors[machine] as FrontDoor);
+    onTestFinished(() => connection.close());
+    return async (...lines) => {
+      const commands = lines.map((line) => encodeCommand(line.replaceAll("#", key).split(" ")));
+      return (await connection.send(Buffer.concat(commands), lines.length)).map(valueOf).at(-1);
+    };
+  }
+
+  #transport(node: string): Transport {
+    const inner = this.#network.transport(node);
+    const watch = (remote: string, listener: Listener): Listener => ({
+      closed: (closing) => listener.closed(closing),
+      received: (frame) => {
+        if (this.#stalled !== `${remote.at(-1)}${node}`) listener.received(frame);
+        else this.#held.push(() => listener.received(frame));
+      },
+    });
+    return {
+      isLoopback: true,
+      listen: (accepted) => inner.listen((far) => watch(far.remote, accepted(far))),
+      dial: (remote, dial) =>
+        inner.dial(remote, {
+          opened: (near) => watch(remote, dial.opened(near)),
+          failed: (...why) => dial.failed(...why),
+        }),
+      close: () => inner.close(),
+    };
+  }
+}

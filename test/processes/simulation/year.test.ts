@@ -1,0 +1,47 @@
+/** The short form of `npm run sim -- --year`, and the defects that it must catch. */
+import { playYear } from "@session-mesh/sim";
+import { expect, test } from "vitest";
+import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
+
+const TIMEOUT = { timeout: 600_000 };
+const YEAR = { days: 90, seed: 1 };
+
+test("a quarter of a year levels off, refuses no login, and follows the formula", TIMEOUT, () => {
+  expect(playYear(YEAR).loginCount).toBeGreaterThan(1_800);
+});
+
+test.each([
+  {
+    name: "a session from before the horizon is believed",
+    file: "budgets/inference.ts",
+    find: "generations && !newest",
+    replace: "true",
+    failure: /the logout of "regular \d+" is final/,
+  },
+  {
+    name: "an expired copy is not kept for a vanished member",
+    file: "members/history.ts",
+    find: "if (mayHold &&",
+    replace: "if (false &&",
+    failure: /traveller \d+ on n\d is/,
+  },
+  {
+    name: "stamps from the future stay",
+    file: "local/future-stamps.ts",
+    find: "this.#local.restamp(session, limit);",
+    replace: "",
+    failure: /early \d+ on n\d is|is ready once its clock is right/,
+  },
+  {
+    name: "deleted names stay",
+    file: "session/deleted-names.ts",
+    find: "count <= deletedNamesMax",
+    replace: "true",
+    failure: /the oldest session stays small/,
+  },
+])("the year fails if $name", TIMEOUT, async ({ name, file, find, replace, failure }) => {
+  const edits = [{ file: `packages/core/src/${file}`, find, replace }];
+  using bundle = await bundleSimulation({ canary: { name, edits } });
+  const simulation = (await import(bundle.url)) as Simulation;
+  expect(() => simulation.playYear(YEAR)).toThrow(failure);
+});

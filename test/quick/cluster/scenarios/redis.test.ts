@@ -1,0 +1,37 @@
+/** The table through the sidecar's Redis port, on nodes in memory. */
+import { type FrontDoor, openDoorOf } from "../../../kit/front-door.js";
+import { startCluster, until, whenOver } from "../../../kit/index.js";
+import { RespConnection } from "../../../kit/resp-connection.js";
+import { memoryMachines } from "./drivers/memory.js";
+import { redisRequests } from "./drivers/redis.js";
+import { playTable } from "./play.js";
+
+playTable("Redis", async (row) => {
+  const doors = new Map<string, FrontDoor>();
+  const connections = new Map<string, RespConnection>();
+  const machines = memoryMachines(await startCluster({ nodes: 0 }), row, async (mesh) => {
+    const door = await openDoorOf(mesh);
+    whenOver(() => door.close());
+    doors.set(mesh.node, door);
+    const connection = await RespConnection.open(door);
+    whenOver(() => connection.close());
+    connections.set(mesh.node, connection);
+  });
+
+  /** A keyspace caches the cluster's time and members for a moment of real time. */
+  async function noticed(change: unknown): Promise<void> {
+    await change;
+    for (const { mesh, keyspace } of doors.values()) {
+      const isCurrent = () => mesh.records.nowMs() - keyspace.nowMs() < 100;
+      await until(`the keyspace of ${mesh.node} has the cluster's time`, isCurrent);
+    }
+  }
+
+  return {
+    ...machines,
+    ...redisRequests(connections),
+    partition: () => noticed(machines.partition()),
+    converge: () => noticed(machines.converge()),
+    wait: (ms) => noticed(machines.wait(ms)),
+  };
+});

@@ -1,0 +1,131 @@
+/**
+ * Makes docs/reference/EXPORTS.md from the library's source.
+ *
+ * TypeDoc does not run on TypeScript 7, and API Documenter writes a page for each member. So the
+ * compiler of TypeScript 5 finds the exports, and prints their declarations.
+ */
+import { join } from "node:path";
+import ts from "typescript-5";
+import { ENTRY_POINTS } from "../../../../scripts/entry-points.js";
+import { ROOT } from "../../../kit/sources.js";
+
+const HEAD = `# Exports
+
+Every export of the package \`session-mesh\`, by subpath, with its signature. The [API reference](API.md) explains how they work together, and has the defaults of the options.
+
+\`npm run api\` generates this page from the source, so edit the doc comments there. Times are in milliseconds (\`Millis\`), and sizes in bytes (\`Bytes\`). P1 and M1 and the like name [promises and merge rules](PROMISES.md), and the [glossary](../guides/HOW-IT-WORKS.md#glossary) explains words such as *cut*, *stand-in* and *filled*.`;
+
+/** The words that fit on one line of a member's comment. */
+const COMMENT_LINE = /(.{1,90})(?: |$)/g;
+
+const OPTIONS: ts.CompilerOptions = {
+  module: ts.ModuleKind.NodeNext,
+  target: ts.ScriptTarget.ES2023,
+  customConditions: ["session-mesh-source"],
+  types: [],
+  noLib: true,
+  stripInternal: true,
+};
+
+/** One export of a subpath. */
+export interface Export {
+  readonly subpath: string;
+  readonly name: string;
+  /** The first paragraph of its doc comment. */
+  readonly summary: string;
+  readonly signature: string;
+  /** The earlier subpath that exports the same thing, if any. */
+  readonly firstIn: string | undefined;
+}
+
+/** The exports of all published subpaths: for each, values before types, and then by name. */
+export function findExports(): Export[] {
+  const entries = Object.entries(ENTRY_POINTS).map(([subpath, module]) => ({
+    subpath: `session-mesh${subpath.slice(1)}`,
+    path: join(ROOT, "packages/session-mesh/src", `${module}.ts`),
+  }));
+  const rootNames = entries.map(({ path }) => path);
+  const program = ts.createProgram(rootNames, OPTIONS);
+  const checker = program.getTypeChecker();
+  const places = new Map<ts.Symbol, string>();
+  const isType = (symbol: ts.Symbol): number => Number(!(symbol.flags & ts.SymbolFlags.Value));
+
+  return entries.flatMap(({ subpath, path }) =>
+    checker
+      .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(path)!)!)
+      .map((alias) => ({
+        name: alias.name,
+        symbol: alias.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(alias) : alias,
+      }))
+      .filter(({ name }) => name !== "default")
+      .sort((a, b) => isType(a.symbol) - isType(b.symbol) || a.name.localeCompare(b.name, "en"))
+      .map(({ name, symbol }) => {
+        const firstIn = places.get(symbol);
+        places.set(symbol, firstIn ?? subpath);
+        return { subpath, name, firstIn, ...describe(symbol) };
+      }),
+  );
+}
+
+const declarationFiles = new Map<ts.SourceFile, ts.SourceFile>();
+
+/** A source file without bodies and without what is `@internal`. */
+function declarationsOf(file: ts.SourceFile): ts.SourceFile {
+  if (!declarationFiles.has(file)) {
+    const { outputText } = ts.transpileDeclaration(file.text, { compilerOptions: OPTIONS });
+    declarationFiles.set(file, ts.createSourceFile("a.d.ts", outputText, OPTIONS.target!, true));
+  }
+  return declarationFiles.get(file)!;
+}
+
+function describe(symbol: ts.Symbol): Pick<Export, "summary" | "signature"> {
+  const { statements } = declarationsOf(symbol.declarations![0]!.getSourceFile());
+  const own = statements.filter((statement) => {
+    const named = ts.isVariableStatement(statement)
+      ? statement.declarationList.declarations[0]
+      : statement;
+    return (named as ts.NamedDeclaration).name?.getText() === symbol.name;
+  });
+  const comment = own.flatMap((each) => ts.getJSDocCommentsAndTags(each))[0]?.getText() ?? "";
+  const signature = own
+    .map((statement) => statement.getText().replace(/^(export )?(declare )?/, ""))
+    .join("\n")
+    .replaceAll(/^ *#private;\n/gm, "")
+    .replaceAll(/^ +/gm, (indent) => indent.slice(indent.length / 2))
+    .replaceAll(/^( *)(\/\*\*.*?\*\/)/gms, (_, indent: string, inner: string) =>
+      summaryOf(inner).replaceAll(COMMENT_LINE, `${indent}// $1\n`).trimEnd(),
+    );
+  return { summary: summaryOf(comment), signature };
+}
+
+function summaryOf(comment: string): string {
+  const text = comment.slice(3, -2).replaceAll(/^ *\* ?/gm, "");
+  const [paragraph = ""] = text.trim().split("\n\n");
+  return paragraph.replaceAll(/\s+/g, " ").replaceAll(/\{@link ([^}]+)\}/g, "`$1`");
+}
+
+/** The page, in Markdown. */
+export function pageOf(all: readonly Export[]): string {
+  const subpaths = [...new Set(all.map(({ subpath }) => subpath))];
+  const link = (subpath: string): string => `[\`${subpath}\`](#${subpath.replaceAll("/", "")})`;
+  const sections = subpaths.flatMap((subpath) => {
+    const exports = all.filter((each) => each.subpath === subpath);
+    const repeated = subpaths.flatMap((earlier) => {
+      const names = exports.flatMap(({ name, firstIn }) => (firstIn === earlier ? name : []));
+      const list = names.map((name) => `\`${name}\``).join(", ");
+      return names.length === 0
+        ? []
+        : `Also exported here, and described under ${link(earlier)}: ${list}.`;
+    });
+    const described = exports
+      .filter(({ firstIn }) => firstIn === undefined)
+      .flatMap(({ name, summary, signature }) => [
+        `### ${name}`,
+        summary,
+        `\`\`\`ts\n${signature}\n\`\`\``,
+      ]);
+    return [`## ${subpath}`, ...repeated, ...described];
+  });
+  const contents = subpaths.map((subpath) => `- ${link(subpath)}`).join("\n");
+  return `${[HEAD, contents, ...sections].join("\n\n")}\n`;
+}

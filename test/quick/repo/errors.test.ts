@@ -1,0 +1,98 @@
+/** docs/reference/ERRORS.md lists every error message of the code, and the code makes no other. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ERRORS } from "../../../packages/core/src/errors.js";
+import { isTest, ROOT, type Source, sources, withoutComments } from "../../kit/sources.js";
+
+const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+const TABLE = "packages/core/src/errors.ts";
+const JAVA_TABLES = [
+  "packages/tomcat/src/main/java/sessionmesh/tomcat/internal/report/Problem.java",
+  "packages/spring-boot-starter/src/main/java/sessionmesh/boot/Problem.java",
+];
+
+const MESSAGES = [
+  ...Object.entries(ERRORS).map(([id, text]) => ({ id, ...text })),
+  ...[
+    ...JAVA_TABLES.map(read)
+      .join("")
+      .matchAll(/(SM_\w+)\(\s*(".*"),\s*(".*")\)/g),
+  ].map((match) => ({
+    id: match[1]!,
+    problem: JSON.parse(match[2]!) as string,
+    remedy: JSON.parse(match[3]!) as string,
+  })),
+];
+
+const SHIPPED =
+  /^(packages\/(core|session-mesh|tomcat|spring-boot-starter)|apps\/sidecar)\/(src|java)\//;
+const CODE = sources(".ts", ".java").filter(
+  ({ path }) =>
+    SHIPPED.test(path) && !isTest(path) && path !== TABLE && !JAVA_TABLES.includes(path),
+);
+
+/** Errors that need no id, by class or by the start of their text. */
+const EXEMPT = [
+  // Replies in the words of Redis.
+  "ProtocolError(",
+  // Bugs.
+  "AssertionError(",
+  // These are caught, and appear at most as the {reason} of a message that has an id.
+  "IOException(",
+  "EOFException(",
+  "BusyException(",
+  "ClassCastException(",
+  "InvalidClassException(",
+  '"malformed update',
+  '"not an address',
+  '"its file was deleted',
+  '"its journal was deleted',
+  '"its journal had to be read',
+  '"the thread that writes',
+];
+
+/** An error, a warning or an error body whose text is written in place. */
+const LITERAL_MESSAGE =
+  /(?:new \w*(?:Error|Exception)\(|emitWarning\(|LOG\.warn\(|[{,] error: )\s*(?:[\w."]+,\s*)?(["'`])(?!\$\{errorMessage)(?:(?!\1).)* .*/g;
+
+function withoutId({ path, text }: Source): string[] {
+  return (withoutComments(text).match(LITERAL_MESSAGE) ?? [])
+    .filter((code) => !EXEMPT.some((part) => code.includes(part)))
+    .map((code) => `${path}: ${code}`);
+}
+
+test("ERRORS.md lists every error with its text and its remedy, and no other", () => {
+  const listed = read("docs/reference/ERRORS.md").match(/^\| `SM_.*/gm) ?? [];
+  const expected = MESSAGES.map(
+    ({ id, problem, remedy }) => `| \`${id}\` | ${problem} | ${remedy}`,
+  );
+  expect(expected.filter((start) => !listed.some((line) => line.startsWith(start)))).toEqual([]);
+  expect(listed).toHaveLength(expected.length);
+});
+
+test("every error has a problem and a remedy of one sentence each", () => {
+  const texts = MESSAGES.flatMap(({ problem, remedy }) => [problem, remedy]);
+  expect(texts.filter((text) => !text.endsWith(".") || text.includes(". "))).toEqual([]);
+});
+
+test("every defined id is used in the source", () => {
+  const used = new Set(CODE.flatMap(({ text }) => text.match(/SM_\w+/g) ?? []));
+  expect(MESSAGES.filter(({ id }) => !used.has(id))).toEqual([]);
+});
+
+test("the code makes no error without an id", () => {
+  expect(CODE.flatMap(withoutId), `Define the message in ${TABLE} or a Problem.java`).toEqual([]);
+});
+
+test.each([
+  'throw new Error("No such node.");',
+  "reject(new TypeError(\n  `${name} is wrong`));",
+  'throw new CommandError(EXIT.usage, "Give a cookie.");',
+  'throw new MeshError("option", "Wrong option.");',
+  'answer(response, 404, { error: "not found" });',
+  'LOG.warn("Cannot read " + name);',
+])("the search for errors without an id finds %j", (text) => {
+  expect(withoutId({ path: "example", text })).toHaveLength(1);
+});

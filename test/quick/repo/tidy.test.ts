@@ -1,0 +1,238 @@
+/** The repository's own rules, checked over its files, and each rule checked on a bad sample. */
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { ENTRY_POINTS, withEntryPoints } from "../../../scripts/entry-points.js";
+import { MUTANTS } from "../../repo/mutants/list.js";
+import { whyOutdated } from "../../repo/mutants/mutant.js";
+import { kitCopies } from "./tidy/kit-copies.js";
+import * as rules from "./tidy/rules.js";
+import { ROOT, sources } from "../../kit/sources.js";
+
+// The examples follow the conventions of their frameworks.
+const code = sources(".ts", ".tsx").filter(({ path }) => !path.startsWith("examples/"));
+
+/** Files that something other than an import starts: package exports and binaries. */
+const ENTRIES = new Set([
+  ...Object.values(ENTRY_POINTS).map((module) => `packages/session-mesh/src/${module}.ts`),
+  "packages/core/src/index.ts",
+  "packages/sim/src/index.ts",
+  "packages/tomcat/src/index.ts",
+  "packages/tomcat/src/build.ts",
+  "packages/session-mesh/src/command/bin.ts",
+  "packages/session-mesh/src/command/run.ts",
+  "packages/session-mesh/src/internal.ts",
+  "apps/demo/src/main.ts",
+  "apps/visualizer/src/simulation/worker.ts",
+  "apps/visualizer/src/room/worker.ts",
+  "apps/demo/src/app-server.ts",
+  "apps/sidecar/src/main.ts",
+  "apps/sidecar/src/lua/lua-worker.ts",
+  "apps/visualizer/src/main.tsx",
+  "apps/demo/src/tomcat/main.ts",
+  "apps/demo/src/tomcat/reaper-process.ts",
+]);
+
+const isPublic = (path: string): boolean => ENTRIES.has(path);
+
+describe("architecture", () => {
+  test("invariant 1: core and sim are handed their clock, randomness, network and disk", () => {
+    expect(rules.pureCore(code)).toEqual([]);
+  });
+  test("invariant 2: a module of core imports only those below it", () => {
+    expect(rules.coreLayers(code)).toEqual([]);
+  });
+  test("invariant 2: a folder of the library imports only those below it", () => {
+    expect(rules.libraryLayers(code)).toEqual([]);
+    const path = "packages/session-mesh/src/runtime/bad.ts";
+    const text = 'import type { Mesh } from "../node/mesh.js";';
+    expect(rules.libraryLayers([{ path, text }])).toHaveLength(1);
+  });
+  test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
+    expect(rules.ownedModules(code)).toEqual([]);
+  });
+  test("invariant 4: sim and session-mesh do not know each other", () => {
+    expect(rules.simApart(code)).toEqual([]);
+  });
+  test("invariant 5: an adapter imports only types from its framework", () => {
+    expect(rules.frameworkTypesOnly(code)).toEqual([]);
+    const path = "packages/session-mesh/src/adapters/koa.ts";
+    expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
+  });
+  test("the sidecar's keys import no protocol, and only core decides what is stale", () => {
+    expect(rules.sidecarLayers(code)).toEqual([]);
+    const path = "apps/sidecar/src/keyspace/bad.ts";
+    const text = 'import { x } from "../resp/reply.js";\nawait records.pull(session);';
+    expect(rules.sidecarLayers([{ path, text }])).toHaveLength(2);
+    const memcached = "apps/sidecar/src/memcached/bad.ts";
+    expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(2);
+  });
+  test("invariant 8: no file is unimported, no export unused", () => {
+    expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);
+    expect(rules.noDeadExports(code, isPublic)).toEqual([]);
+  });
+});
+
+test("both package.json are as `npm run manifests` writes them", () => {
+  const read = (folder: string): object =>
+    JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
+  const manifests = { published: read("."), workspace: read("packages/session-mesh") };
+  // As text, because the order of conditions matters.
+  const textOf = (value: object): string => JSON.stringify(value, undefined, 2);
+  expect(textOf(manifests)).toBe(textOf(withEntryPoints(manifests)));
+});
+
+test("every saved defect of `npm run mutants` still applies", () => {
+  expect(MUTANTS.flatMap((mutant) => whyOutdated(mutant) ?? [])).toEqual([]);
+  expect(whyOutdated({ ...MUTANTS[0]!, find: "no such text" })).toContain("occurs 0 times");
+});
+
+describe("style", () => {
+  test("a test beside source files is named after one of them", () => {
+    expect(rules.testNames(code)).toEqual([]);
+    const files = ["wire.ts", "wire.scan.property.test.ts", "wire-scan.test.ts"];
+    const paths = files.map((name) => ({ path: `packages/core/src/${name}`, text: "" }));
+    expect(rules.testNames(paths)).toEqual([expect.stringContaining("wire-scan")]);
+  });
+  test("tests use the kit and keep no copies of it", () => {
+    expect(kitCopies(code)).toEqual([]);
+  });
+  test("files, functions and lines keep their budgets", () => {
+    expect(rules.budgets(code)).toEqual([]);
+  });
+  test("the source has no leftover markers", () => {
+    expect(
+      rules.leftovers(code.filter(({ path }) => !path.startsWith("test/quick/repo/tidy"))),
+    ).toEqual([]);
+  });
+  test("files are named after what is in them", () => {
+    expect(rules.fileNames(code)).toEqual([]);
+  });
+  test("files and public exports have a doc comment", () => {
+    expect(rules.documented(code, isPublic)).toEqual([]);
+  });
+});
+
+describe("documents", () => {
+  test("link only to files that exist", () => {
+    const broken = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g)]
+        .map((match) => match[1] ?? "")
+        .filter((target) => !existsSync(join(ROOT, dirname(path), target)))
+        .map((target) => `${path}: ${target}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  test("link only to headings that exist", () => {
+    const anchors = (text: string): string[] =>
+      [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
+        heading
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N} _-]/gu, "")
+          .replaceAll(" ", "-"),
+      );
+    const broken = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/\]\((?!https?:)([^)#\s]*)#([^)\s]+)\)/g)]
+        .filter(([, file = "", anchor = ""]) => {
+          const target = file === "" ? text : readFileSync(join(ROOT, dirname(path), file), "utf8");
+          return !anchors(target).includes(anchor);
+        })
+        .map(([link]) => `${path}: ${link}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  const isMissing = (path: string): boolean => !existsSync(join(ROOT, path));
+
+  test("name only paths that exist", () => {
+    const path = /(?<=[` ])(?:packages|apps|test|scripts|deploy)\/[\w./-]*\w(?=[` ])/g;
+    const named = sources(".md").flatMap(({ text }) => text.match(path) ?? []);
+    expect(named.length).toBeGreaterThan(20);
+    expect(named.filter(isMissing)).toEqual([]);
+  });
+
+  test("exist where the code and the alerts name them", () => {
+    const search = ["grep", "-hoIE", "docs/(guides|reference|internals)/[A-Za-z_/-]+\\.md"];
+    const named = execFileSync("git", search, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
+    expect(named.length).toBeGreaterThan(20);
+    expect(named.filter(isMissing)).toEqual([]);
+  });
+
+  test("have a code map in ARCHITECTURE.md whose files and folders exist", () => {
+    const architecture = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
+    const map = architecture.split("## Code map")[1]!.split("```")[1]!;
+    const missing = map.split(/\n(?=\S)/).flatMap((part) => {
+      const inside = code.filter(({ path }) => path.startsWith(part.split(" ")[0]!));
+      const names = part.match(/(?<= )[\w-]+(?:\.ts\b|\/(?=\s))/g) ?? [];
+      return names.filter((name) => !inside.some(({ path }) => path.includes(`/${name}`)));
+    });
+    expect(missing).toEqual([]);
+  });
+
+  test("are all linked from the README", () => {
+    const readme = readFileSync(join(ROOT, "README.md"), "utf8");
+    const pages = sources(".md").filter(({ path }) => path.startsWith("docs/"));
+    expect(pages.map(({ path }) => path).filter((path) => !readme.includes(path))).toEqual([]);
+  });
+
+  test("every command that documents print is an npm script", () => {
+    const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+    const unknown = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/npm run ([\w:-]+)/g)]
+        .map((match) => match[1] ?? "")
+        .filter((script) => !(script in scripts))
+        .map((script) => `${path}: npm run ${script}`),
+    );
+    expect(unknown).toEqual([]);
+  });
+});
+
+describe("the repository's rules", () => {
+  const at = (path: string, text: string): { path: string; text: string } => ({ path, text });
+
+  test.each([
+    ["until", "async function eventually(check) {}"],
+    ["until", "while (!isReady()) await sleep(20);"],
+    ["freePort", 'createServer().listen(0, "127.0.0.1");'],
+    ["startNode", "const mesh = await createMesh();"],
+    ["startChild", "fork(APP, [JSON.stringify(options)]);"],
+    ["Program", 'spawn("java", args);'],
+    ["Browser", "readonly #cookies = new Map<string, string>();"],
+    ["TcpLink", "createServer((near) => { const far = connect(port); });"],
+  ])("a private copy of %s is reported outside the kit: %s", (name, text) => {
+    expect(kitCopies([at("test/bad.test.ts", text)])).toEqual([expect.stringContaining(name)]);
+    expect(kitCopies([at("test/kit/good.ts", text)])).toEqual([]);
+  });
+  test("report a clock in core", () => {
+    const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");
+    expect(rules.pureCore([bad])).toHaveLength(1);
+    expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
+  });
+  test("report an import from a higher module", () => {
+    const text = 'import { x } from "../replication/replication.js";\n';
+    expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
+  });
+  test("report yjs outside the session", () => {
+    const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');
+    expect(rules.ownedModules([bad])).toHaveLength(1);
+  });
+  test("report a long function and a wide line", () => {
+    const long = `/** It. */\nfunction f(): void {\n${"  f();\n".repeat(80)}}\n`;
+    expect(rules.budgets([at("packages/core/src/bad.ts", long)])).toHaveLength(1);
+    expect(rules.budgets([at("packages/core/src/bad.ts", `${"x".repeat(111)}\n`)])).toHaveLength(1);
+  });
+  test("report an unimported file, an unused and an undocumented export", () => {
+    const bad = at("packages/core/src/bad.ts", "export const unused = 1;\n");
+    expect(rules.noDeadFiles([bad], new Set())).toHaveLength(1);
+    expect(rules.noDeadExports([bad], () => false)).toHaveLength(1);
+    expect(rules.documented([bad], () => true)).toHaveLength(2);
+  });
+  test("report leftovers and catch-all names", () => {
+    const marker = ["FIX", "ME"].join("");
+    expect(rules.leftovers([at("packages/core/src/bad.ts", `// ${marker}\n`)])).toHaveLength(1);
+    expect(rules.fileNames([at("packages/core/src/utils.ts", "")])).toHaveLength(1);
+    expect(rules.fileNames([at("packages/core/src/BadName.ts", "")])).toHaveLength(1);
+  });
+});

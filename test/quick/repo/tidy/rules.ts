@@ -1,0 +1,336 @@
+/**
+ * The repository's own rules: each takes files and returns what is wrong, as `path:line: sentence`.
+ */
+import { basename, dirname } from "node:path";
+import { importsOf, isTest, type Source, withoutComments } from "../../../kit/sources.js";
+
+/** What is wrong, a line each. */
+export type Findings = string[];
+
+const FORBIDDEN_NAMES = [
+  ...["Date\\.now", "new Date", "performance", "setTimeout", "setInterval", "setImmediate"],
+  ...["queueMicrotask", "Math\\.random", "Math\\.log\\w*", "Math\\.exp\\w*", "Math\\.pow"],
+  ...["crypto", "console", "process", "async", "await", "Promise"],
+];
+
+const FORBIDDEN_IN_CORE = new RegExp(`(?<![#.])\\b(${FORBIDDEN_NAMES.join("|")})\\b`);
+
+const isPure = (path: string): boolean =>
+  /^packages\/(core|sim)\/src\//.test(path) && !isTest(path);
+
+/** Invariant 1: core and sim name no clock, timer, randomness, console, process or promise. */
+export function pureCore(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => isPure(path))
+    .flatMap((file) => [
+      ...lines(withoutStrings(withoutComments(file.text)), FORBIDDEN_IN_CORE).map(
+        ({ line, found }) => `${file.path}:${line}: names ${found}; it must be handed in`,
+      ),
+      ...importsOf(file)
+        .filter((specifier) => specifier.startsWith("node:"))
+        .map((specifier) => `${file.path}: imports ${specifier}`),
+    ]);
+}
+
+/**
+ * The files and folders of core, from the bottom up. `disk` stands twice: every machine queues
+ * records for the disk, and what is loaded from the disk is merged like data from a peer.
+ */
+const CORE_LAYERS = `
+  errors ids config events messages message-pack wire context
+  disk/stored-records disk/disk-queue
+  session
+  members/wall-clock members/roster members/dialer members/membership members
+  replication/replicated-sessions replication/repair replication/replication replication
+  disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
+  budgets/inference budgets/absences budgets
+  local/id-reuse local/renewals local/local-sessions local
+  reads/pull-batches reads/reads reads/missed-changes reads/open reads
+  deciders replica revocations index`;
+
+/** The folders and files of the library, from the bottom up. */
+const LIBRARY_LAYERS = `
+  messages values runtime servers transports webrtc exclusive sessions storage health settings
+  node deploy adapters express-session observe command browser testing records internal index`;
+
+/** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
+function layers(files: readonly Source[], root: string, order: string): Findings {
+  const names = order.trim().split(/\s+/);
+  const layerOf = (path: string): number =>
+    names.findIndex((name) => path === `${root}${name}.ts` || path.startsWith(`${root}${name}/`));
+  return files.flatMap((file) => {
+    if (!file.path.startsWith(root) || isTest(file.path)) return [];
+    const layer = layerOf(file.path);
+    if (layer < 0) return [`${file.path}: has no layer; add it to test/quick/repo/tidy/rules.ts`];
+    return importsOf(file)
+      .filter((target) => layerOf(target) > layer)
+      .map((target) => `${file.path}: imports ${target}, which lies above it`);
+  });
+}
+
+/** Invariant 2: a module of core imports only the modules below it. */
+export function coreLayers(files: readonly Source[]): Findings {
+  return layers(files, "packages/core/src/", CORE_LAYERS);
+}
+
+/** Invariant 2: a folder of the library imports only the folders below it. */
+export function libraryLayers(files: readonly Source[]): Findings {
+  return layers(files, "packages/session-mesh/src/", LIBRARY_LAYERS);
+}
+
+const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
+  { module: /^yjs$/, owner: /^packages\/core\/src\/session\//, said: "core/session" },
+  {
+    module: /^lmdb$/,
+    owner: /^packages\/session-mesh\/src\/storage\/lmdb(-writer)?\.ts$/,
+    said: "session-mesh/lmdb",
+  },
+  {
+    module: /^msgpackr/,
+    owner: /^packages\/core\/src\/message-pack\.ts$/,
+    said: "core/message-pack",
+  },
+  { module: /^@session-mesh\/sim$/, owner: /^(packages\/sim|apps|test)\//, said: "apps and tests" },
+  { module: /^(apps|test)\//, owner: /^(apps|test)\//, said: "its own app or tests" },
+];
+
+/** Invariants 3, 4, 6 and 7: who alone may import what. */
+export function ownedModules(files: readonly Source[]): Findings {
+  return files.flatMap((file) => {
+    if (isTest(file.path) || !/^(packages|apps)\/.*\.tsx?$/.test(file.path)) return [];
+    return importsOf(file).flatMap((target) =>
+      OWNERS.filter(({ module, owner }) => module.test(target) && !owner.test(file.path)).map(
+        ({ said }) => `${file.path}: imports ${target}, which only ${said} may`,
+      ),
+    );
+  });
+}
+
+function isOtherPort(path: string, target: string): boolean {
+  const portOf = (name: string) => /\/src\/(resp|memcached)\//.exec(name)?.[1];
+  return portOf(path) !== undefined && portOf(path) !== portOf(target);
+}
+
+/**
+ * The sidecar's keys know neither of its protocols, and ask the peers only through `open`. The two
+ * protocols do not know each other.
+ */
+export function sidecarLayers(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => path.startsWith("apps/sidecar/src/") && !isTest(path))
+    .flatMap((file) => [
+      ...importsOf(file)
+        .filter((target) => /^apps\/sidecar\/src\/(resp|memcached)\//.test(target))
+        .filter(
+          (target) =>
+            /\/src\/(keyspace|exclusive)\//.test(file.path) || isOtherPort(file.path, target),
+        )
+        .map((target) => `${file.path}: imports ${target}, which belongs to a protocol`),
+      ...lines(withoutComments(file.text), /\.(pull|pullAll|awaitRevisions)\(/).map(
+        ({ line }) => `${file.path}:${line}: asks the peers itself; use open and ask`,
+      ),
+    ]);
+}
+
+/** Invariant 4: sim and session-mesh do not know each other. */
+export function simApart(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => path.startsWith("packages/sim/src/"))
+    .flatMap((file) =>
+      importsOf(file)
+        .filter(
+          (target) =>
+            /^session-mesh(\/|$)/.test(target) || target.includes("packages/session-mesh"),
+        )
+        .map((target) => `${file.path}: imports ${target}`),
+    );
+}
+
+const FRAMEWORK_IMPORT =
+  /^import (?!type )[^;]* from "(express|fastify|koa|hono|h3|next)[\w/-]*"/gm;
+
+/** Invariant 5: an adapter imports only types from its framework. */
+export function frameworkTypesOnly(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => path.startsWith("packages/session-mesh/src/adapters/") && !isTest(path))
+    .flatMap(({ path, text }) =>
+      [...text.matchAll(FRAMEWORK_IMPORT)].map(([, name]) => `${path}: imports code from ${name}`),
+    );
+}
+
+/** Invariant 8: every source file is imported by another, or is an entry point. */
+export function noDeadFiles(files: readonly Source[], entries: ReadonlySet<string>): Findings {
+  const imported = new Set(files.flatMap(importsOf));
+  return files
+    .filter(({ path }) => /^(packages|apps)\/[\w-]+\/src\//.test(path) && !isTest(path))
+    .filter(({ path }) => !imported.has(path.replace(/x$/, "")) && !entries.has(path))
+    .map(({ path }) => `${path}: imported by nobody`);
+}
+
+/** Invariant 8: an export is used by another file, is public, or is the type of one that is. */
+export function noDeadExports(
+  files: readonly Source[],
+  isPublic: (path: string) => boolean,
+): Findings {
+  const code = files.map(({ path, text }) => ({ path, text: withoutComments(text) }));
+  return code
+    .filter(
+      ({ path }) =>
+        /^(packages|apps)\/[\w-]+\/src\//.test(path) && !isTest(path) && !isPublic(path),
+    )
+    .flatMap(({ path, text }) =>
+      exportedNames(text)
+        .filter(({ name, isType }) => !(isType && mentions(text, name, 2)))
+        .filter(
+          ({ name }) => !code.some((other) => other.path !== path && mentions(other.text, name)),
+        )
+        .map(({ name, line }) => `${path}:${line}: nobody uses the export ${name}`),
+    );
+}
+
+const FUNCTION_LINES_MAX = 70;
+const COLUMNS_MAX = 110;
+
+/** Budgets: lines a function, columns a line. */
+export function budgets(files: readonly Source[]): Findings {
+  return files.flatMap(({ path, text }) => {
+    const all = text.split("\n");
+    const wide = all.flatMap((line, index) =>
+      line.length > COLUMNS_MAX && !/https?:|import |from "|`|"/.test(line)
+        ? [`${path}:${index + 1}: ${line.length} columns, over ${COLUMNS_MAX}`]
+        : [],
+    );
+    return [...wide, ...(isTest(path) ? [] : longFunctions({ path, text }))];
+  });
+}
+
+/** Functions over the budget, found by the formatter's indentation. */
+export function longFunctions({ path, text }: Source): Findings {
+  const all = text.split("\n");
+  const method = String.raw`(?:static |readonly |async |get |set )*[#\w]+\(.*`;
+  const opening = String.raw`^(\s*)(?:export )?(?:async )?(?:function\b.*|${method}|.*=>) ?\{$`;
+  const start = new RegExp(String.raw`${opening}|^(\s*)\)(?:: [^{]+)? \{$`);
+  return all.flatMap((line, index) => {
+    const match = start.exec(line);
+    if (!match || /^\s*(if|for|while|switch|describe|\} else)\b/.test(line)) return [];
+    const indent = match[1] ?? match[2] ?? "";
+    const end = all.findIndex((other, at) => at > index && other.startsWith(`${indent}}`));
+    const length = end - index + 1;
+    return length > FUNCTION_LINES_MAX
+      ? [`${path}:${index + 1}: a function of ${length} lines, over ${FUNCTION_LINES_MAX}`]
+      : [];
+  });
+}
+
+const COMMENTS_TOO = /FIXME|TODO|ts-ignore/;
+
+const LEFTOVERS: readonly { pattern: RegExp; said: string; where: (path: string) => boolean }[] = [
+  { pattern: /\b(FIXME|XXX)\b/, said: "leftover, remove before merging", where: () => true },
+  { pattern: /\bTODO\b(?!.*#\d)/, said: "a TODO names an issue", where: () => true },
+  {
+    pattern: /\b(it|test|describe)\.(only|skip)\(/,
+    said: "a test that is left out",
+    where: isTest,
+  },
+  {
+    pattern: /\bconsole\.log\(/,
+    said: "console.log",
+    where: (path) => path.startsWith("packages/"),
+  },
+  {
+    pattern: /(@ts-ignore|@ts-expect-error|oxlint-disable)(?!.*reason:)/,
+    said: "a suppression without `reason:`",
+    where: () => true,
+  },
+  { pattern: /:\s*any\b|\bas any\b|<any>/, said: "any", where: () => true },
+  {
+    pattern: /^\s*(export )?(const )?enum |^\s*(export )?namespace /,
+    said: "enum or namespace",
+    // Express' request type is extended by merging into its global namespace, in no other way.
+    where: (path) => !path.endsWith("/adapters/express-types.ts"),
+  },
+];
+
+/** What must not be left behind. */
+export function leftovers(files: readonly Source[]): Findings {
+  return files.flatMap(({ path, text }) =>
+    LEFTOVERS.filter(({ where }) => where(path)).flatMap(({ pattern, said }) =>
+      lines(searched(text, pattern), pattern).map(({ line }) => `${path}:${line}: ${said}`),
+    ),
+  );
+}
+
+/** Comments are searched only for what is left behind in comments. */
+function searched(text: string, pattern: RegExp): string {
+  return withoutStrings(COMMENTS_TOO.test(pattern.source) ? text : withoutComments(text));
+}
+
+const BANNED_NAMES = /(^|-)(utils?|helpers?|common|types|misc|manager|base|shared)\.tsx?$/;
+
+/** Files are kebab-case nouns, none of them a catch-all. */
+export function fileNames(files: readonly Source[]): Findings {
+  return files.flatMap(({ path }) => {
+    const name = basename(path);
+    if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+(-[a-z]+)*)*\.tsx?$/.test(name))
+      return [`${path}: not kebab-case`];
+    const isBanned = BANNED_NAMES.test(name) && name !== "express-types.ts";
+    return isBanned ? [`${path}: a catch-all name; name what is in it`] : [];
+  });
+}
+
+/** A test beside source files is `module.test.ts`, or `module.topic.test.ts`. */
+export function testNames(files: readonly Source[]): Findings {
+  const paths = new Set(files.map(({ path }) => path));
+  return [...paths]
+    .filter((path) => /^(packages|apps)\/.*\.test\.ts$/.test(path))
+    .filter((path) => {
+      const module = `${dirname(path)}/${basename(path).split(".")[0]}`;
+      return !paths.has(`${module}.ts`) && !paths.has(`${module}.tsx`);
+    })
+    .map((path) => `${path}: no module has this name; call it MODULE.TOPIC.test.ts`);
+}
+
+/** Every source file opens with what it is; every public export is documented. */
+export function documented(
+  files: readonly Source[],
+  isPublic: (path: string) => boolean,
+): Findings {
+  return files.flatMap(({ path, text }) => {
+    if (!/^(packages|apps)\/[\w-]+\/src\//.test(path) || isTest(path)) return [];
+    const isOpened = /^(#!.*\n)?\/\*\*/.test(text);
+    const opening = isOpened ? [] : [`${path}: does not open with what it is`];
+    if (!isPublic(path)) return opening;
+    const all = text.split("\n");
+    const bare = exportedNames(text)
+      .filter(({ line }) => !/\*\/\s*$/.test(all[line - 2] ?? ""))
+      .map(({ name, line }) => `${path}:${line}: the export ${name} is not documented`);
+    return [...opening, ...bare];
+  });
+}
+
+function exportedNames(text: string): { name: string; line: number; isType: boolean }[] {
+  const pattern =
+    /^export (?:declare )?(?:abstract )?(?:async )?(function\*?|class|const|interface|type) (\w+)/;
+  return text.split("\n").flatMap((line, index) => {
+    const [, keyword, name] = pattern.exec(line) ?? [];
+    const isType = keyword === "interface" || keyword === "type";
+    return name === undefined ? [] : [{ name, line: index + 1, isType }];
+  });
+}
+
+function mentions(text: string, name: string, times = 1): boolean {
+  return (text.match(new RegExp(`\\b${name}\\b`, "g"))?.length ?? 0) >= times;
+}
+
+function withoutStrings(text: string): string {
+  return text.replace(/"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`/g, (match) =>
+    match.replace(/[^\n]/g, " "),
+  );
+}
+
+function lines(text: string, pattern: RegExp): { line: number; found: string }[] {
+  return text.split("\n").flatMap((content, index) => {
+    const found = pattern.exec(content)?.[0];
+    return found === undefined ? [] : [{ line: index + 1, found }];
+  });
+}

@@ -1,0 +1,66 @@
+/** The guides' code for libraries around Express runs, and each library finds its session. */
+import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "socket.io-client";
+import { expect, test } from "vitest";
+import WebSocket from "ws";
+import { ROOT } from "../../../kit/sources.js";
+import { Browser, freePort, runNode, whenOver } from "../../../kit/index.js";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
+
+/** Runs a section's code in one language in a process of its own, and returns its origin. */
+async function startPage(section: string, language: "js" | "ts"): Promise<string> {
+  const origin = `http://127.0.0.1:${await freePort()}`;
+  const code = blocksOf(section, language)
+    .join("\n")
+    .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`)
+    .replace(/createMesh\(\{.*\}\)/, "createMesh({})");
+  const path = join(ROOT, `test/quick/session-mesh/express/libraries-${process.pid}.m${language}`);
+  writeFileSync(path, code);
+  whenOver(() => rmSync(path));
+  const config = `${path}.json`;
+  writeFileSync(config, '{ "compilerOptions": { "experimentalDecorators": true } }');
+  whenOver(() => rmSync(config));
+  const args = ["--conditions=session-mesh-source", "--import", "tsx", path];
+  const env = { ...process.env, TSX_TSCONFIG_PATH: config };
+  await runNode(args, { env }).untilAnswers(origin);
+  return origin;
+}
+
+test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", async () => {
+  const origin = await startPage(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
+  const browser = new Browser();
+  const post = async (path: string, form: Record<string, string>): Promise<number> => {
+    const body = new URLSearchParams(form);
+    return (await browser.get(origin + path, { method: "POST", body })).status;
+  };
+  expect(await post("/login", { username: "ada", password: "wrong" })).toBe(401);
+  expect(await post("/login", { username: "ada", password: "secret" })).toBe(302);
+  const { token } = (await browser.json(origin)) as { token: string };
+  expect(await post("/note", { text: "refused", token: "guessed" })).toBe(403);
+  expect(await post("/note", { text: "welcome", token })).toBe(302);
+  expect(await browser.json(origin)).toEqual({ user: { name: "ada" }, notes: ["welcome"], token });
+  expect(await browser.json(origin)).toMatchObject({ notes: [] });
+
+  const cookie = [...browser.cookies].map((pair) => pair.join("=")).join("; ");
+  for (const [index, transport] of ["polling", "websocket"].entries()) {
+    const client = connect(origin, { extraHeaders: { cookie }, transports: [transport] });
+    whenOver(() => client.close());
+    expect(await client.timeout(10_000).emitWithAck("seen")).toBe(index + 1);
+  }
+  const socket = new WebSocket(`${origin.replace("http", "ws")}/live`, { headers: { cookie } });
+  whenOver(() => socket.terminate());
+  const [message] = (await once(socket, "message")) as [Buffer];
+  expect(message.toString()).toBe("ada");
+
+  expect(await post("/logout", {})).toBe(302);
+  expect(await browser.json(origin)).not.toHaveProperty("user");
+});
+
+test("a controller of NestJS is given the session", async () => {
+  const origin = await startPage(sectionOf("docs/guides/NODE-FRAMEWORKS.md", "NestJS"), "ts");
+  const browser = new Browser();
+  expect(await browser.json(origin)).toEqual({ views: 1 });
+  expect(await browser.json(origin)).toEqual({ views: 2 });
+});

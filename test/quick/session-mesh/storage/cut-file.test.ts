@@ -1,0 +1,66 @@
+/** A node reports a truncated storage file without crashing its process. */
+import { cpSync, mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { open } from "lmdb";
+import { createMesh } from "session-mesh";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { beforeAll, expect, test } from "vitest";
+import { whenOver } from "../../../kit/index.js";
+
+const SESSIONS = 500;
+
+let whole: string;
+
+function temporary(): string {
+  return mkdtempSync(join(tmpdir(), "session-mesh-"));
+}
+
+beforeAll(async () => {
+  whole = temporary();
+  const mesh = await createMesh({ storage: createLmdbStorage({ dataDir: whole }), log: () => {} });
+  for (let i = 0; i < SESSIONS; i++) {
+    const session = mesh.sessions.create();
+    session.value["text"] = "x".repeat(1_000);
+    await session.commit({ acks: 0 });
+  }
+  await mesh.close();
+  return () => rmSync(whole, { recursive: true });
+});
+
+/** Damages a copy of the file, and starts a node on it. */
+async function startOn(damage: (file: string) => void): Promise<number> {
+  const dataDir = temporary();
+  whenOver(() => rmSync(dataDir, { recursive: true }));
+  cpSync(whole, dataDir, { recursive: true });
+  damage(join(dataDir, "sessions.mdb"));
+  const storage = createLmdbStorage({ dataDir });
+  const mesh = await createMesh({ storage, log: () => {} });
+  const { hot, cold } = mesh.status().sessions;
+  await mesh.close();
+  return hot + cold;
+}
+
+const REFUSAL = /files in .* are damaged.*SM_STORAGE_UNKNOWN/;
+
+test.each([5_000, 8_192, 100_000, 500_000])(
+  "a file truncated after %i bytes is refused",
+  async (bytes) => {
+    await expect(startOn((file) => truncateSync(file, bytes))).rejects.toThrow(REFUSAL);
+  },
+);
+
+test("a file that lacks only free pages opens normally", async () => {
+  const count = await startOn((file) => {
+    const root = open({ path: file, noSubdir: true, maxDbs: 4 });
+    const table = root.openDB<Buffer, string>({ name: "sessions", encoding: "binary" });
+    root.transactionSync(() => {
+      table.putSync("a", Buffer.alloc(200_000));
+      table.removeSync("a");
+    });
+    const { lastPageNumber } = root.getStats() as { lastPageNumber: number };
+    expect(statSync(file).size).toBeLessThan(lastPageNumber * 4_096);
+    void root.close();
+  });
+  expect(count).toBe(SESSIONS);
+});

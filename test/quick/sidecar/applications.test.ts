@@ -1,0 +1,103 @@
+/** What applications report to their sidecar, as `status` and the metrics show it on another one. */
+import { Applications } from "session-mesh/internal";
+import { expect, test, vi } from "vitest";
+import { status } from "../../../packages/session-mesh/src/command/status.js";
+import { whenOver } from "../../kit/index.js";
+import { type FrontDoor, openTwoDoors } from "../../kit/front-door.js";
+import { RespConnection } from "../../kit/resp-connection.js";
+import { samples, startAdmin } from "../session-mesh/admin/reader.js";
+
+async function machineOf(door: FrontDoor) {
+  whenOver(() => door.close());
+  door.mesh.inspector.applications = new Applications();
+  const { origin } = await startAdmin(door.mesh);
+  const redis = await RespConnection.open({ port: door.port });
+  whenOver(() => redis.close());
+  return {
+    origin,
+    inspector: door.mesh.inspector,
+    /** `instance` is the application's name, and maybe `##` and its release. */
+    report: (instance: string, state: string, ...counts: string[]) => {
+      const [name = "", release = "1.0"] = instance.split("##");
+      return redis.call("MESH.REPORT", instance, name, state, "7200000", release, "9.9", ...counts);
+    },
+    status: async (application?: string) => {
+      const { code, lines } = await status({ url: origin }, application);
+      return `${code} ${lines.join("\n")}`;
+    },
+  };
+}
+
+async function twoMachines() {
+  const [a, b] = await openTwoDoors();
+  return Promise.all([machineOf(a), machineOf(b)]);
+}
+
+test("status claims only what was reported, and fails for an application only if it is named", async () => {
+  const [a, b] = await twoMachines();
+  expect(await a.status()).toMatch(/^0 No problem found: .* the applications' state is unknown/);
+  expect(await a.status("/shop")).toMatch(/^1 No machine reports an application named "\/shop"/);
+  await a.report("/shop", "serving");
+  expect(await a.status("shop")).toMatch(/^1 \/shop is unknown on b, and serves on a\./);
+  await b.report("/shop", "failed");
+  expect(await a.status()).toMatch(/^0 \/shop has failed on b, and serves on a\. 2 nodes run/);
+  expect(await a.status()).toMatch(/^\/shop +b +failed +1\.0 +2 h ago +9\.9$/m);
+  await b.report("/shop", "serving");
+  expect(await a.status("shop")).toMatch(/^0 No problem found: .* \/shop serves on a and b\./);
+});
+
+test("applications that fare alike share a sentence", async () => {
+  const [a, b] = await twoMachines();
+  for (const name of ["/", "/docs", "/manager", "/shop"]) {
+    await a.report(name, "serving");
+    await b.report(name, name === "/" ? "failed" : "serving");
+  }
+  expect(await a.status()).toContain(
+    "0 The root application has failed on b, and serves on a. 3 applications serve on a and b.",
+  );
+});
+
+test("an undeployed application is gone, until it is undeployed on all machines", async () => {
+  const [a, b] = await twoMachines();
+  await a.report("/check", "gone");
+  await b.report("/check", "removed");
+  expect(await a.status()).toMatch(/^0 \/check is gone on a and b\./);
+  await a.report("/check", "removed");
+  expect(await a.status()).toMatch(/^0 No problem found/);
+});
+
+test("a silent application is gone, and gives way to its successor", async () => {
+  const [a] = await twoMachines();
+  const states = () => a.inspector.applications?.list().map((it) => `${it.release} ${it.state}`);
+  await a.report("/shop##1", "serving");
+  await a.report("/shop##2", "failed");
+  const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 10_001);
+  whenOver(() => later.mockRestore());
+  expect(states()).toEqual(["1 gone", "2 failed"]);
+  await a.report("/shop##3", "starting");
+  expect(states()).toEqual(["3 starting"]);
+});
+
+test("names of attributes stay text in status and in the metrics", async () => {
+  const [a, b] = await twoMachines();
+  const utf8 = Buffer.from("größe").toString("latin1");
+  await b.report("/shop", "serving", "LOCAL", 'x"\n', "3", "UNREADABLE", utf8, "1");
+  expect(await a.status()).toContain('on b keeps these attributes local: "x"\\u000a" (3 times).');
+  expect(await a.status()).toContain('on b cannot read these attributes: "größe" (1 time).');
+  expect(Object.fromEntries(await samples(b.origin))).toMatchObject({
+    'applications{application="/shop",state="serving"}': 1,
+    'applications{application="/shop",state="failed"}': 0,
+    'application_attributes{application="/shop",attribute="x\\"\\\\u000a",kind="local"}': 3,
+  });
+});
+
+test("a node that is full of long reports refuses more, and still answers its peers", async () => {
+  const [a, b] = await twoMachines();
+  const counts = Array.from({ length: 40 }, (_, i) => ["LOCAL", `${i}`.padEnd(500, "x"), "1"]);
+  for (let i = 0; i < 64; i++) await b.report(`/app-${i}`, "serving", ...counts.flat());
+  const refusal = (name: string, state: string) => b.report(name, state).then(String, String);
+  expect(await refusal("/one-more", "serving")).toContain("too many applications");
+  expect(await refusal("/app-0", "dancing")).toContain("syntax error");
+  expect(await a.status()).toMatch(/^0 [^]*\/app-63 on b .*"\(others\)" \(40 times\)/);
+  expect(await b.status()).toMatch(/"15x{98}" \(1 time\), "\(others\)" \(24 times\)/);
+});

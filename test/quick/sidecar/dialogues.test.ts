@@ -1,0 +1,180 @@
+/**
+ * Recorded dialogues with two linked sidecars: every reply, byte for byte, and the sessions that the
+ * keys are stored in. The clock moves only when a dialogue waits. After an intended change, record them
+ * again with `vitest --update` and read the difference.
+ */
+import type { Mesh } from "session-mesh";
+import { PARTITION_COUNT } from "session-mesh/records";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { createPrng, type Prng } from "../../../packages/core/src/context.js";
+import { streamOf } from "./draws/streams.js";
+import { type CommandStep, encodeStep, printStep, quoted } from "./transcript.js";
+import type { Step } from "./transcript.js";
+import { openDoorOf } from "../../kit/front-door.js";
+import { CuttableNetwork, startNode } from "../../kit/index.js";
+import { RespConnection } from "../../kit/resp-connection.js";
+import { encodeFrame, type Frame } from "../../kit/resp-frame.js";
+
+const START_MS = Date.UTC(2030, 0, 1);
+const TICK_MS = 250;
+const RANDOM_REPLY = /^(randomkey|hrandfield|srandmember)$/i;
+
+type Turn = Step | "cut" | "heal";
+
+/** Moves the clock, and lets the nodes talk after each tick. */
+async function pass(ms: number): Promise<void> {
+  let leftMs = ms;
+  do {
+    vi.advanceTimersByTime(Math.min(leftMs, TICK_MS));
+    for (let turn = 0; turn < 40; turn++) await new Promise(setImmediate);
+    leftMs -= TICK_MS;
+  } while (leftMs > 0);
+}
+
+/** Plays the turns; connection `a` is at one sidecar and `b` at the other. */
+async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string> {
+  vi.useFakeTimers({
+    now: START_MS,
+    toFake: ["Date", "performance", "setTimeout", "clearTimeout"],
+  });
+  onTestFinished(() => void vi.useRealTimers());
+  const network = new CuttableNetwork();
+  const meshes: Mesh[] = [];
+  const clients = new Map<string, RespConnection>();
+  for (const node of ["a", "b"]) {
+    const mesh = await startNode({
+      node,
+      transport: network.transport(node),
+      seeds: meshes.map(({ address }) => address),
+      secret: "s".repeat(32),
+      idKey: "k".repeat(32),
+      // Nothing is collected, because the moment for that is random.
+      limits: { clockMarginMs: 2_000, collectIntervalMs: 3_600_000, regenerateGraceMs: 1_000 },
+      log: () => {},
+    });
+    const merge = [{ keys: "json:*", format: "json" }] as const;
+    const door = await openDoorOf(mesh, { keys: { lifetimeMs, merge, localKeys: ["lock:*"] } });
+    onTestFinished(() => door.close());
+    meshes.push(mesh);
+    clients.set(node, await RespConnection.open(door));
+  }
+  await pass(3_000);
+  const lines: string[] = [];
+  for (let at = 0; at < turns.length; at++) {
+    const turn = turns[at] as Turn;
+    if (typeof turn === "string") {
+      network[turn](["memory://a"]);
+      await pass(turn === "cut" ? TICK_MS : 3_000);
+      lines.push(turn);
+    } else if ("waitMs" in turn) {
+      await pass(turn.waitMs);
+      lines.push(printStep(turn));
+    } else {
+      const batch = [turn];
+      while (isPipelinedAfter(turn, turns[at + 1])) batch.push(turns[++at] as CommandStep);
+      lines.push(...(await exchange(clients.get(turn.connection) as RespConnection, batch)));
+      await pass(0);
+    }
+  }
+  for (const client of clients.values()) client.close();
+  return [...lines, "stored:", ...stored(meshes[0] as Mesh), ""].join("\n");
+}
+
+function isPipelinedAfter({ connection }: CommandStep, next: Turn | undefined): boolean {
+  if (typeof next !== "object" || "waitMs" in next) return false;
+  return next.isPipelined && next.connection === connection;
+}
+
+async function exchange(client: RespConnection, batch: readonly CommandStep[]): Promise<string[]> {
+  const bytes = Buffer.concat(batch.map((step) => encodeStep(step, Date.now())));
+  const frames = await client.send(bytes, batch.length);
+  return batch.map((step, index) => {
+    const reply = withoutWriters(step.args[0], frames[index] as Frame);
+    return `${printStep(step)} → ${quoted(encodeFrame(reply))}`;
+  });
+}
+
+/** Versions and tokens contain the random ids of writers; only their presence is recorded. */
+function withoutWriters(command: string | undefined, frame: Frame): Frame {
+  const places = command === "MESH.LOAD" ? [5] : command === "MESH.SAVE" ? [1, 2, 6] : [];
+  const items = frame.items?.map((item, at) =>
+    places.includes(at) && item.text ? { ...item, text: "?" } : item,
+  );
+  return items ? { ...frame, items } : frame;
+}
+
+/** What a node of another version has to find: the names, envelopes and documents of sessions. */
+function stored({ records }: Mesh): string[] {
+  const sessions = Array.from({ length: PARTITION_COUNT }, (_, at) => records.held(at)).flat();
+  return sessions.sort().flatMap((session) => {
+    const [copy, read] = [records.get(session, "envelope"), records.read(session)];
+    if (copy.status !== "held" || copy.isDeleted || !("value" in read)) return [];
+    const [name, end] = [copy.fields.get("n")?.value, copy.exactEndMs];
+    const facts = [session, name, end, copy.idleMs, copy.absoluteExpiresAtMs, read.value];
+    return JSON.stringify(facts, (_, value: unknown) =>
+      value instanceof Uint8Array ? Buffer.from(value).toString("hex") : value,
+    );
+  });
+}
+
+function keyCommand(random: Prng): string {
+  const [key, n] = [random.pick(["k1", "k2", "k3", "lock:1"]), random.range(0, 4)];
+  return random.pick([
+    `SET ${key} ${n}`,
+    `SETEX ${key} 4 ${n}`,
+    `GET ${key}`,
+    `INCR ${key}`,
+    `PTTL ${key}`,
+    `EXPIRE ${key} 4`,
+    `DEL ${key} h`,
+    `HSET h f${n} ${key}`,
+    `HDEL h f${n}`,
+    "HGETALL h",
+    "MGET k1 k2 k3",
+    "GET json:1",
+    `SETEX json:1 9 {"user":1,"f${n}":${n}}`,
+    "DBSIZE",
+  ]);
+}
+
+function sessionCommand(random: Prng): string {
+  const [key, n] = [random.pick(["s1", "s2", "s3"]), random.range(0, 4)];
+  const mode = random.pick(["create", "update", "update", "restore", "adopt"]);
+  if (random.chance(0.05)) return `MESH.DESTROY ${key}${random.pick(["", " REGENERATED"])}`;
+  return random.pick([
+    `MESH.LOAD ${key}`,
+    `MESH.LOAD ${key} NOTOUCH ID ${key}`,
+    `MESH.SAVE ${key} 4000 ${mode} SET 1 f${n} ${random.range(0, 3)}`,
+    `MESH.SAVE ${key} ${n * 2_000} ${mode} NOTOKEN DEL 1 f${n}`,
+    `MESH.SAVE ${key} 4000 ${mode} BEFORE ${n * START_MS}`,
+  ]);
+}
+
+/** Commands on both sides of three network cuts, over several windows. */
+function acrossCuts(draw: (random: Prng) => string): Turn[] {
+  const random = createPrng(1);
+  const phase = (): Turn[] =>
+    Array.from({ length: 50 }, () => [
+      // The time always moves, so that no two writes tie.
+      { waitMs: random.pick([30, 30, 100, 900]) },
+      { connection: random.pick(["a", "b"]), args: draw(random).split(" "), isPipelined: false },
+    ]).flat();
+  const cut = (): Turn[] => ["cut", ...phase(), "heal", ...phase()];
+  return [...phase(), ...cut(), ...cut(), ...cut()];
+}
+
+const commands = streamOf(1, 1_000).filter(
+  (step) => "waitMs" in step || !RANDOM_REPLY.test(step.args[0] ?? ""),
+);
+
+test.each([
+  { name: "commands", turns: commands, lifetimeMs: 30 * 86_400_000 },
+  { name: "keys", turns: acrossCuts(keyCommand), lifetimeMs: 20_000 },
+  { name: "sessions", turns: acrossCuts(sessionCommand), lifetimeMs: 20_000 },
+])(
+  "answers the dialogue of $name as recorded",
+  { timeout: 60_000 },
+  async ({ name, turns, lifetimeMs }) => {
+    await expect(await play(turns, lifetimeMs)).toMatchFileSnapshot(`dialogues/${name}.txt`);
+  },
+);

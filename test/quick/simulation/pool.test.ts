@@ -1,0 +1,43 @@
+/** A run that throws, or never ends, is a failure with a seed, and other runs go on. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Report } from "@session-mesh/sim";
+import { afterAll, expect, test } from "vitest";
+import { Pool } from "../../simulation/pool.js";
+
+const folder = mkdtempSync(join(tmpdir(), "session-mesh-pool-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** A stand-in for a bundle whose seed 2 throws, and whose seed 3 never ends. */
+const file = join(folder, "runs.mjs");
+writeFileSync(
+  file,
+  `export function runSeed(seed) {
+    if (seed === 2) throw new TypeError("no such thing");
+    if (seed === 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    return { seed };
+  }`,
+);
+const bundle = { url: pathToFileURL(file).href };
+
+test("the pool reports every seed, even when other seeds fail", async () => {
+  await using pool = new Pool(bundle, { threads: 2, runMsMax: 5_000 });
+  const reports: Report[] = [];
+  const tasks = [1, 2, 3, 4, 5].map((seed) => ({ seed }));
+  await pool.runAll(tasks, (report) => reports.push(report) > 0);
+  const failures = new Map(reports.map(({ seed, failure }) => [seed, failure?.detail]));
+  expect([...failures.keys()].sort()).toEqual([1, 2, 3, 4, 5]);
+  expect(failures.get(2)).toContain("no such thing");
+  expect(failures.get(3)).toBe("it did not within 5 s");
+  expect([1, 4, 5].map((seed) => failures.get(seed))).toEqual([undefined, undefined, undefined]);
+});
+
+test("the pool starts no more seeds once the caller stops it", async () => {
+  await using pool = new Pool(bundle, { threads: 1 });
+  const seeds: number[] = [];
+  const tasks = [4, 5, 6, 7].map((seed) => ({ seed }));
+  await pool.runAll(tasks, ({ seed }) => seeds.push(seed) < 2);
+  expect(seeds).toEqual([4, 5]);
+});

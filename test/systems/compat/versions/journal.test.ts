@@ -1,0 +1,127 @@
+/** P10, P11: the directory of a stop or a crash, in releases without a journal and with one. */
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { describe, expect, test } from "vitest";
+import { startNode, tempFolder, whenOver } from "../../../kit/index.js";
+import { ROOT } from "../../../kit/sources.js";
+import {
+  startStoredNode,
+  type StoredNode,
+} from "../../../processes/session-mesh/storage/stored-nodes.js";
+import { buildRelease, type Release } from "./build-release.js";
+
+/** Versions 0.6 and 0.7. Empty in a clone without history. */
+const RELEASES: [string, Release][] = [];
+for (const commit of ["f83ab2e0", "abab06c5"]) {
+  const release = await buildRelease(commit);
+  if (release) RELEASES.push([commit, release]);
+}
+
+/** Version 0.8, which was the first with a journal. */
+const journalling = await buildRelease("3cf16809");
+
+function checkpoint(...args: string[]) {
+  const bin = join(ROOT, "packages/session-mesh/dist/command/bin.js");
+  return spawnSync(process.execPath, [bin, "checkpoint", ...args], { encoding: "utf8" });
+}
+
+/** Leaves a directory as a killed node does, with one session of three writes and one logout. */
+async function crash(dataDir: string): Promise<{ kept: string; ended: string }> {
+  const first = await startNode({ storage: createLmdbStorage({ dataDir }) });
+  const [kept, ended] = [first.sessions.create(), first.sessions.create()];
+  kept.value["a"] = true;
+  await Promise.all([kept.commit(), ended.commit()]);
+  await first.close();
+  const node = (await startStoredNode({ dataDir, node: "a" })) as StoredNode;
+  whenOver(() => node.kill());
+  await node.write({ id: kept.id, key: "b" });
+  await node.destroy(ended.id);
+  await node.write({ id: kept.id, key: "c" });
+  await node.kill();
+  return { kept: kept.id, ended: ended.id };
+}
+
+describe.each(RELEASES)("release %s", (_, released) => {
+  async function start(dataDir: string) {
+    const storage = released.createLmdbStorage({ dataDir });
+    const mesh = await released.createMesh({ storage, log: () => {} });
+    whenOver(() => mesh.close({ drain: false }));
+    return mesh;
+  }
+
+  test("opens all that this version has stored before an orderly stop", async () => {
+    const dataDir = tempFolder();
+    const now = await startNode({ storage: createLmdbStorage({ dataDir }) });
+    const [kept, ended] = [now.sessions.create(), now.sessions.create()];
+    for (const views of [1, 2, 3]) {
+      kept.value["views"] = ended.value["views"] = views;
+      await Promise.all([kept.commit(), ended.commit()]);
+    }
+    await ended.destroy();
+    expect(existsSync(join(dataDir, "sessions.journal"))).toBe(true);
+    await now.close();
+    expect(existsSync(join(dataDir, "sessions.journal"))).toBe(false);
+    const { sessions } = await start(dataDir);
+    expect(sessions.open(kept.id)).toMatchObject({ session: { value: { views: 3 } } });
+    expect(sessions.open(ended.id).status).toBe("destroyed");
+  });
+
+  test("refuses the directory of a crash, until `session-mesh checkpoint` has run", async () => {
+    const dataDir = tempFolder();
+    const { kept, ended } = await crash(dataDir);
+    const journal = readFileSync(join(dataDir, "sessions.journal"));
+    await expect(start(dataDir)).rejects.toThrow(/format 2, not 1/);
+    expect(checkpoint(dataDir)).toMatchObject({ status: 0, stderr: "" });
+    const old = await start(dataDir);
+    expect(old.sessions.open(ended).status).toBe("destroyed");
+    const opened = old.sessions.open(kept);
+    if (opened.status !== "found") throw new Error(opened.status);
+    expect(opened.session.value).toEqual({ a: true, b: true, c: true });
+    await opened.session.destroy();
+    await old.close();
+
+    // A crash within the command can leave the file. It must not undo what came later.
+    writeFileSync(join(dataDir, "sessions.journal"), journal);
+    const now = await startNode({ storage: createLmdbStorage({ dataDir }) });
+    expect(now.sessions.open(kept).status).toBe("destroyed");
+  }, 60_000);
+});
+
+// A clone without history has no release to build.
+test.runIf(journalling)("a journal that version 0.8 has left opens completely", async () => {
+  const [running, dataDir] = [tempFolder(), tempFolder()];
+  const storage = journalling!.createLmdbStorage({ dataDir: running });
+  const old = await journalling!.createMesh({ storage, log: () => {} });
+  whenOver(() => old.close({ drain: false }));
+  const [kept, ended] = [old.sessions.create(), old.sessions.create()];
+  for (const views of [1, 2, 3]) {
+    kept.value["views"] = ended.value["views"] = views;
+    await Promise.all([kept.commit(), ended.commit()]);
+  }
+  await ended.destroy();
+  for (const file of ["sessions.mdb", "sessions.journal"]) {
+    cpSync(join(running, file), join(dataDir, file));
+  }
+  const { sessions } = await startNode({ storage: createLmdbStorage({ dataDir }) });
+  expect(sessions.open(kept.id)).toMatchObject({ session: { value: { views: 3 } } });
+  expect(sessions.open(ended.id).status).toBe("destroyed");
+});
+
+test("`session-mesh checkpoint` refuses a wrong or busy directory, and reports damage", async () => {
+  const dataDir = tempFolder();
+  expect(checkpoint(dataDir).stderr).toMatch(/SM_CLI_NO_STORAGE/);
+  expect(existsSync(join(dataDir, "sessions.mdb"))).toBe(false);
+  const { ended } = await crash(dataDir);
+  const journal = readFileSync(join(dataDir, "sessions.journal"));
+  journal[journal.findLastIndex((byte) => byte !== 0) - 5]! ^= 1;
+  writeFileSync(join(dataDir, "sessions.journal"), journal);
+  const damaged = checkpoint(dataDir, "--json");
+  expect(damaged.status).toBe(1);
+  expect(JSON.parse(damaged.stdout)).toMatchObject({ hadJournal: true, damaged: 1, isTorn: false });
+
+  const now = await startNode({ storage: createLmdbStorage({ dataDir }) });
+  expect(now.sessions.open(ended).status).toBe("destroyed");
+  expect(checkpoint(dataDir).stderr).toMatch(/SM_STORAGE_IN_USE/);
+}, 60_000);

@@ -1,0 +1,430 @@
+/**
+ * No request fails, however the administrator deploys. Two machines with a real systemd are set up
+ * from the Tomcat guide: the .deb, Debian's Tomcat and Apache, and HAProxy before them.
+ * `npm run test:deploys` adds the slow rows.
+ */
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { WebSocket } from "ws";
+import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { type Program, scratchDirectory, until, whenOver } from "../../../kit/index.js";
+import { sharedSetup } from "../../../kit/shared-setup.js";
+import { ROOT } from "../../../kit/sources.js";
+import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
+import { copyPackages, guide, type Site } from "./machines.js";
+import { pack } from "./packing.js";
+import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
+import {
+  expectFailedRestartsMended,
+  expectLeaveToLast,
+  expectUnitExamined,
+} from "./troubles.suite.js";
+
+const MINUTES = 60_000;
+const READY = "/META-INF/session-mesh/ready";
+const WAR = "/var/lib/tomcat10/webapps/shop.war";
+const INSTALL = guide("apt install").replace(/_\S+/, "_*.deb");
+const RELEASE_0_6 = "f83ab2e0";
+
+const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/usr/sbin/haproxy"];
+const whyNot =
+  needed.find((path) => !existsSync(path))?.concat(" is missing") ?? (await whyNoSystemd());
+if (whyNot) process.stderr.write(`Deploys under systemd are not tested: ${whyNot}\n`);
+
+/** `.ci/run` has no time for these rows. */
+const slow = test.runIf(IS_EXHAUSTIVE);
+
+const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const scratch = scratchDirectory();
+let site: Site<SystemdServer>;
+let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+let balancer: { url: string; program: Program };
+
+const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
+
+function untilPasses(server: SystemdServer, script: string): Promise<unknown> {
+  const passes = async () => (await server.try(`${script} || ! sleep 0.5`)).code === 0;
+  return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
+}
+
+/** What the guide has a script wait for. */
+const untilReady = (server: SystemdServer) =>
+  untilPasses(server, `curl -fs localhost:8080${READY}`);
+
+const untilVersion = (server: SystemdServer, number: number) =>
+  untilPasses(server, `curl -si localhost:8080/shop/cart | grep -q 'Shop-Version: ${number}'`);
+
+const sidecarPid = (server: SystemdServer) =>
+  server.run("systemctl show --property MainPID --value session-mesh");
+
+/** The versions that the cluster's sidecars report of themselves. */
+async function runningVersions(): Promise<string[]> {
+  const { output } = await two.try("session-mesh status --json");
+  return [...new Set(output.match(/(?<="version": ?")[^"]+/g))].sort();
+}
+
+async function setUp(): Promise<void> {
+  site = await openSystemdSite(2);
+  [one, two] = site.servers as [SystemdServer, SystemdServer];
+  for (const file of readdirSync(scratch.path).filter((name) => /\.(deb|war|gz)$/.test(name))) {
+    for (const server of site.servers) server.upload(join(scratch.path, file));
+  }
+  await onBoth(`
+    mv /tmp/session-mesh[-_]* /tmp/*.war .; cp shop-1.war ${WAR}
+    echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
+    systemctl enable tomcat10 apache2; ${INSTALL}`);
+  await one.run(guide("session-mesh init"));
+  two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
+  await two.run(guide("session-mesh join"));
+  await onBoth(
+    `${guide("sed -i '/<Engine")}; ${guide("session-mesh tomcat install")}; systemctl start tomcat10`,
+  );
+  const apache = [
+    "a2enmod",
+    "session-mesh apache",
+    "sed -i '/<\\/Virtual",
+    "systemctl restart apache2",
+  ];
+  await onBoth(apache.map(guide).join("\n"));
+  await Promise.all([one, two].map(untilReady));
+  await Promise.all([one, two].map((server) => untilVersion(server, 1)));
+  balancer = await startBalancer(site, scratch.path);
+}
+
+/** Does something while users shop, and returns their requests. */
+async function watch(name: string, action: (users: Users) => Promise<unknown>): Promise<Visit[]> {
+  const users = new Users(balancer.url);
+  const untilMore = (count = users.visits.length + 100) =>
+    until("users have shopped", () => users.visits.length >= count, 2 * MINUTES);
+  try {
+    await untilMore();
+    await action(users);
+    await untilMore();
+  } finally {
+    await users.leave();
+  }
+  const { visits } = users;
+  const longestMs = Math.round(Math.max(...visits.map(({ tookMs }) => tookMs)));
+  const counts = `${faultsOf(visits).length} of ${visits.length} requests failed`;
+  process.stderr.write(`${name}: ${counts}; the longest took ${longestMs} ms\n`);
+  return visits;
+}
+
+const faultsOf = (visits: readonly Visit[]): string[] => visits.flatMap(({ fault }) => fault ?? []);
+
+/** A row of the table: the action fails no request. */
+function unnoticed(action: (users: Users) => Promise<unknown>) {
+  return async ({ task }: { task: { name: string } }): Promise<void> => {
+    expect(faultsOf(await watch(task.name, action))).toEqual([]);
+  };
+}
+
+/** Resolves once a slow request runs in the Tomcat of `server`, with its future status. */
+async function beginSlow(server: SystemdServer, ms: number): Promise<{ status: Promise<number> }> {
+  const log = `journalctl -b -u tomcat10 | grep -c 'working for ${ms}' || true`;
+  const before = await server.run(log);
+  const statuses: Promise<number>[] = [];
+  await until("a slow request runs", async () => {
+    const response = fetch(`${balancer.url}/shop/cart?ms=${ms}`);
+    statuses.push(response.then(({ status }) => status).catch(() => 599));
+    await sleep(300);
+    return (await server.run(log)) !== before;
+  });
+  return { status: Promise.all(statuses).then((all) => Math.max(...all)) };
+}
+
+/** The .deb that release 0.6 builds itself. It is kept for later runs. */
+async function packageOf06(): Promise<string> {
+  const folder = join(homedir(), ".cache/session-mesh", RELEASE_0_6);
+  const find = () => readdirSync(folder).find((name) => name.endsWith(".deb"));
+  mkdirSync(folder, { recursive: true });
+  if (!find()) {
+    const clone = join(scratch.path, "release");
+    execFileSync("git", ["clone", "--quiet", "--no-checkout", ROOT, clone]);
+    const build = `git checkout --quiet ${RELEASE_0_6}; npm run setup; npm run build`;
+    execFileSync("sh", ["-ec", build], { cwd: clone });
+    await pack("deb", folder, clone);
+  }
+  copyFileSync(join(folder, find()!), join(scratch.path, "old.pkg"));
+  return join(scratch.path, "old.pkg");
+}
+
+describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
+  beforeAll(async () => {
+    copyPackages(scratch.path, ".deb", ".tar.gz");
+    buildWars(scratch.path, 3);
+  }, 10 * MINUTES);
+  afterAll(() => scratch.remove());
+  sharedSetup({
+    start: setUp,
+    stop: async () => {
+      await balancer?.program.stop();
+      await site?.close();
+    },
+    timeoutMs: 10 * MINUTES,
+  });
+
+  test("gets the guide's configuration, which hides the route and passes on the public name", async () => {
+    const text = await one.run(withAddresses("session-mesh apache 10.0.0.5 10.0.0.6 --app /shop"));
+    expect(await onBoth("cat /etc/apache2/session-mesh.conf")).toEqual([text, text]);
+    const ask = (flags: string, path: string) =>
+      one.run(
+        `curl -so /dev/null -w '%{http_code} %{redirect_url}' ${flags} '${one.address}${path}'`,
+      );
+    const host = "-H 'Host: shop.example'";
+    expect(await ask(host, "/shop/orders")).toBe("302 http://shop.example/shop/login");
+    expect(await ask(`${host} -H 'X-Forwarded-Proto: https'`, "/shop/orders")).toBe(
+      "302 https://shop.example/shop/login",
+    );
+    for (const path of [READY, `/${READY}`, `/shop/..;${READY}`, READY.replace("M", "%4D")]) {
+      expect(await ask("--path-as-is", path), path).toBe("404 ");
+    }
+    expect(await ask("", "/META-INF/session-mesh/apache")).toBe("204 ");
+    expect(await one.run("systemd-analyze verify session-mesh.service apache2.service")).toBe("");
+  });
+
+  test(
+    "restarts Tomcat under a request of 10 s",
+    unnoticed(async () => {
+      const { status } = await beginSlow(one, 10_000);
+      await one.run("systemctl restart tomcat10");
+      expect(await status).toBe(200);
+      await untilReady(one);
+      // The stop has flushed the access log, which Apache's checks must not fill.
+      const log = await one.run(
+        "cat /var/log/tomcat10/localhost_access* | cut -d'\"' -f2 | sort -u",
+      );
+      expect(log).toContain("POST /shop/cart");
+      expect(log).not.toContain(`GET ${READY}?app=/shop HTTP/1.0`);
+    }),
+  );
+
+  test("checks a release against the live sessions", async () => {
+    await one.run("curl -fs localhost:8080/shop/cart?add");
+    expect(await one.run("session-mesh tomcat check shop-2.war --app /shop")).toMatch(
+      /^Tried all \d+ sessions of \/shop.\nNo session would lose data/,
+    );
+    const asTomcat = await one.try(`runuser -u tomcat session-mesh tomcat check ${WAR}`);
+    expect(asTomcat.output).toContain("SM_SETUP_ROOT");
+  });
+
+  slow(
+    "deploys a broken release, and then a good one with a restart",
+    unnoticed(async () => {
+      const deploy = guide("ssh $host session-mesh tomcat deploy").replace("ssh $host ", "");
+      expect(await one.try(`cp shop-broken.war shop.war; ${deploy}`)).toEqual({
+        code: 1,
+        output: expect.stringMatching(
+          /ClassNotFoundException: shop.Missing.*SM_RELEASE_ROLLED_BACK/s,
+        ),
+      });
+      const page = "curl -si localhost:8080/shop/cart";
+      expect(await one.run(page)).toContain("Shop-Version: 1");
+      await one.run("session-mesh tomcat deploy shop-3.war --app /shop --restart");
+      expect(await one.run(`systemctl is-active tomcat10; ${page}`)).toContain("Shop-Version: 3");
+    }),
+  );
+
+  slow(
+    "copies a new WAR over the old one",
+    unnoticed(async () => {
+      await two.run(`cp shop-2.war ${WAR}`);
+      await untilPasses(two, `! curl -fs localhost:8080${READY}`);
+      // Apache has left by now, and may have sent this request a moment ago.
+      expect(await two.run("curl -fsS 'localhost:8080/shop/cart?ms=10000'")).toBe("0");
+      await untilVersion(two, 2);
+      await untilReady(two);
+    }),
+  );
+
+  test(
+    "upgrades the package",
+    unnoticed(async () => {
+      const before = await sidecarPid(one);
+      await one.run(`${INSTALL} --reinstall`);
+      expect([before, "0\n"]).not.toContain(await sidecarPid(one));
+      await one.run(`curl -fs localhost:8080${READY}`);
+    }),
+  );
+
+  slow(
+    "sends the sidecar the signals for a reload, and restarts it",
+    unnoticed(async () => {
+      const before = await sidecarPid(two);
+      await two.run(`kill -HUP ${before} kill -USR1 ${before}`);
+      await untilPasses(two, "journalctl -u session-mesh | grep -q 'Ignored SIGUSR1'");
+      expect(await two.run("journalctl -u session-mesh")).not.toContain("Debugger");
+      expect(await sidecarPid(two)).toBe(before);
+      await two.run(`systemctl restart session-mesh; curl -fs localhost:8080${READY}`);
+    }),
+  );
+
+  slow(
+    "reboots one machine under a request of 10 s",
+    unnoticed(async () => {
+      const { status } = await beginSlow(two, 10_001);
+      await two.reboot();
+      expect(await status).toBe(200);
+      await untilReady(two);
+    }),
+  );
+
+  slow(
+    "moves the configuration to conf-enabled, and restarts Apache under a request of 15 s",
+    unnoticed(async () => {
+      await one.run(`cd /etc/apache2; mv session-mesh.conf conf-enabled
+        sed -i '/Include session-mesh.conf/d' sites-available/000-default.conf`);
+      const status = two.run(`curl -fsS '${one.address}/shop/cart?ms=15000'`);
+      await sleep(1_000);
+      await one.run("systemctl restart apache2");
+      expect(await status).toBe("0");
+      await one.run("curl -fs localhost/META-INF/session-mesh/apache");
+    }),
+  );
+
+  slow("keeps a request of 70 s and an idle WebSocket", async () => {
+    const socket = new WebSocket(`${balancer.url.replace("http", "ws")}/shop/echo`);
+    whenOver(() => socket.terminate());
+    await once(socket, "open");
+    expect((await fetch(`${balancer.url}/shop/cart?ms=70000`)).status).toBe(200);
+    socket.send("still there");
+    expect(String(await once(socket, "message")).split(",")[0]).toBe("still there");
+  });
+
+  slow("copies one WAR to both, and another application serves on", async () => {
+    await onBoth("cp shop-1.war /var/lib/tomcat10/webapps/other.war");
+    for (const server of [one, two])
+      await untilPasses(server, "curl -fs localhost:8080/other/cart");
+    const visits = await watch("copies one WAR to both", async () => {
+      await onBoth("cp shop-3.war /var/lib/tomcat10/webapps/other.war");
+      const isNew = "curl -si localhost:8080/other/cart | grep -q 'Shop-Version: 3'";
+      for (const server of [one, two]) await untilPasses(server, isNew);
+    });
+    expect(faultsOf(visits)).toEqual([]);
+  });
+
+  slow(
+    "stops one Tomcat and drains the other's sidecar, so that none is ready",
+    unnoticed(async () => {
+      await two.run("systemctl stop tomcat10");
+      await one.run(`session-mesh drain; ! curl -fs localhost:8080${READY}`);
+      await sleep(3_000);
+      await two.run("systemctl start tomcat10");
+      await untilReady(two);
+    }),
+  );
+
+  test("learns that a sidecar cannot start", async () => {
+    await one.run("cp /etc/session-mesh.json good.json; echo { >/etc/session-mesh.json");
+    expect((await one.try("systemctl restart session-mesh")).code).toBe(1);
+    await one.run("cat good.json >/etc/session-mesh.json");
+    await one.run("systemctl restart session-mesh");
+    await untilReady(one);
+    // Both Apaches must have seen it before the other machine goes.
+    await sleep(2_000);
+  });
+
+  test("learns why a sidecar cannot start, and refills a damaged store", async () => {
+    await expectFailedRestartsMended(one, two);
+    await expectUnitExamined(two);
+    await untilReady(two);
+    await sleep(2_000);
+  });
+
+  slow("retires a machine, and brings it back", async () => {
+    await expectLeaveToLast(one, two);
+    await untilReady(two);
+    await sleep(2_000);
+  });
+
+  slow("forbids restarts with policy-rc.d", async () => {
+    const before = await sidecarPid(one);
+    await one.run(`
+      printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+      ${INSTALL} --reinstall; rm /usr/sbin/policy-rc.d`);
+    expect(await sidecarPid(one)).toBe(before);
+  });
+
+  slow("goes back to the package and the jar of 0.6, and forward again", async () => {
+    // A jar of 0.6 cannot read sealed sessions.
+    await onBoth(`systemctl stop tomcat10
+      sed -i 's/ sealed="true"//' /etc/tomcat10/context.xml; systemctl start tomcat10`);
+    await Promise.all([one, two].map(untilReady));
+    two.upload(await packageOf06());
+    await two.run("dpkg -i /tmp/old.pkg");
+    await untilPasses(two, "curl -fs localhost:9464/readyz");
+    expect(await runningVersions()).toEqual(["0.6.0", version]);
+    await two.run("session-mesh tomcat install --restart");
+    await untilPasses(two, "curl -fs localhost:8080/shop/cart");
+    const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
+    const before = await two.try(served);
+    await watch("a jar of 0.6", () =>
+      until("it gets requests", async () => (await two.try(served)).output !== before.output),
+    );
+    await two.run(`${INSTALL} --reinstall`);
+    expect(await runningVersions()).toEqual([version]);
+    await two.run("session-mesh tomcat install --restart");
+    await untilReady(two);
+  });
+
+  slow(
+    "loses a machine to a power cut",
+    unnoticed(async (users) => {
+      await site.network.unplug(1);
+      await two.cutPower();
+      // Requests that were on that machine are lost.
+      users.reload();
+      await sleep(8_000);
+    }),
+  );
+
+  test("has a unit of any name ordered after the sidecar, and is warned of its time to stop", async () => {
+    one.write(
+      "/etc/systemd/system/till.service",
+      `[Service]\nEnvironment=CATALINA_BASE=/srv/till\nTimeoutStopSec=10
+ExecStart=/srv/home/bin/catalina.sh run\nExecStop=/srv/home/bin/shutdown.sh\n`,
+    );
+    await one.run(`for each in till home; do
+        mkdir -p /srv/$each/conf; cp /usr/share/tomcat10/etc/*.xml /srv/$each/conf
+      done; systemctl daemon-reload`);
+    const atHome = await one.try("session-mesh tomcat install /srv/home");
+    expect(atHome.output).toMatch(/\/srv\/till.*SM_SETUP_TOMCAT_HOME/);
+    const order = "systemctl show --property After till";
+    expect(await one.run(`session-mesh tomcat install /srv/till; ${order}`)).toMatch(
+      /kills it after 10 s.*waits 5 s.*After=.*session-mesh\.service/s,
+    );
+    await one.run("session-mesh tomcat uninstall /srv/till; rm -r /srv/till /srv/home");
+    expect(await one.run(order)).not.toContain("session-mesh");
+  });
+
+  test("keeps an ExecStop that was added to Apache with systemctl edit", async () => {
+    const folder = "/etc/systemd/system/apache2.service.d";
+    const commands = await one.run(`mkdir -p ${folder}
+      printf '[Service]\\nExecStop=/bin/echo edited\\n' >${folder}/override.conf
+      systemctl daemon-reload; systemctl show --property ExecStop apache2; rm -r ${folder}`);
+    expect(commands).toMatch(/stop-apache.*echo edited/s);
+  });
+
+  test("is warned when the package is removed under a Tomcat", async () => {
+    expect(await one.run("dpkg --purge session-mesh")).toContain(
+      "the Tomcat in /var/lib/tomcat10 keeps its sessions in the sidecar",
+    );
+    expect(await sidecarPid(one)).toBe("0\n");
+    expect(await one.run("systemctl show --property ExecStop apache2")).not.toContain(
+      "stop-apache",
+    );
+  });
+
+  slow("gets a unit from init where the tarball is installed", async () => {
+    await one.run("tar -C /opt -xzf session-mesh-*.tar.gz");
+    const init = "/opt/session-mesh-*/bin/session-mesh init";
+    expect(await one.run(init)).toContain("Started session-mesh.service");
+    expect(await one.run(init)).toContain("Nothing changed.");
+    expect(one.read("/etc/systemd/system/session-mesh.service")).toMatch(/^ExecStart=\/opt\//m);
+  });
+});

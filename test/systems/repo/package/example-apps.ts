@@ -1,0 +1,90 @@
+/** The apps of `examples/`, installed from the packed package and built by their frameworks. */
+import { execFile } from "node:child_process";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { Answer, Browser } from "../../../kit/index.js";
+import { ROOT } from "../../../kit/sources.js";
+
+export const run = promisify(execFile);
+
+/** What each example is started with in production: a script for Node, and its arguments. */
+export const EXAMPLES = {
+  next: ["node_modules/next/dist/bin/next", "start"],
+  sveltekit: ["build/index.js"],
+  fastify: ["dist/server.js"],
+  nestjs: ["dist/main.js"],
+  hono: ["dist/server.js"],
+} as const;
+
+export type Example = keyof typeof EXAMPLES;
+
+/** Packs the package into `folder`, and returns the file. */
+export async function pack(folder: string): Promise<string> {
+  await run("npm", ["pack", "--pack-destination", folder], { cwd: ROOT });
+  const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  return join(folder, `session-mesh-${version}.tgz`);
+}
+
+/** Installs packages in `cwd`, beside those that its package.json lists. */
+export async function install(cwd: string, ...packages: string[]): Promise<void> {
+  const flags = ["--no-audit", "--no-fund", "--prefer-offline", "--prefix", cwd];
+  await run("npm", ["install", ...flags, ...packages], { cwd });
+}
+
+/** Copies, installs and builds an example. The build fails if it starts a node. */
+export async function build(
+  example: Example | "browser",
+  cwd: string,
+  packed: string,
+): Promise<void> {
+  cpSync(join(ROOT, "examples", example), cwd, { recursive: true });
+  await install(cwd, packed);
+  const env = {
+    ...process.env,
+    NODE_ENV: "production",
+    NEXT_TELEMETRY_DISABLED: "1",
+    SESSION_MESH_LISTEN_PORT: "no port",
+  };
+  await run("npm", ["run", "build"], { cwd, env }).catch((cause) => {
+    throw new Error(`The build of ${example} failed:\n${cause.stdout}${cause.stderr}`, { cause });
+  });
+}
+
+/** Sends the login form as a browser without JavaScript does. */
+export async function logIn(
+  example: Example,
+  browser: Browser,
+  origin: string,
+  user: string,
+): Promise<Answer> {
+  const headers = { accept: "text/html", origin: example === "sveltekit" ? SITE : origin };
+  const body = new URLSearchParams({ user, password: "demo" });
+  if (example === "sveltekit") return browser.get(origin, { method: "POST", headers, body });
+  if (example !== "next") return browser.get(`${origin}/login`, { method: "POST", body });
+  const form = new FormData();
+  form.set(/\$ACTION_ID_\w+/.exec((await browser.get(origin)).text)?.[0] ?? "", "");
+  form.set("user", user);
+  return browser.get(origin, { method: "POST", headers, body: form });
+}
+
+/** The site's public address, which SvelteKit must be told. */
+const SITE = "http://shop.test";
+
+/** The environment of an instance. */
+export function environment(
+  web: number,
+  mesh: number,
+  seeds: readonly number[],
+): Record<string, string> {
+  return {
+    NODE_ENV: "production",
+    NEXT_TELEMETRY_DISABLED: "1",
+    DENO_NO_UPDATE_CHECK: "1",
+    ORIGIN: SITE,
+    PORT: String(web),
+    SESSION_MESH_LISTEN_PORT: String(mesh),
+    SESSION_MESH_SEEDS: seeds.map((seed) => `127.0.0.1:${seed}`).join(","),
+    SESSION_SECRET: "a cookie secret for the examples",
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * The sidecar as its users get it: packed, and installed by the line of docs/guides/SIDECAR.md, outside of
+ * this repository.
+ */
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, expect, test } from "vitest";
+import { scratchDirectory } from "../../../kit/folders.js";
+import { RespConnection } from "../../../kit/resp-connection.js";
+import { startSidecars } from "../../../kit/sidecars.js";
+import { ROOT } from "../../../kit/sources.js";
+
+const scratch = scratchDirectory();
+afterAll(() => scratch.remove());
+
+test("two sidecars installed as documented form a mesh", async () => {
+  const document = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
+  const [line = ""] = /^npm install -g .*/m.exec(document) ?? [];
+  // `npm test` has built. The file and the system's directories are this test's own.
+  const packing = `node --import tsx scripts/pack.ts --only sidecar --out ${scratch.path}`;
+  const script = `${packing}; ${line.replace(" session-mesh-cli", ` ${scratch.path}/session-mesh-cli`)}`;
+  const prefix = join(scratch.path, "usr");
+  const env = { ...process.env, npm_config_prefix: prefix };
+  await promisify(execFile)("sh", ["-ec", script], { cwd: ROOT, env });
+  const installed = join(prefix, "lib/node_modules/@session-mesh/cli");
+  const links = readFileSync(join(installed, "README.md"), "utf8").match(/(?<=\]\()[^)#]+/g) ?? [];
+  expect(links).toContain("docs/guides/TOMCAT.md");
+  expect(links.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+  const [one, two] = await startSidecars(2, { admin: { port: 0 } }, [
+    join(prefix, "bin/session-mesh"),
+  ]);
+  if (!one || !two) throw new Error("no two sidecars");
+  try {
+    const [writer, reader] = [
+      await RespConnection.open(one.address),
+      await RespConnection.open(two.address),
+    ];
+    expect(String(await writer.call("SET", "user", "ada"))).toBe("OK");
+    expect(String(await reader.call("GET", "user"))).toBe("ada");
+    expect((await fetch(`${one.admin}/visualizer/`)).status).toBe(200);
+    writer.close();
+    reader.close();
+  } finally {
+    await Promise.all([one.stop(), two.stop()]);
+  }
+}, 300_000);

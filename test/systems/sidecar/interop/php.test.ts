@@ -1,0 +1,112 @@
+/**
+ * PHP with phpredis' session handler, as the recipe says (docs/guides/RECIPES.md), with and
+ * without locks:
+ * against two sidecars and against a redis-server.
+ */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { startApp } from "../../../kit/app-process.js";
+import { scratchDirectory } from "../../../kit/folders.js";
+import { startGate } from "../../../kit/gate.js";
+import { Browser } from "../../../kit/index.js";
+import { type Address, RespConnection } from "../../../kit/resp-connection.js";
+import { startSidecars } from "../../../kit/sidecars.js";
+import { type Stack, stackSuite } from "./app-stack.suite.js";
+import { startPhp } from "./apps.js";
+import { missing } from "../../../kit/debian.js";
+import { sidecarsWith, TARGETS } from "./machines.js";
+import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
+
+const lacking = missing("php-cli", "php-redis");
+const scratch = scratchDirectory();
+afterAll(() => scratch.remove());
+
+const [plain = ""] = recipeBlocks("PHP", "ini");
+const [merging = ""] = recipeBlocks("PHP", "json");
+const [locking = ""] = recipeBlocks("PHP", "ini locking");
+const [health = ""] = recipeBlocks("PHP", "php");
+
+const phpStack = (name: string, ini: string): Stack => ({
+  name,
+  idleSeconds: 1440,
+  overlap: "later",
+  lateWrite: "back",
+  start: (machine) => startPhp(aimedAt(machine, ini)),
+});
+
+describe.skipIf(lacking !== "")(`php${lacking}`, () => {
+  stackSuite([
+    phpStack("phpredis", plain),
+    phpStack("phpredis in strict mode", `${plain}session.use_strict_mode = 1\n`),
+    phpStack(
+      "phpredis that serialises the whole array",
+      `${plain}session.serialize_handler = php_serialize\n`,
+    ),
+  ]);
+
+  stackSuite(
+    [{ ...phpStack("phpredis", plain), overlap: "both" }],
+    sidecarsWith("two sidecars that keep variables apart", JSON.parse(merging)),
+  );
+
+  test("the health check sees whether the sidecar is there", async () => {
+    const [sidecar] = await startSidecars(1, { admin: { port: 0 } });
+    const admin = { port: Number(new URL(sidecar?.admin ?? "").port) };
+    const page = join(scratch.path, "health.php");
+    writeFileSync(page, aimedAt(admin, health, RECIPE_ADMIN_PORT));
+    const php = await startApp({
+      program: "php",
+      args: (port) => ["-S", `127.0.0.1:${port}`, page],
+    });
+    const status = async (): Promise<number> => (await fetch(php.origin)).status;
+    try {
+      await expect.poll(status, { timeout: 15_000 }).toBe(200);
+      await sidecar?.stop();
+      expect(await status()).toBe(503);
+    } finally {
+      await sidecar?.stop();
+      await php.stop();
+    }
+  });
+
+  for (const target of TARGETS) {
+    test(`${target.name}: phpredis with locks: two requests on two machines wait for one another, and both stay`, async () => {
+      const machines = await target.start();
+      const php = await startPhp(aimedAt(machines.addresses[0], plain + locking));
+      const other = await startPhp(aimedAt(machines.addresses[1], plain + locking));
+      try {
+        const browser = new Browser();
+        await browser.get(`${php.origin}/login?user=ada`);
+        const gate = await startGate();
+        const one = browser.get(`${php.origin}/set?key=one&value=1&gate=${gate.url}`);
+        await gate.arrived(1);
+        let isDone = false;
+        const two = browser
+          .get(`${other.origin}/set?key=two&value=2`)
+          .finally(() => (isDone = true));
+        await expect.poll(() => isLocked(machines.addresses[0])).toBe(true);
+        expect(isDone).toBe(false);
+        gate.open();
+        await Promise.all([one, two]);
+        const shown = await browser.json(`${php.origin}/show`);
+        expect(shown).toEqual({ user: "ada", one: "1", two: "2" });
+        await gate.close();
+      } finally {
+        await Promise.all([php.stop(), other.stop()]);
+        await machines.stop();
+      }
+    });
+  }
+});
+
+/** Whether a session on that machine has a lock. */
+async function isLocked(machine: Address): Promise<boolean> {
+  const connection = await RespConnection.open(machine);
+  const [, keys] = (await connection.call("SCAN", "0", "MATCH", "*_LOCK", "COUNT", "1000")) as [
+    string,
+    string[],
+  ];
+  connection.close();
+  return keys.length > 0;
+}

@@ -1,0 +1,119 @@
+/** Builds examples/spring-boot, and variants of it, with Maven and the folder that `pack` writes. */
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { writeMavenRepository } from "../../../scripts/maven.js";
+import { scratchDirectory } from "../../kit/folders.js";
+import { ROOT } from "../../kit/sources.js";
+
+export const BOOT_3 = "3.5.16";
+export const BOOT_4 = "4.2.0";
+
+/** A program that runs for seconds is done before the JVM's best code would be. */
+export const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+
+const EXAMPLE = join(ROOT, "examples/spring-boot");
+const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+
+/** How a build differs from the example. */
+export interface Variant {
+  /** Further dependencies, as GROUP:ARTIFACT or GROUP:ARTIFACT:VERSION. */
+  readonly dependencies?: readonly string[];
+  /** Folders of variants/ that are added to src/main. */
+  readonly sources?: readonly string[];
+  /** Leaves out the shop's pages and its login. */
+  readonly isBare?: boolean;
+  readonly editPom?: (pom: string) => string;
+}
+
+export const starter = (name: string): string =>
+  `org.springframework.boot:spring-boot-starter-${name}`;
+
+/** The folder that `pack` writes. It is built again when one of its sources has changed. */
+function repository(): string {
+  const hash = createHash("sha256");
+  for (const module of ["packages/tomcat", "packages/spring-boot-starter"]) {
+    const sources = join(ROOT, module, "src/main");
+    const files = readdirSync(sources, { recursive: true, encoding: "utf8" }).sort();
+    for (const file of [...files, "../../../pom.xml"].map((name) => join(sources, name))) {
+      if (statSync(file).isFile()) hash.update(readFileSync(file));
+    }
+  }
+  const fetched = join(homedir(), ".m2/repository/example/sessionmesh");
+  const folder = join(fetched, hash.digest("hex"));
+  if (existsSync(folder)) return folder;
+  // Maven never fetches a release again, so it would use an earlier build.
+  rmSync(fetched, { recursive: true, force: true });
+  const problem = writeMavenRepository(`${folder}-draft`, version);
+  if (problem) throw new Error(problem);
+  renameSync(`${folder}-draft`, folder);
+  return folder;
+}
+
+export class Builder {
+  readonly #scratch = scratchDirectory();
+  #count = 0;
+
+  constructor() {
+    symlinkSync(repository(), join(this.#scratch.path, `session-mesh-${version}-maven`));
+  }
+
+  /** Returns the path of the executable jar. */
+  async build(boot: string, variant: Variant = {}): Promise<string> {
+    const { dependencies = [], sources = [], isBare, editPom = (pom) => pom } = variant;
+    const project = join(this.#scratch.path, "examples", String(this.#count++));
+    const filter = (path: string) => !(isBare && /(Pages|Cart)\.java$/.test(path));
+    cpSync(join(EXAMPLE, "src"), join(project, "src"), { recursive: true, filter });
+    for (const name of sources) {
+      const folder = join(ROOT, "test/systems/spring-boot/variants", name);
+      cpSync(folder, join(project, "src/main"), { recursive: true });
+    }
+    let pom = readFileSync(join(EXAMPLE, "pom.xml"), "utf8")
+      .replace(BOOT_4, boot)
+      .replace("</dependencies>", () => `${dependencies.map(toXml).join("")}</dependencies>`);
+    if (sources.includes("delta")) pom = addDeltaManager(pom);
+    if (isBare) pom = pom.replaceAll(/<dependency>\s*\S+\s*\S+-(security|thymeleaf)\S+\s*\S+/g, "");
+    writeFileSync(join(project, "pom.xml"), editPom(pom));
+    const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
+    const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
+    await promisify(execFile)("mvn", words, { cwd: project, env }).catch((error) => {
+      throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
+    });
+    return join(project, "target/shop.jar");
+  }
+
+  close(): void {
+    this.#scratch.remove();
+  }
+}
+
+function toXml(dependency: string): string {
+  const [group, artifact, number] = dependency.split(":");
+  const pinned = number ? `<version>${number}</version>` : "";
+  return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId>${pinned}</dependency>`;
+}
+
+/** Boot's Tomcat comes without clustering, so this takes Debian's jars. Returns the new POM. */
+function addDeltaManager(pom: string): string {
+  const jars = ["catalina-ha", "tribes"].map((name) =>
+    toXml(`debian:${name}:1`).replace(
+      "</dependency>",
+      `<scope>system</scope><systemPath>/usr/share/java/tomcat10-${name}.jar</systemPath>$&`,
+    ),
+  );
+  const included = "<configuration><includeSystemScope>true</includeSystemScope></configuration>";
+  return pom.replace("</dependencies>", `${jars.join("")}$&`).replace("</plugin>", `${included}$&`);
+}

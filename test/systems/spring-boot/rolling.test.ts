@@ -1,0 +1,79 @@
+/** Two copies of examples/spring-boot, without Actuator, restart one after the other. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until, whenOver } from "../../kit/index.js";
+import { BOOT_3, BOOT_4, Builder } from "./build.js";
+import { type App, isLeftOut, MINUTES, missing, READY, Shopper, Site } from "./site.js";
+
+/** One user stays through the whole deploy, and others come and go. */
+function startUsers(url: string) {
+  const faults: string[] = [];
+  const servers: (string | null)[] = [];
+  let isOver = false;
+  const visit = async (purchasesMax: number): Promise<void> => {
+    const user = new Shopper(url);
+    await user.logIn();
+    for (let count = 0; count < purchasesMax; count++) {
+      servers.push((await user.buy()).headers.get("served-by"));
+      await user.ask(200, "/slow?ms=0");
+      if (isOver) break;
+      await sleep(100);
+    }
+    await user.logOut();
+  };
+  const loops = [Infinity, 5].map(async (purchasesMax) => {
+    while (faults.length === 0) {
+      await visit(purchasesMax).catch((error) => faults.push(error.message));
+      if (isOver) return;
+    }
+  });
+  return {
+    async untilServedBy({ port }: App): Promise<void> {
+      servers.length = 0;
+      const isServed = () => faults.length > 0 || servers.includes(String(port));
+      await until("the copy gets requests", isServed, MINUTES);
+    },
+    async leave(): Promise<string[]> {
+      isOver = true;
+      await Promise.all(loops);
+      return faults;
+    },
+  };
+}
+
+describe.skipIf(missing)("the example", { timeout: 10 * MINUTES }, () => {
+  let builder: Builder;
+  beforeAll(() => void (builder = new Builder()), 10 * MINUTES);
+  afterAll(() => builder?.close());
+
+  test.for([BOOT_3, BOOT_4])(
+    "fails no request in a rolling restart on Boot %s",
+    async (boot, context) => {
+      context.skip(isLeftOut && boot === BOOT_4, "users.test.ts restarts Boot 4");
+      const jar = await builder.build(boot, { sources: ["probe"] });
+      const site = await Site.open();
+      whenOver(() => site.close());
+      const apps = await site.startBoth(jar);
+      const direct = new Shopper(...apps.map(({ url }) => url));
+      await direct.logIn();
+      await direct.buy();
+
+      const users = startUsers(await site.balance(apps));
+      whenOver(() => users.leave());
+      for (const app of apps) await users.untilServedBy(app);
+      for (const [machine, app] of apps.entries()) {
+        const slow = direct.browser.get(`${app.url}/slow?ms=3000`);
+        await app.program.untilPrinted(/working for 3000/);
+        const stopped = app.program.stop("SIGTERM");
+        await app.program.untilAnswers(app.url + READY, 503);
+        expect((await slow).text).toBe("done");
+        await stopped;
+        expect(app.program.output).not.toMatch(/SM_|ERROR/);
+        await users.untilServedBy(await site.start(jar, machine, { "server.port": app.port }));
+      }
+      expect(await users.leave()).toEqual([]);
+      await direct.buy();
+      await direct.logOut();
+    },
+  );
+});

@@ -1,0 +1,200 @@
+/** Spring Security's ways to end a user's sessions, and the readiness, on two copies of an app. */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "../../kit/index.js";
+import { LinkedSidecars } from "../../kit/linked-sidecars.js";
+import { BOOT_3, BOOT_4, Builder, starter } from "./build.js";
+import { Provider } from "./provider.js";
+import {
+  type App,
+  isLeftOut,
+  MINUTES,
+  missing,
+  type Properties,
+  READY,
+  Shopper,
+  Site,
+} from "./site.js";
+
+let links: LinkedSidecars;
+let site: Site;
+let provider: Provider;
+let builder: Builder;
+let jar: string;
+let one: App;
+let two: App;
+
+const start = (machine: number, properties: Properties = {}): Promise<App> =>
+  site.start(jar, machine, {
+    ...provider.client,
+    "management.endpoint.health.probes.enabled": true,
+    "session-mesh.drain-ms": 0,
+    ...properties,
+  });
+
+const admin = async (app: App, path: string) => (await fetch(`${app.url}/admin/${path}`)).text();
+
+async function logIn(app: App, name: string): Promise<Shopper> {
+  const user = new Shopper(app.url);
+  await user.logIn(name);
+  return user;
+}
+
+/** The user's name, or the path that the user is sent to. The cookies stay as they are. */
+async function seen(app: App, { browser }: Shopper): Promise<string> {
+  const { text, headers } = await browser
+    .copy()
+    .get(`${app.url}/account`, { headers: { accept: "text/html,*/*" } });
+  const location = headers.get("location");
+  return location ? new URL(location, app.url).pathname.replace(/;.*/, "") : text;
+}
+
+/** Our route, and Actuator's readiness and liveness. */
+function probes({ url }: App): Promise<number[]> {
+  const paths = [READY, "/actuator/health/readiness", "/actuator/health/liveness"];
+  return Promise.all(paths.map(async (path) => (await fetch(url + path)).status));
+}
+
+/** Logs five users in on the first copy. `end` ends four of them, each in another way. */
+async function logins(round: string) {
+  const users = [
+    await logIn(one, `stolen-${round}`),
+    await logIn(one, `single-${round}`),
+    await provider.logIn(one, { sub: `all-${round}`, sid: `tablet-${round}` }),
+    await provider.logIn(one, { sub: round, sid: `phone-${round}` }),
+    await provider.logIn(one, { sub: round, sid: `desk-${round}` }),
+  ];
+  return {
+    before: [
+      `stolen-${round}`,
+      `single-${round}`,
+      `all-${round}@example`,
+      `${round}@example`,
+      `${round}@example`,
+    ],
+    after: ["/expired", "/expired", "/login", "/login", `${round}@example`],
+    seenOn: (app: App) => Promise.all(users.map((user) => seen(app, user))),
+    async end(app: App): Promise<void> {
+      await admin(app, `expire?name=stolen-${round}`);
+      await logIn(app, `single-${round}`);
+      await provider.logOut(app, { sub: `all-${round}` });
+      await provider.logOut(app, { sid: `phone-${round}` });
+    },
+  };
+}
+
+function logoutTests(): void {
+  test("the registries end sessions of the other copy", async () => {
+    const round = await logins("other");
+    expect(await admin(two, "online?name=stolen-other")).toBe("1");
+    expect(await round.seenOn(one)).toEqual(round.before);
+    await round.end(two);
+    expect(await round.seenOn(one)).toEqual(round.after);
+    expect(two.program.output).not.toMatch(/SM_BOOT|ERROR/);
+  });
+
+  test("a login too many ends the oldest one", async () => {
+    const first = await logIn(one, "double");
+    const second = await logIn(one, "double");
+    await logIn(two, "double");
+    expect([await seen(one, first), await seen(one, second)]).toEqual(["/expired", "double"]);
+  });
+
+  test("a provider's logout with a subject and a sid ends only that sid", async () => {
+    const phone = await provider.logIn(one, { sub: "both", sid: "1" });
+    const desk = await provider.logIn(one, { sub: "both", sid: "2" });
+    await provider.logOut(two, { sub: "both", sid: "1" });
+    expect([await seen(one, phone), await seen(one, desk)]).toEqual(["/login", "both@example"]);
+  });
+
+  test("the registries end sessions from before a rolling restart", async () => {
+    const round = await logins("restart");
+    await one.program.stop("SIGTERM");
+    one = await start(0);
+    await two.program.stop("SIGTERM");
+    two = await start(1);
+    await round.end(one);
+    expect(await round.seenOn(two)).toEqual(round.after);
+  });
+
+  test("logouts during a cut say so, and reach the other side when it heals", async () => {
+    const round = await logins("cut");
+    await links.cut();
+    const beyond = [
+      await logIn(one, "beyond"),
+      await provider.logIn(one, { sub: "far", sid: "far" }),
+    ];
+    await round.end(two);
+    await provider.logOut(two, { sid: "far" });
+    expect(await admin(two, "logout?name=beyond")).toBe("0 unconfirmed");
+    expect(await round.seenOn(one)).toEqual(round.before);
+    expect(two.program.output).toMatch(/SM_TOMCAT_USER_LIST.*SM_TOMCAT_USER_LOGOUT/s);
+    links.heal();
+    const isHealed = async () => (await admin(two, "logout?name=nobody")) === "0 confirmed";
+    await until("the cut has healed", isHealed, MINUTES);
+    expect(await round.seenOn(one)).toEqual(round.after);
+    for (const user of beyond) expect(await seen(one, user)).toBe("/login");
+  });
+
+  test.skipIf(isLeftOut)(
+    "an application's registries in memory end nothing, and get a warning",
+    async () => {
+      const round = await logins("control");
+      const control = await start(1, { "spring.profiles.active": "memory" });
+      await round.end(control);
+      expect(await round.seenOn(one)).toEqual(round.before);
+      expect(control.program.output.match(/SM_BOOT_REGISTRY/g)).toHaveLength(2);
+      await control.program.stop();
+    },
+  );
+}
+
+describe.skipIf(missing).each(isLeftOut ? [BOOT_4] : [BOOT_3, BOOT_4])(
+  "on Boot %s",
+  { timeout: 10 * MINUTES },
+  (boot) => {
+    beforeAll(async () => {
+      builder = new Builder();
+      const dependencies = [starter("oauth2-client"), starter("actuator")];
+      jar = await builder.build(boot, { dependencies, sources: ["users"] });
+      provider = await Provider.start();
+      links = new LinkedSidecars();
+      site = await Site.openLinked(links);
+      const first = { "spring.profiles.active": "loading", "spring.session.timeout": "5m" };
+      [one, two] = await Promise.all([start(0, first), start(1)]);
+    }, 10 * MINUTES);
+    afterAll(async () => {
+      await site?.close();
+      await links?.stop();
+      provider?.close();
+      builder?.close();
+    });
+
+    test("a setting of Spring Session gets a warning, and so does the lost SameSite", () => {
+      expect(one.program.output).toMatch(/SM_BOOT_LEFT_OVER_TIMEOUT.*SM_BOOT_SAME_SITE/s);
+    });
+
+    test("neither probe is ready while an ApplicationRunner runs", async () => {
+      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
+      await admin(one, "loaded");
+      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([200, 200, 200]);
+    });
+
+    logoutTests();
+
+    test("neither probe is ready without the sidecar", async () => {
+      await site.sidecars[0]!.stop();
+      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
+    });
+
+    test
+      .skipIf(isLeftOut)
+      .each<Properties>([
+        { "session-mesh.on-error": "empty" },
+        { "management.endpoint.health.group.readiness.include": "readinessState" },
+      ])("Actuator's readiness leaves the sidecar out with %o", async (properties) => {
+      await site.sidecars[0]!.stop();
+      const { url, program } = await start(0, properties);
+      await program.untilAnswers(`${url}/actuator/health/readiness`, 200);
+    });
+  },
+);

@@ -1,0 +1,130 @@
+/** A Tomcat with the shop, as an administrator runs it: under its own user, with its log in a file. */
+import { execFileSync, spawn } from "node:child_process";
+import { copyFileSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { runningTomcats } from "../../../../apps/sidecar/src/setup/tomcat/processes.js";
+import { freePort } from "../../../kit/ports.js";
+import { Program } from "../../../kit/program.js";
+import { BUILT } from "../../../kit/sidecars.js";
+import { until } from "../../../kit/until.js";
+import { ROOT } from "../../../kit/sources.js";
+import { jarsOf, type Release } from "../tomcats.js";
+
+export const ROUTE = "/META-INF/session-mesh/ready";
+export const PATIENCE_MS = 300_000;
+
+/** The user nobody, if the tests run as root. */
+const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+
+interface Setup {
+  readonly release: Release;
+  readonly sidecarPort: number;
+  readonly war: string;
+  /** Without them, no stop needs to wait until a proxy has noticed it. */
+  readonly hasHealthChecks?: boolean;
+}
+
+export class Machine {
+  readonly base: string;
+  readonly war: string;
+  url = "";
+
+  constructor(base: string) {
+    this.base = base;
+    this.war = join(base, "webapps/shop.war");
+  }
+
+  async start({ release, sidecarPort, war, hasHealthChecks }: Setup): Promise<void> {
+    const manager = managerWith(hasHealthChecks ? 'allow="*"' : 'allow="*" noticeMs="0"');
+    const port = await freePort();
+    this.url = `http://127.0.0.1:${port}`;
+    this.write(
+      "conf/server.xml",
+      `<Server port="-1"><Service name="Catalina">
+        <Connector bindOnInit="false" address="127.0.0.1" port="\${http.port}"/>
+        <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="1">
+        <Host name="localhost" appBase="webapps"/></Engine></Service></Server>`,
+    );
+    this.write(
+      "conf/catalina.properties",
+      `common.loader="\${catalina.base}/lib/*.jar"\r\nmesh.port = ${sidecarPort}\r\n`,
+    );
+    this.write("conf/key", "a key of thirty-two characters or more");
+    this.write(
+      "conf/context.xml",
+      `<Context><JarScanner scanClassPath="false"/>${manager}</Context>`,
+    );
+    this.write("logs/catalina.out", "");
+    for (const name of ["lib", "webapps"]) mkdirSync(join(this.base, name));
+    const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
+    copyFileSync(join(ROOT, "packages/tomcat/dist/jars", jar), join(this.base, "lib", jar));
+    for (const each of jarsOf(release)) copyFileSync(each, join(this.base, "lib", basename(each)));
+    copyFileSync(war, this.war);
+    if (USER) execFileSync("chown", ["-R", `${USER.uid}:${USER.gid}`, this.base]);
+    const log = openSync(join(this.base, "logs/catalina.out"), "a");
+    const flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", `-Dhttp.port=${port}`];
+    const main = ["-cp", "lib/*", "org.apache.catalina.startup.Bootstrap", "start"];
+    spawn("java", [...flags, `-Dcatalina.home=${this.base}`, ...main], {
+      ...USER,
+      cwd: this.base,
+      stdio: ["ignore", log, log],
+    });
+    await this.untilAnswers(`${ROUTE}?app=/shop`, "200 ready");
+  }
+
+  /** `deploy` may have started it anew. */
+  kill(): void {
+    for (const { pid, base } of runningTomcats()) {
+      if (base === this.base) process.kill(pid, "SIGKILL");
+    }
+  }
+
+  write(path: string, text: string): void {
+    mkdirSync(dirname(join(this.base, path)), { recursive: true });
+    writeFileSync(join(this.base, path), text);
+  }
+
+  read(path: string): string {
+    return readFileSync(join(this.base, path), "utf8");
+  }
+
+  get(path: string): Promise<string> {
+    return answerOf(fetch(this.url + path));
+  }
+
+  async untilAnswers(path: string, answer: string): Promise<void> {
+    await until(
+      `${path} answers ${answer}`,
+      async () => (await this.get(path)) === answer,
+      PATIENCE_MS,
+    );
+  }
+
+  /** Begins `session-mesh tomcat …`. */
+  begin(...words: string[]): Program {
+    return new Program(process.execPath, [...BUILT, "tomcat", ...words, "--tomcat", this.base], {
+      detached: true,
+    });
+  }
+
+  /** Its output, after a line with its exit code. */
+  async run(...words: string[]): Promise<string> {
+    const program = this.begin(...words);
+    return `exit ${await program.exited}\n${program.output}`;
+  }
+}
+
+export function managerWith(options: string): string {
+  return `<Manager className="sessionmesh.tomcat.MeshManager" port="\${mesh.port}" timeoutMs="30000"
+    keyFile="conf/key" sealed="true" ${options}/>`;
+}
+
+/** The status and the text. */
+export async function answerOf(request: Promise<Response>): Promise<string> {
+  try {
+    const response = await request;
+    return `${response.status} ${(await response.text()).trim()}`;
+  } catch (error) {
+    return `no answer: ${String((error as Error).cause ?? error)}`;
+  }
+}

@@ -1,0 +1,58 @@
+/** Machines that run the first release of the shop, and users who keep asking. */
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { expect } from "vitest";
+import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { Browser, scratchDirectory, whenOver } from "../../../kit/index.js";
+import { startSidecars } from "../../../kit/sidecars.js";
+import { portOf } from "../cluster.js";
+import { missingFor, type Release } from "../tomcats.js";
+import { answerOf, Machine } from "./machine.js";
+import { Wars } from "./wars.js";
+
+/** For what depends on Tomcat's version: its class loader, and the steps of its deployer. */
+export const RELEASES: readonly Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
+
+export const missing = RELEASES.map(missingFor).find(Boolean);
+if (missing) process.stderr.write(`Releases are not tested: ${missing}\n`);
+
+interface SiteOptions {
+  readonly release?: Release;
+  readonly hasHealthChecks?: boolean;
+}
+
+export async function startSite({ release = "10", hasHealthChecks = false }: SiteOptions = {}) {
+  const { path: folder, remove } = scratchDirectory();
+  whenOver(remove);
+  chmodSync(folder, 0o755);
+  const wars = new Wars(join(folder, "wars"), release);
+  const sidecar = (await startSidecars(1))[0]!;
+  whenOver(() => sidecar.stop());
+  const war = await wars.build("first");
+  const addMachine = async (name: string): Promise<Machine> => {
+    const machine = new Machine(join(folder, name));
+    whenOver(() => machine.kill());
+    await machine.start({ release, sidecarPort: portOf(sidecar), war, hasHealthChecks });
+    return machine;
+  };
+  return { folder, wars, war, sidecar, addMachine, machine: await addMachine("one") };
+}
+
+export const WHOLE = "200 [true, true, true]";
+
+/** The different answers that logged-in users get from `url` while `work` runs. */
+export async function answersDuring(url: string, work: () => Promise<void>): Promise<string[]> {
+  const answers = new Set<string>();
+  const users = Array.from({ length: 4 }, () => new Browser());
+  for (const user of users)
+    expect(await answerOf(user.fetch(`${url}/shop/put?Method`))).toBe("200 done");
+  const end = new AbortController();
+  const shop = async (user: Browser): Promise<void> => {
+    for (; !end.signal.aborted; await delay(100)) {
+      answers.add((await answerOf(user.fetch(`${url}/shop/has?Method`))).slice(0, 300));
+    }
+  };
+  await Promise.all([work().finally(() => end.abort()), ...users.map(shop)]);
+  return [...answers];
+}

@@ -1,0 +1,110 @@
+/** A jar of the previous release on today's sidecar, beside today's jar on a previous sidecar. */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/resp/redis-settings.js";
+import { openDoorOf } from "../../kit/front-door.js";
+import { scratchDirectory } from "../../kit/index.js";
+import { ROOT } from "../../kit/sources.js";
+import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
+import { openTwoVersions } from "../compat/versions/two-versions.js";
+import { Browser } from "./browser.js";
+import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+
+const START_DEADLINE_MS = 600_000;
+const SOURCES = "packages/tomcat/src/main/java";
+
+const previous = await buildPrevious();
+const missing = previous ? missingFor("10") : "the repository has no history";
+if (missing !== undefined) process.stderr.write(`The previous jar is left out: ${missing}\n`);
+
+describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000 }, () => {
+  const cleanUps: (() => unknown)[] = [];
+  let [oldJar, newJar] = [] as unknown as [Tomcat, Tomcat];
+  let refusedByOld: ReadonlyMap<string, number>;
+
+  beforeAll(async () => {
+    const { path, remove } = scratchDirectory();
+    cleanUps.push(remove);
+    const input = execFileSync("git", ["archive", PREVIOUS, SOURCES], { cwd: ROOT });
+    execFileSync("tar", ["-x", "-C", path], { input });
+    const [before, today] = [new TomcatFactory("10", join(path, SOURCES)), new TomcatFactory("10")];
+    const cluster = await openTwoVersions(previous!);
+    const door = await openDoorOf(cluster.first);
+    const oldDoor = new previous!.RedisServer({
+      settings: DEFAULT_REDIS_SETTINGS,
+      table: previous!.createCommandTable(),
+      keyspace: new previous!.Keyspace(cluster.old),
+      node: cluster.old.node,
+      onFailure: (failure) => expect.unreachable(String(failure)),
+    });
+    refusedByOld = oldDoor.refused.counts;
+    cleanUps.push(
+      cluster.close,
+      () => door.server.close(0),
+      () => oldDoor.close(0),
+    );
+    cleanUps.push(() => Promise.all([before.close(), today.close()]));
+    const keyFile = join(path, "key.txt");
+    writeFileSync(keyFile, "a key that only the Tomcats know");
+    const manager = { timeoutMs: 10_000, allow: "*", keyFile };
+    const oldPort = await oldDoor.listen({ host: "127.0.0.1", port: 0 });
+    [oldJar, newJar] = await Promise.all([
+      before.start(door.port, { manager }),
+      today.start(oldPort, { manager }),
+    ]);
+  }, START_DEADLINE_MS);
+  afterAll(async () => {
+    for (const cleanUp of cleanUps.reverse()) await cleanUp();
+  });
+
+  test("each jar reads and changes the other's objects", async () => {
+    for (const [one, other] of [
+      [oldJar, newJar],
+      [newJar, oldJar],
+    ] as const) {
+      const user = new Browser();
+      await user.get(one, "object?name=cart&value=shop.Cart");
+      await user.get(one, "add?name=l&value=a");
+      await user.get(other, "regenerate");
+      expect((await user.get(other, "get?name=cart")).text).toBe("cart of version 1");
+      await user.get(other, "add?name=l&value=b");
+      expect((await user.get(one, "get?name=l")).text).toBe("[a, b]");
+    }
+  });
+
+  test("a login that the new jar has signed survives a new id and a new login on the old one", async () => {
+    const user = new Browser();
+    const logIn = async (tomcat: Tomcat): Promise<void> => {
+      await user.get(tomcat, "/secure");
+      await user.get(tomcat, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
+      await user.get(tomcat, "/secure");
+    };
+    await logIn(newJar);
+    await user.get(oldJar, "regenerate");
+    expect((await user.get(newJar, "/secure")).text).toBe("hello ada true");
+    await user.get(newJar, "logout");
+    await logIn(oldJar);
+    await user.get(newJar, "regenerate");
+    for (const tomcat of [oldJar, newJar]) {
+      expect((await user.get(tomcat, "/secure")).text).toBe("hello ada true");
+    }
+  });
+
+  test("the new jar's reports raise no alarm on the old sidecar", () => {
+    expect([...refusedByOld.keys()]).not.toContain("mesh.report");
+  });
+
+  test("a login crosses the releases, and the old jar's logout reaches the new one's listeners", async () => {
+    const user = new Browser();
+    await user.get(oldJar, "/secure");
+    await user.get(newJar, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
+    for (const tomcat of [oldJar, newJar]) {
+      expect((await user.get(tomcat, "/secure")).text).toBe("hello ada true");
+    }
+    await user.get(oldJar, "logout");
+    const heard = async () => (await new Browser().get(newJar, `heard?value=${user.id}`)).text;
+    await expect.poll(heard, { timeout: 20_000 }).toBe("created renamed destroyed");
+  });
+});

@@ -1,0 +1,110 @@
+/** The bounds of holding requests during a deploy, and what a stop waits for. */
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { WebSocket } from "ws";
+import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { until, whenOver } from "../../../kit/index.js";
+import { missingFor, type Release } from "../tomcats.js";
+import { MINUTES, prepareMachines, READY } from "./machines.js";
+
+const CART = "/shop/do/cart";
+const RELEASES: Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
+const missing = RELEASES.map(missingFor).find(Boolean);
+if (missing) process.stderr.write(`Tomcat's drain is not tested: ${missing}\n`);
+
+/** These mostly wait. */
+const slow = test.runIf(IS_EXHAUSTIVE);
+
+describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (release) => {
+  test("holds requests with half of its threads, and answers 404 once the application is removed", async () => {
+    const [machine] = await prepareMachines([release], {
+      connector: 'maxThreads="10"',
+      manager: 'noticeMs="0"',
+    });
+    machine.copyWar(1, "shop#admin");
+    await machine.start();
+    for (const file of ["start", "slow"]) machine.write(file);
+    const running = machine.statusOf("/shop/do/later");
+    await machine.untilLogged("asynchronous");
+    machine.copyWar(2);
+    await until("the stop begins", async () => (await machine.statusOf(READY)) === 503, MINUTES);
+    await sleep(500);
+    machine.remove("slow");
+    expect(await running).toBe(200);
+    await machine.untilLogged("starting release 2");
+
+    const statuses: number[] = [];
+    const all = Array.from({ length: 12 }, async () => statuses.push(await machine.statusOf(CART)));
+    await until("the surplus is refused", () => statuses.length >= 7);
+    const others = ["/shop/admin/do/cart", "/shopping", READY].map((path) =>
+      machine.statusOf(path),
+    );
+    expect(await Promise.all(others)).toEqual([200, 404, 503]);
+    machine.remove("start");
+    await Promise.all(all);
+    expect(statuses.join(" ")).toBe("503 503 503 503 503 503 503 200 200 200 200 200");
+    expect(machine.tomcat.log().match(/SM_TOMCAT_HOLD/g)).toHaveLength(1);
+
+    machine.remove("webapps/shop.war");
+    await until("it is gone", async () => (await machine.statusOf(CART)) === 404, MINUTES);
+  });
+
+  test("closes its port after noticeMs, and waits for a download but not for a WebSocket", async () => {
+    const [machine] = await prepareMachines([release], {
+      manager: 'noticeMs="3000" drainMs="600000"',
+    });
+    await machine.start();
+    const { url } = machine.tomcat;
+    const socket = new WebSocket(`${url.replace("http", "ws")}/shop/echo`);
+    whenOver(() => socket.terminate());
+    await once(socket, "open");
+    const closed = once(socket, "close");
+    machine.write("webapps/shop/large", Buffer.alloc(50e6));
+    const download = await fetch(`${url}/shop/large`);
+    const startMs = performance.now();
+    expect(await machine.statusOf(READY)).toBe(200);
+    const stopped = machine.stop();
+    await until("the port is closed", async () => (await machine.statusOf(CART)) === 0, MINUTES);
+    expect(performance.now() - startMs).toBeGreaterThan(3_000);
+    await sleep(2_000);
+    expect((await download.arrayBuffer()).byteLength).toBe(50e6);
+    await stopped;
+    expect((await closed)[0]).toBe(1_001);
+    expect(machine.tomcat.log()).not.toContain("SEVERE");
+  });
+
+  slow("holds a request for holdMs at most, and warns of slow health checks", async () => {
+    const [machine] = await prepareMachines([release], {
+      manager: 'noticeMs="1000" holdMs="1000"',
+    });
+    await machine.start();
+    await until("it warns", async () => {
+      await Promise.all([machine.statusOf(READY), sleep(1_000)]);
+      return machine.tomcat.log().includes("SM_TOMCAT_SLOW_CHECKS");
+    });
+    machine.write("start");
+    machine.copyWar(2);
+    await machine.untilLogged("starting release 2");
+    expect(await machine.statusOf(CART)).toBe(503);
+  });
+
+  slow(
+    "holds requests while a broken WAR is taken back, and reports one at its start",
+    async () => {
+      const [machine] = await prepareMachines([release]);
+      machine.write("webapps/shop.war", "PK");
+      await machine.start();
+      expect(await machine.statusOf(`${READY}?app=/shop`)).toBe(503);
+      machine.copyWar(1);
+      await until("it serves", async () => (await machine.statusOf(CART)) === 200, MINUTES);
+      const logged = machine.tomcat.log().length;
+      machine.write("webapps/shop.war", "PK");
+      await until("it fails", () => machine.tomcat.log().includes("SEVERE", logged), MINUTES);
+      const held = machine.statusOf(CART);
+      await sleep(10_000);
+      machine.copyWar(1);
+      expect(await held).toBe(200);
+    },
+  );
+});

@@ -1,0 +1,127 @@
+/** Machines with a sidecar and a Tomcat, which can be restarted and given a new WAR. */
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { withLateBinding } from "../../../../apps/sidecar/src/setup/tomcat/server-xml.js";
+import { freePort, until, whenOver } from "../../../kit/index.js";
+import { type Sidecar, startSidecar, startSidecars } from "../../../kit/sidecars.js";
+import { portOf } from "../cluster.js";
+import { realmOf } from "../differential/site.js";
+import { type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
+
+export const MINUTES = 60_000;
+export const READY = "/META-INF/session-mesh/ready";
+
+interface Options {
+  /** Attributes of the Manager, and of the HTTP Connector. */
+  readonly manager?: string;
+  readonly connector?: string;
+}
+
+export class Machine {
+  readonly base: string;
+  readonly route: string;
+  readonly ports: { readonly http: number; readonly ajp: number };
+  sidecar: Sidecar;
+  /** From the first start on. */
+  tomcat!: Tomcat;
+  readonly #factory: TomcatFactory;
+
+  constructor(factory: TomcatFactory, sidecar: Sidecar, ports: Machine["ports"]) {
+    this.#factory = factory;
+    this.sidecar = sidecar;
+    this.ports = ports;
+    this.base = factory.newBase();
+    this.route = `t${ports.http}`;
+  }
+
+  /** Writes the configuration as `tomcat install` leaves it. */
+  install({ manager = "", connector = "" }: Options = {}): void {
+    const server = `<Server port="-1"><Service name="Catalina">
+      <Connector address="127.0.0.1" port="${this.ports.http}" ${connector}/>
+      <Connector address="127.0.0.1" port="${this.ports.ajp}" protocol="AJP/1.3" secretRequired="false"/>
+      <Engine name="Catalina" defaultHost="localhost" jvmRoute="${this.route}" backgroundProcessorDelay="1">
+      ${realmOf("ada")}<Host name="localhost" appBase="webapps"/></Engine></Service></Server>`;
+    this.write("conf/server.xml", withLateBinding(server, "server.xml").text);
+    this.write("conf/key", "a key that only the Tomcats know");
+    this.write(
+      "conf/context.xml",
+      `<Context unloadDelay="100"><Manager className="sessionmesh.tomcat.MeshManager" timeoutMs="10000"
+        port="${portOf(this.sidecar)}" allow="*" keyFile="conf/key" sealed="true" ${manager}/></Context>`,
+    );
+  }
+
+  write(path: string, content: string | Buffer = ""): void {
+    mkdirSync(dirname(join(this.base, path)), { recursive: true });
+    writeFileSync(join(this.base, path), content);
+  }
+
+  remove(path: string): void {
+    rmSync(join(this.base, path));
+  }
+
+  copyWar(release: number, name = "shop"): void {
+    const [app, war] = [join(this.base, "app"), join(this.base, "app.war")];
+    cpSync(this.#factory.compiledApp("orders"), app, { recursive: true });
+    const descriptor = readFileSync(join(app, "WEB-INF/web.xml"), "utf8");
+    this.write("app/WEB-INF/web.xml", descriptor.replace("name>1<", `name>${release}<`));
+    execFileSync("jar", ["-J-XX:TieredStopAtLevel=1", "cf", war, "-C", app, "."]);
+    mkdirSync(join(this.base, "webapps"), { recursive: true });
+    renameSync(war, join(this.base, `webapps/${name}.war`));
+  }
+
+  async start(): Promise<void> {
+    this.tomcat = await this.#factory.startCatalina(this.base, this.ports.http);
+  }
+
+  stop(): Promise<void> {
+    this.tomcat.child.kill("SIGTERM");
+    return this.tomcat.stop();
+  }
+
+  async restartSidecar(peer: Machine): Promise<void> {
+    await this.sidecar.stop("SIGTERM");
+    const redis = { listen: `127.0.0.1:${portOf(this.sidecar)}` };
+    const seeds = [peer.sidecar.mesh];
+    this.sidecar = await startSidecar({ listen: { port: 0 }, admin: { port: 0 }, seeds, redis });
+    // As systemd waits. These sidecars have no storage, so the peer must not stop before this.
+    const url = `${this.sidecar.admin}/readyz`;
+    await until("the sidecar is ready", async () => (await fetch(url)).ok, MINUTES);
+  }
+
+  /** The status of an answer, or 0 if none comes. */
+  async statusOf(path: string): Promise<number> {
+    const response = await fetch(this.tomcat.url + path).catch(() => undefined);
+    await response?.text();
+    return response?.status ?? 0;
+  }
+
+  async untilLogged(text: string): Promise<void> {
+    await until(`Tomcat logs ${text}`, () => this.tomcat.log().includes(text), MINUTES);
+  }
+
+  /** Each order that the application has begun. */
+  orders(): string[] {
+    return readFileSync(join(this.base, "orders"), "utf8").split("\n").slice(0, -1);
+  }
+}
+
+/** One machine for each release, with shop.war. Their Tomcats have not started yet. */
+export async function prepareMachines<const T extends readonly Release[]>(
+  releases: T,
+  options: Options = {},
+): Promise<{ -readonly [K in keyof T]: Machine }> {
+  const sidecars = await startSidecars(releases.length);
+  whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
+  const machines = releases.map(async (release, index) => {
+    const factory = new TomcatFactory(release);
+    const ports = { http: await freePort(), ajp: await freePort() };
+    const machine = new Machine(factory, sidecars[index] as Sidecar, ports);
+    whenOver(() => Promise.all([factory.close(), machine.sidecar.stop()]));
+    machine.install(options);
+    machine.write("orders");
+    machine.copyWar(1);
+    return machine;
+  });
+  return (await Promise.all(machines)) as { -readonly [K in keyof T]: Machine };
+}

@@ -1,0 +1,127 @@
+/** The readiness route and the wait before a stop, in a Tomcat that deploys applications itself. */
+import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { freePort, until, whenOver } from "../../kit/index.js";
+import { startSidecars } from "../../kit/sidecars.js";
+import { portOf } from "./cluster.js";
+import { missingFor, type Release, TomcatFactory } from "./tomcats.js";
+
+const ROUTE = "/META-INF/session-mesh/ready";
+const MINUTES = 60_000;
+
+async function startSite(release: Release, manager = "") {
+  const factory = new TomcatFactory(release);
+  whenOver(() => factory.close());
+  const sidecars = await startSidecars(2, { drain: { readinessDelayMs: 5_000 } });
+  whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
+  const sidecar = sidecars[0]!;
+  const base = factory.newBase();
+  const port = await freePort();
+  mkdirSync(join(base, "conf"), { recursive: true });
+  writeFileSync(
+    join(base, "conf/server.xml"),
+    `<Server port="-1"><Service name="Catalina"><Connector address="127.0.0.1" port="${port}"/>
+      <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="1">
+      <Host name="localhost" appBase="webapps"/></Engine></Service></Server>`,
+  );
+  writeFileSync(
+    join(base, "conf/context.xml"),
+    `<Context unloadDelay="100"><WatchedResource>WEB-INF/web.xml</WatchedResource>
+      <Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(sidecar)}" ${manager}/>
+    </Context>`,
+  );
+  const app = (name: string): string => join(base, "webapps", name);
+  for (const name of ["ROOT", "shop"])
+    cpSync(factory.compiledApp("slow"), app(name), { recursive: true });
+  const tomcat = await factory.startCatalina(base, port);
+  const get = async (path: string): Promise<string> => {
+    const response = await fetch(tomcat.url + path);
+    return `${response.status} ${(await response.text()).trim()}`;
+  };
+  const untilRoute = (text: string) =>
+    until(`the route says ${text}`, async () => (await get(ROUTE)).includes(text), MINUTES);
+  /** Resolves once the request runs, with its future answer. */
+  const begin = async (path: string): Promise<{ answer: Promise<string> }> => {
+    const count = tomcat.log().split("working").length;
+    const answer = get(path).catch(() => "broken");
+    await until("the request runs", () => tomcat.log().split("working").length > count);
+    return { answer };
+  };
+  const terminate = (): Promise<void> => {
+    tomcat.child.kill("SIGTERM");
+    return tomcat.stop();
+  };
+  return { tomcat, sidecar, app, get, untilRoute, begin, terminate };
+}
+
+const missing = (["9", "10", "11"] as const).map(missingFor).find(Boolean);
+if (missing) process.stderr.write(`Tomcat's readiness is not tested: ${missing}\n`);
+
+/** `.ci/run` has no time for these. `npm run test:deploys` runs them. */
+const slow = test.runIf(IS_EXHAUSTIVE);
+
+describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => {
+  test("fails before a reload of the root application, which waits for a running request", async () => {
+    const { app, get, untilRoute, begin } = await startSite("9");
+    await untilRoute("200 ready");
+    const { answer } = await begin("/work?ms=10000");
+    utimesSync(join(app("ROOT"), "WEB-INF/web.xml"), 1, 1);
+    await untilRoute("503 not ready: an application is being replaced");
+    expect(await get("/work?ms=0")).toBe("200 done");
+    expect(await answer).toBe("200 done");
+    await untilRoute("200 ready");
+  });
+
+  slow("fails before Tomcat stops, which waits for an asynchronous request", async () => {
+    const { get, untilRoute, begin, terminate } = await startSite("11");
+    await untilRoute("200 ready");
+    const { answer } = await begin("/shop/work?ms=10000&async");
+    const stopped = terminate();
+    await untilRoute("503 not ready: Tomcat is stopping");
+    expect(await get("/shop/work?ms=0")).toBe("200 done");
+    expect(await answer).toBe("200 done");
+    await stopped;
+  });
+
+  test("recovers after an application is removed or fails, and follows the sidecar", async () => {
+    const { tomcat, sidecar, app, get, untilRoute } = await startSite("10", 'reconnectMs="0"');
+    await untilRoute("200 ready");
+    rmSync(app("shop"), { recursive: true });
+    mkdirSync(join(app("broken"), "WEB-INF"), { recursive: true });
+    writeFileSync(join(app("broken"), "WEB-INF/web.xml"), "<web-app");
+    await untilRoute("being replaced");
+    await untilRoute("200 ready");
+    expect(await get("/META-INF/session-mesh/%72eady")).toMatch(/^404/);
+
+    process.kill(sidecar.pid, "SIGTERM");
+    await untilRoute("503 not ready: the sidecar is not ready");
+    expect(await get("/work?ms=0")).toBe("200 done");
+    const logged = tomcat.log().length;
+    await until("requests fail", async () => (await get("/work?ms=0")).startsWith("503"));
+    expect(await get(ROUTE)).toMatch(/^503/);
+    await until("Tomcat logs it", () => /GET \/work.*SM_TOMCAT_SIDECAR/.test(tomcat.log()));
+    expect(tomcat.log().slice(logged)).not.toContain("\tat ");
+  });
+
+  slow("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
+    const site = await startSite("10", 'onError="empty" reconnectMs="0" drainMs="1000"');
+    await site.sidecar.stop();
+    expect(await site.get(ROUTE)).toBe("200 ready");
+    const { answer } = await site.begin("/work?ms=600000");
+    await site.terminate();
+    expect(await answer).not.toBe("200 done");
+  });
+
+  test("is not needed: with an unchanged server.xml, a stop waits for the requests from before it", async () => {
+    const { begin, terminate } = await startSite("10", 'drainMs="600000"');
+    const { answer } = await begin("/work?ms=8000");
+    const stopped = terminate();
+    await sleep(4_000);
+    await begin("/work?ms=600000");
+    expect(await answer).toBe("200 done");
+    await stopped;
+  });
+});

@@ -1,0 +1,35 @@
+/** Runs all suites on one release of Tomcat. */
+import { describe } from "vitest";
+import { sharedSetup } from "../../kit/shared-setup.js";
+import { accessor } from "./accessor.suite.js";
+import { attributes } from "./attributes.suite.js";
+import { type Cluster, startTomcats } from "./cluster.js";
+import { failures } from "./failures.suite.js";
+import { responses } from "./responses.suite.js";
+import { sessions } from "./sessions.suite.js";
+import { missingFor, type Release } from "./tomcats.js";
+
+const START_DEADLINE_MS = 600_000;
+
+export function describeTomcat(release: Release): void {
+  const missing = missingFor(release);
+  if (missing !== undefined) process.stderr.write(`Tomcat ${release} is left out: ${missing}\n`);
+
+  describe.skipIf(missing !== undefined)(`Tomcat ${release}`, { timeout: 60_000 }, () => {
+    let cluster: Cluster;
+    sharedSetup({
+      start: async () => {
+        cluster = await startTomcats(release);
+      },
+      stop: () => cluster.stop(),
+      timeoutMs: START_DEADLINE_MS,
+    });
+
+    const started = (): Cluster => cluster;
+    responses(started);
+    sessions(started);
+    attributes(started);
+    if (release === "11") accessor(started);
+    failures(started);
+  });
+}

@@ -1,0 +1,288 @@
+/**
+ * Tomcats under test: compiles the manager and the application for a release, and runs each Tomcat as a
+ * process of its own, so that it can be killed.
+ */
+import { type ChildProcess, spawnSync } from "node:child_process";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
+import { Program } from "../../kit/program.js";
+import { ROOT } from "../../kit/sources.js";
+import { builtOnce } from "./built-once.js";
+
+const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
+const START_DEADLINE_MS = 300_000;
+
+/** Tomcat 11 runs the jar that is made for 10.1. */
+export type Release = TomcatRelease | "11";
+
+export function jarsOf(release: Release): readonly string[] {
+  if (release !== "11") return tomcatLibraries(release);
+  return librariesOf(process.env.TOMCAT11_LIB ?? join(homedir(), ".cache/session-mesh/tomcat11"));
+}
+
+/** Why the tests of a release cannot run here; undefined if they can. */
+export function missingFor(release: Release): string | undefined {
+  if (spawnSync("javac", ["-version"]).error) return "no javac: install default-jdk-headless";
+  if (release === "11") {
+    return jarsOf(release).length > 0
+      ? missingFor("10")
+      : "no jars: run test/systems/tomcat/fetch.sh";
+  }
+  if (jarsOf(release).length > 0) return undefined;
+  return `no jars of Tomcat ${release}: install libtomcat${release}-java`;
+}
+
+/** Versions of the application: their classes `shop.*` differ. */
+export type AppVersion = 1 | 2;
+
+/** Attributes of the Manager in context.xml. */
+export type ManagerOptions = Readonly<Record<string, string | number | boolean>>;
+
+/** A Tomcat that serves. */
+export interface Tomcat {
+  readonly url: string;
+  readonly child: ChildProcess;
+  /** Its CATALINA_BASE, if it was started from one. */
+  readonly base?: string;
+  /** What it has logged. */
+  log(): string;
+  /** Stops it in order. */
+  stop(): Promise<void>;
+  /** Ends it at once. */
+  kill(): Promise<void>;
+}
+
+/** Favours start-up time, because a test makes few requests. */
+const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
+
+/** Production settings, for benchmarks. */
+const FAST = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC"];
+
+/** A JVM, and what it needs besides the usual flags. */
+interface Java {
+  readonly command: string;
+  readonly flags: readonly string[];
+}
+
+const DEFAULT_JAVA: Java = { command: "java", flags: [] };
+
+/** Until Java 24, a virtual thread keeps its carrier in `synchronized`. Two are soon taken. */
+export const JAVA_21: Java = {
+  command: process.env.JAVA21 ?? join(homedir(), ".cache/session-mesh/java21/bin/java"),
+  flags: ["-XX:ActiveProcessorCount=2"],
+};
+
+interface HowToStart {
+  readonly java: readonly string[];
+  readonly context?: string;
+  /** Changes the application's web.xml. */
+  readonly describe?: (descriptor: string) => string;
+}
+
+/** The application of the tests has logins, and is measured as one without. */
+function withoutLogins(descriptor: string): string {
+  return descriptor.replace(/<security-constraint>[^]*<\/security-role>/, "");
+}
+
+/** A release of Tomcat with the manager and the application compiled for it. */
+export class TomcatFactory {
+  readonly #release: Release;
+  readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-test-"));
+  readonly #running = new Set<Program>();
+  #count = 0;
+
+  /** `sources` are those of the manager, if not the current ones. */
+  constructor(release: Release, sources = join(ROOT, "packages/tomcat/src/main/java")) {
+    this.#release = release;
+    const libraries = jarsOf(release === "11" ? "10" : release);
+    const built = builtOnce(sources, libraries, (to) => {
+      compileJar(join(to, "manager.jar"), libraries, sources);
+    });
+    cpSync(built, this.#directory, { recursive: true });
+  }
+
+  /** The manager's jar. */
+  get jar(): string {
+    return join(this.#directory, "manager.jar");
+  }
+
+  /** Starts one whose sidecar is at `port`. */
+  start(
+    port: number,
+    options: {
+      readonly version?: AppVersion;
+      readonly manager?: ManagerOptions;
+      /** What its ids end with, as sticky balancers want it. */
+      readonly route?: string;
+      /** Attributes of the Context element, as XML. */
+      readonly attributes?: string;
+      /** Also serves the application at /second, with the same session cookie. */
+      readonly hasSecondApp?: boolean;
+    } = {},
+  ): Promise<Tomcat> {
+    const { version = 1, manager = {}, route, attributes = "", hasSecondApp = false } = options;
+    const java = [...QUICK_START, `-DsecondApp=${hasSecondApp}`];
+    if (route !== undefined) java.push(`-DjvmRoute=${route}`);
+    const context = contextOf(port, manager).replace("<Context", `<Context ${attributes}`);
+    return this.#start(version, { context, java });
+  }
+
+  /** Starts one for measuring, its sidecar at `port`. */
+  startFast(port: number, manager: ManagerOptions = {}, valves = ""): Promise<Tomcat> {
+    const context = contextOf(port, manager, valves);
+    return this.#start(1, { context, java: FAST, describe: withoutLogins });
+  }
+
+  async #start(version: AppVersion, how: HowToStart): Promise<Tomcat> {
+    const base = this.newBase();
+    const webapp = join(base, "webapp");
+    const app = join(this.#directory, `app${version}`);
+    if (!existsSync(app)) this.#compileApp(version);
+    cpSync(app, webapp, { recursive: true });
+    if (how.context !== undefined) {
+      writeFileSync(join(webapp, "META-INF/context.xml"), how.context);
+    }
+    if (how.describe) {
+      const descriptor = join(webapp, "WEB-INF/web.xml");
+      writeFileSync(descriptor, how.describe(readFileSync(descriptor, "utf8")));
+    }
+    const words = ["server.Server", base, webapp];
+    return this.#whenPrinted(this.#java(how.java, [this.#compiled("server")], words));
+  }
+
+  /** Names a directory for one Tomcat. */
+  newBase(): string {
+    return join(this.#directory, `tomcat-${(this.#count += 1)}`);
+  }
+
+  /** The directory of a web application, compiled from the folder of that name. */
+  compiledApp(name: string): string {
+    const app = join(this.#directory, name);
+    if (existsSync(app)) return app;
+    this.#compile(join(SOURCES, name), `${name}/WEB-INF/classes`);
+    cpSync(join(SOURCES, name, "web.xml"), join(app, "WEB-INF/web.xml"));
+    return app;
+  }
+
+  /** Starts one from the conf/server.xml in `base`, which names `port`. */
+  async startCatalina(base: string, port: number, java = DEFAULT_JAVA): Promise<Tomcat> {
+    const flags = [...QUICK_START, `-Dcatalina.home=${base}`, "-Duser.language=en"];
+    const words = ["org.apache.catalina.startup.Bootstrap", "start"];
+    const program = this.#java(flags, [this.#compiled("realm")], words, java);
+    const isUp = (): boolean => program.stderr.includes("Server startup in");
+    await program.until("Tomcat has started", isUp, START_DEADLINE_MS);
+    return { ...tomcatOf(program, port), base };
+  }
+
+  /** Starts one that is embedded as in Spring Boot, with the probe. */
+  startEmbedded(words: readonly string[]): Promise<Tomcat> {
+    const path = [this.#compiled("boot"), join(this.compiledApp("probe"), "WEB-INF/classes")];
+    const main = "org.springframework.boot.web.embedded.tomcat.Embedded";
+    return this.#whenPrinted(this.#java(QUICK_START, path, [main, this.newBase(), ...words]));
+  }
+
+  /** Ends all, and removes what was compiled. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#running].map((each) => each.stop()));
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #java(
+    flags: readonly string[],
+    classes: readonly string[],
+    words: readonly string[],
+    java = DEFAULT_JAVA,
+  ): Program {
+    const path = [...classes, this.jar, ...jarsOf(this.#release)].join(":");
+    const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
+    const program = new Program(java.command, [
+      ...java.flags,
+      ...flags,
+      scan,
+      "-cp",
+      path,
+      ...words,
+    ]);
+    this.#running.add(program);
+    return program;
+  }
+
+  async #whenPrinted(program: Program): Promise<Tomcat> {
+    const port = await program.untilPrinted(/^port (\d+)\n/m, START_DEADLINE_MS);
+    return tomcatOf(program, Number(port));
+  }
+
+  #compiled(name: string): string {
+    const classes = join(this.#directory, name);
+    if (!existsSync(classes)) this.#compile(join(SOURCES, name), name);
+    return classes;
+  }
+
+  #compileApp(version: AppVersion): void {
+    const app = join(this.#directory, `app${version}`);
+    mkdirSync(join(app, "META-INF"), { recursive: true });
+    this.#compile(join(SOURCES, "app"), `app${version}/WEB-INF/classes`);
+    this.#compile(join(SOURCES, `v${version}`), `app${version}/WEB-INF/classes`);
+    cpSync(join(SOURCES, "web.xml"), join(app, "WEB-INF/web.xml"));
+  }
+
+  #compile(from: string, to: string): void {
+    const built = builtOnce(from, jarsOf(this.#release), (out) => this.#javac(from, out));
+    cpSync(built, join(this.#directory, to), { recursive: true });
+  }
+
+  /** Compiles a directory; for Tomcat 9 with the old names of the servlet packages. */
+  #javac(from: string, out: string): void {
+    const sources = mkdtempSync(join(this.#directory, "source-"));
+    const names = readdirSync(from, { recursive: true, encoding: "utf8" });
+    const files = names
+      .filter((name) => name.endsWith(".java"))
+      .map((name, index) => {
+        const text = readFileSync(join(from, name), "utf8");
+        const file = join(sources, String(index), name.split("/").at(-1) as string);
+        mkdirSync(dirname(file));
+        writeFileSync(file, this.#release === "9" ? text.replaceAll("jakarta.", "javax.") : text);
+        return file;
+      });
+    const path = [this.jar, ...jarsOf(this.#release)].join(":");
+    const quickly = QUICK_START.map((flag) => `-J${flag}`);
+    const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {
+      encoding: "utf8",
+    });
+    if (javac.status !== 0) throw new Error(javac.stderr);
+  }
+}
+
+function tomcatOf(program: Program, port: number): Tomcat {
+  return {
+    url: `http://127.0.0.1:${port}`,
+    child: program.child,
+    log: () => program.stderr,
+    stop: async () => {
+      program.child.stdin?.end();
+      await program.exited;
+    },
+    kill: async () => void (await program.stop()),
+  };
+}
+
+/** The three lines that switch it on. */
+function contextOf(port: number, manager: ManagerOptions, valves = ""): string {
+  const attributes = { port, allow: "shop", ...manager };
+  const text = Object.entries(attributes).map(([name, value]) => `${name}="${value}"`);
+  return `<Context>
+  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>${valves}
+</Context>`;
+}

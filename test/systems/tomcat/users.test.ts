@@ -1,0 +1,158 @@
+/** Finds and ends the sessions of plain Tomcats by user, from Java and from the command. */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { Program, scratchDirectory, until } from "../../kit/index.js";
+import { ask, LinkedSidecars } from "../../kit/linked-sidecars.js";
+import { BUILT, type Sidecar } from "../../kit/sidecars.js";
+import { ROOT } from "../../kit/sources.js";
+import { Browser } from "./browser.js";
+import { portOf } from "./cluster.js";
+import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+
+const [IN, OUT] = ["hello ada true", "log in, please"];
+const RELEASE_0_8 = "aeaf6d4c";
+
+const scratch = scratchDirectory();
+const links = new LinkedSidecars();
+const factories: TomcatFactory[] = [];
+let sidecar: Sidecar;
+let one: Tomcat;
+let two: Tomcat;
+
+function start(factory: TomcatFactory, beside: Sidecar): Promise<Tomcat> {
+  const keyFile = join(scratch.path, "key");
+  const manager = { timeoutMs: 10_000, keyFile, sealed: true, userAttribute: "user" };
+  return factory.start(portOf(beside), { manager, hasSecondApp: true });
+}
+
+async function logIn(tomcat: Tomcat, path = ""): Promise<Browser> {
+  const user = new Browser();
+  await user.get(tomcat, `${path}/secure`);
+  await user.get(tomcat, `${path}/j_security_check`, { j_username: "ada", j_password: "lovelace" });
+  expect((await user.get(tomcat, `${path}/secure`)).text).toBe(IN);
+  return user;
+}
+
+const seen = async (tomcat: Tomcat, user: Browser, path = "") =>
+  (await user.copy().get(tomcat, `${path}/secure`)).text;
+const api = async (tomcat: Tomcat, method: string, value = "ada") =>
+  (await new Browser().get(tomcat, `/users/${method}?value=${value}`)).text;
+
+/** The exit code and the first line. */
+async function command(line: string): Promise<string> {
+  const program = new Program(process.execPath, [...BUILT, ...line.split(" "), "--node", "two"]);
+  return `${await program.exited} ${program.output.split("\n")[0]}`;
+}
+
+afterAll(async () => {
+  await Promise.all([links.stop(), ...factories.map((each) => each.close())]);
+  vi.unstubAllEnvs();
+  scratch.remove();
+});
+
+function containerTests(): void {
+  test("the other Tomcat lists FORM logins under their current ids, and ends one or all", async () => {
+    const [phone, desk, elsewhere] = [
+      await logIn(one),
+      await logIn(one),
+      await logIn(one, "/second"),
+    ];
+    await phone.get(one, "regenerate");
+    expect(await api(two, "sessionsOf")).toBe(`[${desk.id}, ${phone.id}]`);
+    expect(await api(two, "end", desk.id)).toBe("true");
+    expect([await seen(one, desk), await seen(one, phone)]).toEqual([OUT, IN]);
+    expect(await api(two, "logOut")).toBe("1");
+    expect([await seen(one, phone), await seen(one, elsewhere, "/second")]).toEqual([OUT, IN]);
+    await elsewhere.get(one, "/second/do/logout");
+  });
+
+  test("the command ends a user's sessions in one application, or in all", async () => {
+    const [root, second] = [await logIn(one), await logIn(one, "/second")];
+    expect(await command("sessions --user ada")).toBe("0 Found 2 live sessions.");
+    expect(await command("logout --application /")).toMatch(/^78 .*SM_CLI_APPLICATION/);
+    expect(await command("logout --user ada --application /")).toMatch(/^0 Ended 1 session\./);
+    expect([await seen(one, root), await seen(one, second, "/second")]).toEqual([OUT, IN]);
+    expect(await command("logout --user ada")).toMatch(/^0 Ended 1 session\./);
+    expect(await seen(one, second, "/second")).toBe(OUT);
+  });
+
+  test("a login that was not indexed is indexed by its next request, or ended by it", async () => {
+    const [active, resting] = [await logIn(one), await logIn(one)];
+    for (const { id } of [active, resting]) {
+      await ask(
+        sidecar,
+        "MESH.SAVE",
+        `tomcat:/:${id}`,
+        "1800000",
+        "update",
+        "DEL",
+        "1",
+        "mesh:user",
+      );
+    }
+    expect(await seen(two, active)).toBe(IN);
+    expect(await api(two, "sessionsOf")).toContain(active.id);
+    await api(two, "logOut");
+    expect([await seen(two, active), await seen(two, resting)]).toEqual([OUT, OUT]);
+  });
+}
+
+describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () => {
+  beforeAll(async () => {
+    vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(scratch.path, "control"));
+    writeFileSync(join(scratch.path, "key"), "a key that only the Tomcats know");
+    const factory = new TomcatFactory("10");
+    factories.push(factory);
+    const patient = { ackDeadlineMs: 10_000, limits: { redialDelayMsMax: 200 } };
+    sidecar = await links.start({ ...patient, node: "one" });
+    const other = await links.start({ ...patient, node: "two" });
+    [one, two] = await Promise.all([start(factory, sidecar), start(factory, other)]);
+  }, 600_000);
+
+  containerTests();
+
+  test("the index follows `userAttribute`, and a value that is no name fails no request", async () => {
+    const user = new Browser();
+    await user.get(one, "sign-in?value=bob");
+    await user.get(two, "set?name=user&value=Zoë");
+    expect(await api(one, "sessionsOf", "bob")).toBe("[]");
+    expect(await command("sessions --user Zoë")).toBe("0 Found 1 live session.");
+    await user.get(one, "remove?name=user");
+    expect(await api(two, "sessionsOf", "Zoë")).toBe("[]");
+    expect((await user.get(one, "add?name=user&value=a")).status).toBe(200);
+    await until("it warns", () => one.log().includes("SM_TOMCAT_USER_UNKNOWN"));
+  });
+
+  test.runIf(IS_EXHAUSTIVE)(
+    "a jar of 0.8 honours the logout of an indexed login only",
+    async () => {
+      const sources = "packages/tomcat/src/main/java";
+      const input = execFileSync("git", ["archive", RELEASE_0_8, sources], { cwd: ROOT });
+      execFileSync("tar", ["-x", "-C", scratch.path], { input });
+      const factory = new TomcatFactory("10", join(scratch.path, sources));
+      factories.push(factory);
+      const old = await start(factory, sidecar);
+      const users = [await logIn(one), await logIn(old), await logIn(old)];
+      await seen(two, users[2]!);
+      await users[2]!.get(old, "regenerate");
+      await api(two, "logOut");
+      expect([await seen(old, users[0]!), await seen(old, users[1]!)]).toEqual([OUT, IN]);
+      for (const user of users)
+        expect([await seen(one, user), await seen(old, user)]).toEqual([OUT, OUT]);
+    },
+  );
+
+  test("a logout during a cut says so, and ends a login beyond it when it heals", async () => {
+    await links.cut();
+    const beyond = await logIn(one);
+    expect(await command("logout --user ada")).toMatch(/^2 .*Not confirmed by one/);
+    await beyond.get(one, "regenerate");
+    const later = await logIn(one);
+    links.heal();
+    await until("it has ended", async () => (await seen(one, beyond)) === OUT, 60_000);
+    expect(await seen(one, later)).toBe(IN);
+  });
+});

@@ -1,0 +1,62 @@
+/** Members, alarms and the search of the live page, which also watches a node of 0.1. */
+import type { Mesh } from "session-mesh";
+import { createAdmin } from "session-mesh/admin";
+import { expect, test } from "vitest";
+import { buildRelease } from "../../compat/versions/build-release.js";
+import { startNode, whenOver } from "../../../kit/index.js";
+import { hasChromium } from "./chromium.js";
+import { startVisit } from "./visit.js";
+
+const SOON = { timeout: 30_000 };
+const token = "the-token-of-every-admin-in-this-test";
+const common = { secret: "a secret that all share", log: () => {} };
+
+// Needs Chromium, and the release in the repository's history.
+const release = hasChromium ? await buildRelease("b2f7650") : undefined;
+
+test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_000 }, async () => {
+  const { browser, url } = await startVisit();
+  const serve = (mesh: Mesh, create: typeof createAdmin): Promise<string> => {
+    const admin = create(mesh, { token, origins: [new URL(url).origin] });
+    whenOver(() => Promise.all([admin.close(), mesh.close({ drain: false })]));
+    return admin.listen({ port: 0 });
+  };
+  const old = await release!.createMesh({ ...common, node: "old" });
+  const mesh = await startNode({
+    ...common,
+    node: "new",
+    userAttribute: "user",
+    limits: { sessionsMax: 10 },
+  });
+  const admins = [await serve(mesh, createAdmin), await serve(old, release!.createAdmin)];
+  const page = await browser.newPage();
+  const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);
+  await page.goto(`${url}#live=${admins[1]}&token=${token}`);
+  await textOf(".member-table").toMatch(/old\trunning\t\S+\t-\t0\t-/);
+  await textOf(".members header").toContain("Oldest undelivered write: unknown");
+  expect(await page.locator(".headline").getAttribute("data-mood")).toBe("unknown");
+  await page.goto("about:blank");
+  await page.goto(`${url}#live=${admins.join()}&token=${token}`);
+  await textOf(".member-table").toMatch(/new\tup.* MiB/);
+
+  const sessions = Array.from({ length: 9 }, () => mesh.sessions.create());
+  for (const [index, session] of sessions.entries()) {
+    session.value["user"] = `Zoë ${index}`;
+    await session.commit();
+  }
+  for (const [by, text, { id }] of [
+    ["user", "Zoë 3", sessions[3]!],
+    ["cookie", `sid=${sessions[5]!.id}`, sessions[5]!],
+  ] as const) {
+    await page.getByLabel("Search by").selectOption(by);
+    await page.getByRole("searchbox").fill(text);
+    await page.getByRole("button", { name: "Find session" }).click();
+    await textOf("#session-title").toContain(mesh.sessions.nameOf(id).slice(0, 8));
+    await textOf(".session-search ul").toMatch(/live until[^]*old: .*too old to search/);
+  }
+
+  await textOf(".alarms").toContain("sessionsMax");
+  const link = await page.getByRole("link", { name: "limit-near" }).getAttribute("href");
+  await page.goto(new URL(link!, url).href);
+  await textOf(":target").toMatch(/limit.near/i);
+});

@@ -1,0 +1,92 @@
+/** The page on a real cluster: the demo's, each app server a process of its own. */
+import { fileURLToPath } from "node:url";
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { Program, whenOver } from "../../../kit/index.js";
+import { hasChromium, launchChromium } from "./chromium.js";
+
+const DEMO = fileURLToPath(new URL("../../../../apps/demo/dist/main.js", import.meta.url));
+
+const SOON = { timeout: 40_000 };
+/** An alarm about stale reads stands for a minute after the last one. */
+const AFTER_ALARMS = { timeout: 60_000 + SOON.timeout };
+const START_MS = 120_000;
+
+/** Starts the demo under the test's control, and a browser. */
+async function startDemo() {
+  const demo = new Program(process.execPath, [DEMO, "--play", "--headless", "--users", "10"]);
+  whenOver(() => demo.child.kill("SIGTERM"));
+  const browser = await launchChromium();
+  whenOver(() => browser.close());
+  await demo.untilPrinted(/you are in control/, START_MS);
+  const address = await demo.untilPrinted(/watch them: (\S+)/);
+  const key = new URLSearchParams(new URL(address).hash).get("key");
+  const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
+  const faults: string[] = [];
+  page.on("pageerror", (error) => faults.push(String(error)));
+  const act = async (action: object): Promise<void> => {
+    const request = {
+      method: "POST",
+      headers: { authorization: `Bearer ${key}` },
+      body: JSON.stringify(action),
+    };
+    expect((await fetch(new URL("/actions", address), request)).status).toBe(204);
+  };
+  return { address, page, faults, act, printed: () => demo.stdout };
+}
+
+const headline = (page: Page, within = SOON) =>
+  expect.poll(() => page.locator(".sentence").innerText(), within);
+const lines = (page: Page) => page.locator(".marks .when + span").allInnerTexts();
+
+describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
+  test("reports a cut that began before it opened, and the audit finds no loss", async () => {
+    const { address, page, faults, act, printed } = await startDemo();
+    await act({ do: "part", groups: [["app-1"], ["app-2", "app-3"]] });
+    await page.goto(address.replace("token=", "token=wrong"));
+    await headline(page).toContain("The token is wrong");
+    await page.goto("about:blank");
+    // Without the supervisor, as in production.
+    await page.goto(address.replace(/&demo=.*/, ""));
+    await headline(page).toMatch(/^Parted since .*: app-1 \| app-2, app-3\..* \d+ sessions differ/);
+    // Users cross the cut, so alarms about stale reads and degraded writes may join this line.
+    const events = async () => (await lines(page)).filter((line) => !line.includes("has recently"));
+    await expect.poll(events, SOON).toEqual(["parted: app-1 | app-2, app-3"]);
+    await page.getByLabel("Details").check();
+    const selected = await page.locator("#session-title").innerText();
+    await act({ do: "heal" });
+    await headline(page).not.toContain("Parted");
+    await headline(page, AFTER_ALARMS).toContain("No problem found: 3");
+    await expect
+      .poll(printed, SOON)
+      .toMatch(/audit of [1-9].*: 0 sessions and 0 writes lost so far, 0 res/);
+    expect(printed()).not.toMatch(/[1-9]\d* writes lost/);
+    expect(await page.locator("#session-title").innerText()).toBe(selected);
+    expect(faults).toEqual([]);
+  });
+
+  test("reports a deploy and a kill once each, and the audit finds a real loss", async () => {
+    const { address, page, faults, act, printed } = await startDemo();
+    await page.goto(address);
+    await headline(page).toContain("No problem found: 3");
+    await act({ do: "deploy", node: "app-2" });
+    const deploy = [expect.stringMatching(/^app-2 is up/), "app-2 has shut down", "app-2 drains"];
+    await expect.poll(() => lines(page), SOON).toEqual(deploy);
+    await page
+      .getByRole("button", { name: /^app-1/ })
+      .first()
+      .click();
+    await page.getByRole("button", { name: "Kill" }).click();
+    const killedAtMs = performance.now();
+    await page.getByRole("button", { name: "app-1, down" }).waitFor();
+    expect(performance.now() - killedAtMs).toBeLessThan(2_000);
+    await page.locator('[data-mood="unwell"]', { hasText: "app-1" }).waitFor();
+    await expect.poll(() => lines(page), SOON).toEqual(["app-1 is down", ...deploy]);
+    await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));
+    await headline(page).toContain("No node answers this page");
+    await act({ do: "start", node: "app-2" });
+    await expect.poll(printed, SOON).toMatch(/audit of .*: [1-9]\d* sessions and [1-9]/);
+    expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual(["app-1 is down"]);
+    expect(faults).toEqual([]);
+  });
+});

@@ -1,0 +1,86 @@
+/** Several browsers and a Node process share a room through a relay node. */
+import { sessionIdOf } from "@session-mesh/sim";
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
+import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
+import { startNode } from "../../../kit/index.js";
+import { hasChromium } from "./chromium.js";
+import { DRAWN_SELDOM } from "./room-tab.js";
+import { startVisit } from "./visit.js";
+
+/** For a machine that is busy with other tests. */
+const TIMEOUT_MS = 400_000;
+const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
+const SESSION = sessionIdOf("ada");
+
+describe.skipIf(!hasChromium)("a room of several browsers", { timeout: TIMEOUT_MS }, () => {
+  test("browsers and a Node process converge after a partition without exposing their data", async () => {
+    const { browser, url } = await startVisit();
+    const mesh = await startNode();
+    const { origin: via } = await startAdmin(mesh, {
+      rooms: true,
+      origins: [new URL(url).origin],
+    });
+    const captured: string[] = [];
+    const open = async (): Promise<Page> => {
+      const context = await browser.newContext({ viewport: { width: 1_280, height: 900 } });
+      await context.addInitScript({ content: DRAWN_SELDOM + CAPTURE_CHANNELS });
+      const page = await context.newPage();
+      page.setDefaultTimeout(TIMEOUT_MS / 3);
+      page.on("websocket", (socket) => {
+        for (const event of ["framesent", "framereceived"] as const) {
+          socket.on(event as "framesent", ({ payload }) => void captured.push(String(payload)));
+        }
+      });
+      const place = `?room=${ROOM.name}#key=${ROOM.key}&via=${encodeURIComponent(via)}`;
+      await page.goto(new URL(place, url).href);
+      return page;
+    };
+    const [here, there] = [await open(), await open()];
+    const peer = await enterRoom("server-1", { ...ROOM, via: `${via}/` });
+    const write = (patch: Record<string, string>): void =>
+      peer.act({ do: "write", node: "server", session: SESSION, patch });
+    for (const page of [here, there]) await page.getByText("3 nodes", { exact: true }).waitFor();
+
+    await here.getByRole("button", { name: "Mute this tab" }).click();
+    await here.getByRole("button", { name: "Unmute this tab" }).waitFor();
+    write({ note: "written-by-the-node" });
+    const noted = there.getByLabel(/^note on/).first();
+    await noted.waitFor();
+    expect(await noted.inputValue()).toBe("written-by-the-node");
+    await here
+      .getByLabel(/^city on/)
+      .first()
+      .fill("written-in-a-browser");
+    await here
+      .getByLabel(/^city on/)
+      .first()
+      .press("Enter");
+    await here.locator(".verdict", { hasText: "diverged" }).waitFor();
+
+    await here.getByRole("button", { name: "Unmute this tab" }).click();
+    const all = { user: "Ada", city: "written-in-a-browser", note: "written-by-the-node" };
+    const copies = async () => (await peer.look(SESSION)).map(({ value }) => value);
+    await expect.poll(copies, { timeout: TIMEOUT_MS / 3 }).toEqual([all, all, all]);
+
+    // How they met, and what they then said to each other.
+    expect(captured.join()).toContain("fingerprint:sha-256");
+    const sent = await Promise.all([here, there].map((page) => page.evaluate<string[]>("sent")));
+    expect(sent.flat().length).toBeGreaterThan(50);
+    const traffic = [...captured, ...sent.flat()].join("\n");
+    for (const secret of ["written-", ROOM.key]) expect(traffic).not.toContain(secret);
+    expect(mesh.status().sessions).toMatchObject({ hot: 0, cold: 0, tombstones: 0 });
+  });
+});
+
+/** Tells what is handed to data channels, before they encrypt it once more. */
+const CAPTURE_CHANNELS = `
+  const { send } = RTCDataChannel.prototype;
+  globalThis.sent = [];
+  RTCDataChannel.prototype.send = function (bytes) {
+    const view = new Uint8Array(bytes.buffer ?? bytes, bytes.byteOffset ?? 0, bytes.byteLength);
+    sent.push(Array.from(view, (octet) => String.fromCharCode(octet)).join(""));
+    return send.call(this, bytes);
+  };
+`;
