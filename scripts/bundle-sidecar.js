@@ -20,7 +20,7 @@ rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
 const { metafile } = await build({
   metafile: true,
-  entryPoints: { main: "src/main.ts", "lua-worker": "src/lua/lua-worker.ts" },
+  entryPoints: { main: "src/main.ts", "lua-worker": "src/protocols/lua/lua-worker.ts" },
   outdir: `${OUT}/dist`,
   bundle: true,
   splitting: true,

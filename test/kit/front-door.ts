@@ -1,13 +1,13 @@
 /** A Redis server over a node of its own, in this process. */
 import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
-import { type Command, CommandTable } from "../../apps/sidecar/src/resp/command.js";
-import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
+import { type Command, CommandTable } from "../../apps/sidecar/src/protocols/resp/command.js";
+import { createCommandTable } from "../../apps/sidecar/src/protocols/resp/commands/table.js";
 import {
   DEFAULT_REDIS_SETTINGS,
   type RedisSettings,
-} from "../../apps/sidecar/src/resp/redis-settings.js";
-import { type Connection, RedisServer } from "../../apps/sidecar/src/resp/server.js";
+} from "../../apps/sidecar/src/protocols/resp/redis-settings.js";
+import { type Connection, RedisServer } from "../../apps/sidecar/src/protocols/resp/server.js";
 import { untilLinked } from "./links.js";
 
 /** An open front door. */

@@ -1,7 +1,7 @@
 /** `session-mesh serve` as a process, alone or in a mesh. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ServingPlaces } from "../../apps/sidecar/src/serve.js";
+import type { ServingPlaces } from "../../apps/sidecar/src/daemon/serve.js";
 import { ROOT } from "./sources.js";
 import { bundled } from "./bundled.js";
 import { scratchDirectory } from "./folders.js";

@@ -2,4 +2,4 @@
 /** The binary `session-mesh`. An old Node cannot parse the rest, so that is loaded after a check. */
 import { refusesOldNode } from "session-mesh/node-version";
 
-if (!refusesOldNode()) void import("./cli.js");
+if (!refusesOldNode()) void import("./cli/cli.js");

@@ -1,8 +1,8 @@
 /** P12: nothing that a client sends crashes the sidecar, or makes it grow without bound. */
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { command } from "../../../apps/sidecar/src/resp/command.js";
-import { bulk, OK } from "../../../apps/sidecar/src/reply.js";
-import type { Connection } from "../../../apps/sidecar/src/resp/server.js";
+import { command } from "../../../apps/sidecar/src/protocols/resp/command.js";
+import { bulk, OK } from "../../../apps/sidecar/src/protocols/reply.js";
+import type { Connection } from "../../../apps/sidecar/src/protocols/resp/server.js";
 import { type FrontDoor, openDoor } from "../../kit/front-door.js";
 import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
 

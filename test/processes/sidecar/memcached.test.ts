@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type {
   MemcachedServer,
   MemcachedSettings,
-} from "../../../apps/sidecar/src/memcached/server.js";
+} from "../../../apps/sidecar/src/protocols/memcached/server.js";
 import { packet } from "../../quick/sidecar/draws/memcached-commands.js";
 import { scratchDirectory } from "../../kit/folders.js";
 import { type FrontDoor, openTwoDoors } from "../../kit/front-door.js";

@@ -28,7 +28,7 @@ const ENTRIES = new Set([
   "apps/visualizer/src/room/worker.ts",
   "apps/demo/src/app-server.ts",
   "apps/sidecar/src/main.ts",
-  "apps/sidecar/src/lua/lua-worker.ts",
+  "apps/sidecar/src/protocols/lua/lua-worker.ts",
   "apps/visualizer/src/main.tsx",
   "apps/demo/src/tomcat/main.ts",
   "apps/demo/src/tomcat/reaper-process.ts",
@@ -60,12 +60,13 @@ describe("architecture", () => {
     const path = "packages/session-mesh/src/adapters/koa.ts";
     expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
   });
-  test("the sidecar's keys import no protocol, and only core decides what is stale", () => {
+  test("a folder of the sidecar imports only those below it, and only core decides what is stale", () => {
     expect(rules.sidecarLayers(code)).toEqual([]);
-    const path = "apps/sidecar/src/keyspace/bad.ts";
-    const text = 'import { x } from "../resp/reply.js";\nawait records.pull(session);';
+    const path = "apps/sidecar/src/keyspace/blobs/bad.ts";
+    const text =
+      'import { x } from "../../protocols/resp/server.js";\nawait records.pull(session);';
     expect(rules.sidecarLayers([{ path, text }])).toHaveLength(2);
-    const memcached = "apps/sidecar/src/memcached/bad.ts";
+    const memcached = "apps/sidecar/src/protocols/memcached/bad.ts";
     expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(2);
   });
   test("invariant 8: no file is unimported, no export unused", () => {

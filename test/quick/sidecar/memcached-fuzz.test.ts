@@ -1,9 +1,9 @@
 /** Seeded streams of valid and damaged commands. MEMCACHED_SEED chooses other streams. */
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { binaryRequests } from "../../../apps/sidecar/src/memcached/binary.js";
-import { Input } from "../../../apps/sidecar/src/memcached/input.js";
-import { textRequests } from "../../../apps/sidecar/src/memcached/text.js";
+import { binaryRequests } from "../../../apps/sidecar/src/protocols/memcached/binary.js";
+import { Input } from "../../../apps/sidecar/src/protocols/memcached/input.js";
+import { textRequests } from "../../../apps/sidecar/src/protocols/memcached/text.js";
 import { BINARY, META, TEXT } from "./draws/memcached-commands.js";
 import { openDoor } from "../../kit/front-door.js";
 import { exchange, openMemcached } from "./memcached-door.js";

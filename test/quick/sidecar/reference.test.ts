@@ -9,7 +9,7 @@ import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../../apps/sidecar/src/config/keys.js";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
-import { registerDoorMetrics } from "../../../apps/sidecar/src/door-metrics.js";
+import { registerDoorMetrics } from "../../../apps/sidecar/src/protocols/door/door-metrics.js";
 import { openDoor } from "../../kit/front-door.js";
 import { ROOT } from "../../kit/sources.js";
 

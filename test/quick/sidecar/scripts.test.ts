@@ -1,8 +1,8 @@
 /** Lua scripts: their replies beside Redis, their isolation, and their bounds. */
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { Interpreter } from "../../../apps/sidecar/src/lua/interpreter.js";
-import { parseScript, type Script } from "../../../apps/sidecar/src/lua/script-cache.js";
-import { OK, type Reply } from "../../../apps/sidecar/src/reply.js";
+import { Interpreter } from "../../../apps/sidecar/src/protocols/lua/interpreter.js";
+import { parseScript, type Script } from "../../../apps/sidecar/src/protocols/lua/script-cache.js";
+import { OK, type Reply } from "../../../apps/sidecar/src/protocols/reply.js";
 import { startRedis } from "../../bench/redis.js";
 import { type FrontDoor, openDoor, openTwoDoors } from "../../kit/front-door.js";
 import { until } from "../../kit/index.js";

@@ -210,7 +210,7 @@ export const APP_CANARIES: readonly Canary[] = [
     replace: "false",
   }),
   canary("outdated-reply", "a change does not end a cached reply", OLDER, "redis", {
-    file: `${SIDECAR}/resp/reply-cache.ts`,
+    file: `${SIDECAR}/protocols/resp/reply-cache.ts`,
     find: "isUnchanged && ",
     replace: "",
   }),
@@ -265,7 +265,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     "redis",
     {
-      file: `${SIDECAR}/resp/reply-cache.ts`,
+      file: `${SIDECAR}/protocols/resp/reply-cache.ts`,
       find: " && !this.#keyspace.isBehind",
       replace: "",
     },

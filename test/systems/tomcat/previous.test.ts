@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/resp/redis-settings.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { openDoorOf } from "../../kit/front-door.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";

@@ -1,9 +1,9 @@
 /** The configuration as the rest of the program sees it: checked, and with its defaults. */
 import type { Limits } from "session-mesh";
 import type { KeyspaceOptions } from "../keyspace/keyspace.js";
-import type { RedisSettings } from "../resp/redis-settings.js";
-import type { DoorAddress } from "../door.js";
-import type { MemcachedSettings } from "../memcached/server.js";
+import type { RedisSettings } from "../protocols/resp/redis-settings.js";
+import type { DoorAddress } from "../protocols/door/door.js";
+import type { MemcachedSettings } from "../protocols/memcached/server.js";
 
 /** Files of TLS between nodes. */
 export interface TlsFiles {

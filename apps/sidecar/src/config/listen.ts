@@ -5,7 +5,7 @@
  *   { "host": "10.0.0.5", "port": 6379 }   { "path": "/run/…", "mode": "0660" }
  */
 import { z } from "zod";
-import type { DoorAddress } from "../door.js";
+import type { DoorAddress } from "../protocols/door/door.js";
 
 const ADDRESSES_MAX = 16;
 

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { isAdmitted } from "../resp/authentication.js";
-import type { RedisSettings } from "../resp/redis-settings.js";
+import { isAdmitted } from "../protocols/resp/authentication.js";
+import type { RedisSettings } from "../protocols/resp/redis-settings.js";
 import { type LoadedConfig, loadConfig } from "./load.js";
 import { falsePasswords } from "./secrets.js";
 

@@ -1,7 +1,7 @@
 /** Refuses a configuration that would leave a port open to strangers. */
 import { errorMessage } from "session-mesh/internal";
-import type { DoorAddress } from "../door.js";
-import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
+import type { DoorAddress } from "../protocols/door/door.js";
+import { isLoopbackAddress, isLoopbackHost } from "../runtime/loopback.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 

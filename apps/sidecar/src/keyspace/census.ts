@@ -1,7 +1,7 @@
 /** Counts the keys of each database for INFO, without unpacking or scanning all of them. */
 import type { Millis } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/internal";
-import type { Steps } from "../slices.js";
+import type { Steps } from "../runtime/slices.js";
 import { dbOf, MEMCACHED_DB } from "./key.js";
 import type { LocalKeys } from "./local-keys.js";
 import type { MeshKeys } from "./mesh-keys.js";

@@ -6,7 +6,7 @@
  */
 import type { Millis, SessionId } from "session-mesh";
 import { PARTITION_COUNT, type SessionRecords } from "session-mesh/internal";
-import { matchesGlob } from "../glob.js";
+import { matchesGlob } from "../runtime/glob.js";
 import { type KeyId, nameOf } from "./key.js";
 
 /** Eviction begins below the warning at 80 %, which then means that sessions fill the node. */

@@ -10,7 +10,7 @@
  */
 import type { Millis, SessionId } from "session-mesh";
 import type { SessionRecords } from "session-mesh/internal";
-import type { Steps } from "../slices.js";
+import type { Steps } from "../runtime/slices.js";
 
 /**
  * How long all transactions together may run without a pause. Peers allow a heartbeat to be 1 s

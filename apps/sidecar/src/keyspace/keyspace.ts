@@ -7,8 +7,8 @@
  */
 import type { AckResult, Mesh, Millis } from "session-mesh";
 import { type Finding, PARTITION_COUNT } from "session-mesh/internal";
-import { ExclusiveCommands } from "../exclusive/exclusive-commands.js";
-import { inSlices, type Steps } from "../slices.js";
+import { ExclusiveCommands } from "./exclusive/exclusive-commands.js";
+import { inSlices, type Steps } from "../runtime/slices.js";
 import { Acknowledgements, Degradations } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
 import { Census } from "./census.js";

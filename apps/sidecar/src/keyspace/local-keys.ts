@@ -3,7 +3,7 @@
  * of this machine. At most `localKeysMax` can be live.
  */
 import type { Millis } from "session-mesh";
-import { matchesGlob } from "../glob.js";
+import { matchesGlob } from "../runtime/glob.js";
 import {
   type Expiry,
   type Key,

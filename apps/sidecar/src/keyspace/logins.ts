@@ -12,7 +12,7 @@
 import { createHash } from "node:crypto";
 import type { Millis } from "session-mesh";
 import { ALIASES_MAX, type Login, unconfirmedMembers, type Users } from "session-mesh/internal";
-import type { Steps } from "../slices.js";
+import type { Steps } from "../runtime/slices.js";
 import { RefusedWrite } from "./key.js";
 import type { MeshKey } from "./mesh-key.js";
 import type { MeshKeys } from "./mesh-keys.js";

@@ -1,7 +1,7 @@
 /** What all keys in the mesh share on this node: the time, the cache of names, and eviction. */
 import type { Mesh, Millis, SessionId } from "session-mesh";
 import { RecentMap, type SessionRecords } from "session-mesh/internal";
-import { cacheSize } from "../cache-sizes.js";
+import { cacheSize } from "../runtime/cache-sizes.js";
 import { type BlobRule, BlobRules } from "./blobs/blob.js";
 import { Readings } from "./blobs/readings.js";
 import { Eviction, type HeldKey } from "./eviction.js";

@@ -1,5 +1,5 @@
 /** Keys of work that runs in slices. Other clients wait for them, so the work appears atomic. */
-import type { Steps } from "../slices.js";
+import type { Steps } from "../runtime/slices.js";
 import type { KeyId } from "./key.js";
 
 /**

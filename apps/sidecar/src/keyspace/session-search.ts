@@ -1,5 +1,5 @@
 /** Finds the sessions behind a key, or behind an id to which a client adds its prefix. */
-import { inSlices, type Steps } from "../slices.js";
+import { inSlices, type Steps } from "../runtime/slices.js";
 import { keyIdOf, MEMCACHED_DB } from "./key.js";
 import type { Keyspace } from "./keyspace.js";
 import { MeshKey } from "./mesh-key.js";

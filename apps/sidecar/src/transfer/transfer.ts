@@ -6,8 +6,8 @@ import { errorMessage } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { configError } from "../config/config-error.js";
 import { loadConfig } from "../config/load.js";
-import { CONFIG_FILE } from "../setup/layout.js";
-import { isReadable } from "../setup/system.js";
+import { CONFIG_FILE } from "../host/layout.js";
+import { isReadable } from "../host/system.js";
 import { copyKeys, countKeys, type Ends, Tally } from "./copy-keys.js";
 import { inspectSource } from "./sources.js";
 

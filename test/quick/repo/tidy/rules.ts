@@ -53,6 +53,11 @@ const LIBRARY_LAYERS = `
   messages values runtime servers transports webrtc exclusive sessions storage health settings
   node deploy adapters express-session observe command browser testing records internal index`;
 
+/** The folders of the sidecar, from the bottom up. */
+const SIDECAR_LAYERS = `
+  runtime keyspace protocols/reply protocols/door protocols/lua protocols/resp protocols/memcached
+  host config daemon machine transfer tomcat/install tomcat/release tomcat doctor cli main`;
+
 /** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
 function layers(files: readonly Source[], root: string, order: string): Findings {
   const names = order.trim().split(/\s+/);
@@ -106,26 +111,19 @@ export function ownedModules(files: readonly Source[]): Findings {
   });
 }
 
-function isOtherPort(path: string, target: string): boolean {
-  const portOf = (name: string) => /\/src\/(resp|memcached)\//.exec(name)?.[1];
-  return portOf(path) !== undefined && portOf(path) !== portOf(target);
-}
-
 /**
- * The sidecar's keys know neither of its protocols, and ask the peers only through `open`. The two
- * protocols do not know each other.
+ * Invariant 2: a folder of the sidecar imports only the folders below it. Its two ports do not know
+ * each other, and it asks the peers only through `open`.
  */
 export function sidecarLayers(files: readonly Source[]): Findings {
+  const root = "apps/sidecar/src/";
   return files
-    .filter(({ path }) => path.startsWith("apps/sidecar/src/") && !isTest(path))
+    .filter(({ path }) => path.startsWith(root) && !isTest(path))
     .flatMap((file) => [
+      ...layers([file], root, SIDECAR_LAYERS),
       ...importsOf(file)
-        .filter((target) => /^apps\/sidecar\/src\/(resp|memcached)\//.test(target))
-        .filter(
-          (target) =>
-            /\/src\/(keyspace|exclusive)\//.test(file.path) || isOtherPort(file.path, target),
-        )
-        .map((target) => `${file.path}: imports ${target}, which belongs to a protocol`),
+        .filter((target) => file.path.includes("/memcached/") && target.includes("/resp/"))
+        .map((target) => `${file.path}: imports ${target}, which belongs to the other port`),
       ...lines(withoutComments(file.text), /\.(pull|pullAll|awaitRevisions)\(/).map(
         ({ line }) => `${file.path}:${line}: asks the peers itself; use open and ask`,
       ),

@@ -17,8 +17,8 @@ import {
   CommandDecoder,
   type FrameLimits,
   ProtocolError,
-} from "../../../../apps/sidecar/src/resp/command-decoder.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/resp/commands/table.js";
+} from "../../../../apps/sidecar/src/protocols/resp/command-decoder.js";
+import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
 import { writeConfig } from "./config-texts.js";
 import { someBlob } from "./honest-blobs.js";
 import { changeBytes } from "./hostile-frames.js";

@@ -2,10 +2,10 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import { MemcachedServer } from "../../../../apps/sidecar/src/memcached/server.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/resp/commands/table.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/resp/redis-settings.js";
-import { RedisServer } from "../../../../apps/sidecar/src/resp/server.js";
+import { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
+import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
+import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 
 export type Command = readonly (string | number)[];
 

@@ -18,8 +18,8 @@ export type Release = typeof import("session-mesh") &
 
 /** The parts of a sidecar that make a Redis port. */
 export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspace/keyspace.js") &
-  typeof import("../../../../apps/sidecar/src/resp/commands/table.js") &
-  typeof import("../../../../apps/sidecar/src/resp/server.js");
+  typeof import("../../../../apps/sidecar/src/protocols/resp/commands/table.js") &
+  typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
 export const PREVIOUS = "aeaf6d4c";

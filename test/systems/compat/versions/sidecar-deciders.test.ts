@@ -2,9 +2,9 @@
 import { createMemoryNetwork, createMesh } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
 import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/resp/commands/table.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/resp/redis-settings.js";
-import { RedisServer } from "../../../../apps/sidecar/src/resp/server.js";
+import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
+import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 import { untilJoined } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { buildPrevious } from "./build-release.js";

@@ -4,8 +4,8 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { configText } from "../../../../apps/sidecar/src/setup/config-text.js";
-import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/setup/layout.js";
+import { configText } from "../../../../apps/sidecar/src/machine/config-text.js";
+import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/host/layout.js";
 import { Program, scratchDirectory } from "../../../kit/index.js";
 import { PortBlock } from "../../../kit/port-block.js";
 import { RespConnection } from "../../../kit/resp-connection.js";

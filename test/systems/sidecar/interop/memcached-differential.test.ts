@@ -6,7 +6,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { MemcachedServer } from "../../../../apps/sidecar/src/memcached/server.js";
+import type { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type FrontDoor, openTwoDoors } from "../../../kit/front-door.js";
 import { Program } from "../../../kit/program.js";

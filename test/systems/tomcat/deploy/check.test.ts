@@ -3,7 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
-import type { Trial } from "../../../../apps/sidecar/src/setup/release/trial.js";
+import type { Trial } from "../../../../apps/sidecar/src/tomcat/release/trial.js";
 import { Browser, whenOver } from "../../../kit/index.js";
 import { portOf } from "../cluster.js";
 import { answerOf, type Machine, managerWith, PATIENCE_MS } from "./machine.js";

@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { runningTomcats } from "../../../../apps/sidecar/src/setup/tomcat/processes.js";
+import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/install/processes.js";
 import { freePort } from "../../../kit/ports.js";
 import { Program } from "../../../kit/program.js";
 import { BUILT } from "../../../kit/sidecars.js";

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { withLateBinding } from "../../../../apps/sidecar/src/setup/tomcat/server-xml.js";
+import { withLateBinding } from "../../../../apps/sidecar/src/tomcat/install/server-xml.js";
 import { freePort, until, whenOver } from "../../../kit/index.js";
 import { type Sidecar, startSidecar, startSidecars } from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";

@@ -2,7 +2,7 @@
  * Splits a blob into its fields, keeping their exact bytes and their order. Only the boundaries of
  * fields are parsed. A blob that would not join to the same bytes again is not split.
  */
-import { matchesGlob } from "../../glob.js";
+import { matchesGlob } from "../../runtime/glob.js";
 import { type KeyId, nameOf } from "../key.js";
 import { joinJson, splitJson } from "./json-blob.js";
 import { joinMsgpack, splitMsgpack } from "./msgpack-blob.js";

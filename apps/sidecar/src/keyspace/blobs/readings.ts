@@ -7,7 +7,7 @@
  * sequentially gets the same results as from Redis.
  */
 import type { Bytes, SessionId } from "session-mesh";
-import { cacheSize } from "../../cache-sizes.js";
+import { cacheSize } from "../../runtime/cache-sizes.js";
 import type { KeyId } from "../key.js";
 import type { BlobFields } from "./blob.js";
 

@@ -1,7 +1,7 @@
 /** A Redis client without a socket: it runs commands on a keyspace and returns plain values. */
-import { type CommandContext, CommandTable } from "../../resp/command.js";
-import { dataCommands } from "../../resp/commands/table.js";
-import type { Outcome, Reply } from "../../reply.js";
+import { type CommandContext, CommandTable } from "../../protocols/resp/command.js";
+import { dataCommands } from "../../protocols/resp/commands/table.js";
+import type { Outcome, Reply } from "../../protocols/reply.js";
 
 const table = new CommandTable(dataCommands);
 

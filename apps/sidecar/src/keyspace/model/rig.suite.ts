@@ -3,7 +3,7 @@
  * that send them commands and read plain values.
  */
 import type { Mesh, MeshOptions } from "session-mesh";
-import type { CommandContext } from "../../resp/command.js";
+import type { CommandContext } from "../../protocols/resp/command.js";
 import { Keyspace, type KeyspaceOptions } from "../keyspace.js";
 import { type Client, clientOf } from "./client.suite.js";
 import { CuttableNetwork, startNode, untilLinked } from "../../../../../test/kit/index.js";

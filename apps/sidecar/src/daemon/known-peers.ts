@@ -1,0 +1,143 @@
+/**
+ * `peersFile`: the nodes that this one has met, as seeds for its next start. Storage forgets a member
+ * that has left or is gone, so without it two nodes could lose each other once their seed is lost.
+ */
+import { readFileSync } from "node:fs";
+import { rename, writeFile } from "node:fs/promises";
+import type { Mesh } from "session-mesh";
+import { logLine, parseAddress } from "session-mesh/internal";
+import { z } from "zod";
+import type { Config } from "../config/config.js";
+import { MachinesFile, retiredAddresses } from "./machines-file.js";
+import { originOf } from "./origin.js";
+
+const LOOK_MS = 1_000;
+
+/** How often the file's time for a linked peer is refreshed. */
+const REFRESH_MS = 3_600_000;
+
+/** A peer is dropped once this node has been linked to others for this long without it. */
+const FORGET_MS = 7 * 86_400_000;
+
+/**
+ * The default of `limits.membersMax`. Beyond it, the peers that were seen longest ago are dropped.
+ */
+const PEERS_MAX = 256;
+
+/** When each address was last linked. */
+const schema = z.record(
+  z.string().refine((address) => parseAddress(address).ok),
+  z.iso.datetime().transform((time) => Date.parse(time)),
+);
+
+/** Undefined without `peersFile`, and on a copy, whose file names the original's peers. */
+export function knownPeersOf(config: Config, log: (line: string) => void): KnownPeers | undefined {
+  if (config.peersFile === undefined || originOf(config).isCopy) return undefined;
+  return new KnownPeers(config.peersFile, log);
+}
+
+/**
+ * Undefined whenever {@link knownPeersOf} is, because such a sidecar does not count as a machine.
+ */
+export function machinesFileOf(
+  config: Config,
+  log: (line: string) => void,
+): MachinesFile | undefined {
+  if (config.peersFile === undefined || originOf(config).isCopy) return undefined;
+  return new MachinesFile(config.peersFile, log);
+}
+
+/** A seed may be written without its scheme. */
+export function isSameAddress(address: string, seed: string): boolean {
+  return address === seed || address.endsWith(`//${seed}`);
+}
+
+/** Where the other machines should answer: the seeds and the listed machines, unless retired. */
+export function addressesToCheck(config: Config, log: (line: string) => void): string[] {
+  const listed = machinesFileOf(config, log)?.stored ?? [];
+  const machines = listed.filter(({ isMachine, node }) => isMachine && node !== config.node);
+  // Before the first start of this version, there is no list.
+  const known =
+    listed.length > 0
+      ? machines.map(({ address }) => address)
+      : (knownPeersOf(config, log)?.addresses ?? []);
+  const retired = retiredAddresses(listed);
+  const isRetired = (address: string): boolean =>
+    retired.some((each) => isSameAddress(each, address));
+  return [...config.seeds, ...known].filter((address) => address !== "" && !isRetired(address));
+}
+
+/** One node's file. A failure to read or write it is logged, and the node goes on. */
+export class KnownPeers {
+  readonly #file: string;
+  readonly #log: (line: string) => void;
+  #seenAtMs: ReadonlyMap<string, number> = new Map();
+  #hasFailed = false;
+
+  constructor(file: string, log: (line: string) => void) {
+    this.#file = file;
+    this.#log = log;
+    try {
+      this.#seenAtMs = new Map(
+        Object.entries(schema.parse(JSON.parse(readFileSync(file, "utf8")))),
+      );
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT") this.#report(error);
+    }
+  }
+
+  get addresses(): string[] {
+    return [...this.#seenAtMs.keys()];
+  }
+
+  /** Keeps the file current for as long as the process lives. */
+  follow(mesh: Mesh): void {
+    const timer = setTimeout(async () => {
+      const linked = mesh.health().members.filter(({ isLinked, isSelf }) => isLinked && !isSelf);
+      await this.saw(
+        linked.map(({ address }) => address),
+        Date.now(),
+        retiredAddresses(mesh.problems.machines.all),
+      );
+      timer.refresh();
+    }, LOOK_MS).unref();
+  }
+
+  async saw(
+    linked: readonly string[],
+    nowMs: number,
+    retired: readonly string[] = [],
+  ): Promise<void> {
+    const isDue = (address: string): boolean =>
+      nowMs - (this.#seenAtMs.get(address) ?? 0) > REFRESH_MS;
+    const dialable = linked.filter(
+      (address) => parseAddress(address).ok && !retired.includes(address),
+    );
+    if (!dialable.some(isDue) && !retired.some((address) => this.#seenAtMs.has(address))) return;
+    // Time in which this node was down or alone does not count against the others.
+    const aloneMs = Math.max(0, nowMs - Math.max(0, ...this.#seenAtMs.values()) - 2 * REFRESH_MS);
+    const all = new Map([...this.#seenAtMs].map(([address, atMs]) => [address, atMs + aloneMs]));
+    for (const address of dialable) all.set(address, nowMs);
+    const kept = [...all]
+      .filter(([address, atMs]) => nowMs - atMs < FORGET_MS && !retired.includes(address))
+      .sort(([, a], [, b]) => b - a)
+      .slice(0, PEERS_MAX);
+    const times = Object.fromEntries(kept.map(([address, atMs]) => [address, new Date(atMs)]));
+    try {
+      await writeFile(`${this.#file}.new`, `${JSON.stringify(times, undefined, 2)}\n`, {
+        flush: true,
+      });
+      await rename(`${this.#file}.new`, this.#file);
+      this.#seenAtMs = new Map(kept);
+    } catch (error) {
+      this.#report(error);
+    }
+  }
+
+  #report(error: unknown): void {
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
+    const { code: reason = "it is damaged" } = error as NodeJS.ErrnoException;
+    this.#log(`session-mesh: ${logLine("SM_PEERS_FILE", { file: this.#file, reason })}`);
+  }
+}

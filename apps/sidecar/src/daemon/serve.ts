@@ -1,0 +1,238 @@
+/**
+ * `session-mesh serve`: runs a mesh node with its Redis and memcached ports until it is stopped.
+ */
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { type Door, drainOnSignal, type Mesh, MeshError, type MeshOptions } from "session-mesh";
+import { createAdmin } from "session-mesh/admin";
+import {
+  Applications,
+  createMeshAfter,
+  errorMessage,
+  logLine,
+  packagedPage,
+} from "session-mesh/internal";
+import type { AdminConfig, Config } from "../config/config.js";
+import { falsePasswords } from "../config/secrets.js";
+import { watchCrashes } from "./crashes.js";
+import type { DoorAddress, SocketDoor } from "../protocols/door/door.js";
+import { Keyspace } from "../keyspace/keyspace.js";
+import { LOGIN_PATH, nameOfUser } from "../keyspace/logins.js";
+import { searchSessions, sessionsOfId } from "../keyspace/session-search.js";
+import { isSameAddress, knownPeersOf, machinesFileOf } from "./known-peers.js";
+import { MemcachedServer } from "../protocols/memcached/server.js";
+import { readTls } from "./mesh-tls.js";
+import { createCommandTable } from "../protocols/resp/commands/table.js";
+import { registerDoorMetrics } from "../protocols/door/door-metrics.js";
+import { RedisServer } from "../protocols/resp/server.js";
+import { markDirectories, originOf, originProblems } from "./origin.js";
+import { openStorage } from "./storage.js";
+import { isSupervised, notifyWhenReady } from "./systemd.js";
+import { warmUp } from "./warm-up.js";
+
+/**
+ * The addresses of a running node. `serve` prints them as one line of JSON once all ports are open.
+ */
+export interface ServingPlaces {
+  readonly node: string;
+  /** Where peers dial it. */
+  readonly mesh: string;
+  /** `host:port` and paths. */
+  readonly redis: readonly string[];
+  readonly memcached?: readonly string[];
+  readonly admin?: string;
+}
+
+/**
+ * The sidecar's limit for a value. Redis clients store larger values than apps keep in a session.
+ */
+const VALUE_BYTES_MAX = 8_388_608;
+
+/** Closes a port or the mesh. Closers run in the reverse order of opening. */
+type Closer = () => Promise<unknown>;
+
+/**
+ * Opens the node and its ports. On SIGTERM or SIGINT, it drains and exits (P7). If a port cannot be
+ * opened, it closes everything again and rejects.
+ */
+export async function serve(config: Config, log: (line: string) => void): Promise<ServingPlaces> {
+  const opened: Closer[] = [];
+  try {
+    return await openAll(config, { log, opened });
+  } catch (error) {
+    for (const close of opened.reverse()) await close();
+    throw error;
+  }
+}
+
+type DoorName = "redis" | "memcached";
+
+interface Opening {
+  readonly log: (line: string) => void;
+  readonly opened: Closer[];
+}
+
+async function openAll(config: Config, { log, opened }: Opening): Promise<ServingPlaces> {
+  const origin = originOf(config);
+  const peers = knownPeersOf(config, log);
+  const machines = machinesFileOf(config, log);
+  machines?.refuseRetired();
+  const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
+  const mesh = await createMeshAfter(origin.original, await meshOptions({ ...config, seeds }, log));
+  mesh.inspector.applications = new Applications();
+  peers?.follow(mesh);
+  machines?.follow(mesh);
+  mesh.problems.remembered = (peers?.addresses ?? []).filter(
+    (address) => !config.seeds.some((seed) => isSameAddress(address, seed)),
+  );
+  markDirectories(config, log);
+  const guessable = falsePasswords(mesh.node, config);
+  mesh.problems.addSource(() => [...guessable, ...originProblems(mesh, origin)]);
+  mesh.problems.review();
+  opened.push(() => mesh.close({ drain: false }));
+  const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
+  if (admin) opened.push(() => admin.close());
+  const keyspace = new Keyspace(mesh, config.keys);
+  mesh.problems.addSource(() => keyspace.problems());
+  mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
+  mesh.inspector.search = (ids) => searchSessions(keyspace, ids);
+  mesh.inspector.userOf = nameOfUser;
+  const onFailure = failureLogger(mesh, log);
+  const doors: SocketDoor[] = [];
+  const open = async (name: DoorName, door: SocketDoor): Promise<string[]> => {
+    doors.push(door);
+    opened.push(() => door.close(0));
+    if (admin) registerDoorMetrics(admin.registry, door, name);
+    const places: string[] = [];
+    for (const address of config[name]?.listen ?? [])
+      places.push(await listen(name, door, address));
+    return places;
+  };
+  const settings = withoutUndefined(config.redis);
+  const table = createCommandTable();
+  // It is made even without a port, because this node decides memcached's keys for others too.
+  const memcachedDoor = new MemcachedServer({
+    settings: config.memcached ?? { ...settings, valueBytesMax: mesh.limits.sessionBytesMax },
+    keyspace,
+    onFailure,
+  });
+  const redis = await open(
+    "redis",
+    new RedisServer({ settings, table, keyspace, node: mesh.node, onFailure, log }),
+  );
+  const memcached = config.memcached && (await open("memcached", memcachedDoor));
+  const adminUrl = admin && config.admin && (await admin.listen(config.admin));
+  drainOnSignal(mesh, together(doors), { ...config.drain, log });
+  if (machines) mesh.problems.machines.enrol();
+  if (isSupervised() && config.peersFile !== undefined) watchCrashes(mesh, config.peersFile);
+  const warmUntilMs = performance.now() + config.warmUpMs;
+  // Real writes warm the process up better, and a node that loads many sessions has no time to spare.
+  const isCold = (): boolean =>
+    performance.now() < warmUntilMs && !keyspace.hasWritten && keyspace.hasFewKeys;
+  await warmUp(isCold).catch((failure: unknown) => onFailure(failure, "warm-up"));
+  void notifyWhenReady(mesh, log);
+  return {
+    node: mesh.node,
+    mesh: mesh.address,
+    redis,
+    ...(memcached && { memcached }),
+    ...(adminUrl === undefined ? {} : { admin: adminUrl }),
+  };
+}
+
+function together(doors: readonly Door[]): Door {
+  return {
+    announce: () => doors.forEach((door) => door.announce()),
+    close: async (deadlineMs) =>
+      void (await Promise.all(doors.map((door) => door.close(deadlineMs)))),
+  };
+}
+
+function failureLogger(mesh: Mesh, log: (line: string) => void): SocketDoor["onFailure"] {
+  return (failure, commandName) => {
+    // A write may still wait for silent peers when the node closes, which is no fault.
+    if (failure instanceof MeshError && failure.code === "closed") return;
+    const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
+    const line = logLine("SM_COMMAND_FAILED", { command: commandName });
+    log(`[session-mesh] ${mesh.node}: ${line}\n${trace}`);
+  };
+}
+
+async function listen(name: DoorName, server: SocketDoor, address: DoorAddress): Promise<string> {
+  const place = "path" in address ? address.path : hostPort(address.host, address.port);
+  try {
+    const port = await server.listen(address);
+    return "path" in address ? place : hostPort(address.host, port);
+  } catch (cause) {
+    // Node reports a missing directory as missing permission.
+    const isNowhere = "path" in address && !existsSync(dirname(address.path));
+    const reason = isNowhere ? "its directory does not exist" : (cause as Error).message;
+    const id = name === "redis" ? "SM_REDIS_LISTEN" : "SM_MEMCACHED_LISTEN";
+    const text = errorMessage(id, { place, reason });
+    throw new MeshError("listen", text, { cause });
+  }
+}
+
+function hostPort(host: string, port: number): string {
+  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+/** The options of the node that a configuration describes. */
+export async function meshOptions(
+  config: Config,
+  log: (line: string) => void,
+): Promise<MeshOptions> {
+  const { node, cluster, advertise, seeds, secret, idKey, joinGraceMs, requirePeers } = config;
+  const { host, port, tls: files } = config.listen;
+  const tls = files && readTls(files);
+  return withoutUndefined({
+    // An env file with CRLF leaves a control character, which the library refuses.
+    node: node?.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ""),
+    cluster,
+    advertise,
+    seeds,
+    secret,
+    idKey,
+    joinGraceMs,
+    requirePeers,
+    log,
+    userAttribute: LOGIN_PATH,
+    adminUrl: config.admin?.url,
+    zone: config.zone,
+    ackDeadlineMs: config.ackDeadlineMs,
+    listen: { host, port, ...(tls && { tls: tls.listen }) },
+    tls: tls?.dial,
+    discovery: withoutUndefined(config.discovery),
+    limits: { sessionBytesMax: VALUE_BYTES_MAX, ...withoutUndefined(config.limits) },
+    storage: config.storage && {
+      ...(await openStorage(config.storage.dataDir)),
+      isCopy: originOf(config).isCopy,
+    },
+    durability: config.storage?.durability,
+  });
+}
+
+function pickAdmin({ token, hosts, origins, openProbes, visualizer }: AdminConfig): object {
+  return {
+    token,
+    hosts,
+    origins,
+    openProbes,
+    visualizer: visualizer ?? packagedPage() !== undefined,
+  };
+}
+
+type Defined<Options> = {
+  [Name in keyof Options as undefined extends Options[Name] ? never : Name]: Options[Name];
+} & {
+  [Name in keyof Options as undefined extends Options[Name] ? Name : never]?: Exclude<
+    Options[Name],
+    undefined
+  >;
+};
+
+/** Options that are not given must not be there, rather than be undefined. */
+function withoutUndefined<Options extends object>(options: Options): Defined<Options> {
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given) as Defined<Options>;
+}

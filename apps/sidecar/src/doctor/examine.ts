@@ -1,0 +1,143 @@
+/**
+ * The sidecar's part of `doctor`. It runs its checks as the service's user, with the same rights.
+ */
+import { accessSync, constants, existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import type { Check, Patient } from "session-mesh/command";
+import { beginLine, errorMessage, hostPort } from "session-mesh/internal";
+import type { Config } from "../config/config.js";
+import { ConfigError } from "../config/config-error.js";
+import { loadConfig } from "../config/load.js";
+import { falsePasswords } from "../config/secrets.js";
+import { addressesToCheck, machinesFileOf } from "../daemon/known-peers.js";
+import { becomeUser } from "../daemon/run-as.js";
+import { meshOptions } from "../daemon/serve.js";
+import { isPortOfOtherUser, listenProblem } from "../machine/address.js";
+import { CONFIG_FILE } from "../host/layout.js";
+import { isReadable, requireRoot } from "../host/system.js";
+import { reviewTomcats } from "../tomcat/install/review.js";
+import { readUnit, type Unit, UNIT } from "../host/unit.js";
+
+const ok = (text: string): Check => ({ result: "ok", text });
+const failed = (text: string): Check => ({ result: "failed", text });
+
+/** Reads a configuration. If root calls it, the process becomes the service's user for good. */
+export async function examine(file: string, log: (line: string) => void): Promise<Patient> {
+  const isService = resolve(file) === CONFIG_FILE;
+  const unit = isService ? readUnit() : undefined;
+  if (isService && existsSync(file) && !isReadable(file)) requireRoot("doctor");
+  const environment = unit?.environment ?? process.env;
+  const { config, warnings } = loadConfig({ file, environment, flags: {} });
+  const user = process.getuid?.() === 0 ? unit?.user || config.runAs : undefined;
+  // The service's user cannot read Tomcat's files.
+  const tomcatChecks = isService ? reviewTomcats() : [];
+  if (user) becomeUser(user);
+  // A sidecar that root starts reads its files first, but the service starts as its user.
+  if (user && isService) requireReadable([file, ...keyFilesOf(config)], user);
+  const guessable = falsePasswords("", config).map(beginLine);
+  for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
+  machinesFileOf(config, () => {})?.refuseRetired();
+  return {
+    options: await meshOptions({ ...config, seeds: addressesToCheck(config, log) }, log),
+    checks: async (isRunning) => [
+      ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
+      ...folderChecks(config, unit),
+      ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
+      ...(await portChecks(config, isRunning || unit?.isActive === true)),
+      ...tomcatChecks,
+    ],
+  };
+}
+
+/** Root has read this configuration, so a file that fails now has the wrong owner or mode. */
+function requireReadable(files: readonly string[], user: string): void {
+  const problems = files
+    .filter((file) => !isReadable(file))
+    .map((file) => errorMessage("SM_SETUP_UNREADABLE", { file, user }));
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+function keyFilesOf({ secretFile, idKeyFile, redis, admin, listen }: Config): string[] {
+  const { keyFile, certFile, caFile } = listen.tls ?? {};
+  const secrets = [secretFile, idKeyFile, redis.passwordFile, admin?.tokenFile];
+  return [...secrets, keyFile, certFile, caFile].filter((file) => file !== undefined);
+}
+
+function unitChecks({ isActive, failure, refusal, program, startsAtBoot }: Unit): Check[] {
+  if (refusal !== undefined) return [failed(`systemd cannot start ${UNIT}: ${refusal}`)];
+  if (program !== undefined && !isReadable(program))
+    return [failed(`The service cannot run ${program}. Install it again, or correct ExecStart.`)];
+  if (isActive && !startsAtBoot)
+    return [failed(`${UNIT} will not start after a reboot. Run \`systemctl enable ${UNIT}\`.`)];
+  if (isActive) return [ok(`${UNIT} is running.`)];
+  const start = `\`systemctl start ${UNIT}\``;
+  if (failure === undefined)
+    return [{ result: "untested", text: `${UNIT} is not running. Run ${start}.` }];
+  return [failed(`${UNIT} has failed: ${failure} When that is corrected, run ${start}.`)];
+}
+
+function socketsOf({ redis, memcached }: Config): string[] {
+  const places = [...redis.listen, ...(memcached?.listen ?? [])];
+  return places.flatMap((place) => ("path" in place ? place.path : []));
+}
+
+/** The storage has a check of its own. */
+function folderChecks(config: Config, unit: Unit | undefined): Check[] {
+  const files = [config.peersFile ?? [], socketsOf(config)].flat();
+  return [...new Set(files.map((file) => dirname(file)))].flatMap((folder) => {
+    // The start creates these: systemd its runtime directory, and the sidecar its storage.
+    const isCreated = unit
+      ? folder === "/run/session-mesh"
+      : `${config.storage?.dataDir}/`.startsWith(`${folder}/`);
+    if (isCreated && !existsSync(folder)) return [];
+    try {
+      accessSync(folder, constants.W_OK | constants.X_OK);
+      return [];
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      return failed(`Cannot write to ${folder} (${code}). Create it, or correct its owner.`);
+    }
+  });
+}
+
+function sandboxChecks(config: Config, unit: Unit): Check[] {
+  const { storage, peersFile } = config;
+  const paths = {
+    read: keyFilesOf(config),
+    write: [storage?.dataDir, peersFile, ...socketsOf(config)],
+  };
+  return (["read", "write"] as const).flatMap((access) =>
+    paths[access].flatMap((path) => {
+      const setting = path && unit.obstacle(resolve("/", path), access);
+      const remedy = `Move it, or allow it with \`systemctl edit ${UNIT}\`.`;
+      return setting
+        ? failed(`${setting} does not let the service ${access} ${path}. ${remedy}`)
+        : [];
+    }),
+  );
+}
+
+/** The file may have changed since a running sidecar read it, so its ports are checked too. */
+async function portChecks(config: Config, isRunning: boolean): Promise<Check[]> {
+  const { redis, memcached, admin } = config;
+  const places = {
+    redis: redis.listen,
+    memcached: memcached?.listen ?? [],
+    admin: admin ? [admin] : [],
+  };
+  const checks: Check[] = [];
+  for (const [name, addresses] of Object.entries(places)) {
+    for (const address of addresses) {
+      if (!("port" in address) || address.port === 0) continue;
+      const place = hostPort(address.host, address.port);
+      const reason = await listenProblem(address.host, address.port);
+      if (isRunning && reason === "EADDRINUSE" && !isPortOfOtherUser(address.port)) continue;
+      checks.push(
+        reason === undefined
+          ? ok(`The port of \`${name}\`, ${place}, is free.`)
+          : failed(errorMessage("SM_SETUP_PORT_TAKEN", { name, place, reason })),
+      );
+    }
+  }
+  return checks;
+}

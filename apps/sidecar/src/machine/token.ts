@@ -1,0 +1,64 @@
+/**
+ * The join token: all that a further machine needs, in one line.
+ *
+ *   smjoin1.BASE64URL_OF_JSON.CHECKSUM
+ *
+ * The checksum tells a token that was cut off while it was copied from one of another cluster.
+ */
+import { createHash } from "node:crypto";
+import { z } from "zod";
+import { setupError } from "../host/setup-error.js";
+
+/** What all machines of a cluster share. */
+export interface Token {
+  readonly cluster: string;
+  readonly secrets: readonly string[];
+  readonly idKey: string;
+  readonly tomcatKey: string;
+  readonly seeds: readonly string[];
+}
+
+/** Longer input is no token. It leaves space for a thousand seeds. */
+export const TOKEN_BYTES_MAX = 65_536;
+
+/** How every token begins. */
+export const PREFIX = "smjoin1";
+const TOKEN = new RegExp(String.raw`${PREFIX}\.([\w-]+)\.([\da-f]{8})`);
+
+const line = z.string().regex(/^.+$/);
+const schema = z.object({
+  cluster: line,
+  secrets: z.array(line).min(1),
+  idKey: line,
+  tomcatKey: line,
+  seeds: z.array(line),
+});
+
+export function encodeToken({ cluster, secrets, idKey, tomcatKey, seeds }: Token): string {
+  const json = JSON.stringify({ cluster, secrets, idKey, tomcatKey, seeds });
+  const body = Buffer.from(json).toString("base64url");
+  return `${PREFIX}.${body}.${checksumOf(body)}`;
+}
+
+/** Finds the token in a text, even one that a terminal or a mail has wrapped. */
+export function decodeToken(text: string): Token {
+  const [, body, checksum] = TOKEN.exec(text.replace(/\s/g, "")) ?? [];
+  if (body === undefined || checksumOf(body) !== checksum) {
+    const problem = text.includes(PREFIX) ? "an incomplete token" : "no token";
+    throw setupError("SM_SETUP_TOKEN", { problem });
+  }
+  try {
+    return schema.parse(JSON.parse(Buffer.from(body, "base64url").toString()));
+  } catch {
+    throw setupError("SM_SETUP_TOKEN", { problem: "a damaged token" });
+  }
+}
+
+/** Whether a text holds a whole token, by its form. */
+export function hasToken(text: string): boolean {
+  return TOKEN.test(text.replace(/\s/g, ""));
+}
+
+function checksumOf(body: string): string {
+  return createHash("sha256").update(body).digest("hex").slice(0, 8);
+}

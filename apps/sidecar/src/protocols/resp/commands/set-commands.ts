@@ -1,0 +1,171 @@
+/** Commands about sets, which merge member by member. */
+import { type Key, NO_VALUE } from "../../../keyspace/key.js";
+import type { Steps } from "../../../runtime/slices.js";
+import { type Command, command, type CommandContext, type CommandFlag } from "../command.js";
+import {
+  array,
+  bulkName,
+  error,
+  integer,
+  NULL,
+  ONE,
+  type Outcome,
+  type Reply,
+  SYNTAX_ERROR,
+  WRONG_TYPE,
+  ZERO,
+} from "../../reply.js";
+import {
+  draw,
+  FIELDS_PER_WRITE,
+  fieldNameOf,
+  isolated,
+  isOtherThan,
+  listFields,
+  onCollection,
+  visitAll,
+  writeInParts,
+} from "./collections.js";
+import { parseInteger } from "./numbers.js";
+
+type Args = readonly Buffer[];
+
+/** Computes a set from others. */
+type Combine = (keys: readonly Key[]) => Steps<Set<string>>;
+
+const WRITES: readonly CommandFlag[] = ["write", "fast"];
+const GROWS: readonly CommandFlag[] = ["write", "denyoom", "fast"];
+
+const isNoSet = (key: Key): boolean => isOtherThan("set", key);
+const has = (key: Key, name: string): boolean => key.field(name) !== undefined;
+const membership = (key: Key, name: Buffer | undefined): Reply =>
+  has(key, fieldNameOf(name)) ? ONE : ZERO;
+const asSet = (items: Reply[]): Reply => ({ kind: "set", items });
+
+function reading(
+  name: string,
+  arity: number,
+  read: (key: Key, args: Args) => Reply | Promise<Reply>,
+): Command {
+  return command(name, arity, {
+    flags: ["readonly", "fast"],
+    keys: [1, 1, 1],
+    fieldWidth: 1,
+    isCacheable: true,
+    run: (args, context) =>
+      context.keyspace.one(context, args[1] as Buffer, (key) =>
+        isNoSet(key) ? WRONG_TYPE : read(key, args),
+      ),
+  });
+}
+
+function writing(
+  name: string,
+  flags: readonly CommandFlag[],
+  write: (key: Key, names: string[]) => Steps<number>,
+): Command {
+  const run = (args: Args, context: CommandContext): Outcome =>
+    onCollection(context, args, function* (key) {
+      if (isNoSet(key)) return WRONG_TYPE;
+      const names = new Set<string>();
+      yield* visitAll(args.slice(2), (member) => names.add(fieldNameOf(member)));
+      return integer(yield* write(key, [...names]));
+    });
+  return command(name, -3, { flags, keys: [1, 1, 1], fieldWidth: 1, run });
+}
+
+function* add(key: Key, names: string[]): Steps<number> {
+  if (names.length > FIELDS_PER_WRITE) key.checkSpace(names.map((name) => [name, NO_VALUE]));
+  return yield* writeInParts(names, (part) => key.addMembers(part));
+}
+
+function remove(key: Key, names: string[]): Steps<number> {
+  return writeInParts(names, (part) => key.deleteFields(part));
+}
+
+function move(args: Args, context: CommandContext): Outcome {
+  const name = fieldNameOf(args[3]);
+  return context.keyspace.many(context, args.slice(1, 3), (keys) => {
+    const [source, target] = keys as [Key, Key];
+    if (source.type === "none") return ZERO;
+    if (keys.some(isNoSet)) return WRONG_TYPE;
+    if (!has(source, name)) return ZERO;
+    if (source === target) return ONE;
+    target.addMembers([name]);
+    source.deleteFields([name]);
+    return ONE;
+  });
+}
+
+function pop(args: Args, context: CommandContext): Outcome {
+  if (args.length > 3) return SYNTAX_ERROR;
+  const count = args[2] ? parseInteger(args[2]) : 1n;
+  if (count === undefined || count < 0n) {
+    return error("ERR value is out of range, must be positive");
+  }
+  return isolated(context, args.slice(1, 2), function* (keys) {
+    if (keys.some(isNoSet)) return WRONG_TYPE;
+    const drawn = draw([...(yield* union(keys))], count);
+    yield* remove(keys[0] as Key, drawn);
+    const items = drawn.map(bulkName);
+    return args[2] ? asSet(items) : (items[0] ?? NULL);
+  });
+}
+
+function* union(keys: readonly Key[]): Steps<Set<string>> {
+  const names = new Set<string>();
+  for (const key of keys) yield* visitAll(key.fields(), ([name]) => names.add(name));
+  return names;
+}
+
+function* intersection(keys: readonly Key[]): Steps<Set<string>> {
+  const [smallest, ...others] = keys.toSorted((a, b) => a.fieldCount - b.fieldCount);
+  return yield* filtered(smallest, (name) => others.every((key) => has(key, name)));
+}
+
+function* difference([first, ...others]: readonly Key[]): Steps<Set<string>> {
+  return yield* filtered(first, (name) => !others.some((key) => has(key, name)));
+}
+
+function* filtered(key: Key | undefined, isKept: (name: string) => boolean): Steps<Set<string>> {
+  const names = new Set<string>();
+  yield* visitAll(key?.fields() ?? [], ([name]) => isKept(name) && names.add(name));
+  return names;
+}
+
+/** A command that answers with a computed set, and its form that stores it. */
+function combining(name: string, combine: Combine): Command[] {
+  const answer = (args: Args, context: CommandContext): Outcome =>
+    isolated(context, args.slice(1), function* (keys) {
+      return keys.some(isNoSet) ? WRONG_TYPE : asSet([...(yield* combine(keys))].map(bulkName));
+    });
+  const store = (args: Args, context: CommandContext): Outcome =>
+    isolated(context, args.slice(1), function* ([target, ...keys]) {
+      if (!target || keys.some(isNoSet)) return WRONG_TYPE;
+      const names = [...(yield* combine(keys))];
+      target.checkSpace(
+        names.map((member) => [member, NO_VALUE]),
+        "instead",
+      );
+      target.remove();
+      return integer(yield* writeInParts(names, (part) => target.addMembers(part)));
+    });
+  return [
+    command(name, -2, { flags: ["readonly"], keys: [1, -1, 1], run: answer }),
+    command(`${name}store`, -3, { flags: ["write", "denyoom"], keys: [1, -1, 1], run: store }),
+  ];
+}
+
+export const setCommands: readonly Command[] = [
+  writing("sadd", GROWS, add),
+  writing("srem", WRITES, remove),
+  reading("scard", 2, (key) => integer(key.fieldCount)),
+  reading("sismember", 3, (key, args) => membership(key, args[2])),
+  reading("smismember", -3, (key, args) => array(args.slice(2).map((one) => membership(key, one)))),
+  reading("smembers", 2, (key) => listFields(key, ([name]) => [bulkName(name)], asSet)),
+  command("smove", 4, { flags: WRITES, keys: [1, 2, 1], run: move }),
+  command("spop", -2, { flags: WRITES, keys: [1, 1, 1], run: pop }),
+  ...combining("sunion", union),
+  ...combining("sinter", intersection),
+  ...combining("sdiff", difference),
+];

@@ -1,0 +1,177 @@
+/**
+ * How a Redis command or a transaction passes to the decider of a key, and runs there.
+ *
+ *   parts = origin as JSON ‖ the arguments of the command, or of all commands of the transaction
+ */
+import { type Decided, type Effect, settled } from "../../keyspace/exclusive/exclusive-commands.js";
+import type { KeyId } from "../../keyspace/key.js";
+import type { Keyspace } from "../../keyspace/keyspace.js";
+import { isSyntaxError, parseScript, type Script, type ScriptCache } from "../lua/script-cache.js";
+import type { KeyPositions } from "./command-keys.js";
+import type { Command, CommandContext } from "./command.js";
+import type { RedisSettings } from "./redis-settings.js";
+import { ReplyEncoder } from "./reply-encoder.js";
+import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
+
+type Args = readonly Buffer[];
+
+/** A command of one client. `run` runs it on this node. */
+export interface Call {
+  readonly command: KeyPositions & Pick<Command, "flags">;
+  readonly args: Args;
+  readonly run: (args: Args) => Outcome;
+}
+
+/** A client's connection, or a substitute for it if the client is on another sidecar. */
+export interface Caller extends CommandContext {
+  readonly door: Door;
+  readonly description: string;
+  noteRefusal(reply: Reply, commandName: string): void;
+}
+
+interface Door {
+  readonly node: string;
+  readonly keyspace: Keyspace;
+  readonly scripts: ScriptCache;
+  readonly settings: RedisSettings;
+  onFailure(failure: unknown, commandName: string): void;
+  noteRefusal(reply: Reply, commandName: string, client: string): void;
+  noteNotExclusive(what: string, caller: Caller): void;
+  /** Finds the command that a client of another sidecar has sent. */
+  callOf(caller: Caller, args: Args): Call | Reply;
+}
+
+/** The key whose decider runs a command, and what the command does to it. */
+export interface Target {
+  readonly id: KeyId;
+  readonly effect: Effect;
+}
+
+/** What the decider needs of the client's connection. */
+export interface Origin {
+  readonly db: number;
+  readonly protocol: Protocol;
+  /** For the log. */
+  readonly client: string;
+  /** Of a transaction: its watched keys with their states, and the length of each command. */
+  readonly watched?: readonly (readonly [KeyId, string])[];
+  readonly lengths?: readonly number[];
+}
+
+const encoder = new ReplyEncoder();
+
+/** Runs a command on a decider. */
+export function forward(connection: Caller, { id, effect }: Target, call: Call): Outcome {
+  const { door, keyspace } = connection;
+  const script = scriptOf(call, door);
+  if (script && "kind" in script) return script;
+  return keyspace.exclusive.run<Reply>({
+    door: "redis",
+    id,
+    effect,
+    isOneWrite: !script,
+    runHere: () => call.run(call.args),
+    parts: () => [headOf(connection), ...withScript(call, script)],
+    take(reply) {
+      if (script && !isSyntaxError(reply)) door.scripts.keep(script);
+      return reply;
+    },
+  });
+}
+
+interface Passed {
+  readonly calls: readonly Call[];
+  readonly watched: ReadonlyMap<KeyId, string>;
+  runHere(): Outcome;
+}
+
+/** Runs a transaction on a decider, or here if it cannot be passed on. */
+export function forwardTransaction(
+  connection: Caller,
+  { id, effect }: Target,
+  { calls, watched, runHere }: Passed,
+): Outcome {
+  const { door, keyspace } = connection;
+  const parts = (): Buffer[] => {
+    const commands = calls.map((call) => {
+      const script = scriptOf(call, door);
+      if (!script || "kind" in script) return call.args;
+      door.scripts.keep(script);
+      return withScript(call, script);
+    });
+    const lengths = commands.map(({ length }) => length);
+    return [headOf(connection, { watched: [...watched], lengths }), ...commands.flat()];
+  };
+  const runUndecided = (): Outcome => {
+    const what = "a transaction above `limits.frameBytesMax`, or for a decider of an older version";
+    door.noteNotExclusive(what, connection);
+    return runHere();
+  };
+  return keyspace.exclusive.run<Reply>({
+    door: "redis transaction",
+    id,
+    effect,
+    runHere,
+    runUndecided,
+    parts,
+    take: (reply) => reply,
+  });
+}
+
+function headOf({ db, protocol, description, door }: Caller, more?: Partial<Origin>): Buffer {
+  const origin: Origin = { db, protocol, client: `${description} of ${door.node}`, ...more };
+  return Buffer.from(JSON.stringify(origin));
+}
+
+function scriptOf(call: Call, { scripts }: Door): Script | Reply | undefined {
+  const { name } = call.command;
+  const [, source] = call.args;
+  if (!name.startsWith("eval") || !source) return undefined;
+  return name.includes("sha") ? scripts.find(source) : parseScript(source);
+}
+
+/** Sends a script's text instead of its hash, because the decider may never have seen it. */
+function withScript({ command, args }: Call, script: Script | undefined): Args {
+  if (!script) return args;
+  const name = Buffer.from(command.name.replace("sha", ""));
+  return [name, Buffer.from(script.text, "latin1"), ...args.slice(2)];
+}
+
+export function decideCommand(caller: Caller, args: Args): Outcome {
+  const call = caller.door.callOf(caller, args);
+  return "kind" in call ? call : call.run(args);
+}
+
+/** Runs what another sidecar has passed to this one. */
+export async function decide(
+  door: Door,
+  [head, ...args]: Buffer[],
+  run: (caller: Caller, args: Args, origin: Origin) => Outcome,
+): Promise<Decided> {
+  const origin = JSON.parse(String(head)) as Origin;
+  const { db, protocol, client } = origin;
+  const { keyspace } = door;
+  const clientId = keyspace.newClientId();
+  const noteRefusal = (reply: Reply, name: string): void => door.noteRefusal(reply, name, client);
+  const caller = {
+    clientId,
+    db,
+    name: "",
+    protocol,
+    keyspace,
+    door,
+    noteRefusal,
+    description: client,
+  };
+  let reply: Reply;
+  try {
+    reply = await settled<Reply>(run(caller, args, origin));
+  } catch (failure) {
+    door.onFailure(failure, "a forwarded command");
+    reply = error(`ERR internal error, see the log of session-mesh on ${door.node}`);
+  }
+  keyspace.left(clientId);
+  if (reply.kind === "error") return reply as Decided;
+  encoder.write(reply, protocol);
+  return { kind: "encoded", bytes: Buffer.concat(encoder.take()) };
+}

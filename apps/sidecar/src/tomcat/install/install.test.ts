@@ -1,0 +1,240 @@
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { zipSync } from "fflate";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Program } from "../../../../../test/kit/program.js";
+import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
+import { findBase, findVersion } from "./find.js";
+import { installTomcat, uninstallTomcat } from "./install.js";
+import { findOverrides } from "./overrides.js";
+import { reviewTomcat } from "./review.js";
+import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
+
+// These stand for a machine after `join`, and for the jars. Any file serves as the key.
+vi.mock("../../host/layout.js", async (original) => ({
+  ...(await original<object>()),
+  TOMCAT_KEY_FILE: import.meta.filename,
+}));
+vi.mock("../../machine/machine.js", () => ({
+  readMachineConfig: () => ({
+    redis: { listen: [{ host: "127.0.0.1", port: 6_379 }], user: "default" },
+  }),
+}));
+vi.mock("@session-mesh/tomcat", async (original) => ({
+  ...(await original<object>()),
+  placeJars: (folder: string) => writeFileSync(join(folder, "session-mesh-tomcat10.jar"), "jar"),
+}));
+
+const LINE = managerLine({ allow: "*" });
+
+function tomcatWith(files: Record<string, string | Uint8Array>): string {
+  const base = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
+  onTestFinished(() => rmSync(base, { recursive: true }));
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(base, path)), { recursive: true });
+    writeFileSync(join(base, path), content);
+  }
+  return base;
+}
+
+const zipOf = (name: string, text: string): Uint8Array => zipSync({ [name]: Buffer.from(text) });
+
+describe("context.xml", () => {
+  test.each([
+    "<Context>\n  <!-- <Manager pathname='x'/> </Context> -->\n</Context>\n<!-- </Context> -->\n",
+    '\xef\xbb\xbf<?xml version="1.0"?>\r\n<!-- M\xc3\xbcller, M\xfcller -->\r\n<Context a="b>">\r\n\t</Context >',
+    '<Context><Manager pathname=""/></Context>',
+    '<Context>\n  <Manager className="a--b">\n    <!-- disk --> <Store/>\n  </Manager>\n</Context>',
+    '<!DOCTYPE Context [<!ENTITY db SYSTEM "db.xml">]>\n<Context>&db;</Context>',
+  ])("gets one active Manager, and is then restored byte for byte: %j", (text) => {
+    const edited = withManager(text, "file", LINE);
+    const active = managersOf(edited, "file").map(({ start, end }) => edited.slice(start, end));
+    expect(active).toEqual([LINE]);
+    expect(withManager(edited, "file", managerLine({}))).toBe(edited);
+    expect(withoutManager(edited, "file")).toBe(text);
+  });
+
+  test("that is one empty element is opened", () => {
+    expect(withManager('<Context a="b"/>\r\n', "file", LINE)).toBe(
+      `<Context a="b">\r\n    ${LINE}\r\n</Context>\r\n`,
+    );
+  });
+
+  test("keeps a path with markup in it as text", () => {
+    const keyFile = '/opt/R&D "ü"/<key>';
+    const edited = withManager("<Context/>", "file", managerLine({ keyFile }));
+    expect(managersOf(edited, "file")[0]?.attributes["keyFile"]).toBe(keyFile);
+  });
+
+  test("that is broken is refused without its content", () => {
+    const edit = (): string =>
+      withManager('<Context>\n<Resource password="hunter2">', "file", LINE);
+    expect(edit).toThrow(/^Cannot read file \(.*line 2[^\n]*$/);
+    expect(edit).not.toThrow("hunter2");
+  });
+});
+
+test("own Managers and Clusters are found wherever Tomcat reads them, but not in comments", () => {
+  const own = "<Context><Manager/></Context>";
+  const base = tomcatWith({
+    "conf/server.xml":
+      '<Server><Service><Engine name="E"><Cluster><Manager/></Cluster><Host name="h" appBase="apps"><Valve className="org.apache.catalina.authenticator.SingleSignOn"/></Host></Engine></Service></Server>',
+    "conf/E/h/admin.xml": own,
+    "conf/E/h/quiet.xml": "<Context><!-- <Manager/> --></Context>",
+    "apps/blog/META-INF/context.xml": `<Context>${LINE}</Context>`,
+    "apps/shop.war": zipOf("META-INF/context.xml", own),
+    "apps/plain.war": zipOf("index.html", own),
+    "apps/torn.war": "PK",
+  });
+  expect(findOverrides(base).map(({ kind, file }) => `${kind} ${relative(base, file)}`)).toEqual([
+    "cluster conf/server.xml",
+    "single-sign-on conf/server.xml",
+    "manager conf/E/h/admin.xml",
+    "mesh-manager apps/blog/META-INF/context.xml",
+    "manager apps/shop.war",
+    "unreadable apps/torn.war",
+  ]);
+});
+
+describe("Tomcat's version", () => {
+  const withJar = (number: string, more = {}): string =>
+    tomcatWith({
+      "lib/catalina.jar": zipOf(
+        "org/apache/catalina/util/ServerInfo.properties",
+        `server.number=${number}\n`,
+      ),
+      ...more,
+    });
+
+  test.each([
+    ["9.0.48.0", "9"],
+    ["10.1.34.0", "10"],
+    ["11.0.2.0", "10"],
+  ])("%s gets the jar for %s", (number, release) => {
+    expect(findVersion(withJar(number)).release).toBe(release);
+  });
+
+  test.each(["8.5.100.0", "9.0.46.0", "10.0.27.0"])("%s is refused", (number) => {
+    expect(() => findVersion(withJar(number))).toThrow("Use Tomcat 9.0.48 or later, 10.1 or 11");
+  });
+
+  test("comes from web.xml if the jar hides it", () => {
+    const base = withJar("", { "conf/web.xml": '<?xml version="1.0"?><web-app\n  version="4.0">' });
+    expect(findVersion(base)).toEqual({ version: "9.0", release: "9" });
+  });
+});
+
+test("a Tomcat is found by its directory or its conf, and nowhere else", () => {
+  const base = tomcatWith({ "conf/server.xml": "", "lib/x": "" });
+  expect([findBase(`${base}/`), findBase(`${base}/conf`)]).toEqual([base, base]);
+  expect(() => findBase(`${base}/lib`)).toThrow("Found no Tomcat");
+});
+
+test("a CATALINA_HOME is refused if its Tomcat runs from another base", async () => {
+  const [home, base] = [1, 2].map(() => tomcatWith({ "conf/server.xml": "" }));
+  const tomcat = new Program("sh", [
+    "-c",
+    "read line",
+    `-Dcatalina.home=${home}`,
+    `-Dcatalina.base=${base}`,
+  ]);
+  onTestFinished(() => void tomcat.stop());
+  await once(tomcat.child, "spawn");
+  expect(() => findBase(home)).toThrow(`only the CATALINA_HOME of the Tomcat in ${base}`);
+  expect(findBase(base)).toBe(base);
+});
+
+test("doctor tells an upgraded Tomcat what it lacks", () => {
+  const base = tomcatWith({
+    "conf/server.xml": '<Server><Connector port="8080"/><Engine jvmRoute="a"/></Server>',
+    "conf/context.xml": `<Context>${managerLine({ noticeMs: "32000" })}</Context>`,
+    "lib/session-mesh-tomcat10.jar": zipOf("Old.class", ""),
+  });
+  expect(reviewTomcat(base).map(({ result, text }) => `${result} ${text}`)).toEqual([
+    expect.stringMatching(/^failed .* lacks the current jar and bindOnInit.*tomcat install/),
+    expect.stringContaining('add rebindRoute="true"'),
+    expect.stringContaining("shutdown.sh 55 -force"),
+  ]);
+});
+
+describe("an installed server.xml that is edited by hand", () => {
+  const plain = '<Server><Connector port="8009"/></Server>';
+  const { text } = withLateBinding(plain, "file");
+
+  test("stays valid if a Connector's line is commented out", () => {
+    const edited = text.replace("<Server>", "$&<!-- ").replace("</Server>", " -->$&");
+    expect(earlyConnectors(edited, "file")).toEqual([]);
+  });
+
+  test("is restored after an editor has rearranged it", () => {
+    const edited = text.replace(/(<Connector) (\S+) (port="8009")/, "\r\n  $1 $3\r\n    $2");
+    expect(withoutLateBinding(edited)).toBe(plain);
+  });
+
+  test("keeps a value that somebody has chosen since", () => {
+    const edited = text.replace("false", "true");
+    expect(withoutLateBinding(edited)).toBe(plain.replace("port", 'bindOnInit="true" port'));
+  });
+});
+
+// Only root may run the command, which gives files to other users.
+describe.skipIf(process.getuid?.() !== 0)("tomcat install", () => {
+  async function install(context: string): Promise<{ sealed: unknown; output: string }> {
+    const base = tomcatWith({
+      "conf/server.xml": "<Server/>",
+      "conf/web.xml": '<web-app version="6.0">',
+      "conf/context.xml": `<Context>${context}</Context>`,
+    });
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await installTomcat(base, {});
+    const [manager] = managersOf(readFileSync(join(base, "conf/context.xml"), "utf8"), "file");
+    return { sealed: manager?.attributes["sealed"], output: write.mock.calls.join("") };
+  }
+
+  test("seals a first installation, and says nothing of older versions", async () => {
+    const { sealed, output } = await install("");
+    expect(sealed).toBe("true");
+    expect(output).not.toContain("0.6");
+  });
+
+  test("shows its changes to server.xml, and uninstall takes back only those", async () => {
+    const server = `\ufeff<Server><!-- ü <Connector port="8443"/> -->\r\n<Connector\r\nport="8080"/><Connector port="80"/>
+      <Connector bindOnInit="false" port="8009"/><Connector port="8010" bindOnInit='true'/>
+      <Connector port="8011"></Connector><Engine jvmRoute="a"/></Server>`;
+    const base = tomcatWith({
+      "conf/server.xml": server,
+      "conf/web.xml": '<web-app version="6.0">',
+    });
+    const read = (name: string): string => readFileSync(join(base, "conf", name), "utf8");
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await installTomcat(base, {});
+    expect(write.mock.calls.join("").match(/\d+ (now has|stays open)/g)).toEqual([
+      "8080 now has",
+      "8011 now has",
+      "80 stays open",
+      "8010 stays open",
+    ]);
+    expect(read("server.xml").match(/<Connector bindOnInit="false"/g)).toHaveLength(3);
+    expect(read("context.xml")).toContain('rebindRoute="true"');
+    await installTomcat(base, {});
+    expect(write).toHaveBeenCalledWith("Nothing changed.\n");
+    await uninstallTomcat(base, {});
+    expect(read("server.xml")).toBe(server);
+  });
+
+  test("leaves an upgraded Manager unsealed, and says when to seal it", async () => {
+    const { sealed, output } = await install(LINE);
+    expect(sealed).toBeUndefined();
+    expect(output).toContain('When all Tomcats run this jar, add sealed="true"');
+  });
+
+  test("gives no advice on a Manager that is sealed already", async () => {
+    const { sealed, output } = await install(managerLine({ sealed: "true" }));
+    expect(sealed).toBe("true");
+    expect(output).not.toContain("sealed");
+  });
+});

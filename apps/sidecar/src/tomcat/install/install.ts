@@ -1,0 +1,226 @@
+/**
+ * `tomcat install` and `tomcat uninstall`. A running Tomcat redeploys every application when the
+ * global `context.xml` changes, and loads jars only at its start, so it is changed only while stopped.
+ */
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { placeJars, type TomcatRelease, TOMCATS } from "@session-mesh/tomcat";
+import type { RedisConfig } from "../../config/config.js";
+import { accessOf, Changes, hasContent, say } from "../../host/changes.js";
+import { CONFIG_FILE, TOMCAT_KEY_FILE } from "../../host/layout.js";
+import { readMachineConfig } from "../../machine/machine.js";
+import { setupError } from "../../host/setup-error.js";
+import { query, requireRoot } from "../../host/system.js";
+import {
+  isMeshManager,
+  managerLine,
+  managersOf,
+  withManager,
+  withoutManager,
+} from "./context-xml.js";
+import { accessForTomcat, findBase, findVersion } from "./find.js";
+import { resolveRootLinks } from "./links.js";
+import { findOverrides, type Override } from "./overrides.js";
+import { runningTomcats, stopTomcat } from "./processes.js";
+import { adviceFor } from "./review.js";
+import { hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
+import { findUnit, orderAfterSidecar, removeOrder } from "./units.js";
+
+interface Flags {
+  readonly restart?: boolean;
+  readonly user?: string;
+}
+
+const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Context>\n';
+
+const ADVICE: Readonly<Record<Override["kind"], string>> = {
+  manager: "has a <Manager> of its own, so its sessions are not shared. Remove it to share them.",
+  "mesh-manager":
+    "has a MeshManager of its own. Remove it, or give it the same keyFile and passwordFile.",
+  cluster: "has a <Cluster>. Remove it: the sidecars replicate the sessions now.",
+  "single-sign-on":
+    "has Tomcat's SingleSignOn valve. Set its className to sessionmesh.tomcat.MeshSingleSignOn.",
+  unreadable: "cannot be read. Check that it has no <Manager> of its own.",
+};
+
+/** Throws if a link that does not belong to root leads to any of them. */
+function filesOf(base: string) {
+  const context = join(base, "conf/context.xml");
+  const files = {
+    context: resolveRootLinks(context),
+    server: resolveRootLinks(join(base, "conf/server.xml")),
+    backup: `${context}.before-session-mesh`,
+    key: join(base, "conf/session-mesh-key"),
+    password: join(base, "conf/session-mesh-password"),
+    jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
+  };
+  for (const file of [files.backup, files.key, files.password, ...TOMCATS.map(files.jar)]) {
+    resolveRootLinks(file);
+  }
+  return files;
+}
+
+export async function installTomcat(directory: string | undefined, flags: Flags): Promise<void> {
+  requireRoot("tomcat install");
+  const { redis } = readMachineConfig();
+  if (!existsSync(TOMCAT_KEY_FILE)) throw setupError("SM_SETUP_MISSING", { file: TOMCAT_KEY_FILE });
+  const base = findBase(directory);
+  const { version, release } = findVersion(base);
+  const secret = accessForTomcat(base, flags.user);
+  const reader =
+    secret.mode === 0o400
+      ? `user ${nameOf("passwd", secret.uid)}`
+      : `group ${nameOf("group", secret.gid)}`;
+  say(`Tomcat ${version} in ${base}, ${reader}`);
+
+  const files = filesOf(base);
+  const passwordFile = redis.password === undefined ? {} : { passwordFile: files.password };
+  const wanted = { ...placeOf(redis), allow: "*", keyFile: files.key, ...passwordFile };
+  const hasContext = existsSync(files.context);
+  const before = hasContext ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
+  const server = readServer(files.server);
+  const bound = withLateBinding(server, files.server);
+  const route = hasRoute(server, files.server) && { rebindRoute: "true" };
+  const after = withManager(
+    before,
+    files.context,
+    managerLine({ ...wanted, sealed: "true", ...route }),
+  );
+  const unit = findUnit(base);
+  const jar = readJar(basename(files.jar(release)));
+  const secrets = new Map([[files.key, readFileSync(TOMCAT_KEY_FILE)]]);
+  if (redis.password !== undefined) secrets.set(files.password, Buffer.from(`${redis.password}\n`));
+
+  const changes = new Changes();
+  const edit = (): void => {
+    const open = { uid: 0, gid: 0, mode: 0o644 };
+    changes.folder(join(base, "lib"), { ...open, mode: 0o755 });
+    changes.write(files.jar(release), jar, open);
+    for (const other of TOMCATS) if (other !== release) changes.remove(files.jar(other));
+    for (const [file, content] of secrets) changes.write(file, content, secret);
+    if (unit) orderAfterSidecar(unit, changes);
+    rewrite(files.server, server, bound.text, changes);
+    for (const port of bound.ports) say(`  The Connector on ${port} now has bindOnInit="false".`);
+    if (after === before) return;
+    const access = hasContext ? accessOf(files.context) : open;
+    if (hasContext) changes.write(files.backup, Buffer.from(before, "latin1"), access);
+    changes.write(files.context, Buffer.from(after, "latin1"), access);
+  };
+  const isLoaded = [...secrets, [files.jar(release), jar] as const].every(([file, content]) =>
+    hasContent(file, content),
+  );
+  if (after === before && bound.text === server && isLoaded) edit();
+  else await whileStopped(base, flags, edit);
+  changes.sayIfNone();
+
+  reviewManagers(before, files.context, wanted);
+  for (const line of adviceFor(base, unit)) say(line);
+  for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
+}
+
+export async function uninstallTomcat(directory: string | undefined, flags: Flags): Promise<void> {
+  requireRoot("tomcat uninstall");
+  const base = findBase(directory);
+  const files = filesOf(base);
+  const before = existsSync(files.context) ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
+  const backup = existsSync(files.backup) ? readFileSync(files.backup, "latin1") : undefined;
+  const after = isAsInstalled(before, backup, files.context)
+    ? backup
+    : withoutManager(before, files.context);
+  const users = findOverrides(base).filter(({ kind }) => kind === "mesh-manager");
+  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), files.key, files.password];
+  const server = readServer(files.server);
+  const unbound = users.length > 0 ? server : withoutLateBinding(server);
+  const unit = users.length > 0 ? undefined : findUnit(base);
+
+  const changes = new Changes();
+  const edit = (): void => {
+    rewrite(files.context, before, after, changes);
+    rewrite(files.server, server, unbound, changes);
+    for (const file of added) changes.remove(file);
+    if (after === backup) changes.remove(files.backup);
+  };
+  if (after !== before || unbound !== server || added.some(existsSync))
+    await whileStopped(base, flags, edit);
+  if (unit) removeOrder(unit, changes);
+  changes.sayIfNone();
+  for (const { file } of users)
+    say(`${file} has a MeshManager of its own, so the jar and the keys stay.`);
+}
+
+const readServer = (file: string): string =>
+  existsSync(file) ? readFileSync(file, "latin1") : "<Server/>";
+
+function rewrite(file: string, before: string, after: string, changes: Changes): void {
+  if (after !== before) changes.write(file, Buffer.from(after, "latin1"), accessOf(file));
+}
+
+/** Whether nothing but the Manager's line has changed since the backup. */
+function isAsInstalled(text: string, backup: string | undefined, file: string): backup is string {
+  const manager = managersOf(text, file).find(isMeshManager);
+  if (!manager || backup === undefined) return false;
+  return withManager(backup, file, text.slice(manager.start, manager.end)) === text;
+}
+
+async function whileStopped(base: string, { restart }: Flags, edit: () => void): Promise<void> {
+  const running = runningTomcats().filter((each) => realpathSync(each.base) === base);
+  const [first] = running;
+  if (!first) return edit();
+  if (!restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
+  const start = await stopTomcat(running);
+  say("Stopped Tomcat");
+  try {
+    // Check again, because Tomcat could have created links until it stopped.
+    filesOf(base);
+    edit();
+  } finally {
+    start();
+    say("Started Tomcat");
+  }
+}
+
+/** The attributes that lead to the sidecar, where they differ from the Manager's defaults. */
+export function placeOf({ listen, user }: RedisConfig): Record<string, string> {
+  const place = listen.find((each) => "port" in each);
+  if (!place || place.port === 0 || user !== "default") {
+    throw setupError("SM_SETUP_NO_REDIS_PORT", { file: CONFIG_FILE });
+  }
+  const isDefaultHost = ["127.0.0.1", "0.0.0.0", "::"].includes(place.host);
+  return {
+    ...(!isDefaultHost && { host: place.host }),
+    ...(place.port !== 6_379 && { port: String(place.port) }),
+  };
+}
+
+function reviewManagers(text: string, file: string, wanted: Record<string, string>): void {
+  const managers = managersOf(text, file);
+  const own = managers.find(isMeshManager);
+  if (!own && managers.length > 0) say(`The earlier <Manager> in ${file} is now a comment.`);
+  if (own && own.attributes["sealed"]?.toLowerCase() !== "true") {
+    say(
+      `When all Tomcats run this jar, add sealed="true" to the MeshManager in ${file}. ` +
+        "Until then, backups contain cookies, and logins need no signature. " +
+        "Users who logged in before this upgrade then log in again.",
+    );
+  }
+  const differing = Object.entries(wanted)
+    .filter(([name, value]) => own && name !== "allow" && own.attributes[name] !== value)
+    .map(([name, value]) => `${name}="${value}"`);
+  if (differing.length === 0) return;
+  say(`The MeshManager in ${file} stays as it is. It needs ${differing.join(" ")}.`);
+}
+
+function readJar(name: string): Buffer {
+  const folder = mkdtempSync(join(tmpdir(), "session-mesh-jars-"));
+  try {
+    placeJars(folder);
+    return readFileSync(join(folder, name));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function nameOf(database: "passwd" | "group", id: number): string {
+  return query("getent", database, String(id))?.split(":")[0] ?? String(id);
+}

@@ -1,0 +1,104 @@
+/** What an installed Tomcat lacks for a deploy that fails no request, for `install` and `doctor`. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Check } from "session-mesh/command";
+import { isReadable } from "../../host/system.js";
+import { readEntry } from "./archive.js";
+import { isMeshManager, managersOf } from "./context-xml.js";
+import { findBases } from "./find.js";
+import { entriesOf } from "./overrides.js";
+import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
+import { findUnit, lacksOrder, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
+
+/** The Manager's defaults. */
+const NOTICE_MS = 7_000;
+const DRAIN_MS = 20_000;
+
+/** For the applications' own stop. */
+const DESTROY_SECONDS = 3;
+
+/** Jars before 0.9 lack it. */
+const DRAIN_CLASS = "sessionmesh/tomcat/internal/drain/Ports.class";
+
+const textOf = (file: string, otherwise: string): string =>
+  isReadable(file) ? readFileSync(file, "latin1") : otherwise;
+
+function serverOf(base: string): [text: string, file: string] {
+  const file = join(base, "conf/server.xml");
+  return [textOf(file, "<Server/>"), file];
+}
+
+function optionsOf(base: string): Readonly<Record<string, string>> | undefined {
+  const file = join(base, "conf/context.xml");
+  return managersOf(textOf(file, "<Context/>"), file).find(isMeshManager)?.attributes;
+}
+
+/** Checks each Tomcat that has the Manager in its global `context.xml`. */
+export function reviewTomcats(): Check[] {
+  try {
+    return findBases().filter(optionsOf).flatMap(reviewTomcat);
+  } catch (error) {
+    return [{ result: "untested", text: `Tomcat was not checked: ${(error as Error).message}` }];
+  }
+}
+
+export function reviewTomcat(base: string): Check[] {
+  const unit = findUnit(base);
+  const jars = entriesOf(join(base, "lib")).filter((file) =>
+    /session-mesh-tomcat\d+\.jar$/.test(file),
+  );
+  const lacks = [
+    jars.some((jar) => readEntry(jar, DRAIN_CLASS) === undefined) && "the current jar",
+    withLateBinding(...serverOf(base)).ports.length > 0 && 'bindOnInit="false" on its Connectors',
+    unit && lacksOrder(unit) && `the order of ${unit} after the sidecar`,
+  ].filter(Boolean);
+  const remedy = `Run \`session-mesh tomcat install --restart ${base}\`.`;
+  const verdict: Check =
+    lacks.length > 0
+      ? {
+          result: "failed",
+          text: `The Tomcat in ${base} lacks ${lacks.join(" and ")}, so a restart can fail requests. ${remedy}`,
+        }
+      : { result: "ok", text: `The Tomcat in ${base} has all that \`tomcat install\` sets up.` };
+  return [verdict, ...adviceFor(base, unit).map((text): Check => ({ result: "untested", text }))];
+}
+
+/** What `install` leaves to the administrator. */
+export function adviceFor(base: string, unit: string | undefined): string[] {
+  const server = serverOf(base);
+  const left = earlyConnectors(withLateBinding(...server).text, server[1]);
+  const advice = left.map(
+    (each) =>
+      `The Connector on ${portOf(each)} stays open while Tomcat stops, so its proxy needs health checks. ` +
+      'Unless jsvc opens that port as root, give it bindOnInit="false".',
+  );
+  if (hasRoute(...server) && optionsOf(base)?.["rebindRoute"] === undefined) {
+    advice.push(
+      `When all Tomcats run this version, add rebindRoute="true" to the MeshManager in ${base}/conf/context.xml. ` +
+        "Until then, users whose Tomcat is down are not sticky.",
+    );
+  }
+  return [...advice, ...stopAdvice(base, unit)];
+}
+
+function stopAdvice(base: string, unit: string | undefined): string[] {
+  const options = optionsOf(base);
+  const drainMs = Number(options?.["drainMs"] ?? DRAIN_MS);
+  const noticeMs = Number(options?.["noticeMs"] ?? Math.min(NOTICE_MS, drainMs));
+  const seconds = Math.ceil((noticeMs + drainMs) / 1_000) + DESTROY_SECONDS;
+  // A value such as ${drain} is known only to Tomcat.
+  if (Number.isNaN(seconds) || drainMs === 0) return [];
+  const need = `Tomcat can take ${seconds} s to stop`;
+  if (unit === undefined) {
+    return [
+      `${need}. If you use shutdown.sh with -force, write \`shutdown.sh ${seconds} -force\`.`,
+    ];
+  }
+  const [timeout, script] = [timeoutSecondsOf(unit), scriptSecondsOf(unit)];
+  return [
+    timeout < seconds &&
+      `${need}, but ${unit} kills it after ${timeout} s. Set TimeoutStopSec=${seconds} or more.`,
+    script < seconds &&
+      `${need}, but the ExecStop of ${unit} waits ${script} s at most. Replace that line with SuccessExitStatus=143: systemd's own signal stops Tomcat in order.`,
+  ].filter((line) => line !== false);
+}

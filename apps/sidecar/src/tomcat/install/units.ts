@@ -1,0 +1,88 @@
+/** The systemd unit that runs a Tomcat, whatever its name: its order, and its time to stop. */
+import { existsSync, readdirSync, realpathSync, rmdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Changes } from "../../host/changes.js";
+import { hasSystemd, query, run } from "../../host/system.js";
+import { environmentIn, UNIT } from "../../host/unit.js";
+import { runningTomcats, unitOf } from "./processes.js";
+
+const ORDER = `# From "session-mesh tomcat install": Tomcat starts after the sidecar, and stops before it.
+[Unit]
+After=${UNIT}
+`;
+
+const SECONDS: Readonly<Record<string, number>> = { us: 1e-6, ms: 1e-3, s: 1, min: 60 };
+
+/** What shutdown.sh waits without an argument. */
+const SCRIPT_SECONDS = 5;
+
+const orderFile = (unit: string): string => `/etc/systemd/system/${unit}.d/10-session-mesh.conf`;
+
+const show = (unit: string, property: string): string =>
+  query("systemctl", "show", `--property=${property}`, "--value", "--", unit) ?? "";
+
+/** The Tomcats that units define, whether or not they run. */
+export function definedTomcats(): { unit: string; base: string; home: string }[] {
+  if (!hasSystemd()) return [];
+  // The first list has the instances of templates, and the second the units that are disabled.
+  const names = ["list-units", "list-unit-files"].flatMap((verb) => {
+    const list = query("systemctl", verb, "--all", "--plain", "--type=service") ?? "";
+    return list.match(/\S*[^@\s]\.service(?= )/g) ?? [];
+  });
+  const properties = "--property=Id,Environment,EnvironmentFiles,ExecStart";
+  const shown = query("systemctl", "show", properties, "--", ...new Set(names)) ?? "";
+  return shown.split("\n\n").flatMap((lines) => {
+    const { CATALINA_HOME, CATALINA_BASE, TOMCATS_BASE, NAME } = environmentIn(lines);
+    const [, unit] = /^Id=(.*)/m.exec(lines) ?? [];
+    const [, ofScript] = /path=(\S+)\/bin\/(?:catalina|startup|daemon)\.sh /.exec(lines) ?? [];
+    // Red Hat's tomcat@NAME.service.
+    const instance = TOMCATS_BASE && NAME && join(TOMCATS_BASE, NAME);
+    const home = CATALINA_HOME || ofScript || CATALINA_BASE;
+    return unit && home ? [{ unit, home, base: CATALINA_BASE || instance || home }] : [];
+  });
+}
+
+/** Undefined if systemd does not run this Tomcat. */
+export function findUnit(base: string): string | undefined {
+  const isIt = (each: { base: string }): boolean =>
+    existsSync(each.base) && realpathSync(each.base) === base;
+  return (
+    runningTomcats().filter(isIt).map(unitOf).find(Boolean) ?? definedTomcats().find(isIt)?.unit
+  );
+}
+
+const isOrdered = (unit: string): boolean => show(unit, "After").split(" ").includes(UNIT);
+
+/** The sidecar's unit orders the usual Tomcats itself, which does not show while it is masked. */
+export const lacksOrder = (unit: string): boolean =>
+  show(UNIT, "LoadState") === "loaded" && !isOrdered(unit);
+
+export function orderAfterSidecar(unit: string, changes: Changes): void {
+  if (isOrdered(unit)) return;
+  changes.folder(dirname(orderFile(unit)), { uid: 0, gid: 0, mode: 0o755 });
+  changes.write(orderFile(unit), ORDER, { uid: 0, gid: 0, mode: 0o644 });
+  run("systemctl", "daemon-reload");
+}
+
+export function removeOrder(unit: string, changes: Changes): void {
+  const file = orderFile(unit);
+  if (!existsSync(file)) return;
+  changes.remove(file);
+  if (readdirSync(dirname(file)).length === 0) rmdirSync(dirname(file));
+  run("systemctl", "daemon-reload");
+}
+
+/** After how many seconds of a stop systemd kills the unit. */
+export function timeoutSecondsOf(unit: string): number {
+  const parts = [...show(unit, "TimeoutStopUSec").matchAll(/([\d.]+)([a-z]+)/g)];
+  const each = parts.map(([, count, name = ""]) => Number(count) * (SECONDS[name] ?? Infinity));
+  return each.reduce((sum, seconds) => sum + seconds, 0) || Infinity;
+}
+
+/** How long Tomcat's script waits in ExecStop. The signal that follows ends Java at once. */
+export function scriptSecondsOf(unit: string): number {
+  const call = /argv\[\]=[^;]*(?:shutdown\.sh|catalina\.sh stop)(?: (\d+))?/.exec(
+    show(unit, "ExecStop"),
+  );
+  return call ? Number(call[1] ?? SCRIPT_SECONDS) : Infinity;
+}

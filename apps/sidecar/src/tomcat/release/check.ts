@@ -1,0 +1,139 @@
+/** `tomcat check`: tries the live sessions against the classes of a release. */
+import { chmodSync, chownSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { say } from "../../host/changes.js";
+import { SetupError, setupError } from "../../host/setup-error.js";
+import { isMeshManager } from "../install/context-xml.js";
+import { type Application, findApplication, managerOf } from "./application.js";
+import { catchInterrupts } from "./interrupts.js";
+import { safePath } from "./kept-file.js";
+import { findRunningTomcat } from "./running-tomcat.js";
+import { runTrial, type Trial, type TrialLimits } from "./trial.js";
+import { readWar, unpackCode, type War } from "./war.js";
+
+/** It finds a fault of one session in a thousand with a chance of 99%. */
+const SAMPLE_SESSIONS = 5_000;
+
+const EXIT = { passed: 0, failed: 1, unchecked: 2 };
+
+/** The flags that `check` and `deploy` share. */
+export interface CheckFlags extends TrialLimits {
+  readonly tomcat?: string;
+  readonly app?: string;
+  readonly all?: boolean;
+}
+
+const count = (number: number): string => number.toLocaleString("en-US");
+
+export async function checkVerb(
+  file: string,
+  flags: CheckFlags & { json?: boolean },
+): Promise<void> {
+  const signal = catchInterrupts();
+  try {
+    const war = readWar(file);
+    const app = findApplication(findRunningTomcat(flags.tomcat, "tomcat check"), file, flags.app);
+    const trial = await check(app, war, flags, signal);
+    const verdict = trial.affected === 0 ? "passed" : "failed";
+    say(
+      flags.json
+        ? JSON.stringify({ verdict, application: app.name, ...trial })
+        : report(app, trial),
+    );
+    process.exitCode = EXIT[verdict];
+  } catch (error) {
+    const message = whyUnchecked(error);
+    if (flags.json) say(JSON.stringify({ verdict: "unchecked", error: message }));
+    else process.stderr.write(`session-mesh: ${message}\n`);
+    process.exitCode = EXIT.unchecked;
+  }
+}
+
+/** The message for any error of `check`. */
+export function whyUnchecked(error: unknown): string {
+  const reason = (error as Error).message;
+  return error instanceof SetupError
+    ? reason
+    : setupError("SM_RELEASE_UNCHECKED", { reason }).message;
+}
+
+/** Throws if it cannot tell. */
+export async function check(
+  app: Application,
+  war: War,
+  flags: CheckFlags,
+  signal: AbortSignal,
+): Promise<Trial> {
+  const folder = mkdtempSync(join(tmpdir(), "session-mesh-check-"));
+  try {
+    if (process.getuid?.() === 0) {
+      chownSync(folder, 0, app.tomcat.launch.gid);
+      chmodSync(folder, 0o750);
+    }
+    const current = unpackCurrent(app, join(folder, "old"));
+    const settings: Record<string, string> = {
+      application: app.name,
+      ...(!flags.all && { sample: String(SAMPLE_SESSIONS) }),
+      ...settingsOf(app, "new", unpackCode(war, join(folder, "new"))),
+      ...(current !== undefined && settingsOf(app, "old", current)),
+    };
+    if (!("new" in settings)) throw setupError("SM_RELEASE_NO_MANAGER", { app: app.name });
+    const onProgress = ({ tried, sessions }: Trial): void => {
+      if (flags.all) process.stderr.write(`Tried ${count(tried)} of ${count(sessions)} sessions\n`);
+    };
+    return await runTrial(app.tomcat, settings, flags, { signal, onProgress });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Without a release to compare with, all that the new one cannot read counts against it. */
+function unpackCurrent({ current }: Application, folder: string): string | undefined {
+  if (current === undefined || statSync(current).isDirectory()) return current;
+  try {
+    return unpackCode(readWar(safePath(current)), folder);
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    process.stderr.write(`The deployed release is left out of the check. ${error.message}\n`);
+    return undefined;
+  }
+}
+
+/** None if that release keeps its sessions elsewhere. */
+function settingsOf(
+  app: Application,
+  release: "old" | "new",
+  unpacked: string,
+): Record<string, string> {
+  const manager = managerOf(app, unpacked);
+  if (!manager || !isMeshManager(manager)) return {};
+  const options = Object.entries(manager.attributes).map(([name, value]) => [
+    `${release}.${name}`,
+    value,
+  ]);
+  return { [release]: unpacked, ...Object.fromEntries(options) };
+}
+
+/** The result for people. */
+export function report({ name, current }: Application, trial: Trial): string {
+  const { sessions, tried, affected, unreadable, alreadyUnreadable } = trial;
+  const intro = current === undefined ? [`${name} is new to this Tomcat.`] : [];
+  if (tried === 0) return [...intro, `${name} has no sessions to try.`].join("\n");
+  const share = (part: number): string => `${count(part)} of ${count(tried)} sessions`;
+  return [
+    ...intro,
+    tried < sessions
+      ? `Tried a random sample of ${count(tried)} of the ${count(sessions)} sessions of ${name}. --all tries them all.`
+      : `Tried all ${count(tried)} sessions of ${name}.`,
+    ...unreadable.flatMap((each) => [
+      `${each.attribute}: ${share(each.sessions)} cannot be read: ${each.reason}`,
+      `  ${each.remedy}.`,
+    ]),
+    ...alreadyUnreadable.map(
+      (each) =>
+        `${each.attribute}: ${share(each.sessions)} do not count, because the deployed release cannot read them either: ${each.reason}`,
+    ),
+    affected === 0 ? "No session would lose data." : `${share(affected)} would lose data.`,
+  ].join("\n");
+}

@@ -1,0 +1,103 @@
+/** The Tomcat that a release is for: how it was started, and its files as it reads them. */
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { setupError } from "../../host/setup-error.js";
+import { accessForTomcat, findBase, FIRST_LOGIN_UID } from "../install/find.js";
+import {
+  type Launch,
+  launchOf,
+  runningTomcats,
+  type TomcatProcess,
+  unitOf,
+} from "../install/processes.js";
+import { type Element, parseRoot } from "../install/xml.js";
+
+/** A JVM takes options from these variables too. */
+export const OPTION_VARIABLES: readonly string[] = [
+  "JAVA_TOOL_OPTIONS",
+  "JDK_JAVA_OPTIONS",
+  "_JAVA_OPTIONS",
+];
+
+/** A Tomcat of this machine. */
+export interface RunningTomcat {
+  readonly base: string;
+  readonly launch: Launch;
+  /** Its system properties, with those of `catalina.properties`. */
+  readonly properties: Readonly<Record<string, string>>;
+}
+
+export function findRunningTomcat(directory: string | undefined, verb: string): RunningTomcat {
+  if (process.platform !== "linux") throw setupError("SM_SETUP_LINUX", { verb });
+  const base = findBase(directory);
+  const all = processesOf(base);
+  // jsvc stays root, and runs Tomcat as its child.
+  const found = all.find((each) => each.uid !== 0) ?? all[0];
+  if (!found) throw setupError("SM_RELEASE_NOT_RUNNING", { base });
+  // A unit's user cannot restart it for a rollback, and on Debian cannot even inspect its process.
+  const uid = process.getuid?.();
+  if (uid !== 0 && (uid !== found.uid || unitOf(found)))
+    throw setupError("SM_SETUP_ROOT", { verb });
+  const launch = launchOf(found);
+  const options = OPTION_VARIABLES.flatMap((name) => wordsOf(launch.env[name] ?? ""));
+  const defined = [...options.map((word) => word.replace(/["']/g, "")), ...launch.words]
+    .filter((word) => word.startsWith("-D"))
+    .map((word) => word.slice(2).split(/=(.*)/s, 2));
+  const properties = {
+    ...Object.fromEntries(defined),
+    ...readProperties(join(base, "conf/catalina.properties")),
+    "catalina.base": base,
+    "catalina.home": found.home,
+  };
+  return { base, launch, properties };
+}
+
+/** Any user can start a process that looks like this Tomcat, so only its own users count. */
+export function processesOf(base: string): TomcatProcess[] {
+  const owner = accessForTomcat(base, undefined);
+  return runningTomcats().filter(
+    (each) =>
+      realpathSync(each.base) === base &&
+      (each.uid < FIRST_LOGIN_UID || each.uid === owner.uid || launchOf(each).gid === owner.gid),
+  );
+}
+
+/** Splits at blanks outside of quotes, and keeps the quotes. */
+export function wordsOf(options: string): string[] {
+  return options.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+}
+
+/** Replaces `${name}` and `${name:-default}`. */
+export function expand({ properties, launch }: RunningTomcat, text: string): string {
+  const sources = properties["org.apache.tomcat.util.digester.PROPERTY_SOURCE"] ?? "";
+  const values = {
+    ...properties,
+    ...(sources.includes("EnvironmentPropertySource") && launch.env),
+  };
+  return text.replace(
+    /\$\{(.+?)(?::-(.*?))?\}/g,
+    (whole, name: string, otherwise?: string) => values[name] ?? otherwise ?? whole,
+  );
+}
+
+/** An XML file of Tomcat, with the properties in its attributes replaced. */
+export function readXml(tomcat: RunningTomcat, file: string): Element | undefined {
+  if (!existsSync(file)) return undefined;
+  const expanded = (element: Element): Element => ({
+    ...element,
+    attributes: Object.fromEntries(
+      Object.entries(element.attributes).map(([name, value]) => [name, expand(tomcat, value)]),
+    ),
+    children: element.children.map(expanded),
+  });
+  return expanded(parseRoot(readFileSync(file, "utf8").replace(/^\ufeff/, ""), file));
+}
+
+function readProperties(file: string): Record<string, string> {
+  const text = existsSync(file) ? readFileSync(file, "latin1") : "";
+  const joined = text.replace(/^[ \t]*[#!].*/gm, "").replace(/\\\r?\n[ \t]*/g, "");
+  const lines = joined.matchAll(/^[ \t]*([^\s=:]+)[ \t]*[=:]?[ \t]*(.*)/gm);
+  return Object.fromEntries(
+    [...lines].map(([, name, value = ""]) => [name, value.replace(/\\(.)/g, "$1")]),
+  );
+}

@@ -1,0 +1,148 @@
+/** Runs the jar's `ReleaseCheck` in a JVM of its own, with the Java, user and libraries of Tomcat. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { basename, join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { setupError } from "../../host/setup-error.js";
+import { expand, OPTION_VARIABLES, type RunningTomcat, wordsOf } from "./running-tomcat.js";
+
+const MAIN = "sessionmesh.tomcat.ReleaseCheck";
+const DEFAULT_LOADER = "${catalina.base}/lib,${catalina.base}/lib/*.jar,${catalina.home}/lib/*.jar";
+
+/** Options that decide how classes behave. Agents, ports, logs and sizes are Tomcat's alone. */
+const SHARED_OPTION =
+  /^(-D(?!com\.sun\.management|java\.(util\.logging|security\.manager))|--add-\w+=|--enable-preview|-Xss)/;
+
+/** The flags that bound a check. */
+export interface TrialLimits {
+  /** Seconds without progress. */
+  readonly timeout: number;
+  /** Megabytes of heap. */
+  readonly memory: number;
+}
+
+/** Values of one attribute that cannot be read, for one reason. */
+export interface Unreadable {
+  readonly attribute: string;
+  readonly sessions: number;
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+/** What the JVM found. */
+export interface Trial {
+  /** How many sessions the application has. */
+  sessions: number;
+  tried: number;
+  /** How many of those that were tried would lose something. */
+  affected: number;
+  readonly unreadable: Unreadable[];
+  readonly alreadyUnreadable: Unreadable[];
+}
+
+/** ReleaseCheck describes `settings`, and the lines of its answer. */
+export async function runTrial(
+  tomcat: RunningTomcat,
+  settings: Record<string, string>,
+  limits: TrialLimits,
+  { signal, onProgress }: { signal: AbortSignal; onProgress: (trial: Trial) => void },
+): Promise<Trial> {
+  const child = startJava(tomcat, limits, signal);
+  const trial: Trial = {
+    sessions: 0,
+    tried: 0,
+    affected: 0,
+    unreadable: [],
+    alreadyUnreadable: [],
+  };
+  let failure: string | undefined;
+  let isDone = false;
+  const timer = setTimeout(() => {
+    failure = `it made no progress for ${limits.timeout} s, the limit of --timeout`;
+    child.kill("SIGKILL");
+  }, limits.timeout * 1_000);
+  // This stream is never shown, because the release's code may print values to it.
+  child.stderr.on("data", (chunk: Buffer) => {
+    if (!chunk.includes(`${MAIN}\n`)) return;
+    failure ??= "Tomcat lacks the current jar, which `tomcat install` adds";
+  });
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const [kind, first = "", second = "", reason = "", remedy = ""] = line.split("\t");
+    if (kind === "progress") {
+      Object.assign(trial, { tried: Number(first), sessions: Number(second) });
+      timer.refresh();
+      onProgress(trial);
+    } else if (kind === "unreadable" || kind === "alreadyUnreadable") {
+      trial[kind].push({ attribute: second, sessions: Number(first), reason, remedy });
+    } else if (kind === "done") {
+      trial.affected = Number(first);
+      isDone = true;
+    } else if (kind === "failed") failure = first;
+    else if (line.startsWith("Terminating due to java.lang.OutOfMemoryError")) {
+      failure = `it needs more than ${limits.memory} MB, the limit of --memory`;
+    }
+  });
+  // If the JVM ends before it has read this, its exit code says more than the broken pipe.
+  child.stdin.on("error", () => {}).write(`${new URLSearchParams(settings).toString()}\n`);
+  const [code, killedBy] = await once(child, "close").finally(() => clearTimeout(timer));
+  if (isDone) return trial;
+  throw setupError("SM_RELEASE_UNCHECKED", {
+    reason: failure ?? `its JVM ended with ${killedBy ?? `exit code ${code}`}`,
+  });
+}
+
+function startJava(tomcat: RunningTomcat, { memory }: TrialLimits, signal: AbortSignal) {
+  const { program, words, env, uid, gid } = tomcat.launch;
+  const isShared = (word: string): boolean => SHARED_OPTION.test(word);
+  const variables = OPTION_VARIABLES.filter((name) => name in env).map((name) => [
+    name,
+    wordsOf(env[name] ?? "")
+      .filter(isShared)
+      .join(" "),
+  ]);
+  const fromHome = env["JAVA_HOME"] ? join(env["JAVA_HOME"], "bin/java") : "java";
+  const options = [
+    ...words.filter(isShared),
+    `-Dcatalina.base=${tomcat.base}`,
+    `-Xmx${memory}m`,
+    `-XX:MaxMetaspaceSize=${memory}m`,
+    "-XX:+ExitOnOutOfMemoryError",
+    // These two leave the other processors to Tomcat.
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+  ];
+  return spawn(
+    basename(program) === "java" ? program : fromHome,
+    [...options, "-cp", classPath(tomcat), MAIN],
+    {
+      env: { ...env, ...Object.fromEntries(variables) },
+      cwd: "/",
+      uid,
+      ...(process.getuid?.() === 0 && { gid }),
+      // Without a terminal, the release cannot type into the administrator's.
+      detached: true,
+      signal,
+      killSignal: "SIGKILL",
+    },
+  );
+}
+
+function classPath(tomcat: RunningTomcat): string {
+  const { words, env, cwd } = tomcat.launch;
+  const at = words.findLastIndex((word) => /^(-cp|-classpath|--class-path)$/.test(word));
+  const own = (at < 0 ? env["CLASSPATH"] : words[at + 1]) ?? "";
+  const { "common.loader": common = DEFAULT_LOADER, "shared.loader": shared = "" } =
+    tomcat.properties;
+  const loaded = expand(tomcat, `${common},${shared}`)
+    .split(",")
+    .map((path) =>
+      path
+        .trim()
+        .replaceAll('"', "")
+        .replace(/\*\.jar$/, "*"),
+    );
+  return [...own.split(":"), ...loaded]
+    .filter(Boolean)
+    .map((path) => resolve(cwd, path))
+    .join(":");
+}
