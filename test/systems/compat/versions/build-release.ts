@@ -22,7 +22,7 @@ export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspac
   typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "aeaf6d4c";
+export const PREVIOUS = "516eb6f6";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
@@ -40,6 +40,7 @@ const SIDECAR_ENTRY = `
 /** Version 0.5. Its stored data opens, but its nodes are refused. */
 export const RELEASE_0_5 = "3a8ac36";
 export const RELEASE_0_6 = "f83ab2e0";
+export const RELEASE_0_8 = "aeaf6d4c";
 
 /** A release with its Redis port, or undefined in a clone without history. */
 export async function buildPrevious(

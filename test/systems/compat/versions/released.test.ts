@@ -23,6 +23,7 @@ for (const commit of [
   "abab06c5",
   "3cf16809",
   "aeaf6d4c",
+  "516eb6f6",
 ]) {
   const release = await buildRelease(commit);
   if (release) RELEASES.push([commit, release]);

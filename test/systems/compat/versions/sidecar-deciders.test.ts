@@ -16,7 +16,7 @@ const KEYS = Array.from({ length: 20 }, (_, n) => `key${n}`);
 const releases = [
   { version: "0.6", release: await buildPrevious("f83ab2e0"), warnings: 1 },
   { version: "0.7", release: await buildPrevious("abab06c5"), warnings: 1 },
-  { version: "0.8", release: await buildPrevious(), warnings: 0 },
+  { version: "0.9", release: await buildPrevious(), warnings: 0 },
 ];
 
 async function start(versions: readonly (typeof today)[], log: (line: string) => void) {

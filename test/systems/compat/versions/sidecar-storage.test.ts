@@ -8,7 +8,7 @@ import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/r
 import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 import { tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { buildPrevious, RELEASE_0_5, RELEASE_0_6 } from "./build-release.js";
+import { buildPrevious, RELEASE_0_5, RELEASE_0_6, RELEASE_0_8 } from "./build-release.js";
 
 const today = { createMesh, createLmdbStorage, Keyspace, RedisServer, createCommandTable };
 
@@ -17,7 +17,8 @@ const previous = await buildPrevious();
 const writers = [
   ["0.5", await buildPrevious(RELEASE_0_5)],
   ["0.6", await buildPrevious(RELEASE_0_6)],
-  ["0.8", previous],
+  ["0.8", await buildPrevious(RELEASE_0_8)],
+  ["0.9", previous],
 ] as const;
 
 /** Starts a sidecar of that version on the directory, sends it the lines, and stops it. */
