@@ -31,7 +31,7 @@ export async function openDoor(
 }
 
 /** Opens the doors of two linked nodes, which wait for acknowledgements even on a busy machine. */
-export async function openTwoDoors(
+export async function openPatientDoors(
   network: { transport(name: string): Transport } = createMemoryNetwork(),
 ): Promise<[FrontDoor, FrontDoor]> {
   const open = async (node: string, seeds: string[]): Promise<FrontDoor> => {

@@ -27,9 +27,6 @@ export interface Sidecar {
 /** Further keys of their configuration. */
 export type SidecarConfig = Readonly<Record<string, unknown>>;
 
-/** Writes wait for their acknowledgements even on a busy machine. */
-const PATIENT: SidecarConfig = { listen: { port: 0 }, ackDeadlineMs: 10_000 };
-
 /** Node's arguments for the output of `npm run build`. */
 export const BUILT: readonly string[] = [join(ROOT, "apps/sidecar/dist/main.js")];
 
@@ -67,7 +64,7 @@ export class SidecarProcess extends Program {
   }
 }
 
-/** Starts `count` sidecars, and waits until each is linked to all others. */
+/** Starts `count` sidecars with the shipped time-outs, and waits until each is linked to all others. */
 export async function startSidecars(
   count: number,
   config: SidecarConfig = {},
@@ -77,7 +74,7 @@ export async function startSidecars(
   try {
     while (started.length < count) {
       const seeds = started.map(({ mesh }) => mesh);
-      started.push(await startSidecar({ ...PATIENT, seeds, ...config }, program));
+      started.push(await startSidecar({ listen: { port: 0 }, seeds, ...config }, program));
     }
     const { password } = (config.redis ?? {}) as { password?: string };
     for (const { address } of started) await linked(address, count - 1, password);
@@ -87,6 +84,10 @@ export async function startSidecars(
   }
   return started;
 }
+
+/** Starts sidecars whose writes wait for their acknowledgements even on a busy machine. */
+export const startPatientSidecars: typeof startSidecars = (count, config, program) =>
+  startSidecars(count, { ackDeadlineMs: 10_000, ...config }, program);
 
 export async function startSidecar(
   config: SidecarConfig,

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../../kit/cleanup.js";
-import { SidecarProcess, type SidecarStart, startSidecars } from "../../kit/sidecars.js";
+import { SidecarProcess, type SidecarStart, startPatientSidecars } from "../../kit/sidecars.js";
 import { createAuthority } from "../../quick/security/certificates.js";
 import { ask, placeOf, RawClient } from "../../quick/sidecar/raw-client.js";
 
@@ -272,7 +272,7 @@ test("sidecars replicate over TLS when caFile names their own authority", async 
     caFile: fileOf("ca.pem", authority.cert),
     requestCert: true,
   };
-  const sidecars = await startSidecars(2, { listen: { port: 0, tls } });
+  const sidecars = await startPatientSidecars(2, { listen: { port: 0, tls } });
   for (const { stop } of sidecars) whenOver(stop);
   const [a, b] = sidecars;
   expect(a!.mesh).toMatch(/^wss:/);

@@ -6,7 +6,7 @@ import type {
 } from "../../../apps/sidecar/src/protocols/memcached/server.js";
 import { packet } from "../../quick/sidecar/draws/memcached-commands.js";
 import { scratchDirectory } from "../../kit/folders.js";
-import { type FrontDoor, openTwoDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";
 import { SidecarProcess } from "../../kit/sidecars.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
@@ -24,7 +24,7 @@ vi.setConfig({ testTimeout: 40_000 });
 sharedSetup({
   start: async () => {
     network = new CuttableNetwork();
-    doors = await openTwoDoors(network);
+    doors = await openPatientDoors(network);
     a = await openMemcached(doors[0]);
     b = await openMemcached(doors[1]);
   },

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, test } from "vitest";
 import { whenOver } from "../../kit/index.js";
-import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../kit/sidecars.js";
 
 const PORTS = [
   {
@@ -37,7 +37,7 @@ test.for(PORTS)(
   "the $name port reads its peers' writes first when it wakes",
   async ({ portOf, set }) => {
     const config = { ackDeadlineMs: 100, memcached: { listen: "127.0.0.1:0" } };
-    const [a, b] = (await startSidecars(2, config)) as [Sidecar, Sidecar];
+    const [a, b] = (await startPatientSidecars(2, config)) as [Sidecar, Sidecar];
     whenOver(() => Promise.all([a.stop(), b.stop()]));
     const [writer, reader] = [clientOf(portOf(a)), clientOf(portOf(b))];
     await writer.call(set("user", "nobody"));

@@ -3,7 +3,7 @@ import { Applications } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
-import { type FrontDoor, openTwoDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { samples, startAdmin } from "../session-mesh/admin/reader.js";
 
@@ -29,7 +29,7 @@ async function machineOf(door: FrontDoor) {
 }
 
 async function twoMachines() {
-  const [a, b] = await openTwoDoors();
+  const [a, b] = await openPatientDoors();
   return Promise.all([machineOf(a), machineOf(b)]);
 }
 

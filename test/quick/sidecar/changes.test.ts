@@ -2,11 +2,11 @@
 import type { SessionId } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
 import { RecentChanges } from "../../../apps/sidecar/src/keyspace/recent-changes.js";
-import { openTwoDoors } from "../../kit/front-door.js";
+import { openPatientDoors } from "../../kit/front-door.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 
 test("names each session that a peer has changed, logged out or given another id", async () => {
-  const doors = await openTwoDoors();
+  const doors = await openPatientDoors();
   onTestFinished(async () => void (await Promise.all(doors.map((door) => door.close()))));
   const [near, far] = [await RespConnection.open(doors[0]), await RespConnection.open(doors[1])];
   const here = (line: string) => near.call(...line.split(" ")) as Promise<string[]>;

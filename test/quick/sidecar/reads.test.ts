@@ -3,7 +3,7 @@
  * Redis would, whatever happens to the key, on this node or on another.
  */
 import { expect, test } from "vitest";
-import { type FrontDoor, openTwoDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
 import { frame, RawClient } from "./raw-client.js";
 
@@ -13,7 +13,7 @@ let there: RawClient;
 
 sharedSetup({
   start: async () => {
-    doors = await openTwoDoors();
+    doors = await openPatientDoors();
     here = await RawClient.open(doors[0]);
     there = await RawClient.open(doors[1]);
   },

@@ -4,7 +4,7 @@ import { Interpreter } from "../../../apps/sidecar/src/protocols/lua/interpreter
 import { parseScript, type Script } from "../../../apps/sidecar/src/protocols/lua/script-cache.js";
 import { OK, type Reply } from "../../../apps/sidecar/src/protocols/reply.js";
 import { startRedis } from "../../bench/redis.js";
-import { type FrontDoor, openDoor, openTwoDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/front-door.js";
 import { until } from "../../kit/index.js";
 import { type Address, RespConnection } from "../../kit/resp-connection.js";
 import { encodeCommand, encodeFrame } from "../../kit/resp-frame.js";
@@ -113,7 +113,7 @@ describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-serv
 });
 
 test("the other machine has a script's writes when it answers, undeclared keys included", async () => {
-  const [a, b] = closedAfterTest(...(await openTwoDoors()));
+  const [a, b] = closedAfterTest(...(await openPatientDoors()));
   const [here, there] = [await connect(a), await connect(b)];
   await there.call("SET", "from", "5");
   const script = "return redis.call('incrby', ARGV[1], redis.call('getdel', 'from'))";
@@ -245,7 +245,7 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
 });
 
 test("serves clients while a script loops, and merges a peer's write to its key afterwards", async () => {
-  const [a, b] = closedAfterTest(...(await openTwoDoors()));
+  const [a, b] = closedAfterTest(...(await openPatientDoors()));
   const [looper, other, there] = [await connect(a), await connect(a), await connect(b)];
   const script = "redis.call('set', 'k', 1) while redis.call('get', 'k') == '1' do end";
   const stopped = looper.call("EVAL", script, "0").catch((error: Error) => error.message);

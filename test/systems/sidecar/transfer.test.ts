@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { startRedis } from "../../bench/redis.js";
 import { missing } from "../../kit/debian.js";
 import { freePort, runNode, tempFolder, until, whenOver } from "../../kit/index.js";
-import { BUILT, startSidecars } from "../../kit/sidecars.js";
+import { BUILT, startPatientSidecars } from "../../kit/sidecars.js";
 
 const BYTES = Buffer.from([0, 255, 13, 10, 200]);
 const skipped = missing("redis-server");
@@ -58,7 +58,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       const passwordFile = join(tempFolder(), "password");
       writeFileSync(passwordFile, "\uFEFFof redis\r\n");
 
-      const [first, second] = await startSidecars(
+      const [first, second] = await startPatientSidecars(
         2,
         { redis: { listen: "127.0.0.1:0", password: "of the sidecar" } },
         BUILT,
@@ -128,7 +128,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       await first.redis.set("year", "1", "EX", 365 * 86_400);
       await first.redis.set("hour", "1", "EX", 3_600);
 
-      const [sidecar] = await startSidecars(1, { redis: { listen: "127.0.0.1:0" } }, BUILT);
+      const [sidecar] = await startPatientSidecars(1, { redis: { listen: "127.0.0.1:0" } }, BUILT);
       whenOver(() => sidecar!.stop());
       const place = `127.0.0.1:${(sidecar!.address as { port: number }).port}`;
       const importFrom = async (port: string): Promise<string> => {

@@ -17,10 +17,15 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { writeMavenRepository } from "../../../scripts/maven.js";
 import { scratchDirectory } from "../../kit/folders.js";
+import { oneAtATime } from "../../kit/one-at-a-time.js";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { ROOT } from "../../kit/sources.js";
 
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";
+
+/** For what differs little between the two. `npm run test:all` repeats it on both. */
+export const BOOTS = IS_EXHAUSTIVE ? [BOOT_3, BOOT_4] : [BOOT_4];
 
 /** A program that runs for seconds is done before the JVM's best code would be. */
 export const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
@@ -43,23 +48,25 @@ export const starter = (name: string): string =>
   `org.springframework.boot:spring-boot-starter-${name}`;
 
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
-function repository(): string {
+async function repository(): Promise<string> {
   const hash = createHash("sha256");
   for (const module of ["packages/tomcat", "packages/spring-boot-starter"]) {
     const sources = join(ROOT, module, "src/main");
     const files = readdirSync(sources, { recursive: true, encoding: "utf8" }).sort();
-    for (const file of [...files, "../../../pom.xml"].map((name) => join(sources, name))) {
+    for (const file of [...files, "../../pom.xml"].map((name) => join(sources, name))) {
       if (statSync(file).isFile()) hash.update(readFileSync(file));
     }
   }
   const fetched = join(homedir(), ".m2/repository/example/sessionmesh");
   const folder = join(fetched, hash.digest("hex"));
-  if (existsSync(folder)) return folder;
-  // Maven never fetches a release again, so it would use an earlier build.
-  rmSync(fetched, { recursive: true, force: true });
-  const problem = writeMavenRepository(`${folder}-draft`, version);
-  if (problem) throw new Error(problem);
-  renameSync(`${folder}-draft`, folder);
+  await oneAtATime("maven", () => {
+    if (existsSync(folder)) return;
+    // Maven never fetches a release again, so it would use an earlier build.
+    rmSync(fetched, { recursive: true, force: true });
+    const problem = writeMavenRepository(`${folder}-draft`, version);
+    if (problem) throw new Error(problem);
+    renameSync(`${folder}-draft`, folder);
+  });
   return folder;
 }
 
@@ -67,13 +74,14 @@ export class Builder {
   readonly #scratch = scratchDirectory();
   #count = 0;
 
-  constructor() {
-    symlinkSync(repository(), join(this.#scratch.path, `session-mesh-${version}-maven`));
-  }
-
   /** Returns the path of the executable jar. */
   async build(boot: string, variant: Variant = {}): Promise<string> {
     const { dependencies = [], sources = [], isBare, editPom = (pom) => pom } = variant;
+    const [from, link] = [
+      await repository(),
+      join(this.#scratch.path, `session-mesh-${version}-maven`),
+    ];
+    if (!existsSync(link)) symlinkSync(from, link);
     const project = join(this.#scratch.path, "examples", String(this.#count++));
     const filter = (path: string) => !(isBare && /(Pages|Cart)\.java$/.test(path));
     cpSync(join(EXAMPLE, "src"), join(project, "src"), { recursive: true, filter });
@@ -89,7 +97,9 @@ export class Builder {
     writeFileSync(join(project, "pom.xml"), editPom(pom));
     const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
     const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
-    await promisify(execFile)("mvn", words, { cwd: project, env }).catch((error) => {
+    // Two runs of Maven 3.8 can damage what both download.
+    const maven = () => promisify(execFile)("mvn", words, { cwd: project, env });
+    await oneAtATime("maven", maven).catch((error) => {
       throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
     });
     return join(project, "target/shop.jar");

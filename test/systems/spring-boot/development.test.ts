@@ -3,8 +3,8 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Program, whenOver } from "../../kit/index.js";
-import { BOOT_3, BOOT_4, Builder, QUICK_JVM, starter } from "./build.js";
-import { isLeftOut, MINUTES, Shopper } from "./site.js";
+import { BOOTS, Builder, QUICK_JVM, starter } from "./build.js";
+import { missing, MINUTES, Shopper } from "./site.js";
 
 const ENVIRONMENT = {
   ...process.env,
@@ -24,57 +24,53 @@ async function expectPlainSessions(program: Program, launcher: string): Promise<
   ]);
 }
 
-describe.skipIf(isLeftOut).each([BOOT_3, BOOT_4])(
-  "on Boot %s",
-  { timeout: 10 * MINUTES },
-  (boot) => {
-    let builder: Builder;
-    let cwd: string;
+describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (boot) => {
+  let builder: Builder;
+  let cwd: string;
 
-    function run(command: string, ...words: string[]): Program {
-      const program = new Program(command, words, { cwd, env: ENVIRONMENT, detached: true });
-      whenOver(() => program.stop());
-      return program;
-    }
+  function run(command: string, ...words: string[]): Program {
+    const program = new Program(command, words, { cwd, env: ENVIRONMENT, detached: true });
+    whenOver(() => program.stop());
+    return program;
+  }
 
-    beforeAll(async () => {
-      builder = new Builder();
-      const dependencies = [starter("test"), "org.springframework.boot:spring-boot-devtools"];
-      cwd = join(await builder.build(boot, { dependencies }), "../../..");
-      cpSync(join(import.meta.dirname, "variants/tested"), join(cwd, "src/test"), {
-        recursive: true,
-      });
-    }, 10 * MINUTES);
-    afterAll(() => builder?.close());
-
-    test("a test on a random port needs no setting", async () => {
-      const maven = run("mvn", "-B", "test");
-      expect(await maven.exited, maven.output).toBe(0);
-      expect(maven.output).toContain("because a test has started it");
+  beforeAll(async () => {
+    builder = new Builder();
+    const dependencies = [starter("test"), "org.springframework.boot:spring-boot-devtools"];
+    cwd = join(await builder.build(boot, { dependencies }), "../..");
+    cpSync(join(import.meta.dirname, "variants/tested"), join(cwd, "src/test"), {
+      recursive: true,
     });
+  }, 10 * MINUTES);
+  afterAll(() => builder?.close());
 
-    test("spring-boot:run needs no setting", async () => {
-      const withoutDevTools =
-        "-Dspring-boot.run.jvmArguments=-Dspring.devtools.restart.enabled=false";
-      await expectPlainSessions(
-        run("mvn", "-B", "spring-boot:run", withoutDevTools),
-        "spring-boot:run",
+  test("a test on a random port needs no setting", async () => {
+    const maven = run("mvn", "-B", "test");
+    expect(await maven.exited, maven.output).toBe(0);
+    expect(maven.output).toContain("because a test has started it");
+  });
+
+  test("spring-boot:run needs no setting", async () => {
+    const withoutDevTools =
+      "-Dspring-boot.run.jvmArguments=-Dspring.devtools.restart.enabled=false";
+    await expectPlainSessions(
+      run("mvn", "-B", "spring-boot:run", withoutDevTools),
+      "spring-boot:run",
+    );
+  });
+
+  test("unpacked classes start with DevTools, but neither without it nor with a named sidecar", async () => {
+    await run("mvn", "-B", "dependency:build-classpath", "-Dmdep.outputFile=path").exited;
+    const path = `target/classes:${readFileSync(join(cwd, "path"), "utf8")}`;
+    await expectPlainSessions(run("java", "-cp", path, "shop.Shop"), "DevTools");
+    for (const words of [
+      [path.replace(/:[^:]*devtools[^:]*/, ""), "shop.Shop"],
+      [path, "shop.Shop", "--session-mesh.port=1"],
+    ]) {
+      await run("java", "-cp", ...words).untilPrinted(
+        /FAILED TO START.*SM_BOOT_NO_KEY/s,
+        5 * MINUTES,
       );
-    });
-
-    test("unpacked classes start with DevTools, but neither without it nor with a named sidecar", async () => {
-      await run("mvn", "-B", "dependency:build-classpath", "-Dmdep.outputFile=path").exited;
-      const path = `target/classes:${readFileSync(join(cwd, "path"), "utf8")}`;
-      await expectPlainSessions(run("java", "-cp", path, "shop.Shop"), "DevTools");
-      for (const words of [
-        [path.replace(/:[^:]*devtools[^:]*/, ""), "shop.Shop"],
-        [path, "shop.Shop", "--session-mesh.port=1"],
-      ]) {
-        await run("java", "-cp", ...words).untilPrinted(
-          /FAILED TO START.*SM_BOOT_NO_KEY/s,
-          5 * MINUTES,
-        );
-      }
-    });
-  },
-);
+    }
+  });
+});

@@ -4,7 +4,7 @@ import { freePort, whenOver } from "../../kit/index.js";
 import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
 import { BOOT_3, BOOT_4, Builder, starter, type Variant } from "./build.js";
 import { Provider } from "./provider.js";
-import { type App, isLeftOut, MINUTES, PASSWORD, Shopper, Site } from "./site.js";
+import { type App, missing, MINUTES, PASSWORD, Shopper, Site } from "./site.js";
 
 const CLICKS = 6;
 
@@ -82,7 +82,7 @@ async function compare(variant: Variant, path: string): Promise<{ mesh: number; 
   return { mesh, delta };
 }
 
-describe.skipIf(isLeftOut)("on two copies", { timeout: 15 * MINUTES }, () => {
+describe.skipIf(missing)("on two copies", { timeout: 15 * MINUTES }, () => {
   beforeAll(async () => {
     builder = new Builder();
     site = await Site.open();

@@ -6,12 +6,12 @@ import { whyNoNamespaces } from "../cluster/namespaces.js";
 import { tempFolder, whenOver } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../repo/package/machines.js";
 import { BOOT_4, Builder, QUICK_JVM } from "./build.js";
-import { isLeftOut, MINUTES } from "./site.js";
+import { missing, MINUTES } from "./site.js";
 
-const whyNot = isLeftOut ? undefined : await whyNoNamespaces();
+const whyNot = missing ? undefined : await whyNoNamespaces();
 if (whyNot) process.stderr.write(`Spring Boot is not tested with the .deb: ${whyNot}\n`);
 
-test.skipIf(isLeftOut || whyNot)(
+test.skipIf(missing || whyNot)(
   "the starter finds what grant has written, and two machines share a login",
   { timeout: 15 * MINUTES },
   async () => {

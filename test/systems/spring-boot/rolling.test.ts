@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until, whenOver } from "../../kit/index.js";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { BOOT_3, BOOT_4, Builder } from "./build.js";
-import { type App, isLeftOut, MINUTES, missing, READY, Shopper, Site } from "./site.js";
+import { type App, MINUTES, missing, READY, Shopper, Site } from "./site.js";
 
 /** One user stays through the whole deploy, and others come and go. */
 function startUsers(url: string) {
@@ -49,7 +50,7 @@ describe.skipIf(missing)("the example", { timeout: 10 * MINUTES }, () => {
   test.for([BOOT_3, BOOT_4])(
     "fails no request in a rolling restart on Boot %s",
     async (boot, context) => {
-      context.skip(isLeftOut && boot === BOOT_4, "users.test.ts restarts Boot 4");
+      context.skip(!IS_EXHAUSTIVE && boot === BOOT_4, "users.test.ts restarts Boot 4");
       const jar = await builder.build(boot, { sources: ["probe"] });
       const site = await Site.open();
       whenOver(() => site.close());

@@ -3,12 +3,11 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Answer, Browser } from "session-mesh/testing";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { scratchDirectory } from "../../kit/folders.js";
 import type { LinkedSidecars } from "../../kit/linked-sidecars.js";
 import { freePort } from "../../kit/ports.js";
 import { Program } from "../../kit/program.js";
-import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../kit/sidecars.js";
 import { QUICK_JVM } from "./build.js";
 
 export const READY = "/META-INF/session-mesh/ready";
@@ -20,9 +19,6 @@ export const missing = ["mvn", "haproxy"]
   .find((program) => spawnSync(program, ["-v"]).error)
   ?.concat(" is missing");
 if (missing) process.stderr.write(`Spring Boot is not tested: ${missing}\n`);
-
-/** `.ci/run` has no time for these tests. `npm run test:spring` runs them. */
-export const isLeftOut = missing !== undefined || !IS_EXHAUSTIVE;
 
 export type Properties = Readonly<Record<string, string | number | boolean>>;
 
@@ -47,7 +43,7 @@ export class Site {
 
   static async open(jvm: readonly string[] = QUICK_JVM): Promise<Site> {
     const redis = { listen: "127.0.0.1:0", password: PASSWORD };
-    return new Site(await startSidecars(2, { redis }), jvm, PASSWORD);
+    return new Site(await startPatientSidecars(2, { redis }), jvm, PASSWORD);
   }
 
   /** With sidecars that `links` can cut off from each other. They have no password. */

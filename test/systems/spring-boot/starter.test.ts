@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { Browser, until, whenOver } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { BOOT_3, BOOT_4, Builder, starter } from "./build.js";
-import { isLeftOut, MINUTES, PASSWORD, READY, Shopper, Site } from "./site.js";
+import { missing, MINUTES, PASSWORD, READY, Shopper, Site } from "./site.js";
 
 interface Health {
   readonly components: { readonly sessionMesh: { readonly status: string } };
@@ -37,7 +37,7 @@ test("the metadata has a property of the right type for each option of the Manag
   );
 });
 
-describe.skipIf(isLeftOut)("the starter", { timeout: 10 * MINUTES }, () => {
+describe.skipIf(missing)("the starter", { timeout: 10 * MINUTES }, () => {
   let builder: Builder;
   let site: Site;
   let jar: string;

@@ -2,18 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/linked-sidecars.js";
-import { BOOT_3, BOOT_4, Builder, starter } from "./build.js";
+import { BOOTS, Builder, starter } from "./build.js";
 import { Provider } from "./provider.js";
-import {
-  type App,
-  isLeftOut,
-  MINUTES,
-  missing,
-  type Properties,
-  READY,
-  Shopper,
-  Site,
-} from "./site.js";
+import { type App, MINUTES, missing, type Properties, READY, Shopper, Site } from "./site.js";
 
 let links: LinkedSidecars;
 let site: Site;
@@ -135,66 +126,59 @@ function logoutTests(): void {
     for (const user of beyond) expect(await seen(one, user)).toBe("/login");
   });
 
-  test.skipIf(isLeftOut)(
-    "an application's registries in memory end nothing, and get a warning",
-    async () => {
-      const round = await logins("control");
-      const control = await start(1, { "spring.profiles.active": "memory" });
-      await round.end(control);
-      expect(await round.seenOn(one)).toEqual(round.before);
-      expect(control.program.output.match(/SM_BOOT_REGISTRY/g)).toHaveLength(2);
-      await control.program.stop();
-    },
-  );
+  test("an application's registries in memory end nothing, and get a warning", async () => {
+    const round = await logins("control");
+    const control = await start(1, { "spring.profiles.active": "memory" });
+    await round.end(control);
+    expect(await round.seenOn(one)).toEqual(round.before);
+    expect(control.program.output.match(/SM_BOOT_REGISTRY/g)).toHaveLength(2);
+    await control.program.stop();
+  });
 }
 
-describe.skipIf(missing).each(isLeftOut ? [BOOT_4] : [BOOT_3, BOOT_4])(
-  "on Boot %s",
-  { timeout: 10 * MINUTES },
-  (boot) => {
-    beforeAll(async () => {
-      builder = new Builder();
-      const dependencies = [starter("oauth2-client"), starter("actuator")];
-      jar = await builder.build(boot, { dependencies, sources: ["users"] });
-      provider = await Provider.start();
-      links = new LinkedSidecars();
-      site = await Site.openLinked(links);
-      const first = { "spring.profiles.active": "loading", "spring.session.timeout": "5m" };
-      [one, two] = await Promise.all([start(0, first), start(1)]);
-    }, 10 * MINUTES);
-    afterAll(async () => {
-      await site?.close();
-      await links?.stop();
-      provider?.close();
-      builder?.close();
-    });
+describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (boot) => {
+  beforeAll(async () => {
+    builder = new Builder();
+    const dependencies = [starter("oauth2-client"), starter("actuator")];
+    jar = await builder.build(boot, { dependencies, sources: ["users"] });
+    provider = await Provider.start();
+    links = new LinkedSidecars();
+    site = await Site.openLinked(links);
+    const first = { "spring.profiles.active": "loading", "spring.session.timeout": "5m" };
+    [one, two] = await Promise.all([start(0, first), start(1)]);
+  }, 10 * MINUTES);
+  afterAll(async () => {
+    await site?.close();
+    await links?.stop();
+    provider?.close();
+    builder?.close();
+  });
 
-    test("a setting of Spring Session gets a warning, and so does the lost SameSite", () => {
-      expect(one.program.output).toMatch(/SM_BOOT_LEFT_OVER_TIMEOUT.*SM_BOOT_SAME_SITE/s);
-    });
+  test("a setting of Spring Session gets a warning, and so does the lost SameSite", () => {
+    expect(one.program.output).toMatch(/SM_BOOT_LEFT_OVER_TIMEOUT.*SM_BOOT_SAME_SITE/s);
+  });
 
-    test("neither probe is ready while an ApplicationRunner runs", async () => {
-      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
-      await admin(one, "loaded");
-      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([200, 200, 200]);
-    });
+  test("neither probe is ready while an ApplicationRunner runs", async () => {
+    await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
+    await admin(one, "loaded");
+    await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([200, 200, 200]);
+  });
 
-    logoutTests();
+  logoutTests();
 
-    test("neither probe is ready without the sidecar", async () => {
-      await site.sidecars[0]!.stop();
-      await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
-    });
+  test("neither probe is ready without the sidecar", async () => {
+    await site.sidecars[0]!.stop();
+    await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([503, 503, 200]);
+  });
 
-    test
-      .skipIf(isLeftOut)
-      .each<Properties>([
-        { "session-mesh.on-error": "empty" },
-        { "management.endpoint.health.group.readiness.include": "readinessState" },
-      ])("Actuator's readiness leaves the sidecar out with %o", async (properties) => {
-      await site.sidecars[0]!.stop();
-      const { url, program } = await start(0, properties);
-      await program.untilAnswers(`${url}/actuator/health/readiness`, 200);
-    });
-  },
-);
+  test
+
+    .each<Properties>([
+      { "session-mesh.on-error": "empty" },
+      { "management.endpoint.health.group.readiness.include": "readinessState" },
+    ])("Actuator's readiness leaves the sidecar out with %o", async (properties) => {
+    await site.sidecars[0]!.stop();
+    const { url, program } = await start(0, properties);
+    await program.untilAnswers(`${url}/actuator/health/readiness`, 200);
+  });
+});

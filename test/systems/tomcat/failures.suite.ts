@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { freePort } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
-import { type Sidecar, type SidecarConfig, startSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, type SidecarConfig, startPatientSidecars, startSidecars } from "../../kit/sidecars.js";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
 
@@ -69,7 +69,7 @@ export function failures(cluster: () => Cluster): void {
       const { factory } = cluster();
       const manager = { password: "a password for the sidecar" };
       const config = { redis: { listen: "127.0.0.1:0", password: manager.password } };
-      const [near, far] = (await startSidecars(2, config)) as [Sidecar, Sidecar];
+      const [near, far] = (await startPatientSidecars(2, config)) as [Sidecar, Sidecar];
       started.push(near, far);
       const [here, there] = await Promise.all([
         factory.start(near.address.port, { manager }),

@@ -3,9 +3,8 @@ import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { freePort, until, whenOver } from "../../kit/index.js";
-import { startSidecars } from "../../kit/sidecars.js";
+import { startPatientSidecars } from "../../kit/sidecars.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Release, TomcatFactory } from "./tomcats.js";
 
@@ -15,7 +14,7 @@ const MINUTES = 60_000;
 async function startSite(release: Release, manager = "") {
   const factory = new TomcatFactory(release);
   whenOver(() => factory.close());
-  const sidecars = await startSidecars(2, { drain: { readinessDelayMs: 5_000 } });
+  const sidecars = await startPatientSidecars(2, { drain: { readinessDelayMs: 5_000 } });
   whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
   const sidecar = sidecars[0]!;
   const base = factory.newBase();
@@ -60,9 +59,6 @@ async function startSite(release: Release, manager = "") {
 const missing = (["9", "10", "11"] as const).map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Tomcat's readiness is not tested: ${missing}\n`);
 
-/** `.ci/run` has no time for these. `npm run test:deploys` runs them. */
-const slow = test.runIf(IS_EXHAUSTIVE);
-
 describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => {
   test("fails before a reload of the root application, which waits for a running request", async () => {
     const { app, get, untilRoute, begin } = await startSite("9");
@@ -75,7 +71,7 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     await untilRoute("200 ready");
   });
 
-  slow("fails before Tomcat stops, which waits for an asynchronous request", async () => {
+  test("fails before Tomcat stops, which waits for an asynchronous request", async () => {
     const { get, untilRoute, begin, terminate } = await startSite("11");
     await untilRoute("200 ready");
     const { answer } = await begin("/shop/work?ms=10000&async");
@@ -106,7 +102,7 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     expect(tomcat.log().slice(logged)).not.toContain("\tat ");
   });
 
-  slow("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
+  test("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
     const site = await startSite("10", 'onError="empty" reconnectMs="0" drainMs="1000"');
     await site.sidecar.stop();
     expect(await site.get(ROUTE)).toBe("200 ready");

@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { Program, scratchDirectory, until } from "../../kit/index.js";
 import { ask, LinkedSidecars } from "../../kit/linked-sidecars.js";
 import { BUILT, type Sidecar } from "../../kit/sidecars.js";
@@ -126,24 +125,21 @@ describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () =>
     await until("it warns", () => one.log().includes("SM_TOMCAT_USER_UNKNOWN"));
   });
 
-  test.runIf(IS_EXHAUSTIVE)(
-    "a jar of 0.8 honours the logout of an indexed login only",
-    async () => {
-      const sources = "packages/tomcat/src/main/java";
-      const input = execFileSync("git", ["archive", RELEASE_0_8, sources], { cwd: ROOT });
-      execFileSync("tar", ["-x", "-C", scratch.path], { input });
-      const factory = new TomcatFactory("10", join(scratch.path, sources));
-      factories.push(factory);
-      const old = await start(factory, sidecar);
-      const users = [await logIn(one), await logIn(old), await logIn(old)];
-      await seen(two, users[2]!);
-      await users[2]!.get(old, "regenerate");
-      await api(two, "logOut");
-      expect([await seen(old, users[0]!), await seen(old, users[1]!)]).toEqual([OUT, IN]);
-      for (const user of users)
-        expect([await seen(one, user), await seen(old, user)]).toEqual([OUT, OUT]);
-    },
-  );
+  test("a jar of 0.8 honours the logout of an indexed login only", async () => {
+    const sources = "packages/tomcat/src/main/java";
+    const input = execFileSync("git", ["archive", RELEASE_0_8, sources], { cwd: ROOT });
+    execFileSync("tar", ["-x", "-C", scratch.path], { input });
+    const factory = new TomcatFactory("10", join(scratch.path, sources));
+    factories.push(factory);
+    const old = await start(factory, sidecar);
+    const users = [await logIn(one), await logIn(old), await logIn(old)];
+    await seen(two, users[2]!);
+    await users[2]!.get(old, "regenerate");
+    await api(two, "logOut");
+    expect([await seen(old, users[0]!), await seen(old, users[1]!)]).toEqual([OUT, IN]);
+    for (const user of users)
+      expect([await seen(one, user), await seen(old, user)]).toEqual([OUT, OUT]);
+  });
 
   test("a logout during a cut says so, and ends a login beyond it when it heals", async () => {
     await links.cut();

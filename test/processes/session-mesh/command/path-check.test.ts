@@ -2,10 +2,10 @@
 import { checkPaths } from "session-mesh/records";
 import { expect, test, vi } from "vitest";
 import { freePort, SECRET, whenOver } from "../../../kit/index.js";
-import { startSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 
 test("a seed that answers is enough, and a wrong secret or clock is told apart", async () => {
-  const [sidecar] = await startSidecars(1, { secret: SECRET });
+  const [sidecar] = await startPatientSidecars(1, { secret: SECRET });
   whenOver(() => sidecar?.stop());
   const seeds = [sidecar?.mesh ?? "", `127.0.0.1:${await freePort()}`];
   const resultsWith = async (secret: string): Promise<string[]> =>

@@ -5,7 +5,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { type Program, scratchDirectory, until } from "../../../kit/index.js";
 import { beforeRetry } from "../../../kit/shared-setup.js";
 import { whyNoNamespaces } from "../../cluster/namespaces.js";
@@ -285,7 +284,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await liveThrough(join(scratch.path, deb!));
   });
 
-  test.skipIf(!existsSync("/usr/bin/lintian") || !IS_EXHAUSTIVE)(
+  test.skipIf(!existsSync("/usr/bin/lintian"))(
     "has no error for lintian, which is too slow for every run",
     async () => void (await one.run("lintian --allow-root --fail-on error session-mesh_*.deb")),
   );

@@ -1,7 +1,6 @@
 /**
  * No request fails, however the administrator deploys. Two machines with a real systemd are set up
  * from the Tomcat guide: the .deb, Debian's Tomcat and Apache, and HAProxy before them.
- * `npm run test:deploys` adds the slow rows.
  */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -35,9 +34,6 @@ const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/us
 const whyNot =
   needed.find((path) => !existsSync(path))?.concat(" is missing") ?? (await whyNoSystemd());
 if (whyNot) process.stderr.write(`Deploys under systemd are not tested: ${whyNot}\n`);
-
-/** `.ci/run` has no time for these rows. */
-const slow = test.runIf(IS_EXHAUSTIVE);
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const scratch = scratchDirectory();
@@ -213,7 +209,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(asTomcat.output).toContain("SM_SETUP_ROOT");
   });
 
-  slow(
+  test(
     "deploys a broken release, and then a good one with a restart",
     unnoticed(async () => {
       const deploy = guide("ssh $host session-mesh tomcat deploy").replace("ssh $host ", "");
@@ -230,7 +226,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  slow(
+  test(
     "copies a new WAR over the old one",
     unnoticed(async () => {
       await two.run(`cp shop-2.war ${WAR}`);
@@ -252,7 +248,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  slow(
+  test(
     "sends the sidecar the signals for a reload, and restarts it",
     unnoticed(async () => {
       const before = await sidecarPid(two);
@@ -264,7 +260,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  slow(
+  test(
     "reboots one machine under a request of 10 s",
     unnoticed(async () => {
       const { status } = await beginSlow(two, 10_001);
@@ -274,7 +270,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  slow(
+  test(
     "moves the configuration to conf-enabled, and restarts Apache under a request of 15 s",
     unnoticed(async () => {
       await one.run(`cd /etc/apache2; mv session-mesh.conf conf-enabled
@@ -287,7 +283,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  slow("keeps a request of 70 s and an idle WebSocket", async () => {
+  test("keeps a request of 70 s and an idle WebSocket", async () => {
     const socket = new WebSocket(`${balancer.url.replace("http", "ws")}/shop/echo`);
     whenOver(() => socket.terminate());
     await once(socket, "open");
@@ -296,7 +292,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(String(await once(socket, "message")).split(",")[0]).toBe("still there");
   });
 
-  slow("copies one WAR to both, and another application serves on", async () => {
+  test("copies one WAR to both, and another application serves on", async () => {
     await onBoth("cp shop-1.war /var/lib/tomcat10/webapps/other.war");
     for (const server of [one, two])
       await untilPasses(server, "curl -fs localhost:8080/other/cart");
@@ -308,7 +304,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(faultsOf(visits)).toEqual([]);
   });
 
-  slow(
+  test(
     "stops one Tomcat and drains the other's sidecar, so that none is ready",
     unnoticed(async () => {
       await two.run("systemctl stop tomcat10");
@@ -336,13 +332,13 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     await sleep(2_000);
   });
 
-  slow("retires a machine, and brings it back", async () => {
+  test("retires a machine, and brings it back", async () => {
     await expectLeaveToLast(one, two);
     await untilReady(two);
     await sleep(2_000);
   });
 
-  slow("forbids restarts with policy-rc.d", async () => {
+  test("forbids restarts with policy-rc.d", async () => {
     const before = await sidecarPid(one);
     await one.run(`
       printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
@@ -350,29 +346,33 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(await sidecarPid(one)).toBe(before);
   });
 
-  slow("goes back to the package and the jar of 0.6, and forward again", async () => {
-    // A jar of 0.6 cannot read sealed sessions.
-    await onBoth(`systemctl stop tomcat10
+  // This repeats the upgrade with an older release.
+  test.runIf(IS_EXHAUSTIVE)(
+    "goes back to the package and the jar of 0.6, and forward again",
+    async () => {
+      // A jar of 0.6 cannot read sealed sessions.
+      await onBoth(`systemctl stop tomcat10
       sed -i 's/ sealed="true"//' /etc/tomcat10/context.xml; systemctl start tomcat10`);
-    await Promise.all([one, two].map(untilReady));
-    two.upload(await packageOf06());
-    await two.run("dpkg -i /tmp/old.pkg");
-    await untilPasses(two, "curl -fs localhost:9464/readyz");
-    expect(await runningVersions()).toEqual(["0.6.0", version]);
-    await two.run("session-mesh tomcat install --restart");
-    await untilPasses(two, "curl -fs localhost:8080/shop/cart");
-    const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
-    const before = await two.try(served);
-    await watch("a jar of 0.6", () =>
-      until("it gets requests", async () => (await two.try(served)).output !== before.output),
-    );
-    await two.run(`${INSTALL} --reinstall`);
-    expect(await runningVersions()).toEqual([version]);
-    await two.run("session-mesh tomcat install --restart");
-    await untilReady(two);
-  });
+      await Promise.all([one, two].map(untilReady));
+      two.upload(await packageOf06());
+      await two.run("dpkg -i /tmp/old.pkg");
+      await untilPasses(two, "curl -fs localhost:9464/readyz");
+      expect(await runningVersions()).toEqual(["0.6.0", version]);
+      await two.run("session-mesh tomcat install --restart");
+      await untilPasses(two, "curl -fs localhost:8080/shop/cart");
+      const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
+      const before = await two.try(served);
+      await watch("a jar of 0.6", () =>
+        until("it gets requests", async () => (await two.try(served)).output !== before.output),
+      );
+      await two.run(`${INSTALL} --reinstall`);
+      expect(await runningVersions()).toEqual([version]);
+      await two.run("session-mesh tomcat install --restart");
+      await untilReady(two);
+    },
+  );
 
-  slow(
+  test(
     "loses a machine to a power cut",
     unnoticed(async (users) => {
       await site.network.unplug(1);
@@ -420,7 +420,7 @@ ExecStart=/srv/home/bin/catalina.sh run\nExecStop=/srv/home/bin/shutdown.sh\n`,
     );
   });
 
-  slow("gets a unit from init where the tarball is installed", async () => {
+  test("gets a unit from init where the tarball is installed", async () => {
     await one.run("tar -C /opt -xzf session-mesh-*.tar.gz");
     const init = "/opt/session-mesh-*/bin/session-mesh init";
     expect(await one.run(init)).toContain("Started session-mesh.service");

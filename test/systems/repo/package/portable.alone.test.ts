@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { machine } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { componentsOf } from "../../../../scripts/components.js";
 import { SYSROOT } from "../../../../scripts/portable-lmdb.js";
 import { freePort, Program, tempFolder, whenOver } from "../../../kit/index.js";
@@ -13,8 +12,7 @@ import { pack } from "./packing.js";
 test(
   "under glibc 2.28, the portable sidecar keeps a key through a crash, and npm's lmdb is refused",
   { timeout: 900_000 },
-  async (context) => {
-    context.skip(!IS_EXHAUSTIVE, "it downloads a compiler");
+  async () => {
     const tree = tempFolder();
     await pack("tarball", tree, ROOT, "--portable");
     execFileSync("sh", ["-c", "tar --strip-components=1 -xzf *.tar.gz"], { cwd: tree });

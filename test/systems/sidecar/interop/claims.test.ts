@@ -5,7 +5,7 @@ import { Program, freePort, scratchDirectory, until } from "../../../kit/index.j
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
-import { SidecarProcess, startSidecars } from "../../../kit/sidecars.js";
+import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars.js";
 import { RawClient } from "../../../quick/sidecar/raw-client.js";
 import { missing } from "../../../kit/debian.js";
 
@@ -22,7 +22,7 @@ interface Servers {
 }
 
 async function sidecars(): Promise<Servers> {
-  const all = await startSidecars(3, CONFIG);
+  const all = await startPatientSidecars(3, CONFIG);
   return {
     ports: all.map(({ address, memcachedPort }) => ({
       redis: address.port,

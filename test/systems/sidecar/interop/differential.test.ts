@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RedisServer, startRedis } from "../../../bench/redis.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
 import { campaign } from "./differential/campaign.js";
 import { DIFFERENCES } from "./differential/differences.js";
@@ -36,7 +36,7 @@ describe.skipIf(lacking !== "")(`a sidecar beside Redis${lacking}`, () => {
   let servers: TwoServers;
   beforeAll(async () => {
     redis = await startRedis();
-    [sidecar] = await startSidecars(1);
+    [sidecar] = await startPatientSidecars(1);
     if (!redis || !sidecar) throw new Error("not both of them started");
     servers = { redis: { port: Number(new URL(redis.url).port) }, sidecar: sidecar.address };
   }, 60_000);

@@ -7,7 +7,7 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { startRedis } from "../../../bench/redis.js";
-import { startSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { campaign } from "./differential/campaign.js";
 import { compare, printFailure, type TwoServers } from "./differential/two-servers.js";
 import { readSteps } from "../../../quick/sidecar/transcript.js";
@@ -22,7 +22,7 @@ const { values: options } = parseArgs({
 
 const redis = await startRedis();
 if (!redis) throw new Error("redis-server is not installed");
-const [sidecar] = await startSidecars(1);
+const [sidecar] = await startPatientSidecars(1);
 if (!sidecar) throw new Error("no sidecar");
 const servers = { redis: { port: Number(new URL(redis.url).port) }, sidecar: sidecar.address };
 try {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { until } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { RawClient } from "../../../quick/sidecar/raw-client.js";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
@@ -15,14 +15,17 @@ const COUNT =
 
 let sidecars: Sidecar[] = [];
 beforeAll(async () => {
-  sidecars = await startSidecars(2, { ...CONFIG, memcached: { listen: "127.0.0.1:0" } });
+  sidecars = await startPatientSidecars(2, { ...CONFIG, memcached: { listen: "127.0.0.1:0" } });
   sidecars.push(await another());
 });
 afterAll(() => Promise.all(sidecars.map(({ stop }) => stop())));
 
 /** A further sidecar, which has no memcached port. */
 async function another(): Promise<Sidecar> {
-  const [added] = await startSidecars(1, { ...CONFIG, seeds: sidecars.map(({ mesh }) => mesh) });
+  const [added] = await startPatientSidecars(1, {
+    ...CONFIG,
+    seeds: sidecars.map(({ mesh }) => mesh),
+  });
   const client = await connect(added as Sidecar);
   await until("it has its peers", async () => {
     const info = (await client.call("MESH.INFO")) as unknown[];

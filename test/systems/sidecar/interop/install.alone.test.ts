@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { startSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const scratch = scratchDirectory();
@@ -28,7 +28,7 @@ test("two sidecars installed as documented form a mesh", async () => {
   const links = readFileSync(join(installed, "README.md"), "utf8").match(/(?<=\]\()[^)#]+/g) ?? [];
   expect(links).toContain("docs/guides/TOMCAT.md");
   expect(links.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
-  const [one, two] = await startSidecars(2, { admin: { port: 0 } }, [
+  const [one, two] = await startPatientSidecars(2, { admin: { port: 0 } }, [
     join(prefix, "bin/session-mesh"),
   ]);
   if (!one || !two) throw new Error("no two sidecars");

@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { startRedis } from "../../../bench/redis.js";
 import type { Address } from "../../../kit/resp-connection.js";
-import { type SidecarConfig, startSidecars } from "../../../kit/sidecars.js";
+import { type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars.js";
 
 /** Two machines. */
 export interface Machines {
@@ -56,7 +56,7 @@ async function startOneRedis(): Promise<Machines> {
 }
 
 async function startTwoSidecars(config: SidecarConfig): Promise<Machines> {
-  const [one, two] = await startSidecars(2, config);
+  const [one, two] = await startPatientSidecars(2, config);
   if (!one || !two) throw new Error("no two sidecars");
   return {
     addresses: [one.address, two.address],

@@ -4,7 +4,7 @@ import type { AppProcess } from "../../../kit/app-process.js";
 import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import type { Address } from "../../../kit/resp-connection.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { askMemcached, type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress, startPhp, startPython, startRails } from "./apps.js";
 import { missing } from "../../../kit/debian.js";
@@ -16,7 +16,7 @@ const DAY_SECONDS = 86_400;
 let sidecars: Sidecar[] = [];
 beforeAll(async () => {
   const [merging = ""] = recipeBlocks("PHP with memcached", "json");
-  sidecars = await startSidecars(2, {
+  sidecars = await startPatientSidecars(2, {
     memcached: { listen: "127.0.0.1:0" },
     ...JSON.parse(merging),
   });

@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type FrontDoor, openTwoDoors } from "../../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../../kit/front-door.js";
 import { Program } from "../../../kit/program.js";
 import { exchange, openMemcached } from "../../../quick/sidecar/memcached-door.js";
 import type { Place } from "../../../quick/sidecar/raw-client.js";
@@ -51,7 +51,7 @@ describe.skipIf(lacking)(`compared with memcached${lacking}`, () => {
 
   beforeAll(async () => {
     memcached = new Program("memcached", ["-s", real.path, "-u", userInfo().username]);
-    doors = await openTwoDoors();
+    doors = await openPatientDoors();
     servers = await Promise.all(doors.map((door) => openMemcached(door)));
     await vi.waitFor(() => exchange(real, "mn\r\n"), 10_000);
   }, 30_000);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
 
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");
@@ -32,7 +32,7 @@ let sidecars: Sidecar[] = [];
 let port = 0;
 
 beforeAll(async () => {
-  sidecars = await startSidecars(2, { memcached: { listen: "127.0.0.1:0" } });
+  sidecars = await startPatientSidecars(2, { memcached: { listen: "127.0.0.1:0" } });
   port = sidecars[0]?.memcachedPort ?? 0;
   // The suite reads this program's help to find optional features, such as extstore.
   symlinkSync("/bin/true", join(scratch.path, "memcached-debug"));

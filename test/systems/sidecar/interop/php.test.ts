@@ -11,7 +11,7 @@ import { scratchDirectory } from "../../../kit/folders.js";
 import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
-import { startSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
 import { missing } from "../../../kit/debian.js";
@@ -51,7 +51,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
   );
 
   test("the health check sees whether the sidecar is there", async () => {
-    const [sidecar] = await startSidecars(1, { admin: { port: 0 } });
+    const [sidecar] = await startPatientSidecars(1, { admin: { port: 0 } });
     const admin = { port: Number(new URL(sidecar?.admin ?? "").port) };
     const page = join(scratch.path, "health.php");
     writeFileSync(page, aimedAt(admin, health, RECIPE_ADMIN_PORT));

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
 import { LEFT_OUT } from "./redis-suite/left-out.js";
 
@@ -38,7 +38,7 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
   const scratch = scratchDirectory();
   let sidecars: readonly Sidecar[] = [];
   beforeAll(async () => {
-    sidecars = await startSidecars(2);
+    sidecars = await startPatientSidecars(2);
   }, 60_000);
   afterAll(async () => {
     for (const sidecar of sidecars) await sidecar.stop();

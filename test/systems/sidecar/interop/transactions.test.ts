@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -12,7 +12,7 @@ const COMMANDS_MAX = 3_000;
 let sidecars: Sidecar[] = [];
 sharedSetup({
   start: async () => {
-    sidecars = await startSidecars(2, {
+    sidecars = await startPatientSidecars(2, {
       redis: { listen: "127.0.0.1:0", transactionMax: COMMANDS_MAX },
     });
   },

@@ -1,7 +1,7 @@
 /** Two sidecar processes as Redis clients see them: a race, a crash and a join. */
 import { expect, test, vi } from "vitest";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { type Sidecar, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -24,7 +24,7 @@ sharedSetup({
 });
 
 async function start({ count, seeds }: { count: number; seeds?: string[] }): Promise<Sidecar[]> {
-  const sidecars = await startSidecars(count, seeds && { seeds });
+  const sidecars = await startPatientSidecars(count, seeds && { seeds });
   started.push(...sidecars);
   return sidecars;
 }

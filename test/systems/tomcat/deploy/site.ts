@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { Browser, scratchDirectory, whenOver } from "../../../kit/index.js";
-import { startSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";
 import { missingFor, type Release } from "../tomcats.js";
 import { answerOf, Machine } from "./machine.js";
@@ -27,7 +27,7 @@ export async function startSite({ release = "10", hasHealthChecks = false }: Sit
   whenOver(remove);
   chmodSync(folder, 0o755);
   const wars = new Wars(join(folder, "wars"), release);
-  const sidecar = (await startSidecars(1))[0]!;
+  const sidecar = (await startPatientSidecars(1))[0]!;
   whenOver(() => sidecar.stop());
   const war = await wars.build("first");
   const addMachine = async (name: string): Promise<Machine> => {

@@ -1,5 +1,5 @@
 /** A site whose sessions are in the mesh, set up as the guide says. */
-import { type Sidecar, type SidecarConfig, startSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";
 import { realmOf, type Sharing } from "./site.js";
 
@@ -8,7 +8,7 @@ export const SIDECAR_PASSWORD = "the password of the sidecar";
 
 export function startTwoSidecars(config: SidecarConfig = {}): Promise<Sidecar[]> {
   const redis = { listen: "127.0.0.1:0", password: SIDECAR_PASSWORD };
-  return startSidecars(2, { ...config, redis });
+  return startPatientSidecars(2, { ...config, redis });
 }
 
 /** Its files are as editors save them. */
