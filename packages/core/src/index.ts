@@ -36,10 +36,7 @@ export {
 } from "./context.js";
 export {
   assert,
-  type ErrorId,
-  errorMessage,
-  ERRORS,
-  type ErrorValues,
+  VALUE_ERRORS,
   InvariantError,
   messageOf,
   plainText,

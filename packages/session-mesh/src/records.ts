@@ -9,9 +9,6 @@ export {
   type Birth,
   type CommitResult,
   compareEntries,
-  type ErrorId,
-  errorMessage,
-  type ErrorValues,
   EXACT_END,
   type Content,
   fieldKey,
@@ -32,6 +29,7 @@ export {
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
+export { type ErrorId, errorMessage, type ErrorValues } from "./messages/errors.js";
 export { hostPort, parseAddress } from "./values/addresses.js";
 export { KeyedHash } from "./sessions/keyed-hash.js";
 export { logLine } from "./messages/log-lines.js";

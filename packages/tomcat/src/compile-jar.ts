@@ -18,7 +18,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorMessage } from "@session-mesh/core";
+import { jarMessage } from "./errors.js";
 
 /** The releases that the manager is made for. Tomcat 11 uses the jar of 10.1. */
 export const TOMCATS = ["9", "10"] as const;
@@ -61,7 +61,7 @@ export function compileJar(
   sources: string = SOURCES,
 ): void {
   if (libraries.length === 0) {
-    throw new TomcatJarError(errorMessage("SM_JAR_NO_TOMCAT", {}));
+    throw new TomcatJarError(jarMessage("SM_JAR_NO_TOMCAT", {}));
   }
   const scratch = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
   const [classes, manifest] = [join(scratch, "classes"), join(scratch, "MANIFEST.MF")];
@@ -103,8 +103,8 @@ function javaSources(directory: string): readonly string[] {
 function run(program: string, options: readonly string[]): void {
   const { error, status, stderr } = spawnSync(program, options, { encoding: "utf8" });
   if (error) {
-    throw new TomcatJarError(errorMessage("SM_JAR_NO_JDK", { program }));
+    throw new TomcatJarError(jarMessage("SM_JAR_NO_JDK", { program }));
   }
   if (status !== 0)
-    throw new TomcatJarError(`${errorMessage("SM_JAR_COMPILE", { program })}\n${stderr}`);
+    throw new TomcatJarError(`${jarMessage("SM_JAR_COMPILE", { program })}\n${stderr}`);
 }

@@ -5,7 +5,7 @@
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorMessage } from "@session-mesh/core";
+import { jarMessage } from "./errors.js";
 import {
   compileJar,
   librariesOf,
@@ -30,7 +30,7 @@ export function placeJars(directory: string, tomcatLib?: string): readonly strin
     mkdirSync(directory, { recursive: true });
   } catch (cause) {
     const reason = (cause as Error).message;
-    throw new TomcatJarError(errorMessage("SM_JAR_DIRECTORY", { directory, reason }), { cause });
+    throw new TomcatJarError(jarMessage("SM_JAR_DIRECTORY", { directory, reason }), { cause });
   }
   return TOMCATS.map((release) => {
     const file = join(directory, jarName(release));

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { errorMessage } from "@session-mesh/core";
+import { jarMessage } from "./errors.js";
 import { TomcatJarError } from "./compile-jar.js";
 
 /** The same as `tomcat.version` in pom.xml. */
@@ -22,9 +22,7 @@ export async function fetchTomcatApi(
   if (await readFile(file).then(isPinned, () => false)) return file;
   const url = `${repository}/org/apache/tomcat/embed/tomcat-embed-core/${VERSION}/${NAME}`;
   const refuse = (reason: unknown): never => {
-    throw new TomcatJarError(
-      errorMessage("SM_JAR_DOWNLOAD", { url, reason: String(reason), file }),
-    );
+    throw new TomcatJarError(jarMessage("SM_JAR_DOWNLOAD", { url, reason: String(reason), file }));
   };
   const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS_MAX) }).catch(refuse);
   const jar = Buffer.from(await response.arrayBuffer().catch(refuse));

@@ -1,20 +1,24 @@
 /** docs/reference/ERRORS.md lists every error message of the code, and the code makes no other. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type ErrorId, errorMessage } from "session-mesh/records";
 import { expect, test } from "vitest";
-import { ERRORS } from "../../../packages/core/src/errors.js";
+import { ERRORS } from "../../../packages/session-mesh/src/messages/errors.js";
+import { RETIRED_ERRORS } from "../../../packages/session-mesh/src/messages/errors/retired.js";
+import { JAR_ERRORS } from "../../../packages/tomcat/src/errors.js";
 import { isTest, ROOT, type Source, sources, withoutComments } from "../../kit/sources.js";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
-const TABLE = "packages/core/src/errors.ts";
+const TABLE = "packages/session-mesh/src/messages/errors/";
 const JAVA_TABLES = [
   "packages/tomcat/src/main/java/sessionmesh/tomcat/internal/report/Problem.java",
   "packages/spring-boot-starter/src/main/java/sessionmesh/boot/Problem.java",
 ];
 
+const CURRENT = Object.entries(ERRORS).filter(([id]) => !(id in RETIRED_ERRORS));
 const MESSAGES = [
-  ...Object.entries(ERRORS).map(([id, text]) => ({ id, ...text })),
+  ...[...CURRENT, ...Object.entries(JAR_ERRORS)].map(([id, text]) => ({ id, ...text })),
   ...[
     ...JAVA_TABLES.map(read)
       .join("")
@@ -30,7 +34,10 @@ const SHIPPED =
   /^(packages\/(core|session-mesh|tomcat|spring-boot-starter)|apps\/sidecar)\/(src|java)\//;
 const CODE = sources(".ts", ".java").filter(
   ({ path }) =>
-    SHIPPED.test(path) && !isTest(path) && path !== TABLE && !JAVA_TABLES.includes(path),
+    SHIPPED.test(path) &&
+    !isTest(path) &&
+    !/\/errors(\/|\.ts$)/.test(path) &&
+    !JAVA_TABLES.includes(path),
 );
 
 /** Errors that need no id, by class or by the start of their text. */
@@ -55,7 +62,7 @@ const EXEMPT = [
 
 /** An error, a warning or an error body whose text is written in place. */
 const LITERAL_MESSAGE =
-  /(?:new \w*(?:Error|Exception)\(|emitWarning\(|LOG\.warn\(|[{,] error: )\s*(?:[\w."]+,\s*)?(["'`])(?!\$\{errorMessage)(?:(?!\1).)* .*/g;
+  /(?:new \w*(?:Error|Exception)\(|emitWarning\(|LOG\.warn\(|[{,] error: )\s*(?:[\w."]+,\s*)?(["'`])(?!\$\{(?:error|jar)Message)(?:(?!\1).)* .*/g;
 
 function withoutId({ path, text }: Source): string[] {
   return (withoutComments(text).match(LITERAL_MESSAGE) ?? [])
@@ -75,6 +82,12 @@ test("ERRORS.md lists every error with its text and its remedy, and no other", (
 test("every error has a problem and a remedy of one sentence each", () => {
   const texts = MESSAGES.flatMap(({ problem, remedy }) => [problem, remedy]);
   expect(texts.filter((text) => !text.endsWith(".") || text.includes(". "))).toEqual([]);
+});
+
+test("records.errorMessage knows every released id", () => {
+  for (const id of read("test/quick/repo/released-errors.txt").match(/\w+/g)!) {
+    expect(() => errorMessage(id as ErrorId, {} as never), `Keep ${id} in retired.ts`).not.toThrow();
+  }
 });
 
 test("every defined id is used in the source", () => {

@@ -7,7 +7,7 @@
  * A write also clears any other kind of value that was hidden at its path (M12). A deletion clears
  * only what the request had read (M4).
  */
-import { assert, errorMessage } from "../errors.js";
+import { assert, valueMessage } from "../errors.js";
 import type { WriterId } from "../ids.js";
 import { fieldKey, parseKey, positionOf, positionsBetween, ROOT_KEY, startKey } from "./keys.js";
 import { type Matching, matchItems } from "./list-matching.js";
@@ -262,7 +262,7 @@ function checkedSize(views: Fields, { contents, deleted }: Touched, limits: Diff
     largestGrowth = growth;
   }
   if (size <= limits.bytesMax || size <= views.bytes) return size;
-  const problem = errorMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
+  const problem = valueMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
   throw new UnsupportedValueError([largest], problem, size);
 }
 

@@ -6,7 +6,7 @@
  * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
  * silently become `{}` is refused.
  */
-import { errorMessage, plainText } from "../errors.js";
+import { valueMessage, plainText } from "../errors.js";
 import type { Bytes } from "../ids.js";
 import { utf8Bytes } from "./bytes.js";
 import { encodeUints, parseUints } from "./codec.js";
@@ -136,7 +136,7 @@ export function contentOf(
 ): Content & { readonly kind: "object" } {
   const content = new Validator(limits.depthMax ?? DEPTH_MAX).read(value, intents);
   if (content?.kind === "object") return content;
-  throw new UnsupportedValueError([], errorMessage("SM_SESSION_NOT_OBJECT", {}));
+  throw new UnsupportedValueError([], valueMessage("SM_SESSION_NOT_OBJECT", {}));
 }
 
 /** Validates and copies only the named attributes of a session. */
@@ -199,10 +199,10 @@ class Validator {
   #object(value: object, given: unknown, intents: CounterIntents | undefined): Content {
     const bytes = bytesOf(value);
     if (bytes) return { kind: "scalar", value: bytes };
-    if (this.#open.includes(value)) this.#refuse(errorMessage("SM_VALUE_CYCLE", {}));
+    if (this.#open.includes(value)) this.#refuse(valueMessage("SM_VALUE_CYCLE", {}));
     if (this.#path.length > this.#depthMax) {
       const depth = this.#depthMax;
-      this.#refuse(errorMessage("SM_VALUE_TOO_DEEP", { depth }));
+      this.#refuse(valueMessage("SM_VALUE_TOO_DEEP", { depth }));
     }
     this.#open.push(value);
     const content = this.#parts(value, given, intents);
@@ -232,7 +232,7 @@ class Validator {
       this.#path.push(i);
       const part = intents?.parts?.get(String(i));
       if (part?.declared) {
-        this.#refuse(errorMessage("SM_VALUE_COUNTER", {}));
+        this.#refuse(valueMessage("SM_VALUE_COUNTER", {}));
       }
       items.push(this.read(list[i], part) ?? { kind: "scalar", value: null });
       this.#path.pop();
@@ -257,7 +257,7 @@ class Validator {
   }
 
   #refuseType(type: string): never {
-    this.#refuse(errorMessage("SM_VALUE_TYPE", { type }));
+    this.#refuse(valueMessage("SM_VALUE_TYPE", { type }));
   }
 
   #refuse(problem: string): never {

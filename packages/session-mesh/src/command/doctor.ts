@@ -1,6 +1,7 @@
 /** `session-mesh doctor`: checks a node's options, storage and paths to its peers, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
-import { decodeFrame, errorMessage, type Millis } from "@session-mesh/core";
+import { decodeFrame, type Millis } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";

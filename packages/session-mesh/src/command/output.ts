@@ -1,5 +1,5 @@
 /** What a verb prints, and how it ends. */
-import { type ErrorId, errorMessage, type ErrorValues } from "@session-mesh/core";
+import { type ErrorId, errorMessage, type ErrorValues } from "../messages/errors.js";
 
 /** The exit codes. The last two are from sysexits.h. */
 export const EXIT = { ok: 0, problem: 1, unconfirmed: 2, unreachable: 69, usage: 78 } as const;

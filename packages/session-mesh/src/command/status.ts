@@ -1,6 +1,7 @@
 /** `session-mesh status`: a verdict, the members, their applications, and the other problems. */
 import { setTimeout as delay } from "node:timers/promises";
-import { errorMessage, type Millis } from "@session-mesh/core";
+import type { Millis } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import {
   type ApplicationRow,
   applicationRows,

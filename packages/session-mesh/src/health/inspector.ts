@@ -1,6 +1,5 @@
 /** Answers an operator's questions about this node and its peers. It changes no session. */
 import {
-  errorMessage,
   type EventBody,
   type ReplicaHealth,
   type Bytes,
@@ -13,6 +12,7 @@ import {
   SIGNAL_LENGTH_MAX,
   sizeOfView,
 } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import type { SessionRecords } from "../sessions/session-records.js";
 import type { Sessions } from "../sessions/sessions.js";
 import type { MeshSignalling } from "../webrtc/mesh-signalling.js";

@@ -1,7 +1,7 @@
 /** What an operator looks for. It travels in headers, because proxies log URLs. */
 import type { IncomingMessage } from "node:http";
 import { unescape } from "node:querystring";
-import { errorMessage } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 
 /** How many cookies of one header are tried. */
 const COOKIES_MAX = 32;

@@ -1,11 +1,6 @@
 /** The error that the library throws for a wrong option or a node that cannot run. */
-import {
-  type ErrorId,
-  errorMessage,
-  ERRORS,
-  type ErrorValues,
-  plainText,
-} from "@session-mesh/core";
+import { plainText } from "@session-mesh/core";
+import { type ErrorId, errorMessage, ERRORS, type ErrorValues } from "./errors.js";
 
 /**
  * What went wrong: an option is wrong, an address is taken, the storage cannot be used, the mesh was

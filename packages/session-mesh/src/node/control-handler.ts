@@ -1,7 +1,8 @@
 /** What a node does for its control socket: the admin's reads, and the verbs that change it. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import { pipeline } from "node:stream";
-import { errorMessage, type SessionId } from "@session-mesh/core";
+import type { SessionId } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import type { Mesh } from "../node/mesh.js";
 import { queryOf, type SessionQuery } from "../health/session-query.js";
 

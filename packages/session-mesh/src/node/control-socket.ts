@@ -4,7 +4,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:
 import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
-import { errorMessage } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import { ownServer } from "../servers/framework-servers.js";
 
 /** Systems cut longer socket paths short. */

@@ -12,7 +12,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
-import { errorMessage } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import { isLoopbackHost } from "../values/addresses.js";
 
 /** What is allowed beside loopback. */

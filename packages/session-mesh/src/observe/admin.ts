@@ -22,7 +22,8 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Bytes, errorMessage, type Event } from "@session-mesh/core";
+import type { Bytes, Event } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import type { Registry } from "prom-client";
 import { isLoopbackHost } from "../values/addresses.js";
 import { liveness, readiness } from "../deploy/http-probes.js";

@@ -3,7 +3,8 @@
  * node's WebRTC answer. Pages of any origin may ask, because only the token grants access.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { errorMessage, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
+import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";
+import { errorMessage } from "../messages/errors.js";
 import type { OfferRelay } from "./offer-relay.js";
 
 /** Answers a request of an observer. */

@@ -1,0 +1,81 @@
+/** The errors of `tomcat check` and `tomcat deploy`. */
+export const RELEASE_ERRORS = {
+  SM_RELEASE_NOT_RUNNING: {
+    problem: "The Tomcat in {base} is not running.",
+    remedy: "Start it, or name another with `--tomcat`.",
+  },
+  SM_RELEASE_WHICH_APP: {
+    problem:
+      "Cannot tell which application {file} is for, because this Tomcat has none of that name.",
+    remedy: "Name the application that it replaces or adds, as in `--app /shop`.",
+  },
+  SM_RELEASE_WHICH_HOST: {
+    problem: "Cannot tell which Host the release is for ({hosts}).",
+    remedy: "Name one, as in `--app shop.example.com/shop`.",
+  },
+  SM_RELEASE_MEMORY: {
+    problem: "That is not a size for a heap.",
+    remedy: "Write a number of megabytes, such as 1024.",
+  },
+  SM_RELEASE_WAR: {
+    problem: "Cannot read {file} as a WAR ({reason}).",
+    remedy: "Check its path, or copy it again.",
+  },
+  SM_RELEASE_NO_MANAGER: {
+    problem: "This release of {app} has no MeshManager, so it cannot read any shared session.",
+    remedy: "Run `session-mesh tomcat install`, or remove the application's own Manager.",
+  },
+  SM_RELEASE_UNCHECKED: {
+    problem: "Cannot check the release ({reason}).",
+    remedy: "Remove that cause, and try again.",
+  },
+  SM_RELEASE_NO_CONNECTOR: {
+    problem: "Tomcat has no HTTP Connector at which to ask whether a release serves.",
+    remedy: 'Add one with address="127.0.0.1" to server.xml.',
+  },
+  SM_RELEASE_NO_ROUTE: {
+    problem: "Tomcat does not say whether {app} is served ({reason}).",
+    remedy:
+      "Install the current jar with `session-mesh tomcat install --restart`, and let this machine reach the readiness route.",
+  },
+  SM_RELEASE_LAST_MACHINE: {
+    problem: "Nothing was deployed, because {app} has failed or stopped on every other machine.",
+    remedy: "Deploy there first, or pass --force to interrupt its users.",
+  },
+  SM_RELEASE_BUSY: {
+    problem: "Another deploy to {base} is running.",
+    remedy: "Wait until it has ended.",
+  },
+  SM_RELEASE_DIRECTORY: {
+    problem: "{directory} has no WAR that could be put back, and Tomcat would delete it.",
+    remedy: "Replace the directory with a WAR of the same release first.",
+  },
+  SM_RELEASE_NEEDS_RESTART: {
+    problem: "The running Tomcat would not notice a new WAR ({reason}).",
+    remedy: "Add `--restart`.",
+  },
+  SM_RELEASE_DISK: {
+    problem: "The release needs {size} MB in {folder}, and nothing was changed.",
+    remedy: "Make room on that disk.",
+  },
+  SM_RELEASE_INTERRUPTED: {
+    problem: "The deploy was interrupted, and nothing was changed.",
+    remedy: "Run it again.",
+  },
+  SM_RELEASE_REFUSED: {
+    problem: "The release was not deployed, because {reason}.",
+    remedy: "Follow the advice above, or add `--force`.",
+  },
+  SM_RELEASE_ROLLED_BACK: {
+    problem: "The new release of {app} did not serve ({reason}), so the deploy was undone.",
+    remedy: "Correct the release, or raise `--wait` if it only starts slowly.",
+  },
+  SM_RELEASE_LEFT: {
+    problem: "The new release of {app} does not serve ({reason}), and was left in place.",
+    remedy: "Deploy a corrected release, or the old one.",
+  },
+  SM_RELEASE_DOWN: {
+    problem: "Neither the new nor the old release of {app} serves here ({reason}).",
+    remedy: "Leave the other machines as they are, and read Tomcat's log.",
+  },
+} as const;

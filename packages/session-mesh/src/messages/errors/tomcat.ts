@@ -1,0 +1,62 @@
+/** The errors of connecting Tomcat and Apache. */
+export const TOMCAT_ERRORS = {
+  SM_SETUP_NO_REDIS_PORT: {
+    problem: "Tomcat cannot connect to the sidecar that {file} describes.",
+    remedy: "Give `redis.listen` a fixed TCP port, and leave `redis.user` out.",
+  },
+  SM_SETUP_NO_TOMCAT: {
+    problem: "Found no Tomcat {place}.",
+    remedy: "Pass the directory that contains conf/server.xml (CATALINA_BASE).",
+  },
+  SM_SETUP_WHICH_TOMCAT: {
+    problem: "Found several Tomcats: {directories}.",
+    remedy: "Run the command for each, with its directory.",
+  },
+  SM_SETUP_TOMCAT_VERSION: {
+    problem: "The version of the Tomcat in {base} is {version}.",
+    remedy:
+      "Use Tomcat 9.0.48 or later, 10.1 or 11, and set CATALINA_HOME if its jars are in another directory.",
+  },
+  SM_SETUP_XML: {
+    problem: "Cannot read {file} ({reason}).",
+    remedy: "Correct the file; nothing was changed.",
+  },
+  SM_SETUP_LINK: {
+    problem: "{link} is a link that Tomcat's user could have made, so root does not follow it.",
+    remedy: "Check where it leads, and if that is right, run `chown -h root` on it.",
+  },
+  SM_SETUP_TOMCAT_ADDRESS: {
+    problem: "{address} is not the address of a Tomcat.",
+    remedy: "Write HOST or HOST:PORT, as in 10.0.0.5:8080.",
+  },
+  SM_SETUP_TOMCAT_HOME: {
+    problem: "{home} is only the CATALINA_HOME of the Tomcat in {directories}.",
+    remedy: "Run the command with that directory, or set CATALINA_BASE to the one that you mean.",
+  },
+  SM_SETUP_APACHE_APP: {
+    problem: "Apache cannot use {path} as a health check.",
+    remedy:
+      "Give `--app` a plain path such as /shop, and name fewer applications if the check has more than {limit} characters.",
+  },
+  SM_SETUP_APACHE_BALANCER: {
+    problem: "{address} is not the address of a load balancer.",
+    remedy: "Write an IP address or a network, as in 203.0.113.0/24.",
+  },
+  SM_SETUP_NO_MACHINES: {
+    problem: "This machine does not know the cluster: {file} does not exist.",
+    remedy: "Run the command on a machine of the cluster, or pass the address of each Tomcat.",
+  },
+  SM_SETUP_TOMCAT_RUNS: {
+    problem:
+      "Tomcat is running (process {pid}), and would redeploy every application without the right jar.",
+    remedy: "Stop it first, or add `--restart`.",
+  },
+  SM_SETUP_TOMCAT_STOP: {
+    problem: "Tomcat (process {pid}) has not stopped after 90 s, and nothing was changed.",
+    remedy: "Stop it, and run this command again.",
+  },
+  SM_SETUP_TOMCAT_START: {
+    problem: "Cannot start Tomcat again ({reason}).",
+    remedy: "Start it as you usually do.",
+  },
+} as const;
