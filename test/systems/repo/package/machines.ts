@@ -174,18 +174,19 @@ export function copyPackages(out: string, ...endings: string[]): void {
   }
 }
 
-const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+const PROXIES = readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
+const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8") + PROXIES;
 
-/** The command of the Tomcat guide that begins with these words, without its comment. */
+/** The command of the Tomcat guides that begins with these words, without its comment. */
 export function guide(words: string): string {
   const line = GUIDE.split("\n").find((each) => each.trim().startsWith(words));
   if (line === undefined) throw new Error(`The guide has no command "${words}"`);
   return line.replace(/ +#.*/, "").trim();
 }
 
-/** The block of that language on the same screen. */
+/** The block of that language for a new Apache. */
 export function guideBlock(language: string): string {
-  const [, block] = GUIDE.split(`\`\`\`${language}\n`);
+  const [, block] = PROXIES.split(`\`\`\`${language}\n`);
   if (block === undefined) throw new Error(`The guide has no block of ${language}`);
   return block.slice(0, block.indexOf("```"));
 }

@@ -424,7 +424,7 @@ function reference(): string {
 }
 
 function guide(): string {
-  return readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+  return readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
 }
 
 /** Apache with the modules and the lines of the guide. */

@@ -74,7 +74,7 @@ function ask(url: string, host: string): Promise<IncomingMessage> {
 const asVisitor = (lines: string): string => lines.replace("10|127|", "10|");
 
 test("the guide shows what the command prints", () => {
-  const guide = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
   expect(guide).toContain(printed("10.0.0.5", "10.0.0.6", "--app", "/shop"));
 });
 
