@@ -1,6 +1,6 @@
 package sessionmesh.tomcat.internal.check;
 
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,9 @@ public final class ReleaseReader {
   private final Sealer sealer;
   private final LoginCodec logins;
 
+  /** Those of the value that is being read. */
+  private final List<Unreadable> misfits = new ArrayList<>();
+
   public ReleaseReader(
       String prefix,
       String application,
@@ -32,25 +35,27 @@ public final class ReleaseReader {
       List<String> keys,
       boolean isSealed) {
     this.prefix = prefix;
-    this.codec = codec;
+    this.codec = codec.reporting(application, misfits::add);
     sealer = new Sealer(keys, isSealed);
     logins =
         new LoginCodec(
-            codec.forPrincipals(application),
+            this.codec.forPrincipals(application),
             new LoginSigner(keys),
             !isSealed,
             application,
             new Warnings());
   }
 
-  /** By the name of the attribute. */
-  Map<String, Unreadable> unreadableIn(String key, Map<String, byte[]> stored) {
-    if (!key.startsWith(prefix)) return Collections.singletonMap("(session)", ELSEWHERE);
+  Reading read(String key, Map<String, byte[]> stored) {
+    Reading found = new Reading();
+    if (!key.startsWith(prefix)) {
+      found.hidden.put("(session)", ELSEWHERE);
+      return found;
+    }
     Map<String, byte[]> fields = new HashMap<>(stored);
     fields.replaceAll((field, value) -> sealer.open(key, field, value));
     SessionContent content = new SessionContent();
     content.rebase(fields);
-    Map<String, Unreadable> found = new HashMap<>();
     for (String name : content.names(null)) {
       byte[] bytes = content.bytesOf(name);
       if (bytes != null)
@@ -60,11 +65,13 @@ public final class ReleaseReader {
     return found;
   }
 
-  private static void attempt(String name, Callable<?> read, Map<String, Unreadable> found) {
+  private void attempt(String name, Callable<?> read, Reading found) {
+    misfits.clear();
     try {
       read.call();
+      if (!misfits.isEmpty()) found.misfits.put(name, new ArrayList<>(misfits));
     } catch (Exception | LinkageError error) {
-      found.put(name, Unreadable.of(error));
+      found.hidden.put(name, Unreadable.of(error));
     }
   }
 }

@@ -57,16 +57,17 @@ public final class Trial {
   }
 
   private boolean losesData(String key, String id, Map<String, byte[]> fields) {
-    Map<String, Unreadable> after = next.unreadableIn(key, fields);
-    if (after.isEmpty()) return false;
-    Map<String, Unreadable> before =
-        old == null ? Collections.emptyMap() : old.unreadableIn(key, fields);
+    Reading after = next.read(key, fields);
+    if (after.hidden.isEmpty() && after.misfits.isEmpty()) return false;
+    Map<String, Unreadable> worse =
+        after.worseThan(old == null ? new Reading() : old.read(key, fields));
     // Some frameworks put the id into the name of an attribute. A jvmRoute follows the dot.
     String secret = id.split("\\.", 2)[0];
-    after.forEach(
-        (name, why) ->
-            (before.containsKey(name) ? alreadyUnreadable : unreadable)
-                .add(name.replace(secret, "(id)"), why));
-    return !before.keySet().containsAll(after.keySet());
+    worse.forEach((name, why) -> unreadable.add(name.replace(secret, "(id)"), why));
+    after.hidden.forEach(
+        (name, why) -> {
+          if (!worse.containsKey(name)) alreadyUnreadable.add(name.replace(secret, "(id)"), why);
+        });
+    return !worse.isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.evolution;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** What the streams of one class loader share. */
 public final class Tolerance {
@@ -11,7 +12,19 @@ public final class Tolerance {
   /** The classes that Java has refused. It had loaded each, so the application bounds them. */
   final Set<String> refused = ConcurrentHashMap.newKeySet();
 
+  /** Hears of the misfits in values that Java reads by itself. If null, nobody looks for them. */
+  final Consumer<Unreadable> onMisfit;
+
   public Tolerance(boolean isOn) {
+    this(isOn, null);
+  }
+
+  private Tolerance(boolean isOn, Consumer<Unreadable> onMisfit) {
     this.isOn = isOn;
+    this.onMisfit = onMisfit;
+  }
+
+  public Tolerance reporting(Consumer<Unreadable> listener) {
+    return new Tolerance(isOn, listener);
   }
 }

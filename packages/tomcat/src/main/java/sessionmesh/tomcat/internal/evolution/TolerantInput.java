@@ -29,6 +29,11 @@ public abstract class TolerantInput extends ObjectInputStream {
 
   private final Set<String> examined = new HashSet<>();
 
+  /** All that was read. It is null, and nothing is tolerated, until Java has refused some class. */
+  private final List<Object> objects;
+
+  private boolean hasTolerated;
+
   private static final class Source extends ByteArrayInputStream {
     Source(byte[] bytes, int offset) {
       super(bytes, offset, bytes.length - offset);
@@ -51,6 +56,24 @@ public abstract class TolerantInput extends ObjectInputStream {
     super(source);
     this.source = source;
     this.tolerance = tolerance;
+    objects = tolerance.refused.isEmpty() && tolerance.onMisfit == null ? null : new ArrayList<>();
+    enableResolveObject(objects != null);
+  }
+
+  @Override
+  protected final Object resolveObject(Object object) {
+    objects.add(object);
+    return object;
+  }
+
+  /** Call it after reading. Throws if the elements show that a change was not harmless. */
+  public final void checkElements() throws InvalidClassException {
+    if (!hasTolerated && tolerance.onMisfit == null) return;
+    for (String reason : Misfits.among(objects)) {
+      if (hasTolerated) throw new ClassChange.Refusal(reason, Unreadable.KEEP_TYPE);
+      tolerance.onMisfit.accept(
+          new Unreadable(reason + ", so code that uses it will throw", Unreadable.KEEP_TYPE));
+    }
   }
 
   /** Returns whether a new stream of the same bytes will get further than this one. */
@@ -68,7 +91,7 @@ public abstract class TolerantInput extends ObjectInputStream {
     int offset = source.position();
     ObjectStreamClass stored = super.readClassDescriptor();
     offsets.put(stored.getName(), offset);
-    if (!tolerance.refused.contains(stored.getName())) return stored;
+    if (objects == null || !tolerance.refused.contains(stored.getName())) return stored;
     examined.add(stored.getName());
     ObjectStreamClass local = ObjectStreamClass.lookup(resolveClass(stored));
     if (local == null) return stored;
@@ -76,7 +99,9 @@ public abstract class TolerantInput extends ObjectInputStream {
     source.seek(offset);
     ClassChange change = readChange(stored, local);
     source.seek(end);
-    return change.descriptorToUse(tolerance.isOn);
+    ObjectStreamClass used = change.descriptorToUse(tolerance.isOn);
+    hasTolerated |= used.getSerialVersionUID() != stored.getSerialVersionUID();
+    return used;
   }
 
   /**

@@ -24,11 +24,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sessionmesh.tomcat.internal.evolution.Tolerance;
 import sessionmesh.tomcat.internal.evolution.TolerantInput;
+import sessionmesh.tomcat.internal.evolution.Unreadable;
 import sessionmesh.tomcat.internal.jvm.Loaders;
 
 /**
@@ -105,6 +107,11 @@ public final class AttributeCodec {
   /** A codec for the principals of an application, or of a single sign-on. */
   public AttributeCodec forPrincipals(String application) {
     return new AttributeCodec(allowed.withPrincipals(), keys, application, loader, tolerance);
+  }
+
+  /** A codec that also tells of elements which do not fit their field, in values that it reads. */
+  public AttributeCodec reporting(String application, Consumer<Unreadable> onMisfit) {
+    return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
   }
 
   /** Whether a value cannot be changed in place, so that only setting it can change it. */
@@ -279,7 +286,9 @@ public final class AttributeCodec {
       while (true) {
         AllowedInput in = new AllowedInput(bytes, isTrusted);
         try {
-          return StreamLimits.readObject(in, bytes.length);
+          Object value = StreamLimits.readObject(in, bytes.length);
+          in.checkElements();
+          return value;
         } catch (InvalidClassException refusal) {
           if (!in.learnFrom(refusal)) throw refusal;
         }

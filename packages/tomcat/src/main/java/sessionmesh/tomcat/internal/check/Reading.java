@@ -1,0 +1,33 @@
+package sessionmesh.tomcat.internal.check;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import sessionmesh.tomcat.internal.evolution.Unreadable;
+
+/** What one release makes of one session, by the name of the attribute. */
+final class Reading {
+  final Map<String, Unreadable> hidden = new HashMap<>();
+
+  /** Values that the application gets although their elements do not fit a generic type. */
+  final Map<String, List<Unreadable>> misfits = new HashMap<>();
+
+  /** Applications can live with a misfit, so only one that `before` lacks counts. */
+  Map<String, Unreadable> worseThan(Reading before) {
+    Map<String, Unreadable> worse = new HashMap<>(hidden);
+    worse.keySet().removeAll(before.hidden.keySet());
+    misfits.forEach(
+        (name, all) -> {
+          for (Unreadable each : all) {
+            if (!before.hasMisfit(name, each)) worse.putIfAbsent(name, each);
+          }
+        });
+    return worse;
+  }
+
+  private boolean hasMisfit(String name, Unreadable misfit) {
+    return misfits.getOrDefault(name, Collections.emptyList()).stream()
+        .anyMatch(each -> each.reason.equals(misfit.reason));
+  }
+}
