@@ -2,13 +2,7 @@ package sessionmesh.tomcat.internal.sidecar;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +39,8 @@ public final class Leases {
     final long number;
     final long previous;
 
-    private final long askedAtNanos = System.nanoTime();
-    private final long askedAtMillis = System.currentTimeMillis();
+    private final long askedAtNanos = clock.nanos();
+    private final long askedAtMillis = clock.wallMillis();
     private volatile long untilNanos = askedAtNanos;
     private final Map<String, String> versionCookies;
 
@@ -70,8 +64,8 @@ public final class Leases {
 
     /** The monotonic clock stands still while a machine is suspended. */
     private boolean isYoungerThan(long ms) {
-      return System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(ms)
-          && Math.abs(System.currentTimeMillis() - askedAtMillis) < ms;
+      return clock.nanos() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(ms)
+          && Math.abs(clock.wallMillis() - askedAtMillis) < ms;
     }
   }
 
@@ -86,16 +80,15 @@ public final class Leases {
     WATCHING
   }
 
-  private final InetSocketAddress address;
-  private final String password;
+  private final Signals signals;
+  private final Clock clock;
   private final UseReports reports;
   private final long[] live = new long[LEASES_MAX];
   private final byte[] received = new byte[4096];
   private final StringBuilder line = new StringBuilder();
   private boolean isEnabled;
-  private SocketChannel channel;
   private State state = State.IDLE;
-  private long dueAtNanos = System.nanoTime();
+  private long dueAtNanos;
   private long lastNumber = ThreadLocalRandom.current().nextInt(1 << 30);
   private long itemsLeft;
   private boolean isFirstItem;
@@ -105,11 +98,12 @@ public final class Leases {
   /** Names the connection to the sidecar; 0 until the sidecar has accepted it. */
   private int port;
 
-  Leases(InetSocketAddress address, String password, boolean isWanted, UseReports reports) {
+  Leases(Signals signals, Clock clock, boolean isEnabled, UseReports reports) {
+    this.signals = signals;
+    this.clock = clock;
+    this.isEnabled = isEnabled;
     this.reports = reports;
-    this.address = address;
-    this.password = password;
-    isEnabled = isWanted && !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    dueAtNanos = clock.nanos();
   }
 
   /** A lease to ask for in place of `previous`, which may be null. Null if none can be had. */
@@ -140,7 +134,7 @@ public final class Leases {
     if (state != State.WATCHING || live[slotOf(lease.number)] != lease.number) return false;
     return granted != null
         && granted.isYoungerThan(trustMs)
-        && System.nanoTime() - lease.untilNanos < 0;
+        && clock.nanos() - lease.untilNanos < 0;
   }
 
   void close() {
@@ -154,11 +148,11 @@ public final class Leases {
   private void poll() {
     if (!isEnabled) return;
     try {
-      if (channel != null && channel.isConnected()) read();
-      if (state == State.IDLE && System.nanoTime() - dueAtNanos >= 0 && connect()) {
-        send("MESH.WATCH", Integer.toString(channel.socket().getLocalPort()), "LONG");
+      read();
+      if (state == State.IDLE && clock.nanos() - dueAtNanos >= 0 && signals.connect()) {
+        signals.send("MESH.WATCH", Integer.toString(signals.port()), "LONG");
         state = State.ASKED;
-        dueAtNanos = System.nanoTime() + REWATCH_NANOS;
+        dueAtNanos = clock.nanos() + REWATCH_NANOS;
       }
     } catch (RespConnection.ErrorReply | NumberFormatException refusal) {
       disconnect(REFUSED_NANOS);
@@ -167,31 +161,9 @@ public final class Leases {
     }
   }
 
-  /** Returns whether the connection is established. */
-  private boolean connect() throws IOException {
-    if (channel != null && channel.isConnected()) return true;
-    if (channel == null) {
-      channel = SocketChannel.open();
-      channel.configureBlocking(false);
-      channel.socket().setTcpNoDelay(true);
-      channel.connect(address);
-    }
-    if (!channel.finishConnect()) return false;
-    if (password != null && !password.isEmpty()) send("AUTH", password);
-    return true;
-  }
-
-  private void send(String... words) throws IOException {
-    List<byte[]> command = new ArrayList<>();
-    for (String word : words) command.add(word.getBytes(StandardCharsets.UTF_8));
-    ByteBuffer bytes = ByteBuffer.wrap(RespConnection.encode(command));
-    channel.write(bytes);
-    if (bytes.hasRemaining()) throw new IOException("the sidecar does not read");
-  }
-
   /** Reads everything that has arrived. */
   private void read() throws IOException {
-    for (int count; (count = channel.read(ByteBuffer.wrap(received))) != 0; ) {
+    for (int count; (count = signals.read(received)) != 0; ) {
       if (count < 0) throw new EOFException();
       for (int at = 0; at < count; at++) {
         if (received[at] == '\n') {
@@ -224,20 +196,15 @@ public final class Leases {
     }
     if (itemsLeft > 0) return;
     state = state == State.ASKED ? State.WATCHING : State.IDLE;
-    port = channel.socket().getLocalPort();
+    port = signals.port();
     reports.start();
   }
 
   private void disconnect(long pauseNanos) {
-    try {
-      if (channel != null) channel.close();
-    } catch (IOException ignored) {
-      // The connection is given up either way.
-    }
-    channel = null;
+    signals.disconnect();
     port = 0;
     state = State.IDLE;
-    dueAtNanos = System.nanoTime() + pauseNanos;
+    dueAtNanos = clock.nanos() + pauseNanos;
     line.setLength(0);
     Arrays.fill(live, 0);
   }

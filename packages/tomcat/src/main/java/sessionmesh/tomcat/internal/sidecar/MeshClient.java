@@ -94,20 +94,20 @@ public final class MeshClient {
   /** How long the key from before is used while the sidecar does not answer. */
   private static final int RETRY_SECONDS = 1;
 
-  private final RespPool pool;
+  private final Commands commands;
   private final String prefix;
   private final Sealer sealer;
   private volatile IdKey idKey = new IdKey(null, 0, 0);
 
-  MeshClient(RespPool pool, String prefix, Sealer sealer) {
+  MeshClient(Commands commands, String prefix, Sealer sealer) {
     this.sealer = sealer;
-    this.pool = pool;
+    this.commands = commands;
     this.prefix = prefix;
   }
 
   /** A client for other keys, on the same connections. */
   public MeshClient under(String otherPrefix) {
-    return new MeshClient(pool, otherPrefix, sealer);
+    return new MeshClient(commands, otherPrefix, sealer);
   }
 
   /** A client for another kind of key of the same application. */
@@ -124,7 +124,7 @@ public final class MeshClient {
   }
 
   public InetSocketAddress address() {
-    return pool.address;
+    return commands.address();
   }
 
   /** The id without the name of the Tomcat that made it. */
@@ -167,8 +167,7 @@ public final class MeshClient {
   }
 
   /** Renews sessions that were used under leases, and extends these. */
-  void report(List<UseReports.Use> uses) {
-    long nowNanos = System.nanoTime();
+  void report(List<UseReports.Use> uses, long nowNanos) {
     List<byte[]> command = new ArrayList<>();
     add(command, "MESH.USED", Integer.toString(uses.get(0).lease.port));
     for (UseReports.Use each : uses) {
@@ -176,7 +175,7 @@ public final class MeshClient {
       add(command, keyOf(each.id), Long.toString(each.lease.number), Long.toString(ageMs));
     }
     try {
-      Object[] durations = understood(() -> array(pool.call(command), uses.size()));
+      Object[] durations = understood(() -> array(commands.call(command), uses.size()));
       for (int at = 0; at < uses.size(); at++) {
         uses.get(at).lease.extend(nowNanos, (Long) durations[at]);
       }
@@ -259,7 +258,7 @@ public final class MeshClient {
     if (!isTouch) add(command, "NOTOUCH");
     if (!version.text.isEmpty()) add(command, "VERSION", version.text);
     addVersionCookies(command, versionCookies);
-    Loaded loaded = understood(() -> new Loaded(leasing(pool::call, command, lease), hasKey));
+    Loaded loaded = understood(() -> new Loaded(leasing(commands::call, command, lease), hasKey));
     if (loaded.fields != null) {
       loaded.fields.replaceAll((field, value) -> sealer.open(keyOf(id), field, value));
     }
@@ -289,7 +288,7 @@ public final class MeshClient {
       add(command, "DEL", Integer.toString(removed.size()));
       for (String each : removed) add(command, each);
     }
-    return understood(() -> new Saved(leasing(pool::write, command, options.lease)));
+    return understood(() -> new Saved(leasing(commands::write, command, options.lease)));
   }
 
   /** The sidecar would close the connection in the middle of a longer value, as in an outage. */
@@ -322,7 +321,7 @@ public final class MeshClient {
   public boolean destroy(String id, boolean isRegenerated) {
     List<byte[]> command = command("MESH.DESTROY", id);
     if (isRegenerated) add(command, "REGENERATED");
-    return understood(() -> (Long) array(pool.call(command), 2)[1] != 0);
+    return understood(() -> (Long) array(commands.call(command), 2)[1] != 0);
   }
 
   /** Sends LOAD or SAVE, and asks for `lease` unless that is null. */
@@ -347,7 +346,7 @@ public final class MeshClient {
   Object call(String... words) {
     List<byte[]> command = new ArrayList<>();
     add(command, words);
-    return pool.call(command);
+    return commands.call(command);
   }
 
   private List<byte[]> command(String name, String id) {

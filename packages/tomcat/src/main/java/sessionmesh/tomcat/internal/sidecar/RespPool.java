@@ -27,12 +27,12 @@ import sessionmesh.tomcat.internal.report.Problem;
  * <p>Throws {@link AttributeException} for a session that is too large, {@link
  * MeshUnavailableException} for all else.
  */
-final class RespPool {
+final class RespPool implements Commands {
   private static final int IDLE_MAX = 64;
   private static final int PAUSE_MS = 25;
   private static final String TOO_LARGE = "TOOLARGE";
 
-  final InetSocketAddress address;
+  private final InetSocketAddress address;
   private final ConcurrentLinkedDeque<RespConnection> idle = new ConcurrentLinkedDeque<>();
   private final AtomicInteger idleCount = new AtomicInteger();
   private final Timeouts timeouts;
@@ -49,18 +49,20 @@ final class RespPool {
     this.timeouts = timeouts;
   }
 
-  /** The reply to a command that does no harm when it is sent twice. */
-  Object call(List<byte[]> command) {
+  @Override
+  public InetSocketAddress address() {
+    return address;
+  }
+
+  @Override
+  public Object call(List<byte[]> command) {
     return call(command, false);
   }
 
-  /**
-   * The same for a write: it says until when its reply is waited for, so that a sidecar that stood
-   * still does not do it afterwards, over what was written since.
-   */
-  Object write(List<byte[]> command) {
+  @Override
+  public Object write(List<byte[]> command) {
     // Two machines' clocks may differ by more than that.
-    return call(command, address.getAddress() != null && address.getAddress().isLoopbackAddress());
+    return call(command, Sidecar.isLocal(address));
   }
 
   private Object call(List<byte[]> command, boolean isTimed) {
@@ -83,7 +85,8 @@ final class RespPool {
   }
 
   /** Closes what is idle; what is in use is closed when it comes back. */
-  void close() {
+  @Override
+  public void close() {
     isClosed = true;
     closeIdle();
   }

@@ -12,8 +12,8 @@ public final class Sidecar implements AutoCloseable {
   public final MeshClient impatient;
 
   public final Leases leases;
-  private final RespPool pool;
-  private final RespPool impatientPool;
+  private final Commands pool;
+  private final Commands impatientPool;
 
   /** `prefix` begins the keys of the application's sessions. Nothing connects until it is used. */
   public Sidecar(
@@ -23,12 +23,35 @@ public final class Sidecar implements AutoCloseable {
       String prefix,
       Sealer sealer,
       boolean isLeasing) {
-    pool = new RespPool(address, password, timeouts);
-    impatientPool =
-        new RespPool(address, password, new Timeouts(timeouts.connectMs, timeouts.replyMs, 0));
+    this(
+        new RespPool(address, password, timeouts),
+        new RespPool(address, password, new Timeouts(timeouts.connectMs, timeouts.replyMs, 0)),
+        new SignalSocket(address, password),
+        new Clock(),
+        prefix,
+        sealer,
+        isLeasing);
+  }
+
+  Sidecar(
+      Commands pool,
+      Commands impatientPool,
+      Signals signals,
+      Clock clock,
+      String prefix,
+      Sealer sealer,
+      boolean isLeasing) {
+    this.pool = pool;
+    this.impatientPool = impatientPool;
     client = new MeshClient(pool, prefix, sealer);
     impatient = new MeshClient(impatientPool, prefix, sealer);
-    leases = new Leases(address, password, isLeasing, new UseReports(impatient));
+    // Over a network, a signal could arrive after the user's next request.
+    boolean hasLeases = isLeasing && isLocal(pool.address());
+    leases = new Leases(signals, clock, hasLeases, new UseReports(impatient, clock));
+  }
+
+  static boolean isLocal(InetSocketAddress address) {
+    return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 
   @Override

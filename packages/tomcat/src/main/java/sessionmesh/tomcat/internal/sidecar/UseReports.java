@@ -25,6 +25,7 @@ final class UseReports {
   private static final int REPORT_SIZE_MAX = 200;
 
   private final MeshClient client;
+  private final Clock clock;
   private final Map<String, Use> unreported = new ConcurrentHashMap<>();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "session-mesh leases");
@@ -33,16 +34,18 @@ final class UseReports {
   static final class Use {
     final String id;
     final Lease lease;
-    final long atNanos = System.nanoTime();
+    final long atNanos;
 
-    Use(String id, Lease lease) {
+    Use(String id, Lease lease, long atNanos) {
       this.id = id;
       this.lease = lease;
+      this.atNanos = atNanos;
     }
   }
 
-  UseReports(MeshClient client) {
+  UseReports(MeshClient client, Clock clock) {
     this.client = client;
+    this.clock = clock;
   }
 
   /** Only the first call starts it. */
@@ -55,7 +58,7 @@ final class UseReports {
   /** Returns false if the use will not be reported, so the request must ask the sidecar. */
   boolean add(String id, Lease lease) {
     if (unreported.size() >= UNREPORTED_MAX) return false;
-    unreported.put(id, new Use(id, lease));
+    unreported.put(id, new Use(id, lease, clock.nanos()));
     return stopping.getCount() > 0;
   }
 
@@ -79,12 +82,12 @@ final class UseReports {
     }
   }
 
-  private void reportAll() {
+  synchronized void reportAll() {
     List<Use> uses = new ArrayList<>(unreported.values());
     try {
       for (int from = 0; from < uses.size(); from += REPORT_SIZE_MAX) {
         List<Use> some = uses.subList(from, Math.min(uses.size(), from + REPORT_SIZE_MAX));
-        client.report(some);
+        client.report(some, clock.nanos());
         for (Use each : some) unreported.remove(each.id, each);
       }
     } catch (MeshUnavailableException error) {

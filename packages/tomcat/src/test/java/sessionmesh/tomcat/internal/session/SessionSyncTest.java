@@ -1,0 +1,273 @@
+package sessionmesh.tomcat.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.realm.GenericPrincipal;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import sessionmesh.tomcat.AttributeException;
+import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.attribute.Moment;
+import sessionmesh.tomcat.internal.login.SignOn;
+import sessionmesh.tomcat.internal.request.Exchange;
+import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
+import sessionmesh.tomcat.internal.sidecar.Change;
+import sessionmesh.tomcat.internal.sidecar.MeshClient;
+import sessionmesh.tomcat.internal.sidecar.Renames;
+
+/** Plays the rows of session-sync.csv, which explains its columns. */
+class SessionSyncTest {
+  private final FakeMesh mesh = new FakeMesh();
+  private final Server other = new Server(mesh, Collections.emptyList());
+  private Server server;
+  private MeshClient client;
+  private MeshSession session;
+  private String cookies = "";
+  private Object result;
+  private RuntimeException failure;
+
+  @AfterEach
+  void close() {
+    server.close();
+    other.close();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvFileSource(resources = "/session-sync.csv", delimiter = '|')
+  void decides(String name, String given, String steps, String asked, String facts)
+      throws ReflectiveOperationException {
+    start(Arrays.asList(given.split(" ")));
+    for (String step : steps.split("; ")) play(step.split(" "));
+
+    if (!"*".equals(asked))
+      assertEquals(asked == null ? "" : asked, String.join("; ", mesh.asked), name);
+    List<String> expected = new ArrayList<>(Arrays.asList(facts.split(" ")));
+    if (!facts.contains("status=")) expected.add("status=200");
+    for (String each : expected) {
+      String fact = each.split("=")[0];
+      assertEquals(each, fact + "=" + fact(fact), name);
+    }
+  }
+
+  private void start(List<String> given) {
+    mesh.hasIdKey = !given.contains("noIdKey");
+    server = new Server(mesh, given);
+    client = server.services.sidecar.client;
+    Life life = Life.shared();
+    if (given.contains("new")) life = Life.created();
+    if (given.contains("standIn")) life = Life.standIn("s1");
+    if (given.contains("foreign")) life = Life.standIn("forged");
+    if (given.contains("placeholder")) life = Life.placeholder("s1");
+    session = server.hold(life, "s1");
+    if (!life.isShared()) return;
+    MeshSession original = other.hold(Life.created(), "s1");
+    original.setAttribute("x", "1");
+    original.save(null, null, Moment.END);
+    if (given.contains("adopted")) mesh.sessions.get("s1").fields.put(Adoption.IDLE_MS, "90000");
+    if (given.contains("signOn")) {
+      mesh.sessions.get("s1").fields.put("s", "on");
+      mesh.sessions.put("t-sso:h:on", new FakeMesh.Stored());
+    }
+    session.refresh(null, client);
+    mesh.asked.clear();
+  }
+
+  private void play(String... words) throws ReflectiveOperationException {
+    String[] rest = Arrays.copyOfRange(words, 1, words.length);
+    try {
+      switch (words[0]) {
+        case "answer":
+          Collections.addAll(mesh.answers, rest);
+          break;
+        case "cookie":
+          cookies = "mesh-token-a=" + words[1];
+          break;
+        case "begin":
+          begin();
+          break;
+        case "flush":
+          server.sendHeaders();
+          break;
+        case "end":
+          end();
+          break;
+        case "click":
+          begin();
+          if (rest.length > 0) play(rest);
+          end();
+          break;
+        case "meanwhile":
+          meanwhile(rest);
+          break;
+        case "elsewhere":
+          elsewhere(rest);
+          break;
+        case "signal":
+          server.script.signalChange();
+          break;
+        default:
+          useSession(words);
+      }
+    } catch (MeshUnavailableException | AttributeException error) {
+      failure = error;
+    }
+  }
+
+  private void useSession(String... words) {
+    switch (words[0]) {
+      case "set":
+        session.setAttribute(words[1], words[2]);
+        break;
+      case "remove":
+        session.removeAttribute(words[1]);
+        break;
+      case "idle":
+        session.setMaxInactiveInterval(Integer.parseInt(words[1]));
+        break;
+      case "user":
+        session.setPrincipal(words.length == 1 ? null : new GenericPrincipal(words[1], null, null));
+        break;
+      case "rename":
+        session.setId(words[1], false);
+        break;
+      case "logOut":
+        result = session.sync.logOut();
+        break;
+      case "watch":
+        result = session.refresh(null, client);
+        break;
+      case "retry":
+        session.save(null, null, Moment.RETRY);
+        break;
+      case "renew":
+        session.sync.renew(client);
+        break;
+      case "amend":
+        session.sync.amend(new Change(), client);
+        break;
+      case "settle":
+        server.held.settle(session, client);
+        break;
+      case "follow":
+        session.sync.follow(words[1]);
+        break;
+      case "link":
+        Renames.record(client, "s1", words[1]);
+        break;
+      case "replaced":
+        session.sync.noteReplaced(client.read(words[1], false).version);
+        break;
+      default:
+        throw new IllegalArgumentException(words[0]);
+    }
+  }
+
+  private void begin() throws ReflectiveOperationException {
+    result = session.refresh(server.beginRequest(cookies), client);
+    if (result == Verdict.FOUND) session.access();
+  }
+
+  private void end() {
+    Exchange exchange = Exchange.current();
+    exchange.save(true);
+    server.sendHeaders();
+    if (exchange.failure() != null) failure = exchange.failure();
+    exchange.stopRunning();
+    Exchange.serve(null);
+    session.endAccess();
+  }
+
+  /** Plays a step on this server, while its request waits. */
+  private void meanwhile(String... words) throws ReflectiveOperationException {
+    if (Exchange.current() != null) Exchange.current().stopRunning();
+    Request waiting = Exchange.serve(null);
+    play(words);
+    server.resume(waiting);
+  }
+
+  /** Plays a click on the other server, whose commands are not written down. */
+  private void elsewhere(String... words) throws ReflectiveOperationException {
+    Server ownServer = server;
+    MeshSession ownSession = session;
+    int count = mesh.asked.size();
+    server = other;
+    session = other.held.get("s1");
+    meanwhile(("click " + String.join(" ", words)).split(" "));
+    server = ownServer;
+    session = ownSession;
+    mesh.asked.subList(count, mesh.asked.size()).clear();
+  }
+
+  private Object fact(String name) {
+    switch (name) {
+      case "status":
+        return failure == null ? 200 : failure instanceof AttributeException ? 500 : 503;
+      case "result":
+        return result;
+      case "stage":
+        return session.life.stage();
+      case "id":
+        return session.getIdInternal();
+      case "name":
+        return session.sync.name();
+      case "newId":
+        return session.sync.findNewId(client);
+      case "leaving":
+        return server.held.leaving().contains(session);
+      case "spoiled":
+        return session.sync.isSpoiled();
+      case "current":
+        return session.sync.has(client.read("s1", false).version);
+      case "x":
+        return session.map.get("x");
+      case "user":
+        return session.getPrincipal() == null ? null : session.getPrincipal().getName();
+      case "signOn":
+        return session.getNote(SignOn.NOTE);
+      case "idle":
+        return session.getMaxInactiveInterval();
+      case "createdAt":
+        return session.getCreationTimeInternal();
+      case "unusedMinutes":
+        return session.getIdleTimeInternal() / 60_000;
+      case "dueIn20s":
+        return session.usage.isDueIn(20_000);
+      case "dueIn60s":
+        return session.usage.isDueIn(60_000);
+      default:
+        return factOutsideOfSession(name);
+    }
+  }
+
+  private Object factOutsideOfSession(String name) {
+    switch (name) {
+      case "storedIdle":
+        return mesh.sessions.get(session.getIdInternal()).idleMs / 1000;
+      case "formerIds":
+        return mesh.sessions.get(session.getIdInternal()).fields.get("f").replace(' ', ',');
+      case "stale":
+        return server.header("Session-Mesh-Stale") != null;
+      case "cookie":
+        return String.valueOf(server.header("Set-Cookie")).replaceAll("^[^=]*=|;.*", "");
+      case "saves":
+        return server.services.outcomes.saves();
+      case "degraded":
+        return server.services.outcomes.degradedSaves();
+      case "outages":
+        return server.services.outcomes.outages();
+      case "lost":
+        return server.services.outcomes.lostChanges();
+      case "replacesLease":
+        return !"0".equals(mesh.after("LEASE", 3));
+      default:
+        if (!name.matches("[A-Z]+")) throw new IllegalArgumentException(name);
+        return mesh.last.contains(name);
+    }
+  }
+}
