@@ -8,6 +8,7 @@ export { unconfirmedMembers } from "./node/control-handler.js";
 export type { Users } from "./sessions/users.js";
 export { renewalSlackMs } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
+export type { TomcatFacts } from "./health/tomcat-facts.js";
 export { servesOnlyHere } from "./command/status.js";
 export { createMeshAfter, type Original } from "./node/create-mesh.js";
 export { mendVariables } from "./settings/env-files.js";

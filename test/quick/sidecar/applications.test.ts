@@ -15,6 +15,7 @@ async function machineOf(door: FrontDoor) {
   whenOver(() => redis.close());
   return {
     origin,
+    redis,
     inspector: door.mesh.inspector,
     /** `instance` is the application's name, and maybe `##` and its release. */
     report: (instance: string, state: string, ...counts: string[]) => {
@@ -44,6 +45,20 @@ test("status claims only what was reported, and fails for an application only if
   expect(await a.status()).toMatch(/^\/shop +b +failed +1\.0 +2 h ago +9\.9$/m);
   await b.report("/shop", "serving");
   expect(await a.status("shop")).toMatch(/^0 No problem found: .* \/shop serves on a and b\./);
+});
+
+test("a Tomcat's facts stay on its machine, and end with its application", async () => {
+  const [a, b] = await twoMachines();
+  const facts = "war /srv/shop.war later 1 connector http://[::1]:80 connector x startMs 70";
+  await a.report("/shop", "serving");
+  await a.redis.call("MESH.FACTS", "/shop", ...facts.split(" "));
+  await a.report("/shop", "serving");
+  expect(a.inspector.applications?.facts()).toMatchObject([
+    { war: "/srv/shop.war", connectors: ["http://[::1]:80"], startMs: 70, checkedAgoMs: undefined },
+  ]);
+  expect(JSON.stringify([a.inspector.report(), await b.inspector.cluster()])).not.toContain("/srv");
+  await a.report("/shop", "gone");
+  expect(a.inspector.applications?.facts()).toEqual([]);
 });
 
 test("applications that fare alike share a sentence", async () => {

@@ -1,5 +1,6 @@
 /** What the applications on this machine have told its sidecar. It is kept in memory only. */
 import { type Millis, plainText } from "@session-mesh/core";
+import type { TomcatFacts } from "./tomcat-facts.js";
 
 /** The states that an application can report. */
 export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", "gone"] as const;
@@ -38,6 +39,7 @@ export interface Application {
 
 interface Entry {
   readonly application: Application;
+  facts: TomcatFacts | undefined;
   /** By `performance.now()`, so that setting the clock ends no application. */
   readonly heardAtMs: Millis;
 }
@@ -65,8 +67,23 @@ export class Applications {
       if (isOver && (isSucceeded || isFull())) this.#entries.delete(other);
     }
     if (isFull()) return false;
-    this.#entries.set(key, { application, heardAtMs: performance.now() });
+    const facts = application.state === "gone" ? undefined : this.#entries.get(key)?.facts;
+    this.#entries.set(key, { application, facts, heardAtMs: performance.now() });
     return true;
+  }
+
+  /** Returns false unless that instance has reported. */
+  hearFacts(instance: string, facts: TomcatFacts): boolean {
+    const entry = this.#entries.get(bounded(instance));
+    if (entry) entry.facts = facts;
+    return entry !== undefined;
+  }
+
+  /** Those of the applications that still report, with their names. */
+  facts(): (TomcatFacts & { name: string })[] {
+    return [...this.#entries.values()]
+      .filter((entry) => silenceOf(entry) < SILENCE_MS)
+      .flatMap(({ application: { name }, facts }) => (facts ? { ...facts, name } : []));
   }
 
   list(): Application[] {

@@ -36,7 +36,7 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
   const [path, query] = (request.url ?? "").split("?");
   switch (`${request.method} ${path}`) {
     case "GET /status":
-      return inspector.report();
+      return { ...inspector.report(), tomcatFacts: inspector.applications?.facts() };
     case "GET /cluster":
       return inspector.cluster();
     case "GET /census":

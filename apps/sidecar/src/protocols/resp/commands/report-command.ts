@@ -2,8 +2,9 @@
  * An application tells its sidecar how it is, for `status`, the metrics and the live page.
  *
  *   MESH.REPORT instance name state forMs release jar [LOCAL|UNREADABLE attribute count]...
+ *   MESH.FACTS instance [name value]...
  */
-import { APPLICATION_STATES, type AttributeCount } from "session-mesh/internal";
+import { APPLICATION_STATES, type AttributeCount, type TomcatFacts } from "session-mesh/internal";
 import { error, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
 import { type Command, command, type CommandContext } from "../command.js";
 import { parseNatural } from "./numbers.js";
@@ -11,6 +12,8 @@ import { parseNatural } from "./numbers.js";
 const FIXED_ARGUMENTS = 7;
 const COUNTS_MAX = 256;
 const TEXT_BYTES_MAX = 400;
+const FACTS_MAX = 64;
+const PATH_BYTES_MAX = 4_096;
 
 function report(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const text = (at: number): string => args[at]?.toString("utf8", 0, TEXT_BYTES_MAX) ?? "";
@@ -40,7 +43,36 @@ function report(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   return isHeard ? OK : error("ERR too many applications; status shows this one as unknown");
 }
 
-export const reportCommand: Command = command("mesh.report", -FIXED_ARGUMENTS, {
-  flags: ["fast"],
-  run: report,
-});
+/** It ignores unknown names, so that a later jar can add some. */
+function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
+  if (args.length % 2 !== 0 || args.length > 2 + 2 * FACTS_MAX) return SYNTAX_ERROR;
+  const words = args.map((each) => each.toString("utf8", 0, PATH_BYTES_MAX));
+  const all = (name: string): string[] =>
+    words.filter((_, at) => at > 2 && at % 2 === 1 && words[at - 1] === name);
+  const text = (name: string): string => all(name)[0] ?? "";
+  const number = (name: string): number | undefined => parseNatural(Buffer.from(text(name)));
+  const told: TomcatFacts = {
+    catalinaBase: text("catalinaBase"),
+    host: text("host"),
+    prefix: text("prefix"),
+    appBase: text("appBase"),
+    xmlBase: text("xmlBase"),
+    autoDeploy: text("autoDeploy") === "true",
+    fileName: text("fileName"),
+    connectors: all("connector").filter((url) => /^https?:/.test(url) && URL.canParse(url)),
+    base: all("base")[0],
+    war: all("war")[0],
+    startMs: number("startMs"),
+    noticeMs: number("noticeMs"),
+    holdMs: number("holdMs"),
+    checkedAgoMs: number("checkedAgoMs"),
+    checkIntervalMs: number("checkIntervalMs"),
+  };
+  const isHeard = keyspace.mesh.inspector.applications?.hearFacts(words[1] ?? "", told);
+  return isHeard ? OK : error("ERR no such instance; send MESH.REPORT first");
+}
+
+export const reportCommands: readonly Command[] = [
+  command("mesh.report", -FIXED_ARGUMENTS, { flags: ["fast"], run: report }),
+  command("mesh.facts", -2, { flags: ["fast"], run: facts }),
+];

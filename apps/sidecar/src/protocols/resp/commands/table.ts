@@ -11,7 +11,7 @@ import { infoCommands } from "./info-command.js";
 import { keyCommands } from "./key-commands.js";
 import { meshCommands, watchCommand } from "./mesh-commands.js";
 import { numberCommands } from "./number-commands.js";
-import { reportCommand } from "./report-command.js";
+import { reportCommands } from "./report-command.js";
 import { scanCommands } from "./scan-commands.js";
 import { scriptCommands } from "./script-commands.js";
 import { setCommands } from "./set-commands.js";
@@ -28,7 +28,7 @@ export const dataCommands: readonly Command[] = [
   ...numberCommands,
   ...scanCommands,
   ...meshCommands,
-  reportCommand,
+  ...reportCommands,
   ...userCommands,
 ];
 

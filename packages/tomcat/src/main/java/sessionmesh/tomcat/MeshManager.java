@@ -83,7 +83,10 @@ public final class MeshManager extends ManagerOptions {
     if (context == null) return;
     LastStart.watch(context);
     Reporter.watch(
-        context, () -> openReports(context), () -> ServerReadiness.of(context).isStopping());
+        context,
+        () -> openReports(context),
+        () -> ServerReadiness.of(context).isStopping(),
+        () -> ServerReadiness.of(context).facts());
     // An application can fail before its Manager starts, and health checks must learn of that.
     if (getEngine() != null && getEngine().getService() != null) ServerReadiness.of(context);
     for (Valve each : context.getPipeline().getValves()) {

@@ -1,6 +1,11 @@
 package sessionmesh.tomcat.internal.drain;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
@@ -21,7 +26,11 @@ final class HealthChecks {
 
   private static final int ASKERS_MAX = 64;
 
+  /** The pace of an asker is the mean of so many checks. */
+  private static final int RECENT_MAX = 7;
+
   private static final class Asker {
+    final Deque<Deadline> recent = new ArrayDeque<>();
     Deadline askedAt = Deadline.in(0);
     long intervalMs;
     int alike;
@@ -35,15 +44,33 @@ final class HealthChecks {
   synchronized void note(String address, boolean isReady, long noticeMs) {
     askedAt = Deadline.in(0);
     if (isReady) readyAt = askedAt;
-    if (hasWarned || noticeMs == 0) return;
     if (askers.size() >= ASKERS_MAX) askers.clear();
     Asker asker = askers.computeIfAbsent(address, key -> new Asker());
     long intervalMs = asker.askedAt.passedMs();
     asker.alike = Math.abs(intervalMs - asker.intervalMs) < intervalMs / 5 ? asker.alike + 1 : 1;
     asker.intervalMs = intervalMs;
     asker.askedAt = askedAt;
+    if (intervalMs > 2 * ASKED_MS) asker.recent.clear();
+    if (asker.recent.size() == RECENT_MAX) asker.recent.remove();
+    asker.recent.add(askedAt);
+    if (hasWarned || noticeMs == 0) return;
     hasWarned = asker.alike >= ALIKE_MIN && intervalMs * FAILURES > noticeMs;
     if (hasWarned) LOG.warn(Problem.SM_TOMCAT_SLOW_CHECKS.message(intervalMs, noticeMs));
+  }
+
+  /** The interval is that of the slowest asker that has asked repeatedly, and still does. */
+  synchronized List<Object> facts() {
+    List<Object> facts = new ArrayList<>();
+    if (!askers.isEmpty()) Collections.addAll(facts, "checkedAgoMs", askedAt.passedMs());
+    long slowestMs = 0;
+    for (Asker each : askers.values()) {
+      if (each.recent.size() < ALIKE_MIN) continue;
+      long silenceMs = each.askedAt.passedMs();
+      long meanMs = (each.recent.element().passedMs() - silenceMs) / (each.recent.size() - 1);
+      if (silenceMs < FAILURES * meanMs) slowestMs = Math.max(slowestMs, meanMs);
+    }
+    if (slowestMs > 0) Collections.addAll(facts, "checkIntervalMs", slowestMs);
+    return facts;
   }
 
   /** When every balancer will have seen that the answer is no longer "ready". */

@@ -37,7 +37,8 @@ final class ReadinessValve implements Valve {
   private void answer(Request request, Response response) throws IOException {
     // Otherwise each check would get a line in the root application's access log.
     request.getMappingData().context = null;
-    String ofTomcat = readiness.answer(request.getRemoteAddr());
+    String ofTomcat =
+        readiness.answer(Applications.isProbe(request) ? null : request.getRemoteAddr());
     String ofApplication = Applications.whyNotServed(request);
     String reason = ofApplication == null ? ofTomcat : ofApplication;
     response.setStatus(reason == null ? 200 : 503);

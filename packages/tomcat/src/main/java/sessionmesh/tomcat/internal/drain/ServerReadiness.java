@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.drain;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.apache.catalina.LifecycleState;
 import org.apache.catalina.Service;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.mapper.MapperListener;
+import sessionmesh.tomcat.internal.release.Applications;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 
@@ -102,7 +104,10 @@ public final class ServerReadiness implements LifecycleListener {
     }
   }
 
-  /** Answers a health check: why requests should go elsewhere, or null if this Tomcat is ready. */
+  /**
+   * Answers a health check: why requests should go elsewhere, or null if this Tomcat is ready.
+   * `asker` is null for a probe of `tomcat deploy`, which is no health check.
+   */
   String answer(String asker) {
     boolean hasSessions =
         applications.values().stream().allMatch(each -> each.hasSessions.getAsBoolean());
@@ -112,12 +117,13 @@ public final class ServerReadiness implements LifecycleListener {
             .filter(Objects::nonNull)
             .findAny()
             .orElse(null);
+    boolean isUnproven = asker != null && engines.stream().anyMatch(Applications::hasUnproven);
     // A stop that begins now must either change this answer, or count from it.
     synchronized (checks) {
       String reason = hasSessions ? unmet : "the sidecar is not ready";
-      if (drain.holding.isReplacing()) reason = "an application is being replaced";
+      if (isUnproven || drain.holding.isReplacing()) reason = "an application is being replaced";
       if (isStopping.get()) reason = "Tomcat is stopping";
-      checks.note(asker, reason == null, longestWaits().noticeMs);
+      if (asker != null) checks.note(asker, reason == null, longestWaits().noticeMs);
       return reason;
     }
   }
@@ -138,6 +144,14 @@ public final class ServerReadiness implements LifecycleListener {
       isStopping.set(false);
       drain.reopen();
     }
+  }
+
+  /** Whether and how often health checks arrive, as names and values of MESH.FACTS. */
+  public List<Object> facts() {
+    List<Object> facts = checks.facts();
+    Waits waits = longestWaits();
+    facts.addAll(Arrays.asList("noticeMs", waits.noticeMs, "holdMs", waits.holdMs));
+    return facts;
   }
 
   public boolean isStopping() {

@@ -5,9 +5,14 @@ import java.net.URLDecoder;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Properties;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.apache.catalina.Container;
 import org.apache.catalina.Context;
+import org.apache.catalina.Host;
 import org.apache.catalina.connector.Request;
+import org.apache.catalina.startup.HostConfig;
 
 /** Answers the part of a health check that names applications, as in `?app=/shop`. */
 public final class Applications {
@@ -16,7 +21,36 @@ public final class Applications {
   /** A state and the mark of a start, by which `tomcat deploy` tells one release from the next. */
   private static final String HEADER = "Session-Mesh-Application";
 
+  /** In a request, the stamp of the WAR that `tomcat deploy` expects. In the answer, findings. */
+  private static final String PROBE = "Session-Mesh-Probe";
+
   private Applications() {}
+
+  /** Whether `tomcat deploy` asks, and not a balancer. A probe changes nothing. */
+  public static boolean isProbe(Request request) {
+    return request.getHeader(PROBE) != null;
+  }
+
+  /** Whether users of this Engine would get a release that `tomcat deploy` has not yet passed. */
+  public static boolean hasUnproven(Container engine) {
+    for (Container host : engine.findChildren()) {
+      Properties orders = ordersOf(host);
+      Context context = (Context) host.findChild(orders.getProperty("context"));
+      if (context == null || "true".equals(orders.get("isNew"))) continue;
+      if (context.equals(newest(host, context.getPath())) && isUnproven(context)) return true;
+    }
+    return false;
+  }
+
+  private static boolean isUnproven(Context context) {
+    Properties orders = ordersOf(context.getParent());
+    return context.getName().equals(orders.get("context"))
+        && !LastStart.statusOf(context).mark.equals(orders.get("before"));
+  }
+
+  private static Properties ordersOf(Container host) {
+    return new DeployFile(((Host) host).getAppBaseFile()).orders();
+  }
 
   /** Null if all applications that the request names are served, or it names none. */
   public static String whyNotServed(Request request) {
@@ -25,27 +59,56 @@ public final class Applications {
     if (query == null) return null;
     for (String each : query.split("&")) {
       if (!each.startsWith(PARAMETER)) continue;
-      Context context = find(request.getHost(), decode(each.substring(PARAMETER.length())));
-      LastStart.Status status = LastStart.statusOf(context);
-      String state = status.state.name().toLowerCase(Locale.ROOT);
-      request.getResponse().setHeader(HEADER, state + " " + status.mark);
-      if (status.state != ApplicationState.SERVING) return "the application " + status.state.phrase;
+      String reason = whyNotServed(request, decode(each.substring(PARAMETER.length())));
+      if (reason != null) return "the application " + reason;
     }
     return null;
   }
 
-  /** `name` is [HOST]/PATH[##VERSION]. Of several versions, it finds the newest that serves. */
-  private static Context find(Container askedHost, String name) {
-    int slash = name.indexOf('/');
-    if (askedHost == null || name.isEmpty()) return null;
-    if (slash < 0) return find(askedHost, "/" + name);
-    String hostName = name.substring(0, slash).toLowerCase(Locale.ROOT);
-    Container host = slash == 0 ? askedHost : askedHost.getParent().findChild(hostName);
+  /** `asked` is [HOST]/PATH[##VERSION]. */
+  private static String whyNotServed(Request request, String asked) {
+    int slash = asked.indexOf('/');
+    Container host = asked.isEmpty() ? null : request.getHost();
+    if (host != null && slash > 0) {
+      host = host.getParent().findChild(asked.substring(0, slash).toLowerCase(Locale.ROOT));
+    }
+    String name = (slash < 0 ? "/" + asked : asked.substring(slash)).replaceFirst("/(?=##|$)", "");
+    boolean isProbe = host != null && isProbe(request);
+    Context context = isProbe ? (Context) host.findChild(name) : newest(host, name);
+    LastStart.Status status = LastStart.statusOf(context);
+    String state = status.state.name().toLowerCase(Locale.ROOT);
+    request.getResponse().setHeader(HEADER, state + " " + status.mark);
+    if (isProbe) {
+      request.getResponse().setHeader(PROBE, findings(host, name, request.getHeader(PROBE)));
+    }
+    if (status.state != ApplicationState.SERVING) return status.state.phrase;
+    return !isProbe && isUnproven(context) ? "is being tested" : null;
+  }
+
+  private static String findings(Container host, String name, String stamp) {
+    StringJoiner words = new StringJoiner(" ").add("known");
+    Context newest = newest(host, name.replaceFirst("##.*", ""));
+    if (newest != null && newest.getState().isAvailable() && newest.getName().compareTo(name) > 0) {
+      words.add("superseded");
+    }
+    Context context = (Context) host.findChild(name);
+    if (context == null) return words.toString();
+    Origin origin = LastStart.originOf(context);
+    if (origin != null) words.add("pausable");
+    if (origin != null && !origin.stamp.equals(stamp)) words.add("other-files");
+    boolean isWatched =
+        Stream.of(host.findLifecycleListeners())
+            .anyMatch(each -> each instanceof HostConfig && ((HostConfig) each).isDeployed(name));
+    if (!isWatched) words.add("unwatched");
+    return words.toString();
+  }
+
+  /** Of several versions, the newest that serves, which gets the new visitors. */
+  private static Context newest(Container host, String name) {
     if (host == null) return null;
-    String path = name.substring(slash).replaceFirst("/(?=##|$)", "");
     return Arrays.stream(host.findChildren())
         .map(Context.class::cast)
-        .filter(each -> path.equals(each.getPath()) || path.equals(each.getName()))
+        .filter(each -> name.equals(each.getPath()) || name.equals(each.getName()))
         .max(
             Comparator.comparing((Context each) -> each.getState().isAvailable())
                 .thenComparing(Context::getWebappVersion))

@@ -1,7 +1,9 @@
 package sessionmesh.tomcat.internal.release;
 
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.apache.catalina.Context;
+import org.apache.catalina.Host;
 import org.apache.catalina.Lifecycle;
 import org.apache.catalina.LifecycleEvent;
 import org.apache.catalina.LifecycleListener;
@@ -13,6 +15,13 @@ import org.apache.catalina.LifecycleListener;
 public final class LastStart implements LifecycleListener {
   private volatile int mark = ThreadLocalRandom.current().nextInt();
   private volatile boolean hasSucceeded;
+  private volatile long beganAtNanos = System.nanoTime();
+
+  /** How long the last successful start took. */
+  volatile long tookMs;
+
+  /** Null until Tomcat has unpacked the WAR. */
+  volatile Origin origin;
 
   /** A state, and the start that led to it. */
   static final class Status {
@@ -58,7 +67,7 @@ public final class LastStart implements LifecycleListener {
     }
   }
 
-  private static LastStart of(Context context) {
+  static LastStart of(Context context) {
     for (LifecycleListener each : context.findLifecycleListeners()) {
       if (each instanceof LastStart) return (LastStart) each;
     }
@@ -67,11 +76,45 @@ public final class LastStart implements LifecycleListener {
 
   @Override
   public void lifecycleEvent(LifecycleEvent event) {
-    if (Lifecycle.BEFORE_START_EVENT.equals(event.getType())) {
-      hasSucceeded = false;
-      mark = ThreadLocalRandom.current().nextInt();
-    } else if (Lifecycle.AFTER_START_EVENT.equals(event.getType())) {
-      hasSucceeded = true;
+    Context context = (Context) event.getLifecycle();
+    switch (event.getType()) {
+      case Lifecycle.BEFORE_START_EVENT:
+        hasSucceeded = false;
+        origin = null;
+        mark = ThreadLocalRandom.current().nextInt();
+        deployFileOf(context).pause(context.getName(), "start");
+        beganAtNanos = System.nanoTime();
+        break;
+      case Lifecycle.CONFIGURE_START_EVENT:
+        origin = Origin.of(context);
+        break;
+      case Lifecycle.AFTER_START_EVENT:
+        tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
+        hasSucceeded = true;
+        break;
+      case Lifecycle.CONFIGURE_STOP_EVENT:
+        onLastWrite(context);
+        break;
+      default:
+        break;
     }
+  }
+
+  /** The application's requests and listeners have ended, and Tomcat has deleted nothing yet. */
+  private void onLastWrite(Context context) {
+    if (origin == null) return;
+    DeployFile deploy = deployFileOf(context);
+    deploy.pause(context.getName(), "stop");
+    deploy.detachLinksIfAbandoned(Integer.toHexString(mark), origin.base);
+  }
+
+  private static DeployFile deployFileOf(Context context) {
+    return new DeployFile(((Host) context.getParent()).getAppBaseFile());
+  }
+
+  /** Null if it is not known. */
+  static Origin originOf(Context context) {
+    LastStart last = of(context);
+    return last == null ? null : last.origin;
   }
 }

@@ -13,32 +13,25 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.zip.CRC32;
 import org.apache.catalina.Context;
-import org.apache.catalina.Host;
 
 /** Names a release from its files, so that one that fails to start has a name too. */
 final class ReleaseName {
   private ReleaseName() {}
 
   /** Empty if nothing names it. */
-  static String of(Context context) {
-    if (!context.getWebappVersion().isEmpty() || context.getDocBase() == null) {
-      return context.getWebappVersion();
-    }
-    File base = new File(context.getDocBase());
-    if (!base.isAbsolute())
-      base = new File(((Host) context.getParent()).getAppBaseFile(), base.getPath());
-    String name = of(base);
+  static String of(Context context, Origin origin) {
+    if (!context.getWebappVersion().isEmpty() || origin == null) return context.getWebappVersion();
+    String name = origin.name;
     // An embedded Tomcat that `java -jar` has started has its application in that jar.
     File program = new File(System.getProperty("java.class.path", ""));
     boolean isEmbedded = program.isFile() && !"bootstrap.jar".equals(program.getName());
     return name.isEmpty() && isEmbedded ? of(program) : name;
   }
 
-  /** `base` is an archive, or a directory that may have been unpacked from the WAR beside it. */
+  /** `base` is an archive or a directory. */
   static String of(File base) {
-    File archive = base.isFile() ? base : new File(base + ".war");
     try {
-      if (archive.isFile()) return ofArchive(archive);
+      if (base.isFile()) return ofArchive(base);
       try (InputStream in = Files.newInputStream(new File(base, JarFile.MANIFEST_NAME).toPath())) {
         return versionIn(new Manifest(in));
       }

@@ -1,11 +1,14 @@
 package sessionmesh.tomcat.internal.release;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.catalina.Context;
 import org.apache.catalina.Engine;
 import org.apache.catalina.Lifecycle;
@@ -40,6 +43,7 @@ public final class Reporter implements LifecycleListener {
   private final Context context;
   private final Opener opener;
   private final BooleanSupplier isDraining;
+  private final Supplier<List<Object>> checks;
 
   // Only the context's start and stop use these, and Tomcat runs one of them at a time.
   private Thread thread;
@@ -47,15 +51,21 @@ public final class Reporter implements LifecycleListener {
 
   private volatile boolean isRemoved;
 
-  private Reporter(Context context, Opener opener, BooleanSupplier isDraining) {
+  private Reporter(
+      Context context, Opener opener, BooleanSupplier isDraining, Supplier<List<Object>> checks) {
+    this.checks = checks;
     this.context = context;
     this.opener = opener;
     this.isDraining = isDraining;
   }
 
-  /** `isDraining`: whether the whole Tomcat is about to stop. */
-  public static void watch(Context context, Opener opener, BooleanSupplier isDraining) {
-    Reporter reporter = new Reporter(context, opener, isDraining);
+  /**
+   * `isDraining`: whether the whole Tomcat is about to stop. `checks`: the facts about its health
+   * checks.
+   */
+  public static void watch(
+      Context context, Opener opener, BooleanSupplier isDraining, Supplier<List<Object>> checks) {
+    Reporter reporter = new Reporter(context, opener, isDraining, checks);
     context.addLifecycleListener(reporter);
     // A framework may set the Manager during the start.
     if (context.getState() == LifecycleState.STARTING_PREP) reporter.begin();
@@ -115,12 +125,18 @@ public final class Reporter implements LifecycleListener {
     // The same after a restart, so that the new process replaces the report of one that crashed.
     String place = context.getCatalinaBase() + " " + context.getLogName();
     String instance = UUID.nameUUIDFromBytes(place.getBytes(StandardCharsets.UTF_8)).toString();
-    String release = isRemoved ? "" : ReleaseName.of(context);
+    Origin origin = isRemoved ? null : Origin.of(context);
+    String release = isRemoved ? "" : ReleaseName.of(context, origin);
     String told = "";
     long sinceNanos = 0;
     long toldAtNanos = 0;
     for (boolean isLast = false; ; isLast = latch.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
       String state = state();
+      Origin loaded = isRemoved ? null : LastStart.originOf(context);
+      if (loaded != null && !loaded.equals(origin)) {
+        origin = loaded;
+        release = ReleaseName.of(context, origin);
+      }
       long nowNanos = System.nanoTime();
       boolean isNew = !state.equals(told);
       if (isNew) sinceNanos = nowNanos;
@@ -129,13 +145,24 @@ public final class Reporter implements LifecycleListener {
         toldAtNanos = nowNanos;
         try {
           client.send(
-              instance, state, TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos), release);
+              instance,
+              state,
+              TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos),
+              release,
+              facts(state));
         } catch (MeshUnavailableException error) {
           LOG.debug("[session-mesh] `status` shows the application as unknown or gone", error);
         }
       }
       if (isLast) return;
     }
+  }
+
+  private List<Object> facts(String state) {
+    if (isRemoved || "gone".equals(state)) return new ArrayList<>();
+    List<Object> facts = Facts.of(context);
+    if (!facts.isEmpty()) facts.addAll(checks.get());
+    return facts;
   }
 
   private String state() {

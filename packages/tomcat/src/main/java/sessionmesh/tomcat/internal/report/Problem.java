@@ -88,6 +88,9 @@ public enum Problem {
   SM_TOMCAT_SLOW_CHECKS(
       "Health checks arrive every {intervalMs} ms, so a load balancer may not notice a stop within {noticeMs} ms.",
       "Set `noticeMs` of the Manager to more than three intervals, or check more often."),
+  SM_TOMCAT_DEPLOY_FILE(
+      "Cannot protect the application's own files during this deploy ({reason}).",
+      "Let Tomcat write to its appBase, or deploy with `--restart`."),
   SM_TOMCAT_INTERNALS(
       "This Tomcat lacks something that a gentle stop needs ({reason}).",
       "Give the proxy health checks, and report your version of Tomcat."),

@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import sessionmesh.tomcat.internal.report.Jar;
 import sessionmesh.tomcat.internal.report.Warnings;
 
-/** Sends MESH.REPORT. It has its own connection, because a failed application has no other. */
+/**
+ * Sends MESH.REPORT and MESH.FACTS. It has its own connection, because a failed application has no
+ * other.
+ */
 public final class ReportClient implements AutoCloseable {
   private static final Timeouts TIMEOUTS = new Timeouts(1_000, 5_000, 0);
 
@@ -25,10 +28,11 @@ public final class ReportClient implements AutoCloseable {
     this.warnings = warnings;
   }
 
-  public void send(String instance, String state, long forMs, String release) {
-    // A sidecar of 0.8 raises an alarm for an unknown command, and a rollback may bring one back.
-    Object known = call(Arrays.asList("COMMAND", "INFO", "mesh.report"));
-    if (Replies.understood(() -> Replies.array(known, 1)[0]) == null) return;
+  public void send(String instance, String state, long forMs, String release, List<Object> facts) {
+    // An older sidecar raises an alarm for an unknown command, and a rollback may bring one back.
+    Object answer = call(Arrays.asList("COMMAND", "INFO", "mesh.report", "mesh.facts"));
+    Object[] known = Replies.understood(() -> Replies.array(answer, 2));
+    if (known[0] == null) return;
     List<Object> words = new ArrayList<>();
     Collections.addAll(
         words, "MESH.REPORT", instance, application, state, forMs, release, Jar.VERSION);
@@ -41,6 +45,10 @@ public final class ReportClient implements AutoCloseable {
         .byName()
         .forEach((name, count) -> Collections.addAll(words, "UNREADABLE", name, count));
     call(words);
+    if (known[1] == null || facts.isEmpty()) return;
+    List<Object> more = new ArrayList<>(Arrays.asList("MESH.FACTS", instance));
+    more.addAll(facts);
+    call(more);
   }
 
   private Object call(List<?> words) {

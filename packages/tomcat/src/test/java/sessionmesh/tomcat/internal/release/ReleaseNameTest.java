@@ -24,7 +24,7 @@ class ReleaseNameTest {
       war.putNextEntry(new ZipEntry(file));
       war.write(text.getBytes(StandardCharsets.UTF_8));
     }
-    return ReleaseName.of(webapps.resolve("shop").toFile());
+    return ReleaseName.of(webapps.resolve("shop.war").toFile());
   }
 
   @Test
@@ -39,6 +39,17 @@ class ReleaseNameTest {
     String first = nameOfWarWith("index.jsp", "one");
     assertNotEquals(first, nameOfWarWith("index.jsp", "two"));
     assertEquals(first, nameOfWarWith("index.jsp", "one"));
+  }
+
+  @Test
+  void namesAFolderAfterTheWarBesideItOnlyIfItHoldsThatRelease() throws IOException {
+    Path folder = Files.createDirectory(webapps.resolve("shop"));
+    Files.write(folder.resolve("index.jsp"), "one".getBytes(StandardCharsets.UTF_8));
+    Path war = webapps.resolve("shop.war");
+    assertEquals(nameOfWarWith("index.jsp", "one"), new Origin(folder.toFile(), war.toFile()).name);
+    nameOfWarWith("index.jsp", "two");
+    assertEquals("", new Origin(folder.toFile(), war.toFile()).name);
+    assertEquals("", new Origin(folder.toFile(), war.toFile()).stamp);
   }
 
   @Test

@@ -1,0 +1,51 @@
+package sessionmesh.tomcat.internal.release;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.catalina.Context;
+import org.apache.catalina.Engine;
+import org.apache.catalina.Host;
+import org.apache.catalina.connector.Connector;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
+import sessionmesh.tomcat.internal.container.Application;
+
+/** What only the running Tomcat knows of an application, as the names and values of MESH.FACTS. */
+final class Facts {
+  private Facts() {}
+
+  static List<Object> of(Context context) {
+    List<Object> facts = new ArrayList<>();
+    Host host = (Host) context.getParent();
+    if (host == null || context.getCatalinaBase() == null) return facts;
+    Collections.addAll(facts, "catalinaBase", context.getCatalinaBase());
+    Collections.addAll(facts, "host", host.getName(), "prefix", Application.nameOf(host));
+    Collections.addAll(facts, "appBase", host.getAppBaseFile(), "autoDeploy", host.getAutoDeploy());
+    Collections.addAll(facts, "xmlBase", host.getConfigBaseFile());
+    Collections.addAll(facts, "fileName", context.getBaseName());
+    LastStart last = LastStart.of(context);
+    Origin origin = last == null ? null : last.origin;
+    if (origin != null) Collections.addAll(facts, "base", origin.base);
+    if (origin != null && origin.war != null) Collections.addAll(facts, "war", origin.war);
+    if (last != null) Collections.addAll(facts, "startMs", last.tookMs);
+    for (Connector each : ((Engine) host.getParent()).getService().findConnectors()) {
+      String url = urlOf(each);
+      if (url != null) Collections.addAll(facts, "connector", url);
+    }
+    return facts;
+  }
+
+  /** Null unless it is bound, and speaks HTTP. */
+  private static String urlOf(Connector connector) {
+    if (!(connector.getProtocolHandler() instanceof AbstractHttp11Protocol)) return null;
+    AbstractHttp11Protocol<?> http = (AbstractHttp11Protocol<?>) connector.getProtocolHandler();
+    int port = http.getLocalPort();
+    if (port <= 0) return null;
+    InetAddress bound = http.getAddress();
+    if (bound == null || bound.isAnyLocalAddress()) bound = InetAddress.getLoopbackAddress();
+    String host = bound.getHostAddress();
+    String scheme = http.isSSLEnabled() ? "https://" : "http://";
+    return scheme + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+}

@@ -1,0 +1,42 @@
+package sessionmesh.tomcat.internal.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeployFileTest {
+  @TempDir Path webapps;
+
+  private DeployFile written(long agoMs, String... lines) throws IOException {
+    Path file = Files.write(webapps.resolve(".session-mesh-deploy"), Arrays.asList(lines));
+    Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() - agoMs));
+    return new DeployFile(webapps.toFile());
+  }
+
+  @Test
+  void ordersEndWhenTheCommandStopsWriting() throws IOException {
+    assertEquals("go", written(0, "stop=wait", "", "stop=go").orders().get("stop"));
+    assertTrue(written(60_000, "context=/shop").orders().isEmpty());
+  }
+
+  @Test
+  void detachesLinksOnlyAtTheStopThatADeadCommandWasWaitingFor() throws IOException {
+    Path shop = Files.createDirectory(webapps.resolve("shop"));
+    Path outside = Files.createDirectories(webapps.resolve("outside/photos"));
+    Path link = Files.createSymbolicLink(shop.resolve("media"), outside.getParent());
+    written(60_000, "before=a", "stop=go").detachLinksIfAbandoned("a", shop.toFile());
+    written(60_000, "before=a", "stop=wait").detachLinksIfAbandoned("b", shop.toFile());
+    assertTrue(Files.exists(link));
+    written(60_000, "before=a", "stop=wait").detachLinksIfAbandoned("a", shop.toFile());
+    assertFalse(Files.exists(link));
+    assertTrue(Files.exists(outside));
+  }
+}
