@@ -18,6 +18,16 @@ import {
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
 
+const WAYS_TO_ANSWER = [
+  "big?",
+  "flush?",
+  "redirect?",
+  "error?",
+  "async?how=complete",
+  "async?how=timeout",
+  "async?how=dispatch",
+];
+
 /** The tests of one cluster. */
 export function failures(cluster: () => Cluster): void {
   const started: Sidecar[] = [];
@@ -212,6 +222,12 @@ export function failures(cluster: () => Cluster): void {
           .toContain("above the limit `sessionBytesMax` of 2000; store less");
         // A request that begins before the failed one has ended shares its attributes, and its error.
         await expect.poll(async () => (await user.get(tomcat, "info")).text).toContain("{x=1}");
+        for (const way of WAYS_TO_ANSWER) {
+          const path = `${way}&name=y&value=${"y".repeat(3_000)}&ms=1`;
+          const page = await new Browser().get(tomcat, path).catch(() => undefined);
+          expect.soft(page?.status, way).toBe(500);
+          expect.soft(page?.text ?? "", way).not.toMatch(/^(completed|time is over|first|0123)/);
+        }
         await tomcat.stop();
       }
       await sidecar.stop();

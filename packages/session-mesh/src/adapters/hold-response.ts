@@ -107,6 +107,7 @@ class ResponseHold {
   #isSubstituted = false;
   #setCookies: readonly string[] = [];
   #answer: SubstituteAnswer | undefined;
+  #allowClose: (() => void) | undefined;
 
   constructor(res: ServerResponse, gates: ResponseGates, heldBytesMax: number) {
     this.#res = res;
@@ -190,6 +191,7 @@ class ResponseHold {
       return;
     }
     showHeadSent(this.#res);
+    this.#allowClose = postponeClose(this.#res);
     this.#wait(verdict.then((decided) => this.#decide(decided)));
   }
 
@@ -221,6 +223,8 @@ class ResponseHold {
   }
 
   #release(): void {
+    this.#allowClose?.();
+    this.#allowClose = undefined;
     unshadow(this.#res);
     showHead(this.#res);
     const calls = this.#held?.take() ?? [];
@@ -289,6 +293,26 @@ class ResponseHold {
   #toBeneath(method: Method, args: readonly unknown[]): unknown {
     return this.#beneath[method].apply(this.#res, args as unknown[]);
   }
+}
+
+/**
+ * Express closes the connection on an error that follows the head. If the head is still held, a proxy
+ * takes the server for dead, and runs the request again. So the close waits for the returned function.
+ */
+function postponeClose(res: ServerResponse): (() => void) | undefined {
+  const { socket } = res;
+  if (!socket || isHttp2(res)) return undefined;
+  const { destroy } = socket;
+  let isOwed = false;
+  socket.destroy = (error) => {
+    if (error || res.destroyed || !socket.writable) return destroy.call(socket, error);
+    isOwed = true;
+    return socket;
+  };
+  return () => {
+    socket.destroy = destroy;
+    if (isOwed) setImmediate(() => socket.destroy());
+  };
 }
 
 /** One call as it was made. */

@@ -7,6 +7,7 @@
  */
 import { type ServerResponse, STATUS_CODES } from "node:http";
 import { RETRY_AFTER } from "../messages/mesh-error.js";
+import { gateResponse } from "./socket-gate.js";
 import { MeshStoreError } from "./store-options.js";
 
 /** The parts of Express' request that are needed. */
@@ -16,95 +17,179 @@ export interface GuardedRequest {
   readonly res?: ServerResponse | undefined;
 }
 
-/** These describe the page that the application meant to send. */
-const PAGE_HEADERS = ["Content-Disposition", "Content-Encoding", "ETag", "Transfer-Encoding"];
+/** These describe the page that the application meant to send, or its connection. */
+const PAGE_HEADERS = [
+  /^content-(?!security)/,
+  /^(location|refresh|set-cookie|x-accel-.*|x-sendfile)$/,
+  /^(.*cache-control|surrogate-control|date|etag|expires|last-modified|retry-after)$/,
+  /^(connection|keep-alive|trailer|transfer-encoding)$/,
+];
 
-/** The status that a response gets because its latest save has failed. */
-const refusals = new WeakMap<ServerResponse, 500 | 503>();
+type Refusal = 500 | 503;
 
-/** The latest save of each response. */
-const saves = new WeakMap<ServerResponse, Promise<void>>();
+const guards = new WeakMap<ServerResponse, ResponseGuard>();
 
-/** Runs `save`, and keeps what the response writes in its socket until the save has ended. */
+/** Runs `save`. The head and the end of the response wait for it, and depend on its outcome. */
 export function guardResponse(
   req: GuardedRequest | undefined,
   save: () => void | Promise<void>,
 ): void | Promise<void> {
   if (!req?.res) return save();
-  // The application may have handled the error by storing less.
-  if (refusals.get(req.res) === 500) refusals.delete(req.res);
-  const refuse = (error: unknown): never => {
+  try {
+    const saving = save();
+    if (saving) guardOf(req)?.follow(saving);
+    else guards.get(req.res)?.note(undefined);
+    return saving;
+  } catch (error) {
     refuseResponse(req, error);
     throw error;
-  };
-  let saving: void | Promise<void>;
-  try {
-    saving = save();
-  } catch (error) {
-    return refuse(error);
   }
-  if (!saving) return;
-  saves.set(req.res, saving);
-  // Under HTTP/2, other requests share the socket.
-  const socket = req.httpVersionMajor === 1 ? req.res.socket : undefined;
-  socket?.cork?.();
-  // By then express-session has usually ended the response, which leaves in one packet.
-  return saving.catch(refuse).finally(() => setImmediate(() => socket?.uncork?.()));
 }
 
 /**
- * Runs `touch` once the response's save has ended. After a `save()` that the application does not
+ * Runs `touch` once the response's saves have ended. After a `save()` that the application does not
  * wait for, express-session ends the response as soon as the session is touched.
  */
 export function afterSave(
   req: GuardedRequest | undefined,
   touch: () => void | Promise<void>,
 ): void | Promise<void> {
-  const saving = req?.res && saves.get(req.res);
-  return saving ? saving.then(touch, touch) : touch();
+  const saving = req?.res && guards.get(req.res)?.saving;
+  return saving ? saving.then(touch) : touch();
 }
 
 /** Answers 503 if the node is full, and otherwise 500 unless the application reports an error. */
 export function refuseResponse(req: GuardedRequest, error: unknown): void {
-  const { res } = req;
-  if (!res || res.writableEnded) return;
-  if (res.headersSent) {
-    if (res.statusCode < 400) res.destroy();
-    return;
-  }
-  refusals.set(res, error instanceof MeshStoreError && error.code === "full" ? 503 : 500);
-  // An application that ends its response from now on has had the error, and may describe it.
-  let isInformed = false;
-  const end = res.end.bind(res) as (...args: unknown[]) => ServerResponse;
-  res.end = (...args: unknown[]) => {
-    isInformed = true;
-    return end(...args);
-  };
-  const writeHead = res.writeHead.bind(res) as (...args: unknown[]) => ServerResponse;
-  res.writeHead = (status: number, ...rest: unknown[]) => {
-    const refusal = refusals.get(res);
-    if (!refusal || (refusal === 500 && status >= 400)) return writeHead(status, ...rest);
-    if (status < 400 && !isInformed) dropPage(res);
-    res.removeHeader("Location");
-    if (refusal === 503) res.setHeader("Retry-After", RETRY_AFTER["Retry-After"]);
-    res.setHeader("Cache-Control", "no-store");
-    // Express closes the connection when the error reaches it after the response.
-    res.setHeader("Connection", "close");
-    // Without a session express-session sets no cookie, so the user keeps the old one.
-    const { session } = req;
-    req.session = undefined;
-    try {
-      return writeHead(refusal, STATUS_CODES[refusal]);
-    } finally {
-      req.session = session;
-    }
-  };
+  guardOf(req)?.note(refusalFor(error));
 }
 
-/** A browser shows a body whatever the status is, and this one would welcome the user. */
-function dropPage(res: ServerResponse): void {
-  for (const name of PAGE_HEADERS) res.removeHeader(name);
-  res.setHeader("Content-Length", 0);
-  // express-session holds Node's own `write` and `end`. They discard a body as they do for HEAD.
-  Object.assign(res, { _hasBody: false });
+function refusalFor(error: unknown): Refusal {
+  return error instanceof MeshStoreError && error.code === "full" ? 503 : 500;
+}
+
+function guardOf(req: GuardedRequest): ResponseGuard | undefined {
+  const { res } = req;
+  if (!res || res.writableEnded) return undefined;
+  if (!guards.has(res)) guards.set(res, new ResponseGuard(req, res));
+  return guards.get(res);
+}
+
+/** The saves of one response. Each includes what the earlier ones failed to store, so the latest decides. */
+class ResponseGuard {
+  /** Resolves when the saves that are running now have ended. */
+  saving: Promise<void> | undefined;
+  readonly #req: GuardedRequest;
+  readonly #res: ServerResponse;
+  readonly #isGated: boolean;
+  #saveCount = 0;
+  /** The number of the latest save that has ended, and the status for its failure. */
+  #decidedBy = 0;
+  #refusal: Refusal | undefined;
+  #hasFailed = false;
+  /** Whether the body describes a failure. It is known once a save has failed and the head is built. */
+  #isErrorPage = false;
+
+  constructor(req: GuardedRequest, res: ServerResponse) {
+    this.#req = req;
+    this.#res = res;
+    this.#isGated = gateResponse(res, {
+      waitFor: (isHead) => this.saving && this.#waitFor(isHead),
+      substitute: () =>
+        this.#refusal && !this.#isErrorPage ? emptyAnswer(res, this.#refusal) : undefined,
+    });
+  }
+
+  follow(save: Promise<void>): void {
+    const number = ++this.#saveCount;
+    const earlier = this.saving;
+    // express-session writes a response in two parts, which then leave in one packet.
+    const isCorked = this.#req.httpVersionMajor === 1 && !this.#res.headersSent;
+    const socket = isCorked ? this.#res.socket : undefined;
+    socket?.cork?.();
+    const end = async (refusal?: Refusal): Promise<void> => {
+      this.note(refusal, number);
+      if (socket) setImmediate(() => socket.uncork?.());
+      if (earlier) await earlier;
+      if (this.saving === saving) this.saving = undefined;
+    };
+    const saving = save.then(
+      () => end(),
+      (error: unknown) => end(refusalFor(error)),
+    );
+    this.saving = saving;
+  }
+
+  /** Records how a save has ended. */
+  note(refusal: Refusal | undefined, number: number = ++this.#saveCount): void {
+    if (number < this.#decidedBy) return;
+    this.#decidedBy = number;
+    this.#refusal = refusal;
+    if (!refusal) return;
+    const res = this.#res;
+    if (!this.#hasFailed) {
+      this.#hasFailed = true;
+      if (res.headersSent) this.#isErrorPage = res.statusCode >= 400;
+      else this.#watchHead();
+    }
+    if (!this.#isGated && res.headersSent && !this.#isErrorPage && !res.writableEnded) {
+      res.flushHeaders();
+      res.destroy();
+    }
+  }
+
+  /** Waits twice at most, because the saves of a stream may overlap for as long as it runs. */
+  async #waitFor(isHead: boolean): Promise<void> {
+    // Node sets `writableEnded` only after it has written the last bytes.
+    await (isHead ? this.saving : Promise.resolve());
+    // The application gets the error first, and may save again.
+    if (this.#refusal) await new Promise((turn) => setImmediate(turn));
+    if (this.#refusal || this.#res.writableEnded) await this.saving;
+  }
+
+  /** Gives the head the status of the refusal, unless the application has saved again by then. */
+  #watchHead(): void {
+    const req = this.#req;
+    const res = this.#res;
+    // An application that ends its response from now on has had the error, and may describe it.
+    let isInformed = false;
+    const end = res.end.bind(res) as (...args: unknown[]) => ServerResponse;
+    res.end = (...args: unknown[]) => {
+      isInformed = true;
+      return end(...args);
+    };
+    const writeHead = res.writeHead.bind(res) as (...args: unknown[]) => ServerResponse;
+    res.writeHead = (status: number, ...rest: unknown[]) => {
+      const refusal = this.#decidedBy === this.#saveCount ? this.#refusal : undefined;
+      this.#isErrorPage = status >= 400;
+      if (!refusal || (refusal === 500 && status >= 400)) return writeHead(status, ...rest);
+      this.#isErrorPage ||= isInformed;
+      res.removeHeader("Location");
+      for (const [name, value] of Object.entries(headersOf(refusal))) res.setHeader(name, value);
+      // Without a session express-session sets no cookie, so the user keeps the old one.
+      const { session } = req;
+      req.session = undefined;
+      try {
+        return writeHead(refusal, STATUS_CODES[refusal]);
+      } finally {
+        req.session = session;
+      }
+    };
+  }
+}
+
+function headersOf(refusal: Refusal): Record<string, string> {
+  // Express closes the connection when the error reaches it after the response.
+  return { ...(refusal === 503 && RETRY_AFTER), "Cache-Control": "no-store", Connection: "close" };
+}
+
+/** A browser shows a body whatever the status is, and the application's would welcome the user. */
+function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
+  // For the access log.
+  res.statusCode = refusal;
+  const kept = Object.entries(res.getHeaders()).filter(([name]) => !PAGE_HEADERS.some((pattern) => pattern.test(name)));
+  const own = { ...headersOf(refusal), Date: new Date().toUTCString(), "Content-Length": 0 };
+  const lines = [...kept, ...Object.entries(own)].flatMap(([name, values]) =>
+    [values].flat().map((value) => `${name}: ${value}\r\n`),
+  );
+  return `HTTP/1.1 ${refusal} ${STATUS_CODES[refusal]}\r\n${lines.join("")}\r\n`;
 }

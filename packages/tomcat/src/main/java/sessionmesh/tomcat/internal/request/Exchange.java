@@ -309,8 +309,7 @@ public final class Exchange implements ActionHook {
   private void open(boolean isClose) {
     boolean hadFailed = failure != null;
     save(isQuiet ? Moment.END : isClose ? Moment.COMPLETE : Moment.FLUSH);
-    // The valve, or Tomcat itself, makes an error of it; that one shall leave.
-    if (failure != null && !hadFailed && !response.isCommitted()) throw failure;
+    if (failure != null && !hadFailed && !response.isCommitted()) interrupt();
     if (failure != null && !hadFailed) LOG.error(Problem.SM_TOMCAT_CHANGE_LOST.message(), failure);
     if (response.getCoyoteResponse().isCommitted()) return;
     if (owesAnswer()) setErrorStatus();
@@ -318,6 +317,20 @@ public final class Exchange implements ActionHook {
     for (String each : cookies.values()) response.getCoyoteResponse().addHeader("Set-Cookie", each);
     cookies.clear();
     if (isStale) response.getCoyoteResponse().setHeader("Session-Mesh-Stale", "1");
+  }
+
+  /** Throws the failure, so that the application's page does not leave. */
+  private void interrupt() {
+    // The valve, or Tomcat itself, makes an error page of it.
+    if (SERVED.get() == request || request.isAsyncStarted()) throw failure;
+    // Tomcat is finishing an asynchronous request, and would close the connection without a byte.
+    answer();
+    response.getCoyoteResponse().setContentLength(0);
+    if (request.getProtocol().startsWith("HTTP/1")) {
+      response.getCoyoteResponse().setHeader("Connection", "close");
+    }
+    next.action(ActionCode.CLIENT_FLUSH, null);
+    throw failure;
   }
 
   /** An id that only this server knows would take the place of one that is good elsewhere. */
