@@ -86,7 +86,10 @@ test("every error has a problem and a remedy of one sentence each", () => {
 
 test("records.errorMessage knows every released id", () => {
   for (const id of read("test/quick/repo/released-errors.txt").match(/\w+/g)!) {
-    expect(() => errorMessage(id as ErrorId, {} as never), `Keep ${id} in retired.ts`).not.toThrow();
+    expect(
+      () => errorMessage(id as ErrorId, {} as never),
+      `Keep ${id} in retired.ts`,
+    ).not.toThrow();
   }
 });
 

@@ -125,7 +125,10 @@ for (const door of ["store", "slow"]) {
 {
   let isSeen = false;
   const address = await serve("slow", "few", async (req, res) => {
-    for (; !isSeen && !res.destroyed; await sleep(1)) (req.session.save(), res.write("."));
+    for (; !isSeen && !res.destroyed; await sleep(1)) {
+      req.session.save();
+      res.write(".");
+    }
     res.end();
   });
   const { text } = await visit(address, () => (isSeen = true));

@@ -25,6 +25,15 @@ import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
+import {
+  clearMark,
+  isWrappedVisitor,
+  MarkedData,
+  markOf,
+  markWrappedData,
+  ReadMark,
+  type WrappedSession,
+} from "./read-marks.js";
 import { ReusableKeys } from "./reusable-keys.js";
 import { afterSave, type GuardedRequest, guardResponse, refuseResponse } from "./response-guard.js";
 import {
@@ -39,7 +48,9 @@ import {
   badIdError,
   destroyedError,
   fullError,
+  handleOfName,
   type MeshStoreOptions,
+  nameInHandle,
   rawIdOf,
   type StoreSettings,
   storeSettings,
@@ -58,6 +69,12 @@ export {
 
 /** How many sessions are scanned before other work gets a turn. */
 const NAMES_A_TURN = 500;
+
+/**
+ * express-openid-connect keeps the id in a visitor's cookie even if its session was destroyed. What
+ * the visitor stores afterwards is another session, under that id with this ending.
+ */
+const SUCCESSOR = "\0";
 
 /** koa-session's last argument to `get`, `set` and `destroy`. */
 interface KoaCall {
@@ -82,12 +99,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
-  #hasWarnedOfJson = false;
+  readonly #warned = new Set<string>();
 
   /** Throws a MeshError when an option is wrong. The store never closes the mesh. */
   constructor(mesh: MeshOrPromise, options: MeshStoreOptions = {}) {
     super();
-    this.#settings = storeSettings(options, (name, type) => this.#warnOfJson(name, type));
+    this.#settings = storeSettings(options, (name, type) =>
+      this.#warnOnce("json", logLine("SM_STORED_AS_JSON", { name, type })),
+    );
     this.#starting = whenStarted(mesh, "MeshStore", (started) => this.#attach(started));
   }
 
@@ -130,13 +149,15 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
    */
   override set(sid: string, session: SessionData): Promise<void>;
   override set(sid: string, session: SessionData, maxAge: number): Promise<void>;
+  override set(sid: string, session: WrappedSession, callback: (error?: unknown) => void): void;
   override set(sid: string, session: SessionData, callback?: (error?: unknown) => void): void;
   override set(
     sid: string,
-    session: SessionData,
+    given: SessionData | WrappedSession,
     last?: Answer<void> | number,
     koa?: KoaCall,
   ): Promise<void> | undefined {
+    const session = given as SessionData;
     const maxAge = typeof last === "number" && last > 0 ? last : null;
     const inMesh = () => this.#set(sid, session, maxAge, koa?.ctx);
     const save = (): void | Promise<void> => {
@@ -183,7 +204,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   /**
    * Ends sessions permanently on every node (P3), and answers when all unsuspected peers have
-   * confirmed.
+   * confirmed. It takes ids, and the handles that `all` gives.
    */
   override destroy(sid: string | readonly string[]): Promise<void>;
   override destroy(sid: string | readonly string[], callback?: (error?: unknown) => void): void;
@@ -200,23 +221,31 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   /**
-   * All live sessions of this store on this node. They come without ids, which the mesh does not
-   * store.
+   * All live sessions of this store on this node. The mesh stores no ids, so each `id` is a handle:
+   * `destroy` accepts it on any node, but it opens no session.
    */
-  override all(): Promise<T[]>;
-  override all(callback: (error: unknown, sessions?: T[]) => void): void;
-  override all(callback?: Answer<T[]>): Promise<T[]> | undefined {
+  override all(): Promise<(T & { id: string })[]>;
+  override all(callback: (error: unknown, sessions?: (T & { id: string })[]) => void): void;
+  override all(callback?: Answer<(T & { id: string })[]>): Promise<T[]> | undefined {
     return this.#answer(async () => {
-      const all: T[] = [];
+      if (this.#migration) this.#warnOnce("all", logLine("SM_STORE_ALL_MIGRATING", {}));
+      const all: (T & { id: string })[] = [];
       await this.#forEach((name) => {
         const found = this.#sessions.peek(name);
-        if (found)
-          all.push(
-            toSessionData(found.value, found.expiresAtMs - this.#mesh.nowMs()) as unknown as T,
-          );
+        if (!found) return;
+        const data = toSessionData(found.value, found.expiresAtMs - this.#mesh.nowMs());
+        all.push({ ...(data as unknown as T), id: handleOfName(name) });
       });
       return all;
     }, callback);
+  }
+
+  /** The `id` under which `all` lists the session `sid`, such as `req.sessionID`. */
+  async handleOf(sid: string): Promise<string> {
+    await this.#starting;
+    const rawId = this.#rawIdOf(sid);
+    if (rawId === undefined) throw badIdError(sid, this.#settings);
+    return handleOfName(this.#sessions.nameOf(rawId));
   }
 
   /**
@@ -231,7 +260,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
       return opened?.status === "found" && !hasLapsed(opened.session.value);
     };
-    return this.#answer(() => this.#seen.all().filter(isAlive), callback);
+    return this.#answer(() => {
+      this.#warnOnce("ids", logLine("SM_STORE_IDS_PARTIAL", {}));
+      return this.#seen.all().filter(isAlive);
+    }, callback);
   }
 
   /** How many live sessions of this store this node holds. */
@@ -319,10 +351,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return created;
   }
 
-  #warnOfJson(name: string, type: string): void {
-    if (this.#hasWarnedOfJson) return;
-    this.#hasWarnedOfJson = true;
-    this.#mesh.warn(logLine("SM_STORED_AS_JSON", { name, type }));
+  #warnOnce(topic: "json" | "all" | "ids" | "destroy", line: string): void {
+    if (this.#warned.has(topic)) return;
+    this.#warned.add(topic);
+    this.#mesh.warn(line);
   }
 
   #answer<R>(
@@ -345,7 +377,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
    * While an app moves to `meshSession` or back, some of its sessions are stored without a prefix.
    */
   #rawIdOf(sid: string): string | undefined {
-    const rawId = rawIdOf(sid, this.#settings);
+    let rawId = rawIdOf(sid, this.#settings);
+    // express-session, which assigns `generate`, gives such a visitor a new id.
+    if (rawId && !this.generate) while (this.#sessions.knows(rawId + SUCCESSOR)) rawId += SUCCESSOR;
     const isShared = this.#settings.prefix === STORE_PREFIX;
     if (rawId === undefined || !isShared || sid.length !== ID_LENGTH) return rawId;
     const sessions = this.#sessions;
@@ -385,6 +419,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       this.#sources.set(ctx, sourceOfCopy(sid, handle));
     }
     toSessionData(handle.value, handle.expiresAtMs - this.#mesh.nowMs(), data);
+    markWrappedData(data);
     this.#seen.add(sid);
     return data as unknown as T;
   }
@@ -399,7 +434,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       return this.#keys.set(sid, data, maxAge);
     }
     const rawId = this.#rawIdOf(sid);
-    if (rawId === undefined) throw badIdError(this.#settings);
+    if (rawId === undefined) throw badIdError(sid, this.#settings);
     this.#seen.add(sid);
     checkCookieLife(this.#mesh, data.cookie?.maxAge ?? (maxAge && maxAge - KOA_GRACE_MS));
     const owner = ctx && !markOf(data) ? ctx : data;
@@ -409,13 +444,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       return this.#note(data, this.#writer.create(sid, data, this.#generated.isAdmitted(sid)));
     }
     const here = this.#sessions.open(rawId);
-    const saved = this.#writer.replace(sid, here, data, maxAge);
+    if (here.status === "destroyed" && !this.generate && isWrappedVisitor(data)) {
+      return this.#set(rawId.slice(this.#settings.prefix.length) + SUCCESSOR, data, maxAge, ctx);
+    }
+    const saved = this.#writer.replace(rawId, here, data, maxAge);
     if (here.status !== "unknown") return settled(saved);
     // The session is stored at once, so that it can be read at once. If the peers turn out to hold
     // a copy, that copy is replaced when it arrives.
     const replaced = this.#sessions
       .refresh(rawId)
-      .then((opened) => settled(this.#writer.replace(sid, opened, data, maxAge)));
+      .then((opened) => settled(this.#writer.replace(rawId, opened, data, maxAge)));
     return Promise.all([saved.acknowledged, replaced]).then(() => undefined);
   }
 
@@ -464,13 +502,21 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return settled(saved);
   }
 
-  async #destroy(sids: readonly string[]): Promise<void> {
+  async #destroy(given: readonly string[]): Promise<void> {
+    const ids = given.filter((id) => typeof id === "string" && id !== "");
+    if (ids.length < given.length) this.#warnOnce("destroy", logLine("SM_STORE_DESTROY_NO_ID", {}));
+    const sids = ids.filter((id) => nameInHandle(id) === undefined);
     const ended = sids.flatMap((sid) => this.#generated.endedWith(sid));
     const endings = ended.map((sid) => {
       this.#seen.delete(sid);
       const rawId = this.#rawIdOf(sid);
       return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
     });
+    for (const name of ids.flatMap((id) => nameInHandle(id) ?? [])) {
+      const found = this.#sessions.peek(name);
+      const isForeign = found && !isOfStore(found.value, this.#settings.prefix);
+      if (!isForeign) endings.push(this.#sessions.destroyNamed(name));
+    }
     // Many apps redirect without waiting for the callback.
     this.#sessions.context.runtime.sendNow();
     const keys = sids.filter((sid) => this.#keys.includes(sid));
@@ -480,6 +526,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   /** Calls `visit` with the name of every live session of this store that this node holds. */
   async #forEach(visit: (name: SessionId) => void): Promise<void> {
+    await this.#mesh.records.catchUp();
     const names = this.#sessions.names();
     for (let from = 0; from < names.length; from += NAMES_A_TURN) {
       if (from > 0) await new Promise((turn) => setImmediate(turn));
@@ -500,70 +547,6 @@ function isGenerated(data: object, sid: string): boolean {
 
 function settled({ acknowledged }: Saved): void | Promise<void> {
   return acknowledged?.then(() => undefined);
-}
-
-const READ_MARK = "\0read";
-
-/** Identifies one read of a session from one store. */
-class ReadMark {
-  readonly #store: object;
-  readonly #sid: string;
-  readonly #handle: SessionHandle;
-
-  constructor(store: object, sid: string, handle: SessionHandle) {
-    this.#store = store;
-    this.#sid = sid;
-    this.#handle = handle;
-  }
-
-  /** The handle of this read, if it belongs to `store` and `sid`. */
-  handleFor(store: object, sid: string): SessionHandle | undefined {
-    return sid === this.#sid ? this.handleOf(store) : undefined;
-  }
-
-  handleOf(store: object): SessionHandle | undefined {
-    return store === this.#store ? this.#handle : undefined;
-  }
-
-  /** Keeps the mark out of JSON, by which libraries tell whether a session has changed. */
-  toJSON(): undefined {
-    return undefined;
-  }
-}
-
-/**
- * What `get` returns. It looks like a plain object, but inherits its mark as an enumerable property.
- * @fastify/session copies it with `for … in`, so its copy carries the mark too.
- */
-class MarkedData {
-  [name: string]: unknown;
-  readonly #mark: ReadMark;
-
-  constructor(mark: ReadMark) {
-    this.#mark = mark;
-  }
-
-  static {
-    Reflect.deleteProperty(this.prototype, "constructor");
-    Object.defineProperty(this.prototype, READ_MARK, {
-      enumerable: true,
-      get(this: object) {
-        return #mark in this ? this.#mark : undefined;
-      },
-      set() {},
-    });
-  }
-}
-
-/** The mark of the read that `session` came from, also if `session` is a copy. */
-function markOf(session: object): ReadMark | undefined {
-  const mark = (session as { [READ_MARK]?: unknown })[READ_MARK];
-  return mark instanceof ReadMark ? mark : undefined;
-}
-
-/** Takes the mark off a copy, whose owner is known by other means. */
-function clearMark(copy: object): void {
-  Reflect.deleteProperty(copy, READ_MARK);
 }
 
 /**

@@ -186,7 +186,9 @@ function headersOf(refusal: Refusal): Record<string, string> {
 function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
   // For the access log.
   res.statusCode = refusal;
-  const kept = Object.entries(res.getHeaders()).filter(([name]) => !PAGE_HEADERS.some((pattern) => pattern.test(name)));
+  const kept = Object.entries(res.getHeaders()).filter(
+    ([name]) => !PAGE_HEADERS.some((pattern) => pattern.test(name)),
+  );
   const own = { ...headersOf(refusal), Date: new Date().toUTCString(), "Content-Length": 0 };
   const lines = [...kept, ...Object.entries(own)].flatMap(([name, values]) =>
     [values].flat().map((value) => `${name}: ${value}\r\n`),

@@ -110,7 +110,8 @@ export class SessionWriter {
     const cookie = cookieFieldsOf(data.cookie) ?? {};
     const lifeMs = lifetimeMs(cookie);
     if (isPast(data.cookie, lifeMs)) return NOTHING;
-    const handle = this.#blank(sid, { isNew: true, isAdmitted });
+    const rawId = rawIdOf(sid, this.#settings) ?? "";
+    const handle = this.#sessions.createUnder(rawId, { isNew: true, isAdmitted });
     handle.value = toStoredValue(
       attributesOf(data, this.#settings.onStoredAsJson),
       cookie,
@@ -122,11 +123,11 @@ export class SessionWriter {
   }
 
   /** Replaces a whole session with `data`. */
-  replace(sid: string, opened: OpenResult, data: SessionData, maxAge: Millis | null): Saved {
+  replace(rawId: string, opened: OpenResult, data: SessionData, maxAge: Millis | null): Saved {
     if (opened.status === "destroyed") throw destroyedError();
     const cookie = cookieFieldsOf(data.cookie);
     const lifeMs = lifetimeMs(cookie) ?? maxAge;
-    const handle = opened.status === "found" ? opened.session : this.#blank(sid);
+    const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     if (isPast(data.cookie, lifeMs)) return end(handle);
     handle.value = toStoredValue(
       attributesOf(data, this.#settings.onStoredAsJson),
@@ -180,10 +181,6 @@ export class SessionWriter {
     });
     if (written.status === "full") throw fullError(written.limit);
     return written;
-  }
-
-  #blank(sid: string, options: { isNew?: boolean; isAdmitted?: boolean } = {}): SessionHandle {
-    return this.#sessions.createUnder(rawIdOf(sid, this.#settings) ?? "", options);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The options of a MeshStore. They are checked once, when the store is created. */
-import type { MergeRules, Millis } from "@session-mesh/core";
+import { isSessionId, type MergeRules, type Millis, type SessionId } from "@session-mesh/core";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import { requireOptions } from "../values/required.js";
 import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
@@ -188,13 +188,28 @@ function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) 
 
 /** The mesh's raw id for `sid`, or undefined if `sid` is invalid. */
 export function rawIdOf(sid: unknown, { prefix }: StoreSettings): string | undefined {
-  if (typeof sid !== "string" || sid === "") return undefined;
+  if (typeof sid !== "string" || sid === "" || nameInHandle(sid)) return undefined;
   const rawId = prefix + sid;
   return rawId.length <= RAW_ID_LENGTH_MAX ? rawId : undefined;
 }
 
+const HANDLE_PREFIX = "mesh-handle.";
+
+/** What `all` gives in place of an id. A session's name is a keyed hash, which no cookie can use. */
+export function handleOfName(name: SessionId): string {
+  return HANDLE_PREFIX + name;
+}
+
+/** Undefined if `id` is no handle. */
+export function nameInHandle(id: unknown): SessionId | undefined {
+  if (typeof id !== "string" || !id.startsWith(HANDLE_PREFIX)) return undefined;
+  const name = id.slice(HANDLE_PREFIX.length);
+  return isSessionId(name) ? name : undefined;
+}
+
 /** The error of `set` for an invalid id. */
-export function badIdError({ prefix }: StoreSettings): MeshStoreError {
+export function badIdError(sid: unknown, { prefix }: StoreSettings): MeshStoreError {
+  if (nameInHandle(sid)) return new MeshStoreError("id", errorText("SM_STORE_HANDLE", {}));
   const length = RAW_ID_LENGTH_MAX - prefix.length;
   return new MeshStoreError("id", errorText("SM_STORE_ID", { length }));
 }

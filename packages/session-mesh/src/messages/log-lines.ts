@@ -233,6 +233,18 @@ export const LOG_LINES = {
     problem: "meshFromEnv got other options than those with which its node already runs.",
     remedy: "Pass them to the first call, and restart the process.",
   },
+  SM_STORE_IDS_PARTIAL: {
+    problem: "`store.ids()` lists only the sessions that this process has served.",
+    remedy: "To log a user out, use `mesh.sessions.revoke`, or `all()` and `destroy(session.id)`.",
+  },
+  SM_STORE_DESTROY_NO_ID: {
+    problem: "`store.destroy()` got no id, and ended no session.",
+    remedy: "Pass `req.sessionID` or an `id` from `all()`, or use `mesh.sessions.revoke`.",
+  },
+  SM_STORE_ALL_MIGRATING: {
+    problem: "During a migration, `store.all()` lacks the sessions that only the old store has.",
+    remedy: "To log a user out, also pass the ids from the old store's `all()` to `destroy`.",
+  },
   SM_STORED_AS_JSON: {
     problem: 'Attribute "{name}" holds a value of type {type}, which is stored as in JSON.',
     remedy: "If you need its content, store a plain object or an array.",

@@ -6,6 +6,7 @@ import { meshError } from "../messages/mesh-error.js";
 import { mendVariables } from "../settings/env-files.js";
 import { optionsFrom } from "../settings/environment.js";
 import type { MeshOptions } from "../settings/options.js";
+import { requireWith } from "../storage/find-package.js";
 import { createMesh } from "./create-mesh.js";
 import type { Mesh } from "./mesh.js";
 import { appOf, isWorker } from "./worker-port.js";
@@ -51,7 +52,7 @@ async function start(defaults: MeshOptions): Promise<Mesh> {
 
 /** A bundler must not see this import, or it would fail in every app that lacks `lmdb`. */
 function storageIn(dataDir: string): MeshOptions["storage"] {
-  const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
+  const load = requireWith("session-mesh/lmdb");
   try {
     load.resolve("lmdb");
   } catch {

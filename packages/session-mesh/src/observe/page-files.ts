@@ -37,6 +37,8 @@ const HEADERS = {
 
 /** The directory of the page that came with this package, or that was built in this clone. */
 export function packagedPage(): string | undefined {
+  // A bundle in CommonJS has no URL.
+  if (!import.meta.url) return undefined;
   const here = dirname(fileURLToPath(import.meta.url));
   const places = [join(here, "../visualizer"), join(here, "../../../../apps/visualizer/dist")];
   return places.find((place) => existsSync(join(place, INDEX)));

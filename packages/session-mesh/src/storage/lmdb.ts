@@ -9,7 +9,6 @@
 import { spawn } from "node:child_process";
 import { constants, existsSync, readFileSync, statSync } from "node:fs";
 import { access, mkdir, realpath, stat } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { dirname, join, resolve as absolute } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
@@ -17,6 +16,7 @@ import { type Database, open, type RootDatabase } from "lmdb";
 import { logLine } from "../messages/log-lines.js";
 import { meshError, MeshError } from "../messages/mesh-error.js";
 import { lockDirectory } from "./directory-lock.js";
+import { requireWith } from "./find-package.js";
 import { JOURNAL_NAME } from "./journal-file.js";
 import {
   type Answer,
@@ -66,7 +66,7 @@ const LMDB_VERSION_MIN = [3, 5, 9];
 let hasWarned = false;
 
 function warnOfOldLmdb(): void {
-  const lmdbPath = createRequire(import.meta.url).resolve("lmdb");
+  const lmdbPath = requireWith("lmdb").resolve("lmdb");
   const version = versionOf(lmdbPath);
   if (hasWarned || version === undefined || !isBelow(version, LMDB_VERSION_MIN)) return;
   hasWarned = true;
@@ -194,7 +194,7 @@ async function openWhole(
 }
 
 function canBeRead(path: StorePath): Promise<boolean> {
-  const lmdbPath = createRequire(import.meta.url).resolve("lmdb");
+  const lmdbPath = requireWith("lmdb").resolve("lmdb");
   const reader = spawn(process.execPath, ["-e", readerProgram(lmdbPath, path)], {
     stdio: "ignore",
   });
@@ -353,7 +353,7 @@ class Writer {
   }
 
   #start(): Worker {
-    const lmdbPath = createRequire(import.meta.url).resolve("lmdb");
+    const lmdbPath = requireWith("lmdb").resolve("lmdb");
     const worker = new Worker(writerProgram(lmdbPath), { eval: true, workerData: this.#file });
     worker.on("message", ({ problem }: Answer) => {
       const asked = this.#asked.shift();

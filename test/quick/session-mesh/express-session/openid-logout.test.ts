@@ -1,5 +1,6 @@
-/** The back-channel logout of express-openid-connect, over MeshStore on two nodes. */
+/** express-openid-connect over MeshStore on two nodes. */
 import { generateKeyPairSync, sign } from "node:crypto";
+import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import express from "express";
@@ -73,4 +74,60 @@ test("the provider logs a user out on every node, after each login", async () =>
     expect(logout.status).toBe(204);
     expect(await browser.json(`${a}/`)).toBeNull();
   }
+});
+
+/** Each page stores its query in the session, and shows the session. */
+async function startShop() {
+  const { issuer } = await startProvider();
+  const cluster = await startCluster({ nodes: 2 });
+  const events = new EventEmitter();
+  const options = { issuerBaseURL: issuer, baseURL: "http://shop.test", clientID: "shop" };
+  const serve = cluster.nodes.map((mesh) => {
+    const session = { store: new MeshStore(mesh) };
+    const app = express().use(auth({ ...options, secret: SECRET, session, authRequired: false }));
+    app.use(async (req, res) => {
+      if (req.path === "/slow") await new Promise((go) => events.emit("read", go));
+      if (req.path === "/out") Reflect.set(req, "appSession", undefined);
+      res.json(Object.assign(Reflect.get(req, "appSession") ?? {}, req.query));
+    });
+    return cluster.serve(app);
+  });
+  const [a, b] = await Promise.all(serve);
+  const browser = new Browser();
+  /** The status of a request on one node, during which `path` is served on the other. */
+  const overlap = async (path: string): Promise<number> => {
+    const slow = browser.get(`${a}/slow`);
+    const [go] = await once(events, "read");
+    await browser.get(`${b}${path}`);
+    go();
+    return (await slow).status;
+  };
+  await browser.get(`${a}/?refresh_token=used`);
+  return { a, b, browser, overlap };
+}
+
+test("a request that only reads does not restore a used token", async () => {
+  const { a, browser, overlap } = await startShop();
+  await overlap("/?refresh_token=new");
+  expect(await browser.json(`${a}/`)).toEqual({ refresh_token: "new" });
+});
+
+test("P3: a request that runs at a logout succeeds, and its cookie begins an empty session", async () => {
+  const { a, b, browser, overlap } = await startShop();
+  for (const name of ["language", "theme"]) {
+    expect(await overlap("/out")).toBe(200);
+    expect((await browser.get(`${a}/?id_token=late`)).status).toBe(500);
+    expect(await browser.json(`${a}/?${name}=1`)).toEqual({ [name]: "1" });
+    expect(await browser.json(`${b}/`)).toEqual({ [name]: "1" });
+  }
+});
+
+test("data that was not read under an id replaces its session", async () => {
+  const store = new MeshStore((await startCluster({ nodes: 1 })).nodes[0]);
+  const set = (sid: string, data: object) => store.set(sid, { header: {}, data } as never);
+  const get = async (sid: string) => Reflect.get((await store.get(sid))!, "data");
+  await Promise.all([set("one", { a: 1 }), set("two", { b: 1 })]);
+  await set("two", await get("one"));
+  await set("one", { c: 1 });
+  expect([await get("one"), await get("two")]).toEqual([{ c: 1 }, { a: 1 }]);
 });

@@ -116,7 +116,7 @@ test.each(LIBRARIES)("%s: a logout wins over a request under way", async (_, ser
   const headers = { cookie };
   const finish = await underWay(() => [fetch(`${origins[1]}/set/late`, { headers })]);
   await browser.get(`${origins[0]}/out`);
-  await finish();
+  expect(await finish()).toMatchObject([{ status: 200 }]);
   const after = await (await fetch(`${origins[1]}/get`, { headers })).json();
   expect(after).not.toMatchObject({ user: 1 });
   expect(after).not.toMatchObject({ late: 1 });

@@ -82,6 +82,10 @@ export const REQUEST_ERRORS = {
     problem: "The store in `migration` failed ({reason}).",
     remedy: "Keep it running until the migration is over.",
   },
+  SM_STORE_HANDLE: {
+    problem: "An `id` from `store.all()` is a handle, which only `destroy` accepts.",
+    remedy: "Change a session in a request of its user, or destroy it.",
+  },
   SM_STORE_ID_DESTROYED: {
     problem: "The session was not saved: its id was destroyed before.",
     remedy: "Give each new session a new id; `genid` must never return an id twice.",
