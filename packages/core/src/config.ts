@@ -261,6 +261,8 @@ export interface ReplicaConfig {
   readonly joinGraceMs?: Millis | undefined;
   /** No member can know this node's address from an earlier run: its port was chosen just now. */
   readonly isAddressNew?: boolean | undefined;
+  /** DNS lists the address of every member, as a headless Service does in Kubernetes. */
+  readonly areMembersListed?: boolean | undefined;
   /** The storage was copied from another machine: the members in it are not this node's. */
   readonly isStorageCopy?: boolean | undefined;
   /** This node may be a clone, and joins only if its original does not run. */

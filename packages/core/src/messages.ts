@@ -515,6 +515,8 @@ export interface StateItem {
   readonly hlcMax: Hlc;
   /** The document as a Yjs update in format 2. */
   readonly update: Uint8Array;
+  /** The only authors whose revisions a member of the sender may lack. Default: all. */
+  readonly spreading?: readonly WriterId[];
 }
 
 /** The news that a session was destroyed. */

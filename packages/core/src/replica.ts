@@ -201,7 +201,13 @@ export class Replica {
     const pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
     this.#backups = new Backups(context, sessions, this.#pusher, diskQueue);
     const freshness = new Freshness(context, membership, sessions, pulls);
-    this.#sharing = new Sharing(context, membership, this.#pusher);
+    this.#sharing = new Sharing(
+      context,
+      membership,
+      this.#pusher,
+      this.#audits,
+      sessions.table.arrivals,
+    );
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
     this.#drain = new Drain(context, membership, sessions, this.#audits, retention, this.#pusher);
     this.#deciders = new Deciders(context, {
@@ -610,6 +616,7 @@ export class Replica {
     this.#missed.tick();
     this.#filling.review();
     this.#drain.review();
+    this.#sharing.tick(this.#filling.filledForMs > 0);
     this.#deciders.tick();
     this.#follower.tick();
     this.#pusher.tick();

@@ -250,7 +250,14 @@ export function itemToWire(item: Item): Wire {
       return withoutTail([item.session, code, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs]);
     }
     case "state":
-      return [item.session, code, envelopeToWire(item.envelope), item.hlcMax, item.update];
+      return withoutTail([
+        item.session,
+        code,
+        envelopeToWire(item.envelope),
+        item.hlcMax,
+        item.update,
+        item.spreading ?? null,
+      ]);
     case "delta": {
       const commit = item.commit ? commitToWire(item.commit) : null;
       return [item.session, code, envelopeToWire(item.fields), commit];
@@ -729,13 +736,10 @@ function readableItem(id: SessionId, w: readonly unknown[]): ReadableItem | unde
     }
     case ITEM_CODES.state: {
       const envelope = readWholeEnvelope(w[2]);
-      return {
-        kind: "state",
-        session: id,
-        envelope,
-        hlcMax: readHlc(w[3]),
-        update: readBytes(w[4]),
-      };
+      const [hlcMax, update, spreading] = [readHlc(w[3]), readBytes(w[4]), w[5]];
+      return Array.isArray(spreading) && spreading.every(isWriterId)
+        ? { kind: "state", session: id, envelope, hlcMax, update, spreading }
+        : { kind: "state", session: id, envelope, hlcMax, update };
     }
     case ITEM_CODES.delta: {
       const commit = w[3] === null ? undefined : readCommit(w[3]);

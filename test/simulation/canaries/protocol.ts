@@ -273,8 +273,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/reads/reads.ts`,
-        find: "if (lacking.length === 0) continue;",
-        replace: "if (lacking.length === 0 || author !== own) continue;",
+        find: "if (lacking?.length === 0) continue;",
+        replace: "if (lacking?.length === 0 || author !== own) continue;",
       },
     ],
   },

@@ -1,8 +1,12 @@
 /**
  * Dials seeds until a member answers there, and members without a link that works. Attempts back off.
+ *
+ * An address that DNS no longer lists is *unlisted*. It may now belong to another installation with
+ * the same keys and node names, so it is dialled only for the very process that was known there.
  */
+import { setNewest } from "../config.js";
 import type { Context } from "../context.js";
-import type { Millis, NodeId } from "../ids.js";
+import type { Millis, NodeId, WriterId } from "../ids.js";
 import type { Roster } from "./roster.js";
 
 const FIRST_DELAY_MS = 100;
@@ -38,6 +42,8 @@ interface Attempt {
   isEmpty: boolean;
   /** The last attempt got no answer at all, or none before the next one was due. */
   isSilent: boolean;
+  /** The process that was sought at this unlisted address when a stranger answered. */
+  displaced: WriterId | undefined;
   isDialing: boolean;
   /** When the dials began that have neither opened nor failed, the oldest first. */
   readonly begunAtMs: Millis[];
@@ -48,6 +54,8 @@ interface Attempt {
 export class Dialer {
   readonly #context: Context;
   readonly #attempts = new Map<string, Attempt>();
+  /** The latest `membersMax` addresses that have stopped being seeds. */
+  readonly #dropped = new Map<string, true>();
 
   constructor(context: Context) {
     this.#context = context;
@@ -83,15 +91,25 @@ export class Dialer {
     return this.#attempts.get(address)?.isSilent === true;
   }
 
-  /**
-   * Replaces the seeds, and returns the removed ones. Members at those addresses are still dialled.
-   */
+  isSeed(address: string): boolean {
+    return this.#attempts.get(address)?.isSeed === true;
+  }
+
+  isUnlisted(address: string): boolean {
+    const { seeds, areMembersListed } = this.#context.config;
+    if (areMembersListed !== true && !this.#dropped.has(address)) return false;
+    // A configured name gives way to its addresses, but still means the same machine.
+    return !this.isSeed(address) && !seeds.includes(address);
+  }
+
+  /** Replaces the seeds, and returns the removed ones. */
   setSeeds(seeds: readonly string[]): string[] {
     const removed: string[] = [];
     for (const [address, attempt] of this.#attempts) {
       if (!attempt.isSeed || seeds.includes(address)) continue;
       attempt.isSeed = false;
       removed.push(address);
+      setNewest(this.#dropped, address, true, this.#context.limits.membersMax);
     }
     for (const seed of seeds) {
       const attempt = this.#attempts.get(seed);
@@ -114,6 +132,13 @@ export class Dialer {
         continue;
       }
       if (attempt.node !== undefined && isReached(attempt.node)) continue;
+      if (this.isUnlisted(address)) {
+        const sought = roster.processAt(address);
+        const isOver = sought === undefined || sought === attempt.displaced;
+        if (isOver) this.failed(address, "empty");
+        // One dial at a time, since a stranger reports a caller that comes again.
+        if (isOver || attempt.isDialing) continue;
+      }
       this.#dialWhenDue(address, attempt, roster);
     }
   }
@@ -167,6 +192,12 @@ export class Dialer {
     attempt.nextAtMs = this.#context.elapsedMs();
   }
 
+  /** Another process than the sought one answered at an unlisted address. */
+  answeredByStranger(address: string, roster: Roster): void {
+    const attempt = this.#attempts.get(address);
+    if (attempt) attempt.displaced = roster.processAt(address);
+  }
+
   /** This node itself answered there. */
   answeredBySelf(address: string): void {
     const attempt = this.#attempts.get(address);
@@ -204,6 +235,7 @@ function newAttempt(isSeed: boolean): Attempt {
     isOwn: false,
     isEmpty: false,
     isSilent: false,
+    displaced: undefined,
     isDialing: false,
     begunAtMs: [],
     delayMs: FIRST_DELAY_MS,

@@ -32,6 +32,69 @@ describe("the dialer", () => {
     expect(dialled(node, 30_000)).toEqual(["c", "d"]);
   });
 
+  describe.each([false, true])("at an unlisted address (never listed: %s)", (areMembersListed) => {
+    function afterLoss(hasLeft = false): TestNode {
+      const node = new TestNode("a", { areMembersListed }).meet("b");
+      if (!areMembersListed) node.replica.setSeeds(["b:1"]);
+      node.replica.setSeeds([]);
+      expect(node.closed).toEqual([]);
+      if (hasLeft) node.hear("b", { type: "leave" });
+      node.lose("b");
+      return node;
+    }
+
+    test("greets the process that was there, once it has named itself", () => {
+      const node = afterLoss();
+      expect(dialled(node, 30_000)).toEqual(["b:1"]);
+      node.open("b", "b:1");
+      expect(node.take("b", "hello")).toEqual([]);
+      node.hello("b");
+      expect(node.take("b", "hello")).toHaveLength(1);
+      expect(node.eventsOf("link-opened")).toHaveLength(2);
+    });
+
+    test("tells a namesake nothing, and dials again only when DNS lists it", () => {
+      const node = afterLoss();
+      dialled(node, 1_000);
+      const link = node.open("b", "b:1");
+      node.hello("b", { member: factOf("b", { writer: factOf("x").writer }) });
+      expect([node.closed, node.sent]).toEqual([[link], []]);
+      node.lose("b");
+      expect(dialled(node, 30_000)).toEqual([]);
+      node.replica.setSeeds(["b:1"]);
+      expect(dialled(node, 1_000)).toEqual(["b:1"]);
+    });
+
+    test("gives up at a node with another secret, and reports nothing", () => {
+      const node = afterLoss();
+      dialled(node, 1_000);
+      node.replica.dialFailed("b:1", { code: "proof", detail: "", byPeer: true });
+      expect([dialled(node, 30_000), node.eventsOf("peer-refused")]).toEqual([[], []]);
+    });
+
+    test("does not dial a member that has left", () => {
+      expect(dialled(afterLoss(true), 30_000)).toEqual([]);
+    });
+  });
+
+  test("dials a leaver under a configured name that has given way to its addresses", () => {
+    const node = new TestNode("a", { seeds: ["b:1"] }).meet("b");
+    node.replica.setSeeds([]);
+    node.hear("b", { type: "leave" });
+    node.lose("b");
+    dialled(node, 1_000);
+    expect(dialled(node, 2_000)).toEqual(["b:1"]);
+  });
+
+  test("misses no member at a leaver's address that DNS has cached", () => {
+    const node = new TestNode("a", { areMembersListed: true });
+    node.replica.setSeeds(["b:1", "c:1"]);
+    node.meet("b");
+    expect(node.replica.isAnyoneMissing).toBe(true);
+    node.hear("b", { type: "members", members: [factOf("c", { state: "left" })] });
+    expect(node.replica.isAnyoneMissing).toBe(false);
+  });
+
   test("keeps its back-off when the same seeds are set again", () => {
     const node = new TestNode("a", { seeds: ["b"] });
     dialled(node, 60_000);

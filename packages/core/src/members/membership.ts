@@ -94,6 +94,9 @@ export interface Greeted {
   readonly formerWriter: WriterId | undefined;
 }
 
+/** What the other machines contribute to this node's hello. */
+type Greeting = Pick<HelloMessage, "hlc" | "upgrade"> & { readonly filledForMs: Millis };
+
 interface Link {
   readonly id: LinkId;
   /** The address that this node dialled; undefined if it accepted the link. */
@@ -104,6 +107,8 @@ interface Link {
   readonly roundTripsMs: Millis[];
   /** The `filledForMs` that this node sent in its hello. */
   readonly filledForMs: Millis;
+  /** At an unlisted address, this node's hello waits: a stranger would take it for a member's. */
+  withheld: Greeting | undefined;
   /** The hello of the other end, accepted or not. */
   hello: HelloMessage | undefined;
   /** Set once the hello is accepted. */
@@ -416,15 +421,12 @@ export class Membership {
       this.#refusals.delete(address);
     } else {
       this.#dialer.failed(address);
-      this.#addRefusal({ address, ...failure });
+      if (this.#dialer.isUnlisted(address)) this.#dialer.answeredByStranger(address, this.roster);
+      else this.#addRefusal({ address, ...failure });
     }
   }
 
-  linkOpened(
-    id: LinkId,
-    dialled: string | undefined,
-    { hlc, filledForMs, upgrade }: Pick<HelloMessage, "hlc" | "upgrade"> & { filledForMs: Millis },
-  ): void {
+  linkOpened(id: LinkId, dialled: string | undefined, greeting: Greeting): void {
     if (dialled !== undefined) {
       this.#dialer.opened(dialled);
       const dial = this.#dialer.ended(dialled);
@@ -433,15 +435,16 @@ export class Membership {
         return this.#context.closeLink(id, "a second link between the same two nodes");
       }
     }
-    const { config, limits } = this.#context;
-    const { heartbeatIntervalMs: intervalMs, suspectFloorMs: floorMs } = limits;
+    const isUnlisted = dialled !== undefined && this.#dialer.isUnlisted(dialled);
+    const { heartbeatIntervalMs: intervalMs, suspectFloorMs: floorMs } = this.#context.limits;
     this.#links.set(id, {
       id,
       dialled,
       silence: new SilenceMeter(this.#context.elapsedMs(), { intervalMs, floorMs }),
       openedAtMs: this.#context.elapsedMs(),
       roundTripsMs: [],
-      filledForMs,
+      filledForMs: greeting.filledForMs,
+      withheld: isUnlisted ? greeting : undefined,
       hello: undefined,
       peer: undefined,
       received: undefined,
@@ -449,6 +452,11 @@ export class Membership {
       isOverdue: false,
       isRefused: false,
     });
+    if (!isUnlisted) this.#greet(id, greeting);
+  }
+
+  #greet(id: LinkId, { hlc, filledForMs, upgrade }: Greeting): void {
+    const { config } = this.#context;
     this.#context.send(id, {
       type: "hello",
       protocolMin: PROTOCOL_MIN,
@@ -496,6 +504,7 @@ export class Membership {
   onHello(id: LinkId, hello: HelloMessage, admits: () => boolean): Greeted | undefined {
     const link = this.#links.get(id);
     if (!link || link.peer !== undefined) return undefined;
+    if (!this.#greetIfSought(link, hello.member)) return undefined;
     link.hello = hello;
     const { roster } = this;
     const { node, writer, address } = hello.member;
@@ -535,6 +544,19 @@ export class Membership {
     const formerWriter = this.#linkedWriters.get(node);
     this.#linkedWriters.set(node, writer);
     return { peer: node, writer, formerWriter };
+  }
+
+  /** Sends a withheld hello. If a stranger has answered, it closes the link and returns false. */
+  #greetIfSought(link: Link, { node, writer }: MemberFact): boolean {
+    if (!link.withheld || link.dialled === undefined) return true;
+    if (this.roster.get(node)?.fact.writer !== writer) {
+      this.#dialer.answeredByStranger(link.dialled, this.roster);
+      this.#context.closeLink(link.id, "another process has this address now");
+      return false;
+    }
+    this.#greet(link.id, link.withheld);
+    link.withheld = undefined;
+    return true;
   }
 
   /** Returns the member that said hello, or closes the link. */
@@ -645,9 +667,17 @@ export class Membership {
     } else if (isDoubt && known && this.roster.isTrusted(fact.node) && supersedes(fact, known)) {
       // This node reaches the suspected member, so it passes the suspicion on for it to refute.
       this.send(fact.node, { type: "members", members: [fact] });
+    } else if (!known && fact.state === "left" && this.#isCachedByDns(fact.address)) {
+      // Otherwise its address would pass for a silent member's, and reads for uncertain.
+      this.roster.addLeaver(fact);
     } else {
       this.roster.hear(fact);
     }
+  }
+
+  #isCachedByDns(address: string): boolean {
+    const isListed = this.#context.config.areMembersListed === true && this.#dialer.isSeed(address);
+    return isListed && !this.roster.hasAddress(address);
   }
 
   onHeartbeat(from: NodeId, heartbeat: HeartbeatMessage): void {

@@ -175,6 +175,12 @@ export class Roster {
     return this.#byAddress.has(address);
   }
 
+  /** The process that may still run at an address. */
+  processAt(address: string): WriterId | undefined {
+    const facts = Array.from(this.#byAddress.get(address) ?? [], ({ fact }) => fact);
+    return (facts.findLast(isExpected) ?? facts.findLast(({ state }) => state === "gone"))?.writer;
+  }
+
   /**
    * The addresses to dial. A member that left for a deploy may know no other node on its return. A
    * gone member that peers report alive may have given up on this node too (P8).
@@ -248,6 +254,11 @@ export class Roster {
         continue;
       this.#add({ ...fact, incarnation: 0, state: "down", draining: false }, "remembered");
     }
+  }
+
+  /** Adds a member that left before this node met it. */
+  addLeaver(fact: MemberFact): void {
+    if (fact.incarnation <= LEAP_MAX) this.#add(fact, "heard from a peer");
   }
 
   /** Hearsay about another node. */

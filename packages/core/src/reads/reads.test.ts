@@ -397,12 +397,53 @@ describe("P5: a version cookie", () => {
 
   test("names the revisions of an ended process while members may be away since then", () => {
     const node = trio({ goneAfterMs: 10_000 });
-    arrive(node, 1);
     node.pass(SETTLED_MS * 2);
+    arrive(node, 1);
     node.meet("b", { member: factOf("b", { writer: writerOf("B") }) });
     expect(unshared(node).revisions).toEqual([B, 1]);
     node.pass(10_000 + SETTLED_MS + 1);
     expect(unshared(node.meet("c")).revisions).toEqual([]);
+  });
+
+  test.each([
+    ["omits them for a newcomer once all members have had them", false, []],
+    ["keeps them while a member is cut off", true, [B, 1]],
+  ])("of an ended process's revisions %s", (_name, isCut, named) => {
+    const node = trio();
+    arrive(node, 1);
+    node.hear("b", { type: "leave" });
+    node.lose("b");
+    if (isCut) node.lose("c");
+    node.pass(SETTLED_MS * 2);
+    expect(unshared(node.meet("d")).revisions).toEqual(named);
+    node.hear("d", { type: "pull", request: 1, session: S });
+    const copy = node.take("d", "pulled")[0]?.item;
+    expect(copy?.kind === "state" && copy.spreading).toEqual(isCut ? undefined : []);
+  });
+
+  test.each([
+    ["omits what a peer calls shared while the node joins", 0, { spreading: [] }, []],
+    ["names it if the node was filled before", 20_000, { spreading: [] }, [7, 1]],
+    ["names it if the peer does not say", 0, {}, [7, 1]],
+  ])("%s", (_name, ageMs, word, named) => {
+    const node = new TestNode("a", { seeds: ["b:1"] }).meet("b");
+    if (ageMs > 0) node.pass(ageMs);
+    const author = new TableNode(7);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [{ ...author.table.toItem(S)!, ...word }] });
+    expect(unshared(node).revisions).toEqual(named);
+  });
+
+  test("omits what a new node got from ended processes after one more audit", () => {
+    const node = trio();
+    const author = new TableNode(7);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [author.table.toItem(S)!] });
+    node.pass(500);
+    expect(unshared(node).revisions).toEqual([7, 1]);
+    while (node.answerAudit("b") || node.answerAudit("c"));
+    node.pass(250);
+    expect(unshared(node).revisions).toEqual([]);
   });
 
   test("names the revisions of a linked process whose name another process has taken", () => {

@@ -19,7 +19,9 @@ import type { PullBatches } from "./pull-batches.js";
 import type { Retention } from "../replication/repair/retention.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/replication.js";
-import { isRemembered } from "../members/roster.js";
+import type { Audits } from "../replication/repair/audits.js";
+import type { Arrivals } from "../session/arrivals.js";
+import { isExpected, isRemembered } from "../members/roster.js";
 import { type Lifetime, lifetimeAt } from "../session/expiry.js";
 import { authorIn, processOf } from "../session/lives.js";
 import type { Session } from "../session/session.js";
@@ -733,6 +735,8 @@ const AUDITS_TO_SETTLE = 6;
  * A member has what it wrote itself and what it has acknowledged. This node cannot see what other
  * writers pushed to it, so their revisions count as shared once the member has been linked for
  * several audits since they arrived here.
+ *
+ * Once all members have had the revisions of an ended process, they stay shared, whoever joins.
  */
 export class Sharing {
   readonly #context: Context;
@@ -744,8 +748,21 @@ export class Sharing {
   readonly #startedAtMs: Millis;
   /** Includes the time for which a link can be dead without being closed. */
   readonly #settlingMs: Millis;
+  readonly #audits: Audits;
+  readonly #arrivals: Arrivals;
+  #filledAtMs: Millis | undefined;
+  /** All members have had what this node held before this time. */
+  #settledMs: Millis = Number.NEGATIVE_INFINITY;
 
-  constructor(context: Context, membership: Membership, pusher: Pusher) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    pusher: Pusher,
+    audits: Audits,
+    arrivals: Arrivals,
+  ) {
+    this.#audits = audits;
+    this.#arrivals = arrivals;
     this.#context = context;
     this.#membership = membership;
     this.#pusher = pusher;
@@ -760,17 +777,52 @@ export class Sharing {
     const writer = authorIn(session, own);
     const seq = session.pushedSeq;
     const members = this.#membership.expected();
-    if (!members) return { revisions, writer, seq, isCut: true };
     const unshared: number[] = [];
-    let isCut = false;
+    let isCut = !members;
     for (let i = 0; i < revisions.length; i += 2) {
       const author = revisions[i] as WriterId;
-      const lacking = this.#membersLacking(session, author, members);
-      if (lacking.length === 0) continue;
+      if (author !== writer && !this.#arrivals.isSpreading(author) && this.#hasEnded(author))
+        continue;
+      const lacking = members && this.#membersLacking(session, author, members);
+      if (lacking?.length === 0) continue;
       unshared.push(author, revisions[i + 1] as number);
-      isCut ||= !lacking.every((member) => this.#membership.roster.isTrusted(member));
+      isCut ||= !lacking?.every((member) => this.#membership.roster.isTrusted(member));
     }
     return { revisions: unshared, writer, seq, isCut };
+  }
+
+  tick(isFilled: boolean): void {
+    if (!isFilled) return;
+    this.#arrivals.isJoining = false;
+    this.#filledAtMs ??= this.#context.elapsedMs() + 1;
+    const members = this.#membership.expected();
+    if (!members) return;
+    const settledMs = Math.min(
+      this.#context.elapsedMs(),
+      ...members.map((member) => this.#deliveredUntilMs(member)),
+    );
+    this.#settledMs = Math.max(this.#settledMs, settledMs);
+    // The time of an audit can be a mark, which is a fraction ahead of the clock.
+    this.#arrivals.settle(Math.floor(settledMs));
+    // In quick rollouts, no node lives long enough for the periodic audits to settle what it got.
+    if (this.#settledMs >= this.#filledAtMs || this.#context.elapsedMs() < this.#filledAtMs) return;
+    if (!this.#arrivals.authors.some((author) => this.#hasEnded(author))) return;
+    for (const { fact } of this.#membership.roster.trusted()) {
+      this.#audits.require(fact.node, this.#filledAtMs, "ours");
+    }
+  }
+
+  #deliveredUntilMs(member: NodeId): Millis {
+    const provedMs = this.#audits.inStep.deliveredUntilMs(member);
+    const longAgoMs = Math.floor(this.#context.elapsedMs() - this.#settlingMs);
+    return this.#hasAudited(member, longAgoMs) ? Math.max(provedMs, longAgoMs) : provedMs;
+  }
+
+  #hasEnded(author: WriterId): boolean {
+    for (const { fact } of this.#membership.roster.members()) {
+      if (fact.writer === author && isExpected(fact)) return false;
+    }
+    return author !== this.#context.config.writer;
   }
 
   peerUp(peer: NodeId): void {

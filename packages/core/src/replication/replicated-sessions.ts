@@ -244,7 +244,8 @@ export class ReplicatedSessions {
   // To peers
 
   wholeItem(session: SessionId): WholeItem | undefined {
-    return this.table.toItem(session) ?? this.unreadable.of(session)[0];
+    const item = this.table.toItem(session) ?? this.unreadable.of(session)[0];
+    return item?.kind === "state" ? this.table.arrivals.annotate(item) : item;
   }
 
   /**

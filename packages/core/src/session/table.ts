@@ -14,6 +14,7 @@
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
 import { setNewest } from "../config.js";
+import { Arrivals } from "./arrivals.js";
 import type { Context } from "../context.js";
 import { assert } from "../errors.js";
 import {
@@ -145,6 +146,7 @@ export interface Inspection {
 export class SessionTable {
   readonly digester: SessionDigester;
   readonly tombstones: Tombstones = new Tombstones();
+  readonly arrivals: Arrivals;
   readonly #context: Context;
   readonly #diskQueue: DiskQueue;
   readonly #sums = new PartitionSums();
@@ -173,6 +175,7 @@ export class SessionTable {
   #sweep: { partitionsLeft: number; keptCount: number } | undefined;
 
   constructor(context: Context, diskQueue: DiskQueue) {
+    this.arrivals = new Arrivals(context);
     this.#context = context;
     this.#diskQueue = diskQueue;
     this.digester = new SessionDigester(context.config.digestKey);
@@ -248,6 +251,7 @@ export class SessionTable {
   commit(session: Session, change: LocalChange): DeltaItem {
     if (isInHotList(session) || change.operations.length > 0) this.use(session);
     const item = session.write(change);
+    this.arrivals.add(item.commit.author);
     this.#changed(session, item);
     const event = {
       type: "session-committed",
@@ -271,6 +275,7 @@ export class SessionTable {
   /** Moves a writer's commits to a new writer id. Returns the copy to push. */
   renameAuthor(session: Session, from: WriterId, to: WriterId): StateItem {
     this.use(session).renameAuthor(from, to);
+    this.arrivals.add(to);
     const copy = session.toState();
     this.#changed(session);
     return copy;
@@ -336,7 +341,10 @@ export class SessionTable {
     if (result.verdict !== "applied") return result;
 
     session.advance(envelope);
-    if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
+    if (isNewCommit) {
+      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      this.arrivals.add(commit.author);
+    }
     // Packing a new session later lets it be acknowledged sooner. In a burst, it is packed at once.
     const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;
     this.#changed(session, known && { commit: isNewCommit ? commit : undefined }, expectsMore);
@@ -367,6 +375,7 @@ export class SessionTable {
     }
     if (!known || envelope.revisions !== session.revisions) {
       session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      this.arrivals.addCopy(item, session.revisions);
     }
     session.advance(envelope);
     this.#changed(session);

@@ -13,6 +13,9 @@ const REDIAL_MS: Millis = 15_000;
  */
 const LASTING_MS: Millis = 10_000;
 
+/** The nodes of another installation each call once, if one of them had this address before. */
+const INSISTING_MS: Millis = 2_000;
+
 /** Unauthenticated clients could cause any number of distinct events. */
 const SYMPTOMS_MAX = 64;
 
@@ -78,9 +81,10 @@ export class Symptoms {
    * known node.
    */
   refusals(known: readonly Refusal[]): Refusal[] {
-    const recent = this.#ongoing().flatMap(({ event }) =>
-      event.type === "peer-refused" ? event : [],
-    );
+    const recent = this.#ongoing().flatMap(({ event, firstAtMs, lastAtMs }) => {
+      if (event.type !== "peer-refused") return [];
+      return isCaller(event) && lastAtMs - firstAtMs < INSISTING_MS ? [] : event;
+    });
     const ofNodes = known.filter(({ address }) => recent.some((each) => each.address === address));
     const callers = recent.filter(isCaller);
     for (const caller of callers) {

@@ -193,6 +193,11 @@ export class Mesh {
     return this.#failure === undefined;
   }
 
+  /** @internal For `drainOnSignal`. */
+  get hasStorage(): boolean {
+    return this.#parts.options.storage !== undefined;
+  }
+
   /** @deprecated It is always true. */
   get isUpgraded(): boolean {
     return true;
@@ -209,7 +214,12 @@ export class Mesh {
     const listening = await this.#stored.openBefore(() => this.#links.listen());
     this.#address = options.advertise ?? listening;
     const seeds = config.seeds.filter((seed) => seed !== this.#address);
-    const found = { seeds, address: this.#address, hasJournal: this.#stored.hasJournal };
+    const found = {
+      seeds,
+      address: this.#address,
+      hasJournal: this.#stored.hasJournal,
+      areMembersListed: this.#parts.discovery.listsMembers(this.#address),
+    };
     this.#replica = new Replica({ ...config, ...found }, this.#runtime);
     this.#runtime.attach(this.#replica);
     this.users?.attach(this.#replica);

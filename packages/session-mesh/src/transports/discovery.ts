@@ -7,7 +7,7 @@
  * What cannot be looked up stays what it was: DNS being down costs a node none of its peers. A
  * name that has never been found is itself the seed, to be dialled as it is.
  */
-import { isIPv4, isIPv6 } from "node:net";
+import { isIP, isIPv4, isIPv6 } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";
 import { dnsNameOf, hostOf, withHost } from "../values/addresses.js";
@@ -79,6 +79,12 @@ export class Discovery {
   /** Whether this node listens only on IPv4, while its address for others is IPv6. */
   get lacksIpv6(): boolean {
     return this.#lacksIpv6;
+  }
+
+  /** Whether DNS should list the addresses of all members, if they are like this node's. */
+  listsMembers(ownAddress: string): boolean {
+    const { namingSelf = [] } = this.#settings;
+    return namingSelf.length > 0 && /^wss?:/.test(ownAddress) && isIP(hostOf(ownAddress)) !== 0;
   }
 
   /** The name by which an address was found. */

@@ -46,6 +46,11 @@ export class InStep {
     return provedMs !== undefined && provedMs >= sinceMs;
   }
 
+  /** The peer has all that this node had before this time. */
+  deliveredUntilMs(peer: NodeId): Millis {
+    return this.#sinceMs.get(peer)?.ours ?? Number.NEGATIVE_INFINITY;
+  }
+
   /** Whether this node has all that a peer has now, except for pushes that are on their way. */
   hasCompared(peer: NodeId): boolean {
     const { stallMs, clock, roster } = this.#membership;
