@@ -12,3 +12,4 @@ export type { TomcatFacts } from "./health/tomcat-facts.js";
 export { servesOnlyHere } from "./command/status.js";
 export { createMeshAfter, type Original } from "./node/create-mesh.js";
 export { mendVariables } from "./settings/env-files.js";
+export { booleanOf, variableOf, Variables } from "./settings/variables.js";

@@ -41,7 +41,7 @@ export { type Machine, parseMachines } from "./health/machines.js";
 export { RecentMap } from "./sessions/recent-map.js";
 export { type SessionRecords, shownSince } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
-export { bare } from "./settings/environment.js";
+export { bare } from "./settings/variables.js";
 export { limitProblem, optionProblem } from "./settings/options.js";
 export { candidatesOf } from "./values/own-address.js";
 export { quantityOf, withoutUnit } from "./values/units.js";

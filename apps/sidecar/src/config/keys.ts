@@ -2,7 +2,7 @@
  * Lists the keys of the configuration by walking the schema. Each has a name in the file, a flag
  * and a variable.
  */
-import { withoutUnit } from "session-mesh/internal";
+import { booleanOf, variableOf, withoutUnit } from "session-mesh/internal";
 import { z } from "zod";
 import { KEPT_AS_WRITTEN } from "./kept-values.js";
 import { configSchema, type KeyNotes } from "./schema.js";
@@ -24,12 +24,15 @@ export interface ConfigKey {
   fromText(text: string): unknown;
   /** Normalizes a value from any source: its blanks, its letter case and its unit. */
   meant(value: unknown): unknown;
+  /** Whether this empty variable counts as set: it is valid, as an empty list is, or must be refused. */
+  heedsEmpty(text: string): boolean;
 }
 
-const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
-  ...["true", "yes", "on", "1"].map((word) => [word, true] as const),
-  ...["false", "no", "off", "0"].map((word) => [word, false] as const),
-]);
+/**
+ * An empty variable for one of these is likelier a failed substitution than a wish for the default,
+ * with which the node would run unprotected, in another cluster, or without its sessions.
+ */
+const NEVER_EMPTY = /File$|^(cluster|runAs|storage\..*|listen\.tls\..*)$/;
 
 /** Every key, in the order of the schema. */
 export const CONFIG_KEYS: readonly ConfigKey[] = walk(configSchema, []);
@@ -44,16 +47,21 @@ function walk(schema: z.core.$ZodType, path: readonly string[]): ConfigKey[] {
   const { description = "", isSecret = false } = noted ?? {};
   const name = path.join(".");
   const isKept = isSecret || KEPT_AS_WRITTEN.includes(name);
+  const fromText = (text: string): unknown => valueOf(isKept ? text : bare(text), inner, isSecret);
+  const meant = (value: unknown): unknown =>
+    isKept ? value : meantBy(withoutUnit(name, value), inner);
   return [
     {
       name,
       path,
-      variable: `SESSION_MESH_${path.map(upperSnake).join("_")}`,
+      variable: variableOf(name),
       description,
       isSecret,
       defaultValue,
-      fromText: (text) => valueOf(isKept ? text : bare(text), inner, isSecret),
-      meant: (value) => (isKept ? value : meantBy(withoutUnit(name, value), inner)),
+      fromText,
+      meant,
+      heedsEmpty: (text) =>
+        isSecret || NEVER_EMPTY.test(name) || z.safeParse(schema, meant(fromText(text))).success,
     },
   ];
 }
@@ -69,10 +77,6 @@ function unwrap(schema: z.core.$ZodType): { inner: z.core.$ZodType; defaultValue
       inner = inner.unwrap();
     } else return { inner, defaultValue };
   }
-}
-
-function upperSnake(name: string): string {
-  return name.replace(/([a-z0-9])([A-Z])/g, "$1_$2").toUpperCase();
 }
 
 /**
@@ -102,7 +106,7 @@ function meantBy(value: unknown, schema: z.core.$ZodType): unknown {
   if (typeof value !== "string") return value;
   const word = value.trim().toLowerCase();
   if (schema instanceof z.ZodString) return value.trim();
-  if (schema instanceof z.ZodBoolean) return BOOLEANS.get(word) ?? value;
+  if (schema instanceof z.ZodBoolean) return booleanOf(word) ?? value;
   // Templates put numbers in quotes.
   if (/^\d+$/.test(word)) return Number(word);
   return schema instanceof z.ZodEnum || schema instanceof z.ZodUnion ? word : value;

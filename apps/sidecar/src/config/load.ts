@@ -4,7 +4,7 @@
  * All problems are reported at once. Each names its key, where the key was set, and the remedy.
  */
 import type { z } from "zod";
-import { errorMessage, logLine, quantityOf } from "session-mesh/internal";
+import { errorMessage, logLine, quantityOf, Variables } from "session-mesh/internal";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 import { readConfigFile, type Tree } from "./config-file.js";
@@ -34,14 +34,15 @@ const WITH_UNIT = { duration: 'a duration such as "30s"', size: 'a size such as 
 
 /** Reads and checks everything. Throws a ConfigError; nothing was opened. */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
-  const environment = withoutServiceLinks(sources.environment);
-  const warnings = unknownVariables(environment);
+  const variables = new Variables(sources.environment);
+  const texts = settingsIn(variables);
+  const warnings = variables.unread().map((name) => logLine("SM_UNKNOWN_VARIABLE", { name }));
   const warn = (line: string): void => void warnings.push(line);
   const tree = sources.file === undefined ? {} : readConfigFile(sources.file, warn);
   const origins = new Map<string, string>();
   for (const { name, path, variable, fromText, meant } of CONFIG_KEYS) {
     for (const [origin, text] of [
-      [variable, environment[variable]],
+      [variable, texts.get(name)],
       [`--${name}`, sources.flags[name]],
     ] as const) {
       if (text === undefined) continue;
@@ -59,23 +60,19 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     const describe = (issue: z.core.$ZodIssue): string[] => describeIssue(issue, origins, sources);
     throw new ConfigError([...new Set(parsed.error.issues.flatMap(describe))]);
   }
-  const config = reviewKeptValues(
-    readSecrets(parsed.data, environment["SESSION_MESH_SECRET"], warn),
-    warn,
-  );
+  const config = reviewKeptValues(readSecrets(parsed.data, texts.get("secret"), warn), warn);
   checkPlacement(config);
   return { config, warnings };
 }
 
-/**
- * Kubernetes describes each Service to every pod in variables. One named `session-mesh-admin` would
- * set SESSION_MESH_ADMIN_PORT to `tcp://10.96.0.7:9464`.
- */
-function withoutServiceLinks(all: ConfigSources["environment"]): ConfigSources["environment"] {
-  const isLink = ([name, value = ""]: [string, string | undefined]): boolean =>
-    /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP|SCTP)(_|$)/.test(name) ||
-    (name.endsWith("_PORT") && /^(tcp|udp|sctp):\/\//.test(value));
-  return Object.fromEntries(Object.entries(all).filter((variable) => !isLink(variable)));
+/** The texts of the keys that variables set, as they were written. */
+export function settingsIn(variables: Variables): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const { name, heedsEmpty } of CONFIG_KEYS) {
+    const text = variables.written(name);
+    if (text !== undefined && (variables.text(name) || heedsEmpty(text))) texts.set(name, text);
+  }
+  return texts;
 }
 
 function setAt(tree: Tree, path: readonly string[], value: unknown): void {
@@ -127,13 +124,4 @@ function describeUnknown(path: readonly string[], { file }: ConfigSources): stri
   const where = file === undefined ? "" : ` (${file})`;
   const valid = [...new Set(known)].join(", ");
   return errorMessage("SM_CONFIG_UNKNOWN_KEY", { key: path.join("."), where, valid });
-}
-
-/** Finds misspelt variables, which would otherwise be ignored silently. */
-function unknownVariables(environment: ConfigSources["environment"]): string[] {
-  const known = new Set(CONFIG_KEYS.map(({ variable }) => variable));
-  return Object.keys(environment)
-    .filter((name) => name.startsWith("SESSION_MESH_") && !known.has(name))
-    .filter((name) => name !== "SESSION_MESH_CONFIG" && name !== "SESSION_MESH_CONTROL_DIR")
-    .map((name) => logLine("SM_UNKNOWN_VARIABLE", { name }));
 }

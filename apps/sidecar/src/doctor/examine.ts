@@ -22,8 +22,11 @@ const ok = (text: string): Check => ({ result: "ok", text });
 const failed = (text: string): Check => ({ result: "failed", text });
 
 /** Reads a configuration. If root calls it, the process becomes the service's user for good. */
-export async function examine(file: string, log: (line: string) => void): Promise<Patient> {
-  const isService = resolve(file) === CONFIG_FILE;
+export async function examine(
+  file: string | undefined,
+  log: (line: string) => void,
+): Promise<Patient> {
+  const isService = file !== undefined && resolve(file) === CONFIG_FILE;
   const unit = isService ? readUnit() : undefined;
   if (isService && existsSync(file) && !isReadable(file)) requireRoot("doctor");
   const environment = unit?.environment ?? process.env;

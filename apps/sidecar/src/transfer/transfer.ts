@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { Redis, type RedisOptions } from "ioredis";
-import { errorMessage } from "session-mesh/internal";
+import { errorMessage, Variables } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { configError } from "../config/config-error.js";
-import { loadConfig } from "../config/load.js";
+import { loadConfig, settingsIn } from "../config/load.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable } from "../host/system.js";
 import { copyKeys, countKeys, type Ends, Tally } from "./copy-keys.js";
@@ -185,10 +185,14 @@ function redisPassword({ passwordFile }: TransferOptions): string {
 
 /** Without options that name a sidecar, this is the configuration that `init` or `join` wrote. */
 function configOf({ config, sidecar }: TransferOptions): Config {
+  const variables = new Variables(process.env);
   const isNamed =
     sidecar !== undefined ||
-    Object.keys(process.env).some((name) => name.startsWith("SESSION_MESH_REDIS_"));
-  const file = config ?? (!isNamed && isReadable(CONFIG_FILE) ? CONFIG_FILE : undefined);
+    [...settingsIn(variables).keys()].some((key) => key.startsWith("redis."));
+  const file =
+    config ??
+    variables.written("config") ??
+    (!isNamed && isReadable(CONFIG_FILE) ? CONFIG_FILE : undefined);
   return loadConfig({ file, environment: process.env, flags: {} }).config;
 }
 

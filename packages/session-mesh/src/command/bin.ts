@@ -12,12 +12,9 @@ process.stdout.on("error", () => {});
 if (!refusesOldNode()) void main(process.argv.slice(2));
 
 async function main(args: readonly string[]): Promise<void> {
-  const [verb = ""] = args;
-  const { runCommand, VERBS } = await import("./run.js");
-  const { VERSION } = await import("../runtime/version.js");
-  const sidecar = verb === "doctor" || !VERBS.has(verb) ? findSidecar() : undefined;
+  const { prefersSidecar, runCommand } = await import("./run.js");
+  const sidecar = prefersSidecar(args) ? findSidecar() : undefined;
   if (sidecar) await import(pathToFileURL(sidecar).href);
-  else if (verb === "--version" || verb === "-v") process.stdout.write(`${VERSION}\n`);
   else process.exitCode = await runCommand(args);
 }
 

@@ -11,6 +11,7 @@ import {
   reachableSockets,
   serviceAccess,
 } from "../node/control-socket.js";
+import { Variables } from "../settings/variables.js";
 import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;
@@ -42,7 +43,7 @@ export async function download(
 ): Promise<IncomingMessage> {
   const isRemote = "url" in target;
   const url = `${isRemote ? target.url : "http://localhost"}${path}`;
-  const token = process.env["SESSION_MESH_ADMIN_TOKEN"];
+  const token = new Variables(process.env).written("admin.token");
   const node = nameOf(target);
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const all = { ...options, ...target, agent: false, signal: AbortSignal.timeout(timeout) };

@@ -5,6 +5,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorMessage } from "../messages/errors.js";
+import { Variables } from "../settings/variables.js";
 import { ownServer } from "../servers/framework-servers.js";
 
 /** Systems cut longer socket paths short. */
@@ -18,12 +19,14 @@ const SERVICE_FOLDER = "/var/lib/session-mesh/control";
 const openPaths = new Set<string>();
 let isSwept = false;
 
+const namedFolder = (): string | undefined => new Variables(process.env).written("controlDir");
+
 /** Ignores TMPDIR, which differs between a service and its operator's shell. */
 export function controlFolder(): string {
   const uid = process.getuid?.();
   const isService = uid !== undefined && serviceUid() === uid;
   const own = isService ? SERVICE_FOLDER : `/tmp/session-mesh-${uid}`;
-  return resolve(process.env["SESSION_MESH_CONTROL_DIR"] || own);
+  return resolve(namedFolder() || own);
 }
 
 function serviceUid(): number | undefined {
@@ -32,15 +35,14 @@ function serviceUid(): number | undefined {
 
 /** Whether this user can ask the sidecar's service; undefined if the machine has none. */
 export function serviceAccess(): "granted" | "denied" | undefined {
-  if (process.env["SESSION_MESH_CONTROL_DIR"] || !existsSync(dirname(SERVICE_FOLDER)))
-    return undefined;
+  if (namedFolder() || !existsSync(dirname(SERVICE_FOLDER))) return undefined;
   if (existsSync(SERVICE_FOLDER)) return "granted";
   return process.getuid?.() === 0 ? undefined : "denied";
 }
 
 /** The sockets of this user's nodes. Root also gets the socket of the sidecar's service. */
 export function reachableSockets(): string[] {
-  const isRoot = process.getuid?.() === 0 && !process.env["SESSION_MESH_CONTROL_DIR"];
+  const isRoot = process.getuid?.() === 0 && !namedFolder();
   return [...controlSockets(), ...(isRoot && serviceUid() ? socketsIn(SERVICE_FOLDER) : [])];
 }
 
@@ -72,8 +74,9 @@ export class ControlSocket {
   #path = "";
 
   open(handler: RequestListener): void {
-    if (process.env["SESSION_MESH_CONTROL_DIR"] === "off" || !process.getuid) return;
+    if (!process.getuid) return;
     try {
+      if (namedFolder() === "off") return;
       const path = join(
         controlFolder(),
         `node-${process.pid}-${randomBytes(4).toString("hex")}.sock`,

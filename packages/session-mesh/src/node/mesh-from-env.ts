@@ -37,6 +37,11 @@ export function meshFromEnv(defaults?: MeshOptions): Promise<Mesh> {
 }
 
 async function start(defaults: MeshOptions): Promise<Mesh> {
+  return createMesh(optionsOfProcess(defaults));
+}
+
+/** Lays the variables over `defaults`, and warns of those that seem wrong. */
+export function optionsOfProcess(defaults: MeshOptions): MeshOptions {
   for (const line of mendVariables(process)) warn(defaults, line);
   const app = process.env["pm_id"] === undefined ? undefined : appOf("");
   const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker(), app };
@@ -47,7 +52,7 @@ async function start(defaults: MeshOptions): Promise<Mesh> {
   if (!isPlaced && process.env["NODE_ENV"] === "production") {
     warn(defaults, logLine("SM_NO_SEEDS", {}));
   }
-  return createMesh(options);
+  return options;
 }
 
 /** A bundler must not see this import, or it would fail in every app that lacks `lmdb`. */

@@ -253,11 +253,18 @@ const durationMs: Check = (value) =>
     ? undefined
     : 'must be a finite number of milliseconds above 0, or a duration such as "30m"';
 
+/** Leaves out what may be a secret: a URL's password, the next line of an env file, a random key. */
+function quotedAddress(value: unknown): string {
+  if (typeof value !== "string") return JSON.stringify(value);
+  const start = value.trim().replace(/([\s=?#]).+/s, "$1…");
+  return JSON.stringify(
+    start.replace(/(?<=^|\/\/)(?!\w+:\/\/).*@/, "…@").replace(/[\w+]{16,}.*/s, "…"),
+  );
+}
+
 const address: Check = (value) => {
   const parsed = parseAddress(value);
-  return parsed.ok
-    ? undefined
-    : `${JSON.stringify(value)} ${parsed.problem}; write "10.0.0.6:7946"`;
+  return parsed.ok ? undefined : `${quotedAddress(value)} ${parsed.problem}; write "10.0.0.6:7946"`;
 };
 
 const advertise: Check = (value) => {

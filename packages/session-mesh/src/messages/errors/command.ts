@@ -4,6 +4,10 @@ export const COMMAND_ERRORS = {
     problem: "Invalid arguments ({reason}).",
     remedy: "See `--help`, or follow this example: `{example}`.",
   },
+  SM_CLI_NEEDS_SIDECAR: {
+    problem: "`{command}` is a command of the sidecar, and this is the library.",
+    remedy: "Install the package @session-mesh/cli.",
+  },
   SM_CLI_ADDRESS: {
     problem: "Unexpected argument: it is not an address.",
     remedy: "Pass HOST:PORT or a URL, and give cookies on standard input.",

@@ -1,0 +1,56 @@
+/** Runs the commands that only the sidecar has. Their flags are in the library's table of commands. */
+import { placeJars } from "@session-mesh/tomcat";
+import type { Given, Sidecar } from "session-mesh/command";
+import { configError } from "../config/config-error.js";
+import { say } from "../host/changes.js";
+import { confirm } from "../machine/confirm.js";
+import { init, join } from "../machine/machine.js";
+import { refill } from "../machine/refill.js";
+import { printApache } from "../tomcat/apache.js";
+import { grant } from "../tomcat/grant.js";
+import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
+import { checkVerb } from "../tomcat/release/check.js";
+import { deployVerb } from "../tomcat/release/deploy.js";
+import { serveCommand } from "./serve-command.js";
+
+export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"] {
+  const copy = async (direction: "import" | "export", given: Given<"import">): Promise<void> => {
+    // The daemon does not need the Redis client.
+    const { transfer } = await import("../transfer/transfer.js");
+    process.exitCode = await transfer(direction, given.redis, given, log);
+  };
+  return {
+    init: (given) => init(withPorts(given)),
+    join: (given) => join(withPorts(given)),
+    serve: (given) => serveCommand(given, log),
+    "tomcat install": (given) => installTomcat(given.directory, given),
+    "tomcat uninstall": (given) => uninstallTomcat(given.directory, given),
+    "tomcat-jar": ({ directory, tomcatLib }) => {
+      for (const file of placeJars(directory, tomcatLib)) say(file);
+    },
+    grant: ({ user }) => grant(user),
+    apache: (given) => printApache(given.tomcats, given),
+    "tomcat check": (given) => checkVerb(given.war, given),
+    "tomcat deploy": (given) => deployVerb(given.war, given),
+    import: (given) => copy("import", given),
+    export: (given) => copy("export", given),
+    confirm: (given) => confirm(given.what, given),
+    refill,
+  };
+}
+
+function withPorts<All extends Given<"init">>({ port, redisPort, adminPort, ...others }: All) {
+  return {
+    ...others,
+    ...(port !== undefined && { port: servicePort(port) }),
+    ...(redisPort !== undefined && { redisPort: servicePort(redisPort) }),
+    ...(adminPort !== undefined && { adminPort: servicePort(adminPort) }),
+  };
+}
+
+/** The service cannot open the ports below 1024. */
+function servicePort(text: string): number {
+  const port = Number(text);
+  if (Number.isInteger(port) && port >= 1_024 && port <= 65_535) return port;
+  throw configError("SM_SETUP_PORT_NUMBER", {});
+}

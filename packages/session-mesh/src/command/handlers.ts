@@ -1,0 +1,69 @@
+/** Runs the commands that both binaries have. */
+import { fstatSync } from "node:fs";
+import type { Millis } from "@session-mesh/core";
+import { backUp, restore } from "./backup.js";
+import { checkpointDirectory } from "./checkpoint.js";
+import { doctor } from "./doctor.js";
+import { drain } from "./drain.js";
+import { forget, leave } from "./forget.js";
+import type { CommandName, Given, Handlers, SidecarCommand } from "./line/command.js";
+import { localNode, type Target } from "./node-client.js";
+import { type Outcome, usageError } from "./output.js";
+import { type Examiner, findPatient } from "./patient.js";
+import { census, logOut, lookUp, readQuery } from "./sessions.js";
+import { awaitWell, localStatus, status } from "./status.js";
+
+export type LibraryCommand = Exclude<CommandName, SidecarCommand>;
+
+export function libraryHandlers(examiner?: Examiner): Handlers<LibraryCommand, Promise<Outcome>> {
+  return {
+    status: showStatus,
+    doctor: ({ config, wait }) => doctor(findPatient(config, examiner), millisOf(wait)),
+    sessions: showSessions,
+    logout: async (given) => {
+      const query = await queryOf(given, true);
+      return logOut(await localNode(given.node, false), query);
+    },
+    backup: async ({ node, file }) => backUp(await localNode(node, false), file),
+    restore: async ({ node, file }) => restore(await localNode(node, false), file),
+    drain: async ({ node, wait }) => drain(await localNode(node, true), millisOf(wait)),
+    leave: ({ node, wait }) => leave(() => localNode(node, true), millisOf(wait)),
+    forget: async ({ node, name }) => forget(await localNode(node, false), name),
+    checkpoint: ({ directory }) => checkpointDirectory(directory),
+  };
+}
+
+const millisOf = (seconds = 0): Millis => Math.ceil(seconds * 1_000);
+
+function showStatus({ address, node, app, wait }: Given<"status">): Promise<Outcome> {
+  const remote = remoteNode(address);
+  const look = async (): Promise<Outcome> =>
+    (remote ?? node) ? status(remote ?? (await localNode(node, false)), app) : localStatus(app);
+  return awaitWell(look, millisOf(wait));
+}
+
+async function showSessions(given: Given<"sessions">): Promise<Outcome> {
+  const remote = remoteNode(given.address);
+  const query = await queryOf(given, given.stdin === true || given.user !== undefined);
+  const target = remote ?? (await localNode(given.node, false));
+  return Object.keys(query).length > 0 ? lookUp(target, query) : census(target);
+}
+
+function remoteNode(address: string | undefined): Target | undefined {
+  if (address === undefined) return undefined;
+  // A cookie that is given by mistake must not be looked up as a host name.
+  if (!/^https?:\/\/|:\d+(\/|$)/.test(address)) throw usageError("SM_CLI_ADDRESS", {});
+  return { url: address.replace(/^(?!https?:\/\/)/, "http://").replace(/\/$/, "") };
+}
+
+async function queryOf(
+  { user, app }: Given<"logout">,
+  isRequired: boolean,
+): ReturnType<typeof readQuery> {
+  if (app !== undefined && !(app && user)) throw usageError("SM_CLI_APPLICATION", {});
+  // A parent process that leaves its socket open would make a plain count wait forever.
+  const input = fstatSync(0);
+  const query = isRequired || input.isFIFO() || input.isFile() ? await readQuery(user, app) : {};
+  if (isRequired && Object.keys(query).length === 0) throw usageError("SM_CLI_QUERY_REQUIRED", {});
+  return query;
+}
