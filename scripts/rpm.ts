@@ -75,7 +75,9 @@ ${literal(hook("postrm", REMOVED))}
 /usr/bin/session-mesh
 /usr/lib/session-mesh
 /usr/lib/systemd/system/*
+/usr/share/bash-completion/completions/session-mesh
 /usr/share/doc/session-mesh
+/usr/share/man/man1/session-mesh.1.gz
 `;
 }
 

@@ -1,6 +1,8 @@
 /** What the .deb and the .rpm share: their description, their files, and the hooks of an installation. */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
+import { gzipSync } from "node:zlib";
+import { bashCompletion, manPage } from "./manual.js";
 import { pathsIn, type Standalone, writeTree } from "./standalone.js";
 import { ROOT } from "./tools.js";
 
@@ -30,7 +32,15 @@ export function writeFiles(root: string, apache: "apache2" | "httpd", parts: Sta
   for (const [from, to] of Object.entries(copies)) {
     cpSync(join(ROOT, from), at(to), { recursive: true });
   }
-  writeFileSync(at("share/doc/session-mesh/copyright"), copyrightFile(root));
+  const written = {
+    "share/doc/session-mesh/copyright": copyrightFile(root),
+    "share/man/man1/session-mesh.1.gz": gzipSync(manPage(parts.version), { level: 9 }),
+    "share/bash-completion/completions/session-mesh": bashCompletion(),
+  };
+  for (const [to, content] of Object.entries(written)) {
+    mkdirSync(dirname(at(to)), { recursive: true });
+    writeFileSync(at(to), content);
+  }
   return glibc;
 }
 

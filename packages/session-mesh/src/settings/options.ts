@@ -256,10 +256,8 @@ const durationMs: Check = (value) =>
 /** Leaves out what may be a secret: a URL's password, the next line of an env file, a random key. */
 function quotedAddress(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
-  const start = value.trim().replace(/([\s=?#]).+/s, "$1…");
-  return JSON.stringify(
-    start.replace(/(?<=^|\/\/)(?!\w+:\/\/).*@/, "…@").replace(/[\w+]{16,}.*/s, "…"),
-  );
+  const shown = value.trim().replace(/^(\w+:\/\/)?.*@/s, "$1…@");
+  return JSON.stringify(shown.replace(/([\s=?#]|(?=[\w+]{16})).+/s, "$1…"));
 }
 
 const address: Check = (value) => {

@@ -1,0 +1,140 @@
+/** The table of commands as a man page, as bash's completion, and as the last section of CLI.md. */
+import { CONFIG_KEYS } from "../apps/sidecar/src/config/keys.js";
+import {
+  allCommands,
+  type Command,
+  type Flag,
+} from "../packages/session-mesh/src/command/line/command.js";
+import { VALUE_NOTES } from "../packages/session-mesh/src/command/line/flags.js";
+import {
+  byTask,
+  entriesOf,
+  exitsOf,
+  sentenceOf,
+  usageOf,
+} from "../packages/session-mesh/src/command/line/help.js";
+
+const NOTES = Object.values(VALUE_NOTES).join(" ");
+
+export function markdownReference(): string {
+  const blocks = byTask(allCommands()).flatMap(([title, commands]) => [
+    `### ${title}`,
+    ...commands.flatMap(markdownOf),
+  ]);
+  return `${[NOTES, ...blocks].join("\n\n")}\n`;
+}
+
+function markdownOf(command: Command): string[] {
+  const rows = entriesOf(command).map(
+    ([term, help]) => `| \`${term.replaceAll("|", "\\|")}\` | ${help} |`,
+  );
+  const sentences = [
+    sentenceOf(command),
+    command.needsSidecar && "Only the sidecar has this command.",
+    command.takesSettings &&
+      "Each [setting](SIDECAR-SETTINGS.md) except the secrets is a flag too.",
+  ];
+  return [
+    `#### \`${usageOf(command)}\``,
+    sentences.filter(Boolean).join(" "),
+    ["| Argument or flag | Meaning |", "|---|---|", ...rows].join("\n"),
+  ];
+}
+
+export function manPage(version: string): string {
+  const sections = byTask(allCommands(CONFIG_KEYS)).flatMap(([title, commands]) => [
+    `.SH ${title.toUpperCase()}`,
+    ...commands.flatMap(roffOf),
+  ]);
+  return String.raw`.TH SESSION-MESH 1 "" "session-mesh ${version}"
+.nh
+.ad l
+.SH NAME
+session-mesh \- share HTTP sessions between app servers
+.SH SYNOPSIS
+.B session\-mesh
+COMMAND [FLAGS]
+.SH DESCRIPTION
+${roff("Sets up, runs and inspects a cluster that holds HTTP sessions. Every command takes `--help`.")}
+.PP
+${roff(NOTES)}
+${sections.join("\n")}
+.SH FILES
+.TP
+/etc/session\-mesh.json
+${roff("The configuration that `init` or `join` wrote.")}
+.TP
+/usr/share/doc/session\-mesh
+The guides and the reference.
+`;
+}
+
+function roffOf(command: Command): string[] {
+  return [
+    `.SS ${roff(usageOf(command))}`,
+    roff(sentenceOf(command)),
+    ...entriesOf(command).flatMap(([term, help]) => [".TP", roff(`\`${term}\``), roff(help)]),
+    ".PP",
+    roff(`Example: \`${command.example}\``),
+    ".br",
+    roff(`Exit codes: ${exitsOf(command)}`),
+  ];
+}
+
+/** Dashes and quotes are escaped, so that they can be copied into a shell. Code becomes bold. */
+function roff(text: string): string {
+  return text
+    .replaceAll("\\", "\\e")
+    .replaceAll("-", "\\-")
+    .replaceAll("'", "\\(aq")
+    .replace(/`([^`]*)`/g, "\\fB$1\\fR")
+    .replace(/^\./, "\\&.");
+}
+
+export function bashCompletion(): string {
+  const commands = allCommands(CONFIG_KEYS);
+  const names = commands.map(({ name }) => name.split(" "));
+  const firstWords = [...new Set(names.map(([first]) => first))];
+  const parents = firstWords.flatMap((parent) => {
+    const children = names.flatMap(([first, second]) => (first === parent && second) || []);
+    return children.length > 0 ? `    "${parent} ") words="${children.join(" ")}" ;;` : [];
+  });
+  return `# bash completion for session-mesh(1)
+_session_mesh() {
+  local word=\${COMP_WORDS[COMP_CWORD]} before=\${COMP_WORDS[COMP_CWORD - 1]}
+  local IFS=$' \\t\\n' words= flags= kind=
+  local line="\${COMP_WORDS[*]:1:COMP_CWORD-1} "
+  # bash splits --flag=value into three words.
+  [[ $word == = ]] && word=
+  [[ $before == = ]] && before=\${COMP_WORDS[COMP_CWORD - 2]}
+  case \${line#help } in
+    "" | " ") words="${firstWords.join(" ")} help" flags=--version ;;
+${[...parents, ...commands.map(completionOf)].join("\n")}
+  esac
+  [[ $word == -* ]] && words="$flags --help" kind=
+  COMPREPLY=()
+  case $kind in
+    "") mapfile -t COMPREPLY < <(compgen -W "$words" -- "$word") ;;
+    FILE | WAR | COMMAND) compopt -o default ;;
+    DIRECTORY) compopt -o dirnames ;;
+    USER) mapfile -t COMPREPLY < <(compgen -u -- "$word") ;;
+  esac
+}
+complete -F _session_mesh session-mesh
+`;
+}
+
+function completionOf({ name, flags, arguments: all }: Command): string {
+  const shown = flags.filter(({ isHidden }) => !isHidden);
+  const { key = "", choices } = all.at(-1) ?? {};
+  const valueOf = (flag: Flag): string =>
+    `        ${[flag.name, flag.alias ?? []].flat().join(" | ")}) kind=${flag.value} ;;`;
+  return [
+    `    "${name} "*)`,
+    `      flags="${shown.map((flag) => flag.name).join(" ")}"`,
+    "      case $before in",
+    ...shown.filter(({ value }) => value).map(valueOf),
+    `        *) ${choices ? `words="${choices.join(" ")}"` : `kind=${key.toUpperCase()}`} ;;`,
+    "      esac ;;",
+  ].join("\n");
+}
