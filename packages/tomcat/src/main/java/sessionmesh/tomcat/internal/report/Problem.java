@@ -20,6 +20,9 @@ public enum Problem {
   SM_TOMCAT_SIDECAR(
       "Cannot reach the sidecar at {address} ({reason}).",
       "Start `session-mesh serve` there, or correct `host` and `port` of the Manager."),
+  SM_TOMCAT_BUSY(
+      "The sidecar at {address} is busy or has stalled ({reason}).",
+      "Check the load of this machine and its disk, and run `session-mesh status`."),
   SM_TOMCAT_REFUSED(
       "The sidecar at {address} refused a command ({reason}).",
       "Check its log, and `port` and `password` or `passwordFile` of the Manager."),

@@ -1,6 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
-/** The two clocks by which leases end. */
+/** The two clocks by which leases and waits end. */
 class Clock {
   long nanos() {
     return System.nanoTime();

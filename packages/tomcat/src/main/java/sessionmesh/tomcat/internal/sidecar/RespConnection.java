@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * One blocking connection to the sidecar that speaks RESP2: a command goes out, its reply comes
@@ -29,6 +31,9 @@ final class RespConnection implements Closeable {
   private final Socket socket = new Socket();
   private final InputStream in;
 
+  /** The time-out for each further piece of a reply that has begun. */
+  private final int pieceMs;
+
   /** What was received and not yet read: from `at` until before `end`. */
   private final byte[] received = new byte[8192];
 
@@ -44,10 +49,20 @@ final class RespConnection implements Closeable {
     }
   }
 
-  RespConnection(InetSocketAddress address, int connectTimeoutMs) throws IOException {
+  /** The reply has not begun in time. */
+  static final class NoReply extends SocketTimeoutException {
+    private static final long serialVersionUID = 1L;
+
+    NoReply() {
+      super("no reply in time");
+    }
+  }
+
+  RespConnection(InetSocketAddress address, Timeouts timeouts) throws IOException {
+    pieceMs = timeouts.replyMs;
     try {
       socket.setTcpNoDelay(true);
-      socket.connect(address, connectTimeoutMs);
+      socket.connect(address, timeouts.connectMs);
       in = socket.getInputStream();
     } catch (IOException | RuntimeException error) {
       socket.close();
@@ -55,11 +70,29 @@ final class RespConnection implements Closeable {
     }
   }
 
-  /** Sends one command and waits for its reply, at most the time-out for each piece of it. */
-  Object call(List<byte[]> command, int timeoutMs) throws IOException {
-    socket.setSoTimeout(timeoutMs);
+  /**
+   * Sends one command. Waits `firstMs` for its reply, and then for as long as `leftMs` is above 0.
+   */
+  Object call(List<byte[]> command, int firstMs, IntSupplier leftMs) throws IOException {
     socket.getOutputStream().write(encode(command));
+    int ms = firstMs;
+    while (!awaitReply(ms)) {
+      ms = leftMs.getAsInt();
+      if (ms == 0) throw new NoReply();
+    }
+    socket.setSoTimeout(pieceMs);
     return reply();
+  }
+
+  private boolean awaitReply(int ms) throws IOException {
+    socket.setSoTimeout(ms);
+    try {
+      next();
+      at--;
+      return true;
+    } catch (SocketTimeoutException silence) {
+      return false;
+    }
   }
 
   /** Whether the sidecar has closed its end, or said something unasked, while it was idle. */
@@ -173,8 +206,9 @@ final class RespConnection implements Closeable {
 
   private int next() throws IOException {
     if (at == end) {
-      at = 0;
+      // A time-out must leave the buffer empty, because the wait may go on.
       end = Math.max(0, in.read(received));
+      at = 0;
       if (end == 0) throw new EOFException("the sidecar closed the connection");
     }
     return received[at++] & 0xff;

@@ -7,9 +7,13 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.juli.logging.Log;
+import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Problem;
@@ -20,15 +24,23 @@ import sessionmesh.tomcat.internal.report.Problem;
  * <p>The sidecar may be restarted at any time. A connection that it closed is found out when it is
  * used: the command goes once more over a new one (all of ours may be repeated). While nothing
  * listens, or an older sidecar says NOTREADY, connecting is tried again until `reconnectMs` are
- * over. A sidecar that has just started holds commands while it looks for its peers, so replies may
- * be late for `reconnectMs` after it was last found gone. A call while it is known to be down gets
- * neither allowance.
+ * over. A call while it is known to be down is not tried again. {@link Turns} says when a call is
+ * sent, and {@link Patience} how long it waits.
  *
  * <p>Throws {@link AttributeException} for a session that is too large, {@link
  * MeshUnavailableException} for all else.
  */
 final class RespPool implements Commands {
-  private static final int IDLE_MAX = 64;
+  private static final Log LOG = LogFactory.getLog(RespPool.class);
+
+  /** Above Tomcat's 200 threads, because a busy sidecar is slow to accept a new connection. */
+  private static final int IDLE_MAX = 256;
+
+  /** A longer wait for a turn is logged, once in the interval. */
+  private static final long BUSY_MS = 1_000;
+
+  private static final long BUSY_INTERVAL_NANOS = 60_000_000_000L;
+  private static final List<byte[]> PING = Collections.singletonList(bytes("PING"));
   private static final int PAUSE_MS = 25;
   private static final String TOO_LARGE = "TOOLARGE";
 
@@ -37,16 +49,17 @@ final class RespPool implements Commands {
   private final AtomicInteger idleCount = new AtomicInteger();
   private final Timeouts timeouts;
   private final String password;
-  private volatile boolean isDown;
+  private final Clock clock = new Clock();
+  private final Turns turns = new Turns(clock);
+  private final Patience patience;
+  private final AtomicLong nextWarningNanos = new AtomicLong(clock.nanos());
   private volatile boolean isClosed;
-
-  /** When the sidecar last closed or refused a connection. A frozen one does neither. */
-  private volatile long goneAtNanos = System.nanoTime();
 
   RespPool(InetSocketAddress address, String password, Timeouts timeouts) {
     this.address = address;
     this.password = password;
     this.timeouts = timeouts;
+    patience = new Patience(timeouts, clock);
   }
 
   @Override
@@ -66,19 +79,17 @@ final class RespPool implements Commands {
   }
 
   private Object call(List<byte[]> command, boolean isTimed) {
-    long giveUpAt = System.nanoTime() + timeouts.reconnectMs * 1_000_000L;
-    boolean hadBroken = false;
+    long giveUpAt = clock.nanos() + timeouts.reconnectMs * 1_000_000L;
+    boolean wasRepeated = false;
     while (true) {
       try {
-        Object reply = callOnce(command, isTimed);
-        isDown = false;
-        return reply;
+        return callInTurn(command, isTimed);
       } catch (IOException error) {
-        if (isPassing(error)) goneAtNanos = System.nanoTime();
-        boolean isFirstBreak = !hadBroken && isBroken(error);
-        hadBroken = hadBroken || isFirstBreak;
-        if (isFirstBreak) continue;
-        boolean isPatient = !isDown && isPassing(error) && System.nanoTime() < giveUpAt;
+        if (isPassing(error)) patience.onGone();
+        boolean isRepeated = !wasRepeated && (isBroken(error) || isTooLate(error));
+        wasRepeated = wasRepeated || isRepeated;
+        if (isRepeated) continue;
+        boolean isPatient = !patience.isDown() && isPassing(error) && clock.nanos() < giveUpAt;
         if (!isPatient || !pause()) throw exceptionFor(error);
       }
     }
@@ -105,43 +116,70 @@ final class RespPool implements Commands {
     return timed;
   }
 
-  /** 0 is no limit, as for a socket. */
-  private int replyMs() {
-    long startingMs = timeouts.reconnectMs - (System.nanoTime() - goneAtNanos) / 1_000_000;
-    if (isDown || startingMs <= 0 || timeouts.replyMs == 0) return timeouts.replyMs;
-    return (int) Math.min(Integer.MAX_VALUE, timeouts.replyMs + startingMs);
+  private Object callInTurn(List<byte[]> command, boolean isTimed) throws IOException {
+    long queuedAtNanos = clock.nanos();
+    Turns.Turn turn = turns.take(() -> callOnce(PING, false, queuedAtNanos));
+    try {
+      warnIfBusy(patience.msSince(queuedAtNanos));
+      return callOnce(command, isTimed, queuedAtNanos);
+    } finally {
+      turns.end(turn);
+    }
   }
 
-  private Object callOnce(List<byte[]> command, boolean isTimed) throws IOException {
-    RespConnection connection = borrow();
-    int replyMs = replyMs();
+  private void warnIfBusy(long waitedMs) {
+    long dueAtNanos = nextWarningNanos.get();
+    if (waitedMs < BUSY_MS || clock.nanos() - dueAtNanos < 0) return;
+    if (!nextWarningNanos.compareAndSet(dueAtNanos, clock.nanos() + BUSY_INTERVAL_NANOS)) return;
+    LOG.warn(Problem.SM_TOMCAT_BUSY.message(address, "a request waited " + waitedMs + " ms"));
+  }
+
+  private Object callOnce(List<byte[]> command, boolean isTimed, long queuedAtNanos)
+      throws IOException {
+    if (patience.leftMs(queuedAtNanos, clock.nanos()) == 0) throw new RespConnection.NoReply();
+    RespConnection connection = borrow(queuedAtNanos);
     boolean isGood = false;
     try {
-      Object reply = connection.call(isTimed ? timed(command, replyMs) : command, replyMs);
+      Object reply = send(connection, command, isTimed, queuedAtNanos);
       isGood = true;
+      patience.onAnswer();
       return reply;
     } catch (RespConnection.ErrorReply error) {
       isGood = true;
+      if (!isNotReady(error)) patience.onAnswer();
+      throw error;
+    } catch (IOException error) {
+      // What broke one connection broke them all, most likely: the next try shall not meet another.
+      if (!isOnlyLate(error)) closeIdle();
       throw error;
     } finally {
       if (isGood) giveBack(connection);
       else connection.close();
-      // What broke one connection broke them all, most likely: the next try shall not meet another.
-      if (!isGood) closeIdle();
     }
   }
 
-  private RespConnection borrow() throws IOException {
+  private Object send(
+      RespConnection connection, List<byte[]> command, boolean isTimed, long queuedAtNanos)
+      throws IOException {
+    long sentAtNanos = clock.nanos();
+    int firstMs = Math.max(1, patience.leftMs(queuedAtNanos, sentAtNanos));
+    return connection.call(
+        isTimed ? timed(command, firstMs) : command,
+        firstMs,
+        () -> patience.leftMs(queuedAtNanos, sentAtNanos));
+  }
+
+  private RespConnection borrow(long queuedAtNanos) throws IOException {
     for (RespConnection each = idle.pollFirst(); each != null; each = idle.pollFirst()) {
       idleCount.decrementAndGet();
       if (!each.isSpoiled()) return each;
-      goneAtNanos = System.nanoTime();
+      patience.onGone();
       each.close();
     }
-    RespConnection fresh = new RespConnection(address, timeouts.connectMs);
+    RespConnection fresh = new RespConnection(address, timeouts);
     if (password == null || password.isEmpty()) return fresh;
     try {
-      fresh.call(Arrays.asList(bytes("AUTH"), bytes(password)), replyMs());
+      send(fresh, Arrays.asList(bytes("AUTH"), bytes(password)), false, queuedAtNanos);
       return fresh;
     } catch (IOException error) {
       fresh.close();
@@ -165,6 +203,16 @@ final class RespPool implements Commands {
     return !(error instanceof RespConnection.ErrorReply)
         && !(error instanceof ConnectException)
         && !(error instanceof SocketTimeoutException);
+  }
+
+  /** The sidecar came to a write after its deadline, and has not done it. */
+  private static boolean isTooLate(IOException error) {
+    return error instanceof RespConnection.ErrorReply && error.getMessage().startsWith("TOOLATE");
+  }
+
+  /** One call has timed out, while the sidecar answers others. */
+  private boolean isOnlyLate(IOException error) {
+    return error instanceof SocketTimeoutException && patience.isAnswering();
   }
 
   private static boolean isPassing(IOException error) {
@@ -194,8 +242,11 @@ final class RespPool implements Commands {
       return new AttributeException(
           Problem.SM_TOMCAT_SESSION_FULL.message(error.getMessage()), error);
     }
-    if (!isAnswer) isDown = true;
+    if (!isAnswer && !isOnlyLate(error)) patience.onDown();
     Problem problem = isAnswer ? Problem.SM_TOMCAT_REFUSED : Problem.SM_TOMCAT_SIDECAR;
+    if (error instanceof RespConnection.NoReply || isTooLate(error)) {
+      problem = Problem.SM_TOMCAT_BUSY;
+    }
     return new MeshUnavailableException(problem.message(address, error.getMessage()), error);
   }
 
