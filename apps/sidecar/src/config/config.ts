@@ -48,7 +48,11 @@ export interface Config {
   readonly redis: RedisConfig;
   readonly memcached?: MemcachedConfig | undefined;
   readonly keys: Required<Omit<KeyspaceOptions, "localKeys">> & Pick<KeyspaceOptions, "localKeys">;
-  readonly drain: { readonly readinessDelayMs: number; readonly deadlineMs: number };
+  readonly drain: {
+    readonly readinessDelayMs: number;
+    readonly deadlineMs: number;
+    readonly awaitSuccessor?: boolean | undefined;
+  };
 }
 
 /** Where the admin listens, and its access rules. */

@@ -305,6 +305,13 @@ const keys = object({
 });
 
 const drain = object({
+  awaitSuccessor: flag()
+    .optional()
+    .meta(
+      notes(
+        "whether a node with the only copy and no storage waits for a successor; default: true in Kubernetes",
+      ),
+    ),
   readinessDelayMs: durationMs(0)
     .default(5_000)
     .meta(

@@ -122,7 +122,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   );
   const memcached = config.memcached && (await open("memcached", memcachedDoor));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
-  drainOnSignal(mesh, together(doors), { ...config.drain, log });
+  drainOnSignal(mesh, together(doors), { ...withoutUndefined(config.drain), log });
   if (machines) mesh.problems.machines.enrol();
   if (isSupervised() && config.peersFile !== undefined) watchCrashes(mesh, config.peersFile);
   const warmUntilMs = performance.now() + config.warmUpMs;

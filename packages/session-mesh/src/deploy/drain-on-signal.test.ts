@@ -334,3 +334,58 @@ test("liveness does not ask the peers, and answers HEAD-like probes without a bo
   server.close();
   server.closeAllConnections();
 });
+
+describe("P7: the last pod", () => {
+  beforeEach(() => void vi.stubEnv("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
+  afterEach(() => void vi.unstubAllEnvs());
+  const patient = { deadlineMs: 60_000 };
+
+  async function holder(options: MeshOptions = {}): Promise<Mesh> {
+    const mesh = await node("a", [], options);
+    await mesh.sessions.create().commit();
+    return mesh;
+  }
+
+  test.each([1, 2])("hands over to a later successor, when %i stop at once", async (count) => {
+    const meshes = [await holder()];
+    if (count > 1) meshes.push(await node("b", [meshes[0]!.address]));
+    await untilLinked(...meshes);
+    const pods = await Promise.all(meshes.map((mesh) => app(mesh, patient)));
+    send();
+    const log = (): string => pods.flatMap(({ lines }) => lines).join();
+    await vi.waitFor(() => expect(log()).toContain("SM_AWAITING_SUCCESSOR"), 10_000);
+    expect(meshes[0]!.readiness().ready).toBe(count === 1);
+    const next = await node(
+      "c",
+      meshes.map(({ address }) => address),
+    );
+    for (const { exited } of pods) expect(await exited).toBe(0);
+    const { hot, cold } = next.health().sessions;
+    expect(hot + cold).toBe(1);
+  });
+
+  test("gives up at its deadline", async () => {
+    const pod = await app(await holder(), { deadlineMs: 500 });
+    send();
+    expect(await pod.exited).toBe(1);
+    expect(pod.lines.at(-1)).toContain("For a slow successor");
+  });
+
+  test("does not wait if that is switched off, nor advise a longer deadline", async () => {
+    vi.stubEnv("SESSION_MESH_DRAIN_AWAIT_SUCCESSOR", "false");
+    const pod = await app(await holder(), patient);
+    send();
+    expect(await pod.exited).toBe(1);
+    expect(pod.lines).toEqual([expect.not.stringContaining("deadlineMs")]);
+  });
+
+  test.each([
+    ["with storage", () => holder({ storage: createMemoryStorage() })],
+    ["without sessions", () => node("a")],
+  ])("does not wait %s", async (_name, start) => {
+    const pod = await app(await start(), patient);
+    send();
+    expect(await pod.exited).toBe(0);
+    expect(pod.lines.join()).not.toContain("SM_AWAITING_SUCCESSOR");
+  });
+});

@@ -23,7 +23,10 @@ import { type AnyServer, ServerCloser } from "../servers/server-closer.js";
 import { FrameworkServers } from "../servers/framework-servers.js";
 import { OtherListeners, ours } from "../servers/other-listeners.js";
 import { awaitSuccessor } from "../node/worker-handover.js";
-import { logLine } from "../messages/log-lines.js";
+import { logLine, STOP_REMEDIES } from "../messages/log-lines.js";
+import { flagFrom } from "../settings/environment.js";
+import { isInKubernetes } from "../values/own-name.js";
+import { hasLivePeers, Successor } from "./successor.js";
 
 /**
  * A server that `drainOnSignal` can drain although it is not a single HTTP server, such as a Redis
@@ -42,6 +45,11 @@ export interface DrainOnSignalOptions {
   readonly readinessDelayMs?: Millis;
   /** How long the whole shutdown may take, including the delay. @default 25_000 */
   readonly deadlineMs?: Millis;
+  /**
+   * Whether a node with the only copy of its sessions, and no storage, waits for a successor within
+   * the deadline. Default: `SESSION_MESH_DRAIN_AWAIT_SUCCESSOR`, or else true in Kubernetes.
+   */
+  readonly awaitSuccessor?: boolean;
   /** @default ["SIGTERM", "SIGINT"] */
   readonly signals?: readonly NodeJS.Signals[];
   /** Ends the process. @default process.exit */
@@ -53,6 +61,7 @@ export interface DrainOnSignalOptions {
 const NAMES: readonly (keyof DrainOnSignalOptions)[] = [
   "readinessDelayMs",
   "deadlineMs",
+  "awaitSuccessor",
   "signals",
   "exit",
   "log",
@@ -162,8 +171,13 @@ async function leave(
   const endsAtMs = performance.now() + options.deadlineMs;
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
   const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
+  const untilDelayMs = (): Millis => forRequestsMs() - options.readinessDelayMs;
+  const successor =
+    options.awaitSuccessor && !mesh.hasStorage ? new Successor(mesh, say) : undefined;
+  // The node stays ready meanwhile: a Service without other pods uses one that is terminating.
+  if (successor?.isNeeded) await successor.awaitLink(untilDelayMs);
   mesh.startLeaving();
-  await awaitSuccessor(mesh, () => hasLivePeers(mesh), forRequestsMs() - options.readinessDelayMs);
+  await awaitSuccessor(mesh, () => hasLivePeers(mesh), untilDelayMs());
   if (hasLivePeers(mesh)) {
     await sleep(options.readinessDelayMs / 2);
     closer.announce();
@@ -174,7 +188,8 @@ async function leave(
   );
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
-  const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }));
+  await successor?.awaitHandover(leftMs);
+  const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }), options);
   if (line !== undefined) say(line);
   const isFinished = await others.awaitWork(LISTENERS_GRACE_MS, leftMs());
   if (!isFinished) say(logLine("SM_SHUTDOWN_WORK_CUT_OFF", { deadlineMs: options.deadlineMs }));
@@ -202,7 +217,10 @@ function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {
  * Whether the shutdown loses no session, and the line to log. There is no line if the peers hold
  * everything.
  */
-function verdictOn({ confirmed, peers, soleHeldCount, isStored, isLast }: CloseOutcome): {
+function verdictOn(
+  { confirmed, peers, soleHeldCount, isStored, isLast }: CloseOutcome,
+  options: Settled,
+): {
   isSafe: boolean;
   line?: string;
 } {
@@ -212,26 +230,29 @@ function verdictOn({ confirmed, peers, soleHeldCount, isStored, isLast }: CloseO
     return { isSafe: true, line: logLine("SM_STOPPED_LAST", { sessions }) };
   }
   const reason = peers === 0 ? "no other node was reached" : "not every node confirmed in time";
-  const id = isStored ? "SM_SESSIONS_ON_DISK_ONLY" : "SM_SESSIONS_AT_RISK";
-  return { isSafe: false, line: logLine(id, { reason, sessions }) };
+  if (isStored)
+    return { isSafe: false, line: logLine("SM_SESSIONS_ON_DISK_ONLY", { reason, sessions }) };
+  const ifAlone = options.awaitSuccessor ? STOP_REMEDIES.noSuccessor : STOP_REMEDIES.alone;
+  const remedy = peers === 0 ? ifAlone : STOP_REMEDIES.late;
+  return { isSafe: false, line: logLine("SM_SESSIONS_AT_RISK", { reason, sessions, remedy }) };
 }
-
-function hasLivePeers(mesh: Mesh): boolean {
-  const isLive = ({ isSelf, isLinked, state, isDraining }: MemberOf): boolean =>
-    !isSelf && isLinked && state === "alive" && !isDraining;
-  return mesh.isAlive && mesh.health().members.some(isLive);
-}
-
-type MemberOf = ReturnType<Mesh["status"]>["members"][number];
 
 function settle(options: DrainOnSignalOptions): Settled {
   const settled: Settled = {
     readinessDelayMs: options.readinessDelayMs ?? READINESS_DELAY_MS,
     deadlineMs: options.deadlineMs ?? DEADLINE_MS,
+    awaitSuccessor:
+      options.awaitSuccessor ?? flagFrom(process.env, "drain.awaitSuccessor") ?? isInKubernetes(),
     signals: options.signals ?? ["SIGTERM", "SIGINT"],
     exit: options.exit ?? ((code) => process.exit(code)),
     log: options.log ?? ((line) => console.warn(line)),
   };
+  if (typeof settled.awaitSuccessor !== "boolean") {
+    throw meshError("SM_INVALID_OPTION", {
+      option: "awaitSuccessor",
+      problem: "must be true or false",
+    });
+  }
   const { readinessDelayMs, deadlineMs } = settled;
   const isFine = readinessDelayMs >= 0 && Number.isFinite(deadlineMs);
   if (!isFine || deadlineMs * (1 - MESH_SHARE) <= readinessDelayMs) {

@@ -206,7 +206,11 @@ export const LOG_LINES = {
   },
   SM_SESSIONS_AT_RISK: {
     problem: "Stopped before replication finished ({reason}): {sessions} may be lost.",
-    remedy: "Raise `deadlineMs`, or restart fewer nodes at once.",
+    remedy: "{remedy}",
+  },
+  SM_AWAITING_SUCCESSOR: {
+    problem: "No node that stays has the sessions, so this one waits for a successor.",
+    remedy: "If none can start before it ends, set SESSION_MESH_DRAIN_AWAIT_SUCCESSOR=false.",
   },
   SM_SHUTDOWN_CUT_SHORT: {
     problem: "Received {signal} again and stopped at once: sessions may be lost.",
@@ -426,3 +430,11 @@ export function logLine<Id extends keyof typeof LOG_LINES>(
 ): string {
   return messageOf(id, LOG_LINES[id], values);
 }
+
+/** The remedies of SM_SESSIONS_AT_RISK. A longer deadline helps only a node that has used it up. */
+export const STOP_REMEDIES = {
+  late: "Raise `deadlineMs`, or restart fewer nodes at once.",
+  alone: "Keep another node running and reachable, or set `storage`.",
+  noSuccessor:
+    "Keep another node running, or set `storage`. For a slow successor, raise `deadlineMs` and the grace period.",
+} as const;

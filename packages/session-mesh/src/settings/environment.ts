@@ -51,6 +51,8 @@ export function optionsFrom(
       intervalMs: read.value("discovery.intervalMs"),
     }),
   });
+  // `drainOnSignal` uses this one.
+  read.flag("drain.awaitSuccessor");
   const isPlaced = given.transport !== undefined || "server" in (given.listen ?? {});
   const options = isPlaced ? given : placed(keptApart(given, machine), read, machine);
   return { options, unread: read.unread().filter((name) => !OF_SIDECAR.test(name)) };
@@ -70,6 +72,11 @@ function storageOf(dataDir: string | undefined, machine: Machine): MeshOptions["
 function keptApart(given: MeshOptions, { app }: Machine): MeshOptions {
   const isSet = given.cluster ?? given.secret ?? given.storage ?? given.seeds?.length;
   return app === undefined || isSet ? given : { ...given, cluster: `app-${app}` };
+}
+
+/** Reads the variable of one setting that is true or false. */
+export function flagFrom(variables: Machine["variables"], key: string): boolean | undefined {
+  return new Variables(variables).flag(key);
 }
 
 /** Adds where the node listens. It stays on loopback unless another machine is named. */

@@ -10,14 +10,16 @@ import { dnsNameOf, hostOf, isWildcardHost } from "./addresses.js";
 /** CoreDNS keeps an answer for 30 s. The rest is for the Service's update and the dial. */
 export const DNS_CACHE_GRACE_MS: Millis = 45_000;
 
+/** Whether this process runs in a pod. */
+export const isInKubernetes = (): boolean => Boolean(process.env["KUBERNETES_SERVICE_HOST"]);
+
 /** The canonical `seeds` under which DNS is expected to list this node. */
 export function seedsNamingSelf(seeds: readonly string[], advertise: string | undefined): string[] {
-  const isInKubernetes = Boolean(process.env["KUBERNETES_SERVICE_HOST"]);
   const ownName = advertise === undefined ? "" : hostOf(advertise);
   return seeds.filter((seed) => {
     const name = dnsNameOf(seed);
     if (name === undefined) return false;
-    return isInKubernetes || /\.svc(\.|$)/.test(name) || `${ownName}.`.includes(`.${name}.`);
+    return isInKubernetes() || /\.svc(\.|$)/.test(name) || `${ownName}.`.includes(`.${name}.`);
   });
 }
 

@@ -41,6 +41,13 @@ final class HealthChecks {
   private Deadline readyAt = askedAt;
   private boolean hasWarned;
 
+  /** A Service turns away from a pod because it is deleted, whatever its probes have asked. */
+  private final boolean isInKubernetes;
+
+  HealthChecks(Map<String, String> environment) {
+    isInKubernetes = !environment.getOrDefault("KUBERNETES_SERVICE_HOST", "").isEmpty();
+  }
+
   synchronized void note(String address, boolean isReady, long noticeMs) {
     askedAt = Deadline.in(0);
     if (isReady) readyAt = askedAt;
@@ -53,7 +60,7 @@ final class HealthChecks {
     if (intervalMs > 2 * ASKED_MS) asker.recent.clear();
     if (asker.recent.size() == RECENT_MAX) asker.recent.remove();
     asker.recent.add(askedAt);
-    if (hasWarned || noticeMs == 0) return;
+    if (hasWarned || noticeMs == 0 || isInKubernetes) return;
     hasWarned = asker.alike >= ALIKE_MIN && intervalMs * FAILURES > noticeMs;
     if (hasWarned) LOG.warn(Problem.SM_TOMCAT_SLOW_CHECKS.message(intervalMs, noticeMs));
   }
@@ -78,7 +85,12 @@ final class HealthChecks {
     return readyAt.plus(noticeMs);
   }
 
+  /** The same for a stop of the whole Tomcat that begins now. */
+  Deadline stopNoticedAt(long noticeMs) {
+    return isInKubernetes ? Deadline.in(noticeMs) : noticedAt(noticeMs);
+  }
+
   synchronized boolean hasBalancer() {
-    return askedAt.passedMs() < ASKED_MS;
+    return isInKubernetes || askedAt.passedMs() < ASKED_MS;
   }
 }

@@ -48,7 +48,7 @@ public final class ServerReadiness implements LifecycleListener {
   }
 
   final Drain drain = new Drain();
-  private final HealthChecks checks = new HealthChecks();
+  private final HealthChecks checks = new HealthChecks(System.getenv());
   private final Warnings warnings = new Warnings();
   private final Set<Engine> engines = ConcurrentHashMap.newKeySet();
   private final Map<Context, Watched> applications = new ConcurrentHashMap<>();
@@ -162,7 +162,7 @@ public final class ServerReadiness implements LifecycleListener {
   public void drainServer() {
     if (isStopping.getAndSet(true)) return;
     Waits waits = longestWaits();
-    checks.noticedAt(waits.noticeMs).await();
+    checks.stopNoticedAt(waits.noticeMs).await();
     if (waits.drainMs > 0) drain.ofServer(engines, checks.hasBalancer(), waits.drainMs);
   }
 
