@@ -3,7 +3,19 @@
 #   mkdir -m 700 keys
 #   for name in secret id-key redis-password tomcat-key; do openssl rand -hex 32 > keys/$name; done
 #   chmod 644 keys/*    # for the containers' user; the directory keeps others out
+# With a new image, `docker compose up -d` stops both Tomcats at once. Replace one at a time, with
+# --no-deps: docs/guides/CONTAINERS.md has the loops.
 name: shop
+
+# Succeeds if a port answers a path with 200. The sidecar's image has no curl.
+x-ask: &ask >-
+  exec 3<>/dev/tcp/127.0.0.1/$$1 && printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' $$2 >&3
+  && read -r _ status _ <&3 && test $$status = 200
+
+x-checked: &checked
+  interval: 2s
+  timeout: 5s
+  start_period: 5m
 
 x-locked: &locked
   read_only: true
@@ -18,11 +30,15 @@ x-settings: &settings
   SESSION_MESH_ID_KEY_FILE: /run/secrets/id-key
   SESSION_MESH_REDIS_PASSWORD_FILE: /run/secrets/redis-password
   SESSION_MESH_STORAGE_DATA_DIR: /data/sessions
+  # On loopback, for the health check.
+  SESSION_MESH_ADMIN_PORT: "9464"
 
 # Holds the network that a Tomcat and its sidecar share, so that either of them can restart.
+# Its image is none that a deploy changes, because nginx looks up the address only once.
 x-machine: &machine
   <<: *locked
-  image: registry.example.org/session-mesh:0.9.0
+  image: debian:13-slim
+  user: "10001"
   entrypoint: [sleep, infinity]
   init: true
 
@@ -32,6 +48,9 @@ x-sidecar: &sidecar
   secrets: [secret, id-key, redis-password]
   tmpfs: [/tmp]
   stop_grace_period: 35s
+  healthcheck:
+    <<: *checked
+    test: [CMD, bash, -c, *ask, ask, "9464", /readyz]
 
 x-tomcat: &tomcat
   <<: *locked
@@ -45,6 +64,9 @@ x-tomcat: &tomcat
     - /usr/local/tomcat/temp:mode=1777
     - /usr/local/tomcat/work:mode=1777
   stop_grace_period: 35s
+  healthcheck:
+    <<: *checked
+    test: [CMD, bash, -c, *ask, ask, "8080", /META-INF/session-mesh/ready]
 
 services:
   machine-1: *machine
@@ -81,7 +103,9 @@ services:
     ports: ["127.0.0.1:8080:8080"]
     volumes: ["./nginx.conf:/etc/nginx/conf.d/default.conf:ro"]
     tmpfs: [/tmp]
-    depends_on: [tomcat-1, tomcat-2]
+    depends_on:
+      machine-1: { condition: service_started, restart: true }
+      machine-2: { condition: service_started, restart: true }
 
 secrets:
   secret: { file: keys/secret }

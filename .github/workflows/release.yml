@@ -40,11 +40,26 @@ jobs:
     permissions:
       contents: write
     steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
           name: packages
+          path: release
+      - name: Build the sidecar's image, as a file for `docker load`
+        shell: bash
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          image=registry.example.org/session-mesh:$version
+          file=session-mesh-$version-image-amd64.tar.gz
+          docker build -f deploy/Dockerfile -t "$image" "release/$version"
+          docker run --rm "$image" --version
+          cd "release/$version"
+          docker save "$image" | gzip > "$file"
+          sha256sum "$file" >> SHA256SUMS
       - name: Attach the packages to a draft, which the owner publishes
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*/*
+        run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." release/*/*

@@ -1,13 +1,12 @@
 import express from "express";
-import { createMesh, drainOnSignal, liveness, readiness } from "session-mesh";
+import { drainOnSignal, liveness, meshFromEnv, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 
-const mesh = await createMesh({
-  // The address of this pod or machine, IPv4 or IPv6.
-  listen: { host: process.env.MESH_HOST, port: 7946 },
-  seeds: process.env.MESH_SEEDS.split(","),
-  secret: process.env.MESH_SECRET,
-});
+// kubernetes/library and app.service set these. With SESSION_MESH_… variables, pass no options.
+const { MESH_HOST: host, MESH_SEEDS: seeds, MESH_SECRET: secret } = process.env;
+const mesh = await meshFromEnv(
+  seeds ? { listen: { host, port: 7946 }, seeds: seeds.split(","), secret } : {},
+);
 
 const app = express();
 app.get("/readyz", readiness(mesh));

@@ -47,6 +47,9 @@ spec:
               valueFrom: { secretKeyRef: { name: app-mesh, key: secret } }
             - name: COOKIE_SECRET
               valueFrom: { secretKeyRef: { name: app-mesh, key: cookie-secret } }
+            # In a StatefulSet, a pod's successor starts only after it has ended.
+            - name: SESSION_MESH_DRAIN_AWAIT_SUCCESSOR
+              value: "false"
           ports:
             - { name: http, containerPort: 3000 }
             - { name: mesh, containerPort: 7946 }

@@ -71,8 +71,7 @@ class Manifests {
     this.resources = resources.flatMap(
       (file) => loadAll(read(`kubernetes/${folder}/${file}`)) as Resource[],
     );
-    this.pod = this.resources.find(({ kind }) => kind === "StatefulSet")?.spec?.template
-      ?.spec as PodSpec;
+    this.pod = this.resources.find(({ spec }) => spec?.template)?.spec?.template?.spec as PodSpec;
     this.container = (this.pod.initContainers ?? this.pod.containers)[0] as Container;
     for (const { metadata, stringData = {} } of this.resources) {
       for (const key of Object.keys(stringData)) {
@@ -128,6 +127,25 @@ test.each(["library", "tomcat"])("the manifests for %s are complete and locked d
   // A key that is too short to be accepted cannot go into production by mistake.
   const examples = resources.flatMap(({ stringData = {} }) => Object.values(stringData));
   expect(examples.filter((value) => value.length >= 16)).toEqual([]);
+});
+
+test.each(["node", "spring-boot"])("the guide makes each key that %s uses", (folder) => {
+  const { resources, pod } = new Manifests(folder);
+  const guide = read("../docs/guides/CONTAINERS.md");
+  const used = JSON.stringify(pod).match(/(?<="key":")[^"]+/g) ?? [];
+  expect(used).toContain("secret");
+  expect(/for key in (.*); do/.exec(guide)?.[1]?.split(" ")).toEqual(expect.arrayContaining(used));
+  // Applying one would replace the installation's keys.
+  expect(resources.map(({ kind }) => kind)).not.toContain("Secret");
+});
+
+test("Compose can wait for each replaced container, and keeps those with the addresses", () => {
+  type Service = { image: string; healthcheck?: object };
+  const { services } = load(read("compose.yaml")) as { services: Record<string, Service> };
+  for (const name of ["sidecar-1", "sidecar-2", "tomcat-1", "tomcat-2"]) {
+    expect(services[name]?.healthcheck).toHaveProperty("test");
+    expect(services[name]?.image).not.toBe(services[name.replace(/^\w+/, "machine")]?.image);
+  }
 });
 
 describe.skipIf(whyNot)("pods", { timeout: 5 * MINUTES }, () => {

@@ -1,0 +1,28 @@
+name: Kubernetes
+
+on:
+  schedule:
+    - cron: "41 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: helm/kind-action@v1
+        with:
+          cluster_name: mesh
+      - run: npm run pack -- --only library,maven,deb
+      - run: sh test/kubernetes/images.sh
+      - run: kind load docker-image --name mesh $(docker images 'registry.example.org/*' --format '{{.Repository}}:{{.Tag}}')
+      - run: npm run test:kubernetes -- --context kind-mesh
