@@ -1,9 +1,10 @@
 /** Builds examples/spring-boot, and variants of it, with Maven and the folder that `pack` writes. */
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   cpSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -30,6 +31,7 @@ export const BOOTS = IS_EXHAUSTIVE ? [BOOT_3, BOOT_4] : [BOOT_4];
 /** A program that runs for seconds is done before the JVM's best code would be. */
 export const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
+const MODULES = ["packages/tomcat", "packages/spring-boot-starter"];
 const EXAMPLE = join(ROOT, "examples/spring-boot");
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
@@ -50,7 +52,7 @@ export const starter = (name: string): string =>
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
 async function repository(): Promise<string> {
   const hash = createHash("sha256");
-  for (const module of ["packages/tomcat", "packages/spring-boot-starter"]) {
+  for (const module of MODULES) {
     const sources = join(ROOT, module, "src/main");
     const files = readdirSync(sources, { recursive: true, encoding: "utf8" }).sort();
     for (const file of [...files, "../../pom.xml"].map((name) => join(sources, name))) {
@@ -95,19 +97,42 @@ export class Builder {
     if (sources.includes("delta")) pom = addDeltaManager(pom);
     if (isBare) pom = pom.replaceAll(/<dependency>\s*\S+\s*\S+-(security|thymeleaf)\S+\s*\S+/g, "");
     writeFileSync(join(project, "pom.xml"), editPom(pom));
-    const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
-    const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
-    // Two runs of Maven 3.8 can damage what both download.
-    const maven = () => promisify(execFile)("mvn", words, { cwd: project, env });
-    await oneAtATime("maven", maven).catch((error) => {
-      throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
-    });
+    await buildWithMaven(project);
     return join(project, "target/shop.jar");
+  }
+
+  /** A copy of an executable jar that has the starter and the Manager of an earlier commit. */
+  async withRelease(jar: string, commit: string): Promise<string> {
+    const cwd = join(this.#scratch.path, commit);
+    mkdirSync(cwd);
+    const archive = ["archive", "-o", join(cwd, "all.tar"), commit, "pom.xml", ...MODULES];
+    execFileSync("git", archive, { cwd: ROOT });
+    execFileSync("tar", ["-xf", "all.tar"], { cwd });
+    await buildWithMaven(cwd);
+    const libraries = MODULES.map((module) => {
+      const built = readdirSync(join(cwd, module, "target")).find((name) => name.endsWith(".jar"))!;
+      const library = `BOOT-INF/lib/${built.replace(/\d.*/, version)}.jar`;
+      cpSync(join(cwd, module, "target", built), join(cwd, library));
+      return library;
+    });
+    cpSync(jar, join(cwd, "shop.jar"));
+    execFileSync("jar", ["-0uf", "shop.jar", ...libraries], { cwd });
+    return join(cwd, "shop.jar");
   }
 
   close(): void {
     this.#scratch.remove();
   }
+}
+
+async function buildWithMaven(cwd: string): Promise<void> {
+  const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
+  const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
+  // Two runs of Maven 3.8 can damage what both download.
+  const maven = () => promisify(execFile)("mvn", words, { cwd, env });
+  await oneAtATime("maven", maven).catch((error) => {
+    throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
+  });
 }
 
 function toXml(dependency: string): string {

@@ -88,17 +88,28 @@ export class Provider {
   }
 
   #redeem(form: URLSearchParams): object {
-    const { asked, claims } = this.#codes.get(form.get("code") ?? "") ?? {};
+    const isRefresh = form.has("refresh_token");
+    const code = form.get(isRefresh ? "refresh_token" : "code") ?? "";
+    const { asked, claims } = this.#codes.get(code) ?? {};
     // Boot 3 uses no PKCE for a client with a secret.
     const verifier = form.get("code_verifier");
     const challenge = verifier && createHash("sha256").update(verifier).digest("base64url");
-    if (asked?.get("code_challenge") !== challenge) return { error: "invalid_grant" };
+    if (!asked || (!isRefresh && asked.get("code_challenge") !== challenge))
+      return { error: "invalid_grant" };
     const token = this.#token({
       ...claims,
+      ...(isRefresh && { sid: undefined }),
       email: `${claims?.sub}@example`,
       nonce: asked.get("nonce"),
     });
-    return { token_type: "Bearer", access_token: randomUUID(), id_token: token };
+    // Without `expires_in`, Spring refreshes the tokens at each use.
+    return {
+      token_type: "Bearer",
+      scope: "openid",
+      refresh_token: code,
+      access_token: randomUUID(),
+      id_token: token,
+    };
   }
 
   #token(claims: object): string {

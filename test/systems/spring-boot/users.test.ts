@@ -2,7 +2,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/linked-sidecars.js";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { PREVIOUS } from "../compat/versions/build-release.js";
 import { BOOTS, Builder, starter } from "./build.js";
+import { type Action, admin, Device, play } from "./devices.js";
 import { Provider } from "./provider.js";
 import { type App, MINUTES, missing, type Properties, READY, Shopper, Site } from "./site.js";
 
@@ -14,15 +17,13 @@ let jar: string;
 let one: App;
 let two: App;
 
-const start = (machine: number, properties: Properties = {}): Promise<App> =>
-  site.start(jar, machine, {
+const start = (machine: number, properties: Properties = {}, file = jar): Promise<App> =>
+  site.start(file, machine, {
     ...provider.client,
     "management.endpoint.health.probes.enabled": true,
     "session-mesh.drain-ms": 0,
     ...properties,
   });
-
-const admin = async (app: App, path: string) => (await fetch(`${app.url}/admin/${path}`)).text();
 
 async function logIn(app: App, name: string): Promise<Shopper> {
   const user = new Shopper(app.url);
@@ -109,7 +110,10 @@ function logoutTests(): void {
 
   test("logouts during a cut say so, and reach the other side when it heals", async () => {
     const round = await logins("cut");
+    const logged = two.program.output.length;
     await links.cut();
+    const switching = new Device("displacing");
+    await switching.logIn(one, "beyond");
     const beyond = [
       await logIn(one, "beyond"),
       await provider.logIn(one, { sub: "far", sid: "far" }),
@@ -118,11 +122,16 @@ function logoutTests(): void {
     await provider.logOut(two, { sid: "far" });
     expect(await admin(two, "logout?name=beyond")).toBe("0 unconfirmed");
     expect(await round.seenOn(one)).toEqual(round.before);
-    expect(two.program.output).toMatch(/SM_TOMCAT_USER_LIST.*SM_TOMCAT_USER_LOGOUT/s);
+    expect(two.program.output.slice(logged).match(/SM_TOMCAT_USER_\w+/g)).toEqual([
+      "SM_TOMCAT_USER_LIST",
+      "SM_TOMCAT_USER_LOGOUT",
+    ]);
+    expect(await switching.switchTo(one, "customer")).toBe("/switched");
     links.heal();
     const isHealed = async () => (await admin(two, "logout?name=nobody")) === "0 confirmed";
     await until("the cut has healed", isHealed, MINUTES);
     expect(await round.seenOn(one)).toEqual(round.after);
+    expect(await switching.user(one)).toBe("/login");
     for (const user of beyond) expect(await seen(one, user)).toBe("/login");
   });
 
@@ -133,6 +142,135 @@ function logoutTests(): void {
     expect(await round.seenOn(one)).toEqual(round.before);
     expect(control.program.output.match(/SM_BOOT_REGISTRY/g)).toHaveLength(2);
     await control.program.stop();
+  });
+}
+
+const ANY: Action[] = ["visit", "visit", "switch", "back", "rename", "logout"];
+const FORM: Action[] = [...ANY, "form", "form", "form", "form"];
+const OPEN_ID: Action[] = [...ANY, "openId", "openId", "openId", "refresh", "endSid", "endSubject"];
+const LISTS: Action[] = ["list", "expire"];
+
+/** The guide names what is left out: lists of unregistered logins, and a form login after OpenID. */
+const STORIES: [chain: string, login: string, actions: Action[]][] = [
+  ["displacing", "form", [...FORM, ...LISTS]],
+  ["displacing", "code", [...FORM, "code", "code"]],
+  ["refusing", "form", [...FORM, ...LISTS]],
+  ["refusing", "code", [...FORM, "code", "code"]],
+  ["refusing", "OpenID", OPEN_ID],
+  ["migrating", "form", [...FORM, ...LISTS]],
+  ["fixed", "form", [...FORM, ...LISTS]],
+  ["remembering", "form", [...FORM, ...LISTS]],
+  // Here a failed switch back removes the user, and only Spring goes on listing such a session.
+  ["implicit", "form", [...FORM.filter((each) => each !== "back"), ...LISTS]],
+  ["displacing", "OpenID", [...OPEN_ID, ...LISTS]],
+  ["replacing", "OpenID", OPEN_ID],
+];
+
+function differentialTests(): void {
+  let plain: App;
+  beforeAll(async () => {
+    plain = await start(0, { "spring.profiles.active": "memory", "session-mesh.enabled": false });
+    return () => plain.program.stop();
+  }, 5 * MINUTES);
+
+  for (const [row, [chain, login, actions]] of STORIES.entries()) {
+    test(`two copies answer as one plain server: chain ${chain}, logins by ${login}`, async () => {
+      for (let round = 0; round < (IS_EXHAUSTIVE ? 5 : 1); round++) {
+        const story = { chain, actions, seed: 100 * round + row };
+        const [wanted, got] = await Promise.all([
+          play(story, provider, [plain]),
+          play(story, provider, [one, two]),
+        ]);
+        expect(got, wanted.join("\n")).toEqual(wanted);
+        expect(wanted.join()).toMatch(/visit: \S+-\d|switched/);
+      }
+    });
+  }
+
+  test("MeshUsers ends plain sessions while the starter is switched off", async () => {
+    const user = await logIn(plain, "plain");
+    expect(await admin(plain, "logout?name=plain")).toBe("1 confirmed");
+    expect(await seen(plain, user)).toBe("/login");
+  });
+}
+
+function ownerTests(): void {
+  test.each([
+    ["refusing", "/login/impersonate"],
+    ["refusing", "/device/become"],
+    ["replacing", "/login/impersonate"],
+    ["replacing", "/device/become"],
+  ])("finds a session by both users, but not by an earlier logout: %s, %s", async (chain, path) => {
+    for (const name of ["staff", "customer"]) {
+      const device = new Device(chain);
+      await device.logIn(one, "staff");
+      await admin(two, "logout?name=customer");
+      await device.ask(two, path, { username: "customer" });
+      expect(await device.user(one)).toBe("customer");
+      expect(await admin(two, `logout?name=${name}`)).toBe("1 confirmed");
+      expect(await device.user(one)).toBe("/login");
+    }
+  });
+
+  test.each(["false", "true"])(
+    "lets its caller begin another session (new id: %s)",
+    async (renames) => {
+      const [own, other] = [new Device("replacing"), new Device("replacing")];
+      for (const each of [own, other]) await each.logIn(one, "careful");
+      await own.ask(one, "/device/password", { renames });
+      expect([await own.user(two), await other.user(two)]).toEqual(["careful", "/login"]);
+    },
+  );
+
+  test("is matched by expireNow in a chain that has no filter for expired sessions", async () => {
+    const device = new Device("replacing");
+    await device.logIn(one, "unlimited");
+    expect(await admin(two, "expire?name=unlimited")).toBe("1");
+    expect(await device.user(one)).toBe("/login");
+  });
+}
+
+function mixedTests(): void {
+  let old: App;
+  beforeAll(async () => {
+    old = await start(1, {}, await builder.withRelease(jar, PREVIOUS));
+    expect(old.program.output).toContain("(jar 0.9.0)");
+    return () => old.program.stop();
+  }, 10 * MINUTES);
+
+  test("a switched session stays the administrator's, whichever jar did what", async () => {
+    for (const [first, second] of [
+      [one, old],
+      [old, one],
+      [old, old],
+    ] as const) {
+      const [device, customer] = [new Device("refusing"), new Device("refusing")];
+      await device.logIn(first, "boss");
+      await device.switchTo(second, "client");
+      for (const app of [one, old]) expect(await device.user(app)).toBe("client");
+      expect(await customer.logIn(two, "client")).toBe("/in");
+      expect(await admin(old, "logout?name=boss")).toBe("1 confirmed");
+      expect([await device.user(old), await customer.user(old)]).toEqual(["/login", "client"]);
+      await customer.ask(old, "/logout", {});
+    }
+  });
+
+  test("a logout ends a session from which the old jar had dropped the sid", async () => {
+    const device = new Device("displacing");
+    await device.logInAt(provider, one, "mixed", "mixed");
+    expect(await device.ask(old, "/device/refresh", {})).toBe("no sid");
+    await device.ask(old, "/device/rename", {});
+    await provider.logOut(two, { sid: "mixed" });
+    expect([await device.user(one), await device.user(old)]).toEqual(["/login", "/login"]);
+  });
+
+  test("another user's login on the old jar replaces the registration", async () => {
+    const device = new Device("refusing");
+    await device.logIn(one, "former");
+    await device.logIn(old, "latter");
+    await admin(two, "logout?name=former");
+    expect(await device.user(one)).toBe("latter");
+    expect(await new Device("refusing").logIn(two, "latter")).toBe("/login");
   });
 }
 
@@ -164,6 +302,9 @@ describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (b
     await expect.poll(() => probes(one), { timeout: MINUTES }).toEqual([200, 200, 200]);
   });
 
+  describe("beside Spring's own registries", differentialTests);
+  describe("MeshUsers.logOut", ownerTests);
+  describe("in turn with the previous release", mixedTests);
   logoutTests();
 
   test("neither probe is ready without the sidecar", async () => {

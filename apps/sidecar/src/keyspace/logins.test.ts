@@ -20,6 +20,14 @@ async function logIn(client: Client, key: string, ...names: string[]): Promise<s
   return login;
 }
 
+test("a login that gains a name keeps its time, unless that name was logged out since", async () => {
+  const { one } = await twoSidecars();
+  await one("MESH.REVOKE", "ann");
+  expect(await one("MESH.LOGINTIME", "bob", "since=5")).toBe(5);
+  const sinceMs = await one("MESH.LOGINTIME", "bob", "ann", "since=5");
+  expect(await create(one, "switched", `${sinceMs} bob ann`)).toBe("committed");
+});
+
 test("another sidecar finds a session by each of its names, and ends only that name's", async () => {
   const { one, two } = await twoSidecars();
   await logIn(one, "phone", "ann", "sid1");

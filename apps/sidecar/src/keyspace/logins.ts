@@ -47,6 +47,13 @@ export class Logins {
     return names.reduce((latest, name) => Math.max(latest, this.#users.loginTimeOf(name)), 0);
   }
 
+  /** The time of a login that gains these names: its own, unless a logout of them would end it. */
+  timeKept(names: readonly string[], sinceMs: Millis): Millis {
+    const { users } = this.#keys.mesh;
+    const isEnded = names.some((name) => users?.isEnded(users.hashed(name, [], sinceMs)));
+    return isEnded ? this.timeNow(names) : sinceMs;
+  }
+
   /** Whether a save brings a login that a logout of its user has ended already. */
   isCutOff(fields: ReadonlyMap<string, Uint8Array | undefined>): boolean {
     const login = this.#parse(fields.get(LOGIN_FIELD));

@@ -1,7 +1,7 @@
 /**
  * The MESH.* commands that find and end sessions by the names in their field `mesh:user`.
  *
- *   MESH.LOGINTIME name [name ...]
+ *   MESH.LOGINTIME name [name ...] [since=unixMs]
  *     → unixMs
  *   MESH.SESSIONS name
  *     → [[key, ...], complete]
@@ -15,7 +15,13 @@ import { parseNatural } from "./numbers.js";
 
 function loginTime(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const names = args.slice(1).map(String);
-  return names.includes("") ? SYNTAX_ERROR : integer(keyspace.sessions.logins.timeNow(names));
+  if (names.includes("")) return SYNTAX_ERROR;
+  const { logins } = keyspace.sessions;
+  // A sidecar of 0.9 takes this word for a name, and so does not refuse it.
+  const [, since] = /^since=(\d{1,15})$/.exec(names.at(-1) ?? "") ?? [];
+  return integer(
+    since ? logins.timeKept(names.slice(0, -1), Number(since)) : logins.timeNow(names),
+  );
 }
 
 function sessions(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {

@@ -28,14 +28,16 @@ final class EmbeddedTomcat
         ApplicationListener<ContextClosedEvent>,
         Ordered {
   private final ApplicationContext application;
+  private final boolean isEnabled;
 
   /** Ours or the application's own. Null if the sessions are not in the mesh. */
   private volatile MeshManager manager;
 
-  /** Set if a developer's launch keeps Tomcat's own sessions. */
+  /** Set if a developer's launch, or `enabled=false`, keeps Tomcat's own sessions. */
   private volatile Context plain;
 
-  EmbeddedTomcat(ApplicationContext application) {
+  EmbeddedTomcat(ApplicationContext application, boolean isEnabled) {
+    this.isEnabled = isEnabled;
     this.application = application;
   }
 
@@ -47,7 +49,7 @@ final class EmbeddedTomcat
         ReflectionUtils.findMethod(type, "addContextLifecycleListeners", LifecycleListener[].class);
     boolean hasServlets = ReflectionUtils.findMethod(type, "getContextPath") != null;
     if (addListeners == null || !hasServlets) {
-      Problem.SM_BOOT_OTHER_SERVER.warn(type.getSimpleName());
+      if (isEnabled) Problem.SM_BOOT_OTHER_SERVER.warn(type.getSimpleName());
       return;
     }
     // At this event, every customizer of the application has run, whatever its order.
@@ -62,22 +64,30 @@ final class EmbeddedTomcat
   }
 
   private void install(Context context) {
-    Manager present = context.getManager();
-    if (present instanceof MeshManager own) {
+    boolean hasSpringSession = application.containsBean("springSessionRepositoryFilter");
+    Object other = otherKeeperOf(context);
+    if (!isEnabled) {
+      if (!hasSpringSession && other == null) plain = context;
+    } else if (other instanceof MeshManager own) {
       manager = own;
-    } else if (application.containsBean("springSessionRepositoryFilter")) {
+    } else if (hasSpringSession) {
       Problem.SM_BOOT_SPRING_SESSION.warn();
-    } else if (present == null && context.getCluster() != null && context.getDistributable()) {
-      Problem.SM_BOOT_OTHER_MANAGER.warn(context.getCluster().getClass().getName());
-    } else if (present != null && present.getClass() != StandardManager.class) {
-      // Boot itself sets a StandardManager for server.servlet.session.persistent and for DevTools.
-      Problem.SM_BOOT_OTHER_MANAGER.warn(present.getClass().getName());
+    } else if (other != null) {
+      Problem.SM_BOOT_OTHER_MANAGER.warn(other.getClass().getName());
     } else {
       installOurs(context);
     }
     if (manager == null) return;
     LeftOverSettings.warn(application.getEnvironment());
     Readiness.require(context, this::whyNotReady);
+  }
+
+  /** The manager or the cluster that the application has set up; null if there is none. */
+  private static Object otherKeeperOf(Context context) {
+    Manager present = context.getManager();
+    if (present == null) return context.getDistributable() ? context.getCluster() : null;
+    // Boot itself sets a StandardManager for server.servlet.session.persistent and for DevTools.
+    return present.getClass() == StandardManager.class ? null : present;
   }
 
   private void installOurs(Context context) {
@@ -107,7 +117,7 @@ final class EmbeddedTomcat
     return manager;
   }
 
-  /** The sessions of a developer's launch. Elsewhere it throws, so that no logout seems to work. */
+  /** Tomcat's own sessions. Elsewhere it throws, so that no logout seems to work. */
   Stream<StandardSession> plainSessions() {
     if (plain != null) {
       return Arrays.stream(plain.getManager().findSessions())

@@ -24,7 +24,14 @@ final class MeshOidcSessionRegistry implements OidcSessionRegistry {
 
   @Override
   public void saveSessionInformation(OidcSessionInformation information) {
-    if (tomcat.manager() == null) local.saveSessionInformation(information);
+    if (tomcat.manager() == null) {
+      local.saveSessionInformation(information);
+      return;
+    }
+    SessionLogin login = SessionLogin.find(tomcat.manager(), information.getSessionId());
+    Identity identity =
+        Identity.of(information.getPrincipal().getSubject(), information.getPrincipal());
+    if (login != null) login.session().register(user -> user.link(identity));
   }
 
   @Override

@@ -9,26 +9,19 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.catalina.Session;
-import org.apache.catalina.session.StandardSession;
-import org.springframework.security.core.AuthenticatedPrincipal;
-import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.session.SessionInformation;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
-import org.springframework.security.core.userdetails.UserDetails;
+import org.springframework.security.web.authentication.session.ConcurrentSessionControlAuthenticationStrategy;
 import sessionmesh.tomcat.MeshManager;
-import sessionmesh.tomcat.internal.users.Identity;
 
 /**
- * Spring Security's list of a user's sessions, on all servers. Nothing has to be registered, since
- * the Manager indexes each login that it saves.
+ * Spring Security's list of a user's sessions, on all servers.
  *
  * <p>It is Spring's default registry for what the mesh cannot index: sessions that another manager
  * keeps, and principals without a name.
  */
 final class MeshSessionRegistry extends SessionRegistryImpl {
-  private static final String EXPIRED = "sessionmesh.expired";
-
   private final EmbeddedTomcat tomcat;
   private final Predicate<SessionRegistry> isEnforced;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -41,7 +34,11 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public void registerNewSession(String id, Object principal) {
-    if (isIndexed(principal)) return;
+    if (isIndexed(principal)) {
+      SessionLogin login = SessionLogin.find(tomcat.manager(), id);
+      if (login != null) login.begin(SessionLogin.nameOf(principal), principal, true);
+      return;
+    }
     if (tomcat.manager() != null && !hasWarned.getAndSet(true)) {
       Problem.SM_BOOT_PRINCIPAL.warn(principal.getClass().getName());
     }
@@ -52,15 +49,29 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   public List<SessionInformation> getAllSessions(Object principal, boolean includesExpired) {
     if (!isIndexed(principal)) return super.getAllSessions(principal, includesExpired);
     List<SessionInformation> found = new ArrayList<>();
-    List<String> ids =
-        new ArrayList<>(tomcat.manager().users().sessionsOf(nameOf(principal)).ids());
+    String name = SessionLogin.nameOf(principal);
+    List<String> ids = new ArrayList<>(tomcat.manager().users().sessionsOf(name).ids());
     // Recent uses all count as now. Of those `maximumSessions` ends the first: the oldest login.
     Collections.reverse(ids);
     for (String id : ids) {
-      SessionInformation each = getSessionInformation(id);
-      if (each != null && (includesExpired || !each.isExpired())) found.add(each);
+      SessionLogin login = SessionLogin.find(tomcat.manager(), id);
+      if (login == null || !login.belongsTo(name)) continue;
+      if (!login.countsFor(name) && isCounting()) continue;
+      SessionInformation each = new Shared(login, name);
+      if (includesExpired || !each.isExpired()) found.add(each);
     }
     return found;
+  }
+
+  /**
+   * `maximumSessions` counts what was registered, but an application that logs a user out must find
+   * the other logins too. Both call one method with the same arguments.
+   */
+  private static boolean isCounting() {
+    Class<?> counter = ConcurrentSessionControlAuthenticationStrategy.class;
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(
+            frames -> frames.anyMatch(each -> counter.isAssignableFrom(each.getDeclaringClass())));
   }
 
   /** The index has only hashes, so this reads every session. */
@@ -71,8 +82,11 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     if (manager == null) return all;
     Map<String, Object> byName = new LinkedHashMap<>();
     for (Session listed : manager.findSessions()) {
-      Object principal = principalIn(manager.peek(listed.getIdInternal()));
-      if (isIndexed(principal)) byName.putIfAbsent(nameOf(principal), principal);
+      SessionLogin login = SessionLogin.find(manager, listed.getIdInternal());
+      if (login == null) continue;
+      for (Object each : login.principals().filter(this::isIndexed).toList()) {
+        byName.putIfAbsent(SessionLogin.nameOf(each), each);
+      }
     }
     all.addAll(byName.values());
     return all;
@@ -82,8 +96,8 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   public SessionInformation getSessionInformation(String id) {
     SessionInformation local = super.getSessionInformation(id);
     if (local != null || tomcat.manager() == null) return local;
-    StandardSession session = tomcat.manager().peek(id);
-    return session == null ? null : new Shared(session);
+    SessionLogin login = SessionLogin.find(tomcat.manager(), id);
+    return login == null ? null : new Shared(login, "");
   }
 
   @Override
@@ -97,60 +111,41 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   }
 
   private boolean isIndexed(Object principal) {
-    return tomcat.manager() != null && nameOf(principal) != null;
-  }
-
-  /** The name that an Authentication gives its principal; null if that is only `toString`. */
-  private static String nameOf(Object principal) {
-    if (principal instanceof UserDetails user) return user.getUsername();
-    if (principal instanceof AuthenticatedPrincipal user) return user.getName();
-    return Identity.nameOf(principal);
-  }
-
-  private static Object principalIn(StandardSession session) {
-    return read(session, Identity.SECURITY_CONTEXT) instanceof SecurityContext context
-            && context.getAuthentication() != null
-        ? context.getAuthentication().getPrincipal()
-        : null;
-  }
-
-  /** A session can end on another server at any moment. */
-  private static Object read(StandardSession session, String attribute) {
-    try {
-      return session == null ? null : session.getAttribute(attribute);
-    } catch (IllegalStateException error) {
-      if (session.isValid()) throw error;
-      return null;
-    }
+    return tomcat.manager() != null && SessionLogin.nameOf(principal) != null;
   }
 
   /** Spring asks for one in each request, so the principal is read only when it is needed. */
   private final class Shared extends SessionInformation {
-    private final StandardSession session;
+    private final SessionLogin login;
     private Object principal;
 
-    Shared(StandardSession session) {
-      super("", session.getIdInternal(), new Date(session.getThisAccessedTimeInternal()));
-      this.session = session;
-      if (read(session, EXPIRED) != null) noteExpired();
+    /** `name` is the user in whose list it is, or empty. */
+    Shared(SessionLogin login, String name) {
+      super(
+          name,
+          login.session().getIdInternal(),
+          new Date(login.session().getThisAccessedTimeInternal()));
+      this.login = login;
+      if (login.isExpired()) noteExpired();
     }
 
     @Override
     public Object getPrincipal() {
-      if (principal == null) principal = principalIn(session);
-      return principal == null ? super.getPrincipal() : principal;
+      if (principal != null) return principal;
+      Object name = super.getPrincipal();
+      List<Object> all = login.principals().toList();
+      principal =
+          all.stream()
+              .filter(each -> name.equals(SessionLogin.nameOf(each)))
+              .findFirst()
+              .orElse(all.isEmpty() ? name : all.get(0));
+      return principal;
     }
 
-    /** The filter runs the logout handlers and shows `expiredUrl`, so the end is left to it. */
     @Override
     public void expireNow() {
       noteExpired();
-      try {
-        if (isEnforced.test(MeshSessionRegistry.this)) session.setAttribute(EXPIRED, true);
-        else session.invalidate();
-      } catch (IllegalStateException error) {
-        if (session.isValid()) throw error;
-      }
+      login.expire(isEnforced.test(MeshSessionRegistry.this));
     }
 
     private void noteExpired() {

@@ -27,6 +27,11 @@ class SecurityRegistries {
   }
 
   @Bean
+  LoginListener sessionMeshLoginListener(EmbeddedTomcat tomcat) {
+    return new LoginListener(tomcat);
+  }
+
+  @Bean
   ApplicationListener<ApplicationStartedEvent> sessionMeshRegistryCheck(
       EmbeddedTomcat tomcat, ApplicationContext beans) {
     return event -> {

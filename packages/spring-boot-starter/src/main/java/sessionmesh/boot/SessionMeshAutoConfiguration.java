@@ -11,6 +11,7 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import sessionmesh.tomcat.MeshUsers;
@@ -18,8 +19,8 @@ import sessionmesh.tomcat.MeshUsers;
 /** Keeps the sessions of an embedded Tomcat in the mesh. One jar serves Spring Boot 3.5 and 4. */
 @AutoConfiguration
 @ConditionalOnWebApplication
-@ConditionalOnProperty(name = "session-mesh.enabled", matchIfMissing = true)
 public class SessionMeshAutoConfiguration {
+  private static final String ENABLED = "session-mesh.enabled";
   private static final String TOMCAT = "org.apache.catalina.Context";
 
   /** The rule of Actuator's own annotation, which Boot 3 and 4 have in different packages. */
@@ -27,21 +28,25 @@ public class SessionMeshAutoConfiguration {
       "'${management.health.session-mesh.enabled:${management.health.defaults.enabled:true}}'"
           + ".equalsIgnoreCase('true')";
 
+  /** Applications inject these beans, so they exist while the starter is switched off. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = TOMCAT)
   @Import(SecurityRegistries.class)
   static class WithTomcat {
     @Bean
     EmbeddedTomcat sessionMeshEmbeddedTomcat(ApplicationContext application) {
-      return new EmbeddedTomcat(application);
+      boolean isOff = "false".equalsIgnoreCase(application.getEnvironment().getProperty(ENABLED));
+      return new EmbeddedTomcat(application, !isOff);
     }
 
     @Bean
+    @Fallback
     MeshUsers sessionMeshUsers(EmbeddedTomcat tomcat, Environment environment) {
       return new UsersBean(tomcat, environment.getProperty("session-mesh.user-attribute", ""));
     }
 
     @Bean
+    @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
     static ReadinessGroup sessionMeshReadinessGroup() {
       return new ReadinessGroup();
     }
@@ -49,6 +54,7 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingClass(TOMCAT)
+  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
   static class WithoutTomcat {
     @Bean
     WebServerFactoryCustomizer<WebServerFactory> sessionMeshOtherServer() {
@@ -59,6 +65,7 @@ public class SessionMeshAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.actuate.health.Health"})
   @ConditionalOnExpression(HEALTH)
+  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
   static class HealthOfBoot3 {
     @Bean
     org.springframework.boot.actuate.health.HealthIndicator sessionMeshHealthIndicator(
@@ -70,6 +77,7 @@ public class SessionMeshAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.health.contributor.Health"})
   @ConditionalOnExpression(HEALTH)
+  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
   static class HealthOfBoot4 {
     @Bean
     org.springframework.boot.health.contributor.HealthIndicator sessionMeshHealthIndicator(

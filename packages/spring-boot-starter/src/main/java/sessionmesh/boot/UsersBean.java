@@ -6,7 +6,7 @@ import org.apache.catalina.session.StandardSession;
 import sessionmesh.tomcat.MeshUsers;
 import sessionmesh.tomcat.internal.users.Identity;
 
-/** The Manager's {@link MeshUsers}, or the same for the plain sessions of a developer's launch. */
+/** The Manager's {@link MeshUsers}, or the same for Tomcat's own sessions. */
 final class UsersBean implements MeshUsers {
   private final EmbeddedTomcat tomcat;
   private final String userAttribute;
@@ -38,9 +38,10 @@ final class UsersBean implements MeshUsers {
     return tomcat
         .plainSessions()
         .filter(
-            each ->
-                user.equals(
-                    Identity.of(each::getAttribute, userAttribute, each.getPrincipal()).user));
+            each -> {
+              Identity found = Identity.of(each::getAttribute, userAttribute, each.getPrincipal());
+              return user.equals(found.user) || user.equals(found.actor.user);
+            });
   }
 
   private static Logout expire(Stream<StandardSession> sessions) {

@@ -1,5 +1,7 @@
 package sessionmesh.tomcat;
 
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.catalina.Context;
@@ -12,11 +14,17 @@ import sessionmesh.tomcat.internal.users.UserIndex;
 final class ClusterUsers implements MeshUsers {
   private final UserIndex index;
   private final Function<String, Session> sessions;
+  private final BiConsumer<String, List<String>> onLoggedOut;
   private final BooleanSupplier hasSignOn;
 
-  ClusterUsers(UserIndex index, Function<String, Session> sessions, BooleanSupplier hasSignOn) {
+  ClusterUsers(
+      UserIndex index,
+      Function<String, Session> sessions,
+      BiConsumer<String, List<String>> onLoggedOut,
+      BooleanSupplier hasSignOn) {
     this.index = index;
     this.sessions = sessions;
+    this.onLoggedOut = onLoggedOut;
     this.hasSignOn = hasSignOn;
   }
 
@@ -41,14 +49,16 @@ final class ClusterUsers implements MeshUsers {
 
   @Override
   public Logout logOut(String user) {
+    List<String> ids = index.knownIdsOf(user);
     int ended = 0;
     // A single sign-on would log the user in again. Only a logout through Tomcat ends it at once.
     if (hasSignOn.getAsBoolean()) {
-      for (String id : sessionsOf(user).ids()) {
+      for (String id : ids) {
         if (end(id)) ended++;
       }
     }
     UserCommands.Revoked rest = index.logOut(user);
+    onLoggedOut.accept(user, ids);
     return new Logout(ended + rest.ended, rest.isConfirmed);
   }
 

@@ -123,7 +123,11 @@ public final class MeshManager extends ManagerOptions {
     ClusterSessions cluster = new ClusterSessions(store, keyPrefix, this::noteCount);
     sessions = cluster;
     users =
-        new ClusterUsers(userIndex, this::peek, () -> MeshSingleSignOn.above(getContext()) != null);
+        new ClusterUsers(
+            userIndex,
+            this::peek,
+            store::onLoggedOut,
+            () -> MeshSingleSignOn.above(getContext()) != null);
     users.offerTo(getContext());
     new Adoption(store).run();
     watcher = new SessionWatcher(store, cluster);
@@ -251,6 +255,11 @@ public final class MeshManager extends ManagerOptions {
   /** Public for the starter only. */
   public UserIndex userIndex() {
     return userIndex;
+  }
+
+  /** Public for the starter only. Null if this thread's request has not got a session. */
+  public MeshSession sessionOfRequest() {
+    return store.ofRequest();
   }
 
   /** Reads a session of any Tomcat without renewing it; null if it has ended. */

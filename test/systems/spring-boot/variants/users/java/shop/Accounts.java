@@ -1,11 +1,14 @@
 package shop;
 
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Profile;
+import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.session.SessionInformation;
@@ -18,6 +21,7 @@ import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessi
 import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import sessionmesh.tomcat.MeshUsers;
 
@@ -100,6 +104,35 @@ class Accounts {
     return registry.getObject().getAllPrincipals().stream()
         .filter(each -> each instanceof UserDetails user && user.getUsername().equals(name))
         .count();
+  }
+
+  /** Finds a user's sessions as code for Spring's own registry does. */
+  @GetMapping("/admin/list")
+  String list(String name, boolean ends) {
+    List<SessionInformation> all =
+        registry.getObject().getAllPrincipals().stream()
+            .filter(each -> nameOf(each).replace("@example", "").equals(name))
+            .flatMap(each -> registry.getObject().getAllSessions(each, false).stream())
+            .toList();
+    if (ends) all.forEach(SessionInformation::expireNow);
+    return all.stream()
+        .map(SessionInformation::getPrincipal)
+        .map(Accounts::nameOf)
+        .toList()
+        .toString();
+  }
+
+  private static String nameOf(Object principal) {
+    return new TestingAuthenticationToken(principal, "").getName();
+  }
+
+  /** Ends all logins of the caller, and logs this device in again. */
+  @PostMapping("/device/password")
+  void changePassword(boolean renames, HttpServletRequest request, HttpServletResponse response) {
+    String name = request.getRemoteUser();
+    if (renames) request.changeSessionId();
+    users.logOut(name);
+    new Devices(everybody()).become(name, request, response);
   }
 
   @GetMapping("/admin/logout")

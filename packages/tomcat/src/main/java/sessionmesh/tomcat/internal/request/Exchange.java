@@ -354,7 +354,7 @@ public final class Exchange implements ActionHook {
   }
 
   /** The request's session, without looking for one. */
-  private StoredSession ownSession() {
+  public StoredSession ownSession() {
     PEEKING.set(Boolean.TRUE);
     try {
       Session session = request.getSessionInternal(false);

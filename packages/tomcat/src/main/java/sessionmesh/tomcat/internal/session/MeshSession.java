@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.session;
 import java.security.Principal;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.catalina.Manager;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.Moment;
@@ -14,6 +15,7 @@ import sessionmesh.tomcat.internal.session.Life.Event;
 import sessionmesh.tomcat.internal.session.Life.Stage;
 import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
+import sessionmesh.tomcat.internal.users.SessionUser;
 
 /**
  * A session as the requests of this Tomcat share it: attributes are read from the mesh when a
@@ -82,6 +84,21 @@ public final class MeshSession extends LocalSession {
   @Override
   public boolean needsVersionCookie(Visit visit) {
     return sync.needsVersionCookie(visit);
+  }
+
+  public SessionUser user() {
+    return user;
+  }
+
+  /** Keeps what Spring Security says of a login, until the next one. */
+  public void register(Consumer<SessionUser> change) {
+    change.accept(user);
+    saveOutside();
+  }
+
+  /** Whether a value is serializable, and of classes that `allow` names. */
+  public boolean canShare(Object value) {
+    return services.attributes.codec.digestOf(value) != null;
   }
 
   /** Whether it stands in for a session that may live on an unreachable machine. */

@@ -23,6 +23,7 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.sidecar.Saved;
 import sessionmesh.tomcat.internal.sidecar.Version;
+import sessionmesh.tomcat.internal.users.Identity;
 import sessionmesh.tomcat.internal.value.OpenFields;
 
 /**
@@ -162,7 +163,7 @@ final class SessionSync {
       boolean needsUser = false;
       while (true) {
         Authentication.Fields login = copy.authentication.fields();
-        String userNames = needsUser ? copy.user.names() : null;
+        Identity identity = needsUser ? copy.user.identity() : null;
         synchronized (this) {
           if (!copy.isLive()) break;
           if (!copy.authentication.isCurrent(login)) continue;
@@ -175,7 +176,7 @@ final class SessionSync {
               needsUser = true;
               continue;
             }
-            copy.user.addTo(draft.change, userNames);
+            copy.user.addTo(draft.change, identity);
           }
           boolean needsCookie = exchange != null && needsVersionCookie(visit);
           try {
@@ -185,6 +186,7 @@ final class SessionSync {
             copy.serializer.shrink(draft.written, tooLarge);
             continue;
           }
+          if (needsUser) copy.user.onSaved();
           if (visit != null) visit.commitsSeen = commits;
           if (exchange != null) visit.isUnshared = false;
           break;
@@ -312,6 +314,7 @@ final class SessionSync {
     synchronized (this) {
       if (copy.usage.hasRequests()) return;
       health.set(Health.DIVERGED);
+      copy.user.onUndone();
       version = Version.NONE;
       lease = null;
     }

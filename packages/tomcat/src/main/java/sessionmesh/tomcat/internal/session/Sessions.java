@@ -1,6 +1,7 @@
 package sessionmesh.tomcat.internal.session;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.catalina.Session;
 import org.apache.catalina.session.ManagerBase;
@@ -140,6 +141,33 @@ public final class Sessions {
     held.trim(heldMax);
     Exchange exchange = Exchange.begin();
     if (exchange != null) exchange.remember(app.context, session.getIdInternal(), session);
+  }
+
+  /** The session that this thread's request has got so far, or null. */
+  public MeshSession ofRequest() {
+    Exchange exchange = Exchange.current();
+    Session own = exchange == null ? null : exchange.ownSession();
+    return own != null && manager.equals(own.getManager()) ? (MeshSession) own : null;
+  }
+
+  /** Ends this Tomcat's copies of sessions that a user's logout has ended in the mesh. */
+  public void onLoggedOut(String user, List<String> ids) {
+    MeshSession own = ofRequest();
+    // The mesh does not know an id that the request has just changed.
+    if (own != null && own.life.isUnsaved() && own.user.isIndexedAs(user)) own.logOut(true);
+    else if (own != null) endIfGone(own);
+    for (String id : ids) {
+      MeshSession copy = held.get(id);
+      if (copy != null) endIfGone(copy);
+    }
+  }
+
+  /** The monitor waits for a watcher that is telling the listeners already. */
+  private void endIfGone(MeshSession copy) {
+    if (copy.refresh(null, client) == Verdict.FOUND) return;
+    synchronized (copy) {
+      held.settle(copy, client);
+    }
   }
 
   /** Whether no session has, or had, this id. */

@@ -37,9 +37,21 @@ public final class UserCommands {
   }
 
   /** The sidecar dates a login after the user's last logout, even if this clock is behind. */
-  public long loginTimeMs(String names) {
+  public long loginTimeMs(List<String> names) {
+    return askTimeMs(String.join(" ", names));
+  }
+
+  /**
+   * Returns `sinceMs`, or the time of a new login if one of the names was logged out since. A
+   * sidecar of 0.9 always gives the latter.
+   */
+  public long keptTimeMs(List<String> names, long sinceMs) {
+    return askTimeMs(String.join(" ", names) + " since=" + sinceMs);
+  }
+
+  private long askTimeMs(String words) {
     try {
-      return Replies.understood(() -> (Long) client.call(("MESH.LOGINTIME " + names).split(" ")));
+      return Replies.understood(() -> (Long) client.call(("MESH.LOGINTIME " + words).split(" ")));
     } catch (MeshUnavailableException error) {
       if (!Replies.isRefusal(error)) throw error;
       return System.currentTimeMillis();

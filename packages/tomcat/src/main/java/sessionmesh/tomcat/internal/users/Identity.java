@@ -20,15 +20,28 @@ public final class Identity {
 
   private static final String SPRING = "org.springframework.security.";
 
+  private static final String SWITCHED = "web.authentication.switchuser.SwitchUserGrantedAuthority";
+
+  static final Identity NOBODY = new Identity(null, Collections.emptyList(), null);
+
   /** Null if nobody is logged in. */
   public final String user;
 
   /** What an OpenID provider calls this login. */
   final List<String> aliases;
 
-  private Identity(String user, List<String> aliases) {
+  /** The user who acts as this one through Spring's SwitchUserFilter, or else this one. */
+  public final Identity actor;
+
+  private Identity(String user, List<String> aliases, Identity actor) {
     this.user = user == null || user.isEmpty() ? null : user;
     this.aliases = aliases;
+    this.actor = actor == null || actor.user == null ? this : actor;
+  }
+
+  /** The user of this name, with one of Spring Security's principals. */
+  public static Identity of(String user, Object principal) {
+    return new Identity(user, aliasesOf(principal), null);
   }
 
   /**
@@ -40,15 +53,31 @@ public final class Identity {
     Object context = attributes.apply(SECURITY_CONTEXT);
     Object authentication = call(context, "core.context.SecurityContext", "getAuthentication");
     if (authentication != null) {
-      Object principal = call(authentication, "core.Authentication", "getPrincipal");
-      Object claims = call(principal, "oauth2.core.oidc.user.OidcUser", "getClaims");
-      return new Identity(nameOf(authentication), aliasesIn((Map<?, ?>) claims));
+      Object source = sourceOf(authentication);
+      return ofAuthentication(
+          authentication, source == null ? null : ofAuthentication(source, null));
     }
     Object named = userAttribute.isEmpty() ? null : attributes.apply(userAttribute);
     if (named != null && nameOf(named) == null) {
       throw new IllegalArgumentException(userAttribute + " is a " + named.getClass().getName());
     }
-    return new Identity(nameOf(named == null ? container : named), Collections.emptyList());
+    return new Identity(nameOf(named == null ? container : named), Collections.emptyList(), null);
+  }
+
+  private static Identity ofAuthentication(Object authentication, Identity actor) {
+    Object principal = call(authentication, "core.Authentication", "getPrincipal");
+    return new Identity(nameOf(authentication), aliasesOf(principal), actor);
+  }
+
+  /** The Authentication from before a switch; null if there was none. */
+  public static Object sourceOf(Object authentication) {
+    Object authorities = call(authentication, "core.Authentication", "getAuthorities");
+    if (authorities == null) return null;
+    for (Object each : (Collection<?>) authorities) {
+      Object source = call(each, SWITCHED, "getSource");
+      if (source != null) return source;
+    }
+    return null;
   }
 
   /** Null for other types, whose `toString` may differ between servers. */
@@ -63,7 +92,8 @@ public final class Identity {
     return claims.get("iss") + "\0" + client + "\0" + claim + "\0" + claims.get(claim);
   }
 
-  private static List<String> aliasesIn(Map<?, ?> claims) {
+  private static List<String> aliasesOf(Object principal) {
+    Map<?, ?> claims = (Map<?, ?>) call(principal, "oauth2.core.oidc.user.OidcUser", "getClaims");
     List<String> aliases = new ArrayList<>();
     if (claims == null) return aliases;
     // Spring accepts a token with several audiences only if `azp` names the client.

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
@@ -33,6 +35,9 @@ public final class UserIndex {
 
   private final String application;
 
+  /** What was logged since all machines last answered. */
+  private final Set<Problem> logged = ConcurrentHashMap.newKeySet();
+
   /** `application` is what the command takes as `--application`. */
   public UserIndex(MeshClient client, String application, String userAttribute) {
     this.application = application;
@@ -44,13 +49,18 @@ public final class UserIndex {
   }
 
   public UserCommands.Listed sessionsOf(String user) {
-    UserCommands.Listed sessions = commands.sessions(nameOf(application, user));
-    if (!sessions.isComplete) LOG.warn(Problem.SM_TOMCAT_USER_LIST.message(application));
+    UserCommands.Listed sessions = commands.sessions(nameOf(user));
+    report(sessions.isComplete, Problem.SM_TOMCAT_USER_LIST);
     return sessions;
   }
 
+  /** The user's sessions that this machine knows of. */
+  public List<String> knownIdsOf(String user) {
+    return commands.sessions(nameOf(user)).ids;
+  }
+
   public UserCommands.Revoked logOut(String user) {
-    return reported(commands.revoke(nameOf(application, user)));
+    return reported(commands.revoke(nameOf(user)));
   }
 
   /** Ends the logins that {@link Identity#aliasOf} names. */
@@ -58,19 +68,32 @@ public final class UserIndex {
     return reported(commands.revoke(nameOfAlias(alias), ALIAS_KEPT_MS));
   }
 
-  /** The names under which a login is indexed, separated by spaces. Null without a user. */
-  String namesOf(Identity identity) {
-    if (identity.user == null) return null;
+  Names namesOf(Identity identity) {
+    if (identity.user == null) return Names.NONE;
     List<String> names = new ArrayList<>();
     names.add(nameOf(application, identity.user));
     names.add(nameOf(ALL_APPLICATIONS, identity.user));
-    for (String alias : identity.aliases) names.add(nameOfAlias(alias));
-    return String.join(" ", names);
+    List<String> aliases = new ArrayList<>();
+    for (String alias : identity.aliases) aliases.add(nameOfAlias(alias));
+    return new Names(names, aliases);
+  }
+
+  String nameOf(String user) {
+    return nameOf(application, user);
+  }
+
+  static String hashOfId(String id) {
+    return nameOf("\nid", MeshClient.withoutRoute(id));
   }
 
   private UserCommands.Revoked reported(UserCommands.Revoked logout) {
-    if (!logout.isConfirmed) LOG.warn(Problem.SM_TOMCAT_USER_LOGOUT.message(application));
+    report(logout.isConfirmed, Problem.SM_TOMCAT_USER_LOGOUT);
     return logout;
+  }
+
+  private void report(boolean haveAllAnswered, Problem otherwise) {
+    if (haveAllAnswered) logged.clear();
+    else if (logged.add(otherwise)) LOG.warn(otherwise.message(application));
   }
 
   /** In a scope of its own, so that no user can choose a name that equals an alias. */
