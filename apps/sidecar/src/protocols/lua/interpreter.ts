@@ -19,8 +19,13 @@ const START_DEADLINE_MS: Millis = 30_000;
 /** Including its commands and all waiting, a script may take this many times its deadline. */
 const DEADLINES_MAX = 12;
 
-/** The thread's program: beside this module if it is compiled, else in the build's output. */
-const PROGRAMS = ["./lua-worker.js", "../../../dist/protocols/lua/lua-worker.js"];
+const BUILT = "dist/protocols/lua/lua-worker.js";
+
+/**
+ * The thread's program lies beside this module if it is compiled. From the source, or from a bundle
+ * in node_modules/.cache, it is taken from the build's output.
+ */
+const PROGRAMS = ["./lua-worker.js", `../../../${BUILT}`, `../../${BUILT}`];
 
 const WRITES_STAY = "what it has written stays";
 
