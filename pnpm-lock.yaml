@@ -81,9 +81,6 @@ catalogs:
     axe-core:
       specifier: 4.14.1
       version: 4.14.1
-    commander:
-      specifier: 14.0.3
-      version: 14.0.3
     compression:
       specifier: 1.8.2
       version: 1.8.2
@@ -397,9 +394,6 @@ importers:
       '@session-mesh/tomcat':
         specifier: workspace:*
         version: link:../../packages/tomcat
-      commander:
-        specifier: 'catalog:'
-        version: 14.0.3
       fflate:
         specifier: 'catalog:'
         version: 0.8.4
@@ -2139,10 +2133,6 @@ packages:
   combined-stream@1.0.8:
     resolution: {integrity: sha512-FQN4MRfuJeHf7cBbBMJFXhKSDq+2kAArBlmRBvcvFE5BB1HZKXtSFASDhdlz9zOYwxh8lDdnvmMOe/+5cdoEdg==}
     engines: {node: '>= 0.8'}
-
-  commander@14.0.3:
-    resolution: {integrity: sha512-H+y0Jo/T1RZ9qPP4Eh1pkcQcLRglraJaSLoyOtHxu6AapkjWVCy2Sit1QQ4x3Dng8qDlSsZEet7g5Pq06MvTgw==}
-    engines: {node: '>=20'}
 
   compressible@2.0.18:
     resolution: {integrity: sha512-AF3r7P5dWxL8MxyITRMlORQNaOA2IkAFaTr4k7BUumjPtRpGDTZpl0Pb1XCO6JeDCBdp126Cgs9sMxqSjgYyRg==}
@@ -4879,8 +4869,6 @@ snapshots:
   combined-stream@1.0.8:
     dependencies:
       delayed-stream: 1.0.0
-
-  commander@14.0.3: {}
 
   compressible@2.0.18:
     dependencies:

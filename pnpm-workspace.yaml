@@ -32,7 +32,6 @@ catalog:
   "@types/ws": 8.18.1
   autocannon: 9.0.0
   axe-core: 4.14.1
-  commander: 14.0.3
   compression: 1.8.2
   connect-flash: 0.1.1
   connect-redis: 9.0.0

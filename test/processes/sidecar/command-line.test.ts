@@ -1,0 +1,81 @@
+/** Both binaries, as scripts and containers call them. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { bundled } from "../../kit/bundled.js";
+import { tempFolder } from "../../kit/cleanup.js";
+import { freePort } from "../../kit/ports.js";
+import { Program } from "../../kit/program.js";
+
+const BINARIES = {
+  sidecar: bundled("apps/sidecar", "src/main.ts"),
+  library: bundled("packages/session-mesh", "src/command/bin.ts"),
+};
+type Binary = keyof typeof BINARIES;
+
+/** What 0.9 answered on a machine without a node. In the JSON, an id stands for its message. */
+const RECORDED: [Binary, line: string, code: number, json: object | null][] = JSON.parse(
+  readFileSync(join(import.meta.dirname, "command-lines-0.9.json"), "utf8"),
+);
+
+function start(binary: Binary, line: string, variables: Record<string, string> = {}): Program {
+  const cwd = tempFolder();
+  const named = Object.entries({ CONTROL_DIR: cwd, ...variables });
+  const env = Object.fromEntries(named.map(([name, value]) => [`SESSION_MESH_${name}`, value]));
+  const args = [BINARIES[binary], ...line.split(" ").filter(Boolean)];
+  const program = new Program(process.execPath, args, {
+    cwd,
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  onTestFinished(async () => void (await program.stop()));
+  return program;
+}
+
+async function run(...args: Parameters<typeof start>): Promise<string> {
+  const program = start(...args);
+  return `${await program.exited} ${program.output}`;
+}
+
+test.each(RECORDED)("the %s answers `%s` as 0.9 did", async (binary, line, code, json) => {
+  const program = start(binary, line);
+  expect(await program.exited, program.output).toBe(code);
+  if (!line.includes("--json")) return;
+  const idOf = (_: string, value: unknown): unknown =>
+    (typeof value === "string" && /SM_\w+/.exec(value)?.[0]) || value;
+  expect(JSON.parse(program.stdout || "null", idOf)).toEqual(json);
+});
+
+test("doctor checks a running sidecar that only variables configure", async () => {
+  const variables = {
+    CONTROL_DIR: tempFolder(),
+    LISTEN_PORT: `${await freePort()}`,
+    REDIS_LISTEN: `127.0.0.1:${await freePort()}`,
+    SECRET: "5d1e7b3f9a0c2e4d6b8f1a3c5e7d9b0f",
+    WARM_UP_MS: "0",
+    ZONE: "",
+  };
+  await start("sidecar", "serve", variables).untilPrinted(/"redis"/);
+  for (const binary of ["sidecar", "library"] as const) {
+    expect(await run(binary, "doctor", variables)).toMatch(/ok +A node of this cluster runs/);
+    expect(await run(binary, "doctor", { ...variables, CLUSTER: "other" })).toMatch(
+      /^1 .*does not match/s,
+    );
+  }
+}, 60_000);
+
+test("doctor does not pass where no variable configures a node", async () => {
+  const variables = { ADMIN_TOKEN: "5d1e7b3f9a0c2e4d", ZONE: "" };
+  expect(await run("library", "doctor", variables)).toMatch(/^78 .*SM_CLI_CONFIG_REQUIRED/);
+});
+
+test.each([
+  ["sidecar", "serve"],
+  ["library", "doctor"],
+] as const)(
+  "the %s refuses lines that ran together, and prints no secret",
+  async (binary, line) => {
+    const output = await run(binary, line, { SEEDS: "127.0.0.1:1 SESSION_MESH_SECRET=sesame" });
+    expect(output).toMatch(/^78 (?!.*sesame).*SESSION_MESH_SEEDS/s);
+  },
+);
