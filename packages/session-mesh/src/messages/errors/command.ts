@@ -17,15 +17,15 @@ export const COMMAND_ERRORS = {
     remedy: "Follow this example: `{example}`.",
   },
   SM_CLI_WAIT: {
-    problem: "`--wait` is not a valid number of seconds.",
-    remedy: "Pass a number above 0 and up to {limit}.",
+    problem: "`--wait` is not a valid duration.",
+    remedy: "Pass one such as 90 or 2m, above 0 and up to {limit} seconds.",
   },
   SM_CLI_QUERY_REQUIRED: {
     problem: "No session was named.",
     remedy: "Give a cookie or a session id on standard input, or pass `--user`.",
   },
   SM_CLI_APPLICATION: {
-    problem: "`--application` needs a name and `--user`, and works only on a sidecar.",
+    problem: "`--app` needs a name and `--user`, and works only on a sidecar.",
     remedy: "Pass the name of Tomcat's application together with `--user`, or leave the flag out.",
   },
   SM_CLI_USER_EMPTY: {
