@@ -7,11 +7,7 @@
 # --no-deps: docs/guides/CONTAINERS.md has the loops.
 name: shop
 
-# Succeeds if a port answers a path with 200. The sidecar's image has no curl.
-x-ask: &ask >-
-  exec 3<>/dev/tcp/127.0.0.1/$$1 && printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' $$2 >&3
-  && read -r _ status _ <&3 && test $$status = 200
-
+# The checks ask with bash, because the sidecar's image has no curl.
 x-checked: &checked
   interval: 2s
   timeout: 5s
@@ -50,7 +46,10 @@ x-sidecar: &sidecar
   stop_grace_period: 35s
   healthcheck:
     <<: *checked
-    test: [CMD, bash, -c, *ask, ask, "9464", /readyz]
+    test: >-
+      bash -c 'exec 3<>/dev/tcp/127.0.0.1/9464
+      && printf "GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n" >&3
+      && head -1 <&3 | grep -w 200'
 
 x-tomcat: &tomcat
   <<: *locked
@@ -66,7 +65,10 @@ x-tomcat: &tomcat
   stop_grace_period: 35s
   healthcheck:
     <<: *checked
-    test: [CMD, bash, -c, *ask, ask, "8080", /META-INF/session-mesh/ready]
+    test: >-
+      bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080
+      && printf "GET /META-INF/session-mesh/ready HTTP/1.0\r\nHost: localhost\r\n\r\n" >&3
+      && head -1 <&3 | grep -w 200'
 
 services:
   machine-1: *machine
