@@ -114,7 +114,7 @@ export {
 export { DIGEST_VERSION } from "./session/digests.js";
 export { shownSince } from "./session/lives.js";
 export { beyond, dominates, joinVectors } from "./session/version-vector.js";
-export { EXACT_END } from "./session/field-names.js";
+export { END_IDLE, EXACT_END } from "./session/field-names.js";
 export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";
 export { baseAfter, keepBase } from "./session/advance.js";

@@ -6,7 +6,7 @@ export * from "./records.js";
 export { ALIASES_MAX, fieldsOfLogin, type Login, loginIn } from "@session-mesh/core";
 export { unconfirmedMembers } from "./node/control-handler.js";
 export type { Users } from "./sessions/users.js";
-export { renewalSlackMs } from "@session-mesh/core";
+export { END_IDLE, renewalSlackMs } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
 export type { TomcatFacts } from "./health/tomcat-facts.js";
 export { servesOnlyHere } from "./command/status.js";

@@ -119,6 +119,78 @@ describe.each(["Redis", "Tomcat"] as const)("a waiting renewal through %s", (doo
   });
 });
 
+describe("M10: a change of the idle time that is on its way", () => {
+  const LONG_MS = 28_800_000;
+  const SHORT_MS = 5_000;
+
+  /** Holds all messages back while `act` runs, and until waiting renewals are committed. */
+  async function crossed(
+    door: keyof typeof DOORS,
+    act: (nodes: Awaited<ReturnType<typeof start>>, use: () => Promise<unknown>) => Promise<void>,
+  ): Promise<number> {
+    const nodes = await start();
+    const use = await DOORS[door](nodes.near);
+    await nodes.untilOverdue(1_000);
+    nodes.cluster.stall(nodes.far.mesh);
+    const fromMs = nodes.clock.now();
+    await act(nodes, use);
+    await nodes.clock.advance(1_250);
+    await nodes.cluster.heal();
+    const [here = 0, there = 0] = [nodes.near, nodes.far].map(({ leftMs }) => leftMs());
+    expect(Math.abs(here - there)).toBeLessThan(500);
+    return here + nodes.clock.now() - fromMs;
+  }
+
+  function expectLife(lifeMs: number, idleMs: number): void {
+    expect(lifeMs).toBeGreaterThan(Math.min(idleMs, 10 * LONG_MS) - 1_000);
+    expect(lifeMs).toBeLessThan(idleMs * 1.05 + 3_000);
+  }
+
+  test.each([
+    ["Redis", `SET s 2 PX ${LONG_MS}`, LONG_MS],
+    ["Redis", `PEXPIRE s ${SHORT_MS}`, SHORT_MS],
+    ["Redis", "PERSIST s", Infinity],
+    ["Tomcat", `MESH.SAVE s ${LONG_MS} update SET 1 a 2`, LONG_MS],
+    ["Tomcat", `MESH.SAVE s ${SHORT_MS} update`, SHORT_MS],
+    ["Tomcat", "MESH.SAVE s 0 update", Infinity],
+  ] as const)("outlasts an earlier use through %s: %s", async (door, command, idleMs) => {
+    const lifeMs = await crossed(door, async ({ far }, use) => {
+      await use();
+      void far.call(command);
+    });
+    expectLife(lifeMs, idleMs);
+  });
+
+  test.each([LONG_MS, SHORT_MS])("outlasts an earlier touch in the library: %i", async (idleMs) => {
+    const lifeMs = await crossed("the library", async ({ far: { mesh } }, use) => {
+      await use();
+      mesh.records.commit(mesh.records.held()[0]!, { operations: [], idleMs });
+    });
+    expectLife(lifeMs, idleMs);
+  });
+
+  test.each(["MESH.LOAD s", "MESH.USED 1 s 7 500", `MESH.SAVE s ${IDLE_MS} update SET 1 b 2`])(
+    "outlasts Tomcat's later %s",
+    async (command) => {
+      const lifeMs = await crossed("Tomcat", async ({ clock, near, far }) => {
+        void far.call(`MESH.SAVE s ${LONG_MS} update`);
+        await clock.advance(2_000);
+        void near.call(command);
+      });
+      expectLife(lifeMs, LONG_MS);
+    },
+  );
+
+  test("gives way to a later EXPIRE, as on one Redis", async () => {
+    const lifeMs = await crossed("Redis", async ({ clock, far }, use) => {
+      void far.call(`PEXPIRE s ${LONG_MS}`);
+      await clock.advance(2_000);
+      await use();
+    });
+    expectLife(lifeMs - 2_000, IDLE_MS);
+  });
+});
+
 test("a renewal from before WATCH does not abort the transaction", async () => {
   const { clock, near, untilOverdue } = await start(1);
   const use = await DOORS.Redis(near);

@@ -57,6 +57,21 @@ export const RETURN_CANARIES: readonly Canary[] = [
     " || clock.hasJumped",
     "",
   ]),
+  canary("late-renewal", "a renewal ranks as of its commit", "M10", [
+    `${CORE}/local/local-sessions.ts`,
+    ", end.rank);",
+    ", undefined);",
+  ]),
+  canary("unseen-touch", "an earlier touch outlasts a shorter idle time", "M10", [
+    `${CORE}/session/envelope.ts`,
+    "idleMs >= envelope.idleMs ||",
+    "true ||",
+  ]),
+  canary("fixed-end", "a use that knows only the former idle time decides the end", "M10", [
+    `${CORE}/session/exact-end.ts`,
+    "return isOfEnd ?",
+    "return false ?",
+  ]),
   canary("empty-voucher", "a node vouches before it is up to date", UNMARKED, [
     `${CORE}/reads/missed-changes.ts`,
     "(member.doubts & DOUBTS.missed) === 0",

@@ -7,7 +7,7 @@
  * command that writes anyway stores the exact end.
  */
 import type { Millis } from "session-mesh";
-import { EXACT_END, type LocalCommit, type SessionState } from "session-mesh/internal";
+import { END_IDLE, EXACT_END, type LocalCommit, type SessionState } from "session-mesh/internal";
 import type { Expiry } from "./key.js";
 
 /** A step is this fraction of the time to live. */
@@ -54,7 +54,7 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   const stepMs = Math.min(STEP_MS_MAX, Math.floor(ttlMs / STEPS_PER_TTL));
   // The envelope rounds its last use in steps of its own, so it can expire before the exact end.
   const isSaid = copy?.idleMs === ttlMs && Math.min(endMs ?? 0, copy.expiresAtMs) >= atMs;
-  if (expiry.isAtLeast === true) return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
+  if (expiry.isAtLeast === true) return isSaid ? undefined : idleEndAt(atMs + stepMs, ttlMs);
   if (!copy || endMs === undefined) return endAt(atMs, ttlMs);
   if (endMs === atMs && copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * SLACK) return undefined;
   if (!expiry.isRelative) {
@@ -74,6 +74,12 @@ export function isRenewal(copy: Copy | undefined, expiry: Expiry): boolean {
 /** An explicit "never expires", which wins over an earlier time to live on another node. */
 export function noEnd(lifeMs: Millis): EndChange {
   return endAt(0, Math.max(1, lifeMs));
+}
+
+/** An app server's use does not choose an idle time, as EXPIRE does. So its end follows the latest. */
+function idleEndAt(atMs: Millis, idleMs: Millis): EndChange {
+  const { fields } = endAt(atMs, idleMs);
+  return { idleMs, fields: new Map(fields).set(END_IDLE, { join: "last", value: idleMs }) };
 }
 
 function endAt(atMs: Millis, ttlMs: Millis): EndChange {

@@ -409,6 +409,7 @@ export class KeySession {
       isShrinking,
       usesReserve: this.isAdmitted,
       isRenewal: !isWrite && isRenewal(copy, expiry),
+      usedAtMs: typeof expiry === "object" ? expiry.atMs - expiry.ttlMs : undefined,
     };
     if (end?.idleMs !== undefined) commit.idleMs = end.idleMs;
     if (end?.fields) commit.fields = end.fields;

@@ -26,6 +26,7 @@ import { fieldsToForget } from "../session/deleted-names.js";
 import type { Operation } from "../session/diff.js";
 import { withLazyDigest } from "../session/digests.js";
 import { createEnvelope, withTouch } from "../session/envelope.js";
+import { endClockIn, exactEndIn } from "../session/exact-end.js";
 import { expiresAtMs, type Lifetime, lifetimeAt, touchQuantum } from "../session/expiry.js";
 import { EXACT_END } from "../session/field-names.js";
 import type { GenerationChange } from "../session/generation-commit.js";
@@ -43,7 +44,7 @@ import { type Session, SessionDocument } from "../session/session.js";
 import { type Base, readSnapshot, type Snapshot, type View } from "../session/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { IdReuse } from "./id-reuse.js";
-import { isSuperseded, type Renewal, Renewals } from "./renewals.js";
+import { isSuperseded, rankOf, type Renewal, Renewals, type RenewedEnd } from "./renewals.js";
 
 /** A copy of a live session, or the reason why there is none. */
 export type ReadResult =
@@ -185,12 +186,13 @@ export class SessionState {
    * expires, and in the past if it is deleted.
    */
   get exactEndMs(): Millis | undefined {
-    const endMs =
-      this.#renewal?.end?.toMs ??
-      generationsIn(this.fields)?.endMs ??
-      (this.fields.get(EXACT_END)?.value || null);
-    const isEnd = typeof endMs === "number" && Number.isFinite(endMs);
-    return isEnd ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
+    const endMs = this.#renewal?.end?.toMs ?? exactEndIn(this.fields, this.#idleMs);
+    return Number.isFinite(endMs) ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
+  }
+
+  /** @internal */
+  get endClock(): Hlc {
+    return endClockIn(this.fields);
   }
 
   /** Whether it is a single generation that still has the expiry which it was created with. */
@@ -307,6 +309,8 @@ export interface LocalCommit {
   readonly isVital?: boolean;
   /** The change only moves `EXACT_END` on after a use, so it may wait for a second (P4). */
   readonly isRenewal?: boolean;
+  /** When that use was, in the cluster's time. Default: now. */
+  readonly usedAtMs?: Millis | undefined;
 }
 
 /** `gone`: the session is absent, destroyed or over, and the change is discarded (M9). */
@@ -375,14 +379,15 @@ export class LocalSessions {
 
   /** A renewal that waits goes first, so that local changes keep their order. */
   commit(id: SessionId, change: LocalCommit): CommitResult {
-    const renewedEndMs = change.isRenewal && change.fields?.get(EXACT_END)?.value;
-    if (typeof renewedEndMs === "number" && this.#renewLater(id, renewedEndMs)) return RENEWED;
+    if (change.isRenewal && this.#renewLater(id, change)) return RENEWED;
     this.#commitRenewal(id);
-    return this.#commitNow(id, change);
+    const state = change.isRenewal ? this.#committed(id, "envelope") : undefined;
+    const end = state?.status === "held" ? this.#renewedEnd(state, change) : undefined;
+    return this.#commitNow(id, change, end?.rank);
   }
 
   /** Stamps the operations, applies them to the table, and pushes the delta. */
-  #commitNow(id: SessionId, change: LocalCommit): CommitResult {
+  #commitNow(id: SessionId, change: LocalCommit, rank: Hlc | undefined): CommitResult {
     const { table } = this.#sessions;
     const { limits } = this.#context;
     const { operations, fields, birth, generation } = change;
@@ -414,6 +419,7 @@ export class LocalSessions {
       fields: isWrite ? this.#withForgottenNames(session, plan.fields, nowMs) : plan.fields,
       nowMs,
       stamp: plan.stamp,
+      rank,
     });
     return { status: "committed", seq: this.#push(item), rev: item.commit?.rev ?? 0 };
   }
@@ -443,15 +449,23 @@ export class LocalSessions {
     return { status: "committed", seq: this.#push(item), rev: 0 };
   }
 
-  /** Returns false if the renewal must be committed now. `toMs` is the new exact end, if any. */
-  #renewLater(id: SessionId, toMs: Millis | undefined): boolean {
+  /** Returns false if the renewal must be committed now. Without `change`, it is a touch. */
+  #renewLater(id: SessionId, change: LocalCommit | undefined): boolean {
     if (this.#renewals.isFull) this.commitRenewals();
     const state = this.#committed(id, "envelope");
     if (state.status !== "held" || this.#membership.roster.self.draining) return false;
-    const end =
-      toMs === undefined ? this.#renewals.of(id)?.end : { fromMs: state.exactEndMs ?? 0, toMs };
-    const renewal = { usedAtMs: this.#sessions.nowMs(), idleMs: state.idleMs, end };
+    const end = change ? this.#renewedEnd(state, change) : this.#renewals.of(id)?.end;
+    if (change && !end) return false;
+    const renewal = { usedAtMs: this.#sessions.nowMs(), end };
     return this.#renewals.add(id, renewal, state, this.#context.elapsedMs());
+  }
+
+  #renewedEnd(state: SessionState, change: LocalCommit): RenewedEnd | undefined {
+    const { fields = NO_FIELDS, usedAtMs = this.#sessions.nowMs() } = change;
+    const toMs = fields.get(EXACT_END)?.value;
+    if (typeof toMs !== "number") return undefined;
+    const rank = rankOf(usedAtMs, state);
+    return { idleMs: state.idleMs, fromMs: state.exactEndMs ?? 0, toMs, fields, rank };
   }
 
   commitRenewals(): void {
@@ -463,13 +477,12 @@ export class LocalSessions {
     const renewal = this.#renewals.take(id);
     const session = renewal && this.#sessions.table.get(id);
     if (!session) return;
-    const { usedAtMs, idleMs, end } = renewal;
+    const { usedAtMs, end } = renewal;
     if (!end || isSuperseded(renewal, new SessionState(session, "live", undefined))) {
       // The clock may have been set back since the use.
       this.#touchNow(session, Math.min(usedAtMs, this.#sessions.nowMs()));
     } else {
-      const fields: ShellFields = new Map([[EXACT_END, { join: "last", value: end.toMs }]]);
-      this.#commitNow(id, { operations: [], idleMs, fields });
+      this.#commitNow(id, { operations: [], idleMs: end.idleMs, fields: end.fields }, end.rank);
     }
   }
 

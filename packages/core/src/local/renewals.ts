@@ -4,7 +4,8 @@
  *
  * A crash forgets them. So a renewal waits only if its session would then end at most 5 % early (P4).
  */
-import { type Hlc, hlcToMillis, type Millis, type SessionId } from "../ids.js";
+import { type Hlc, hlcAfter, type Millis, type SessionId } from "../ids.js";
+import type { ShellFields } from "../messages.js";
 
 /** How long renewals gather. The next tick then commits them. */
 const GATHER_MS: Millis = 750;
@@ -18,6 +19,17 @@ const EARLY_SHARE_MAX = 0.05;
 /** Further uses rely on a renewal while it waits, for at most this long. */
 const RELIED_ON_MS: Millis = 2_000;
 
+/** A node's idea of the cluster's time lags by the delay of a heartbeat. This much is allowed for. */
+const CLOCK_LAG_MS: Millis = 1_000;
+
+/**
+ * A renewal ranks above the end that it renews, and otherwise just before its use. No response waits
+ * for it, so only the clocks order a peer's later change after it (M10).
+ */
+export function rankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): Hlc {
+  return hlcAfter(usedAtMs - Math.min(CLOCK_LAG_MS, idleMs * EARLY_SHARE_MAX), endClock);
+}
+
 /** For how long a renewal may be overdue and still wait. It is 0 for idle times up to 40 s. */
 export function renewalSlackMs(idleMs: Millis): Millis {
   return Math.max(0, idleMs * EARLY_SHARE_MAX - RELIED_ON_MS);
@@ -28,22 +40,30 @@ interface Ending {
   readonly idleMs: Millis;
   readonly expiresAtMs: Millis;
   readonly exactEndMs: Millis | undefined;
-  readonly clock: Hlc;
+  readonly endClock: Hlc;
+}
+
+/** How a use moves a session's exact end. */
+export interface RenewedEnd {
+  readonly idleMs: Millis;
+  readonly fromMs: Millis;
+  readonly toMs: Millis;
+  readonly fields: ShellFields;
+  /** The clock of those fields, whenever they are committed. */
+  readonly rank: Hlc;
 }
 
 export interface Renewal {
   readonly usedAtMs: Millis;
-  readonly idleMs: Millis;
-  /** How it moves the session's exact end. Without this, it is a touch. */
-  readonly end: { readonly fromMs: Millis; readonly toMs: Millis } | undefined;
+  /** Without this, it is a touch. */
+  readonly end: RenewedEnd | undefined;
 }
 
-/** The last write of an exact end wins, so a renewal must not follow a peer's later decision. */
-export function isSuperseded({ usedAtMs, idleMs, end }: Renewal, now: Ending): boolean {
+/** Whether a change that has arrived since the use decides the end. */
+export function isSuperseded({ end }: Renewal, now: Ending): boolean {
   if (!end) return false;
   const { exactEndMs = 0 } = now;
-  if (now.idleMs !== idleMs || exactEndMs < end.fromMs) return true;
-  return exactEndMs > end.fromMs && hlcToMillis(now.clock) >= usedAtMs;
+  return now.idleMs !== end.idleMs || exactEndMs < end.fromMs || now.endClock > end.rank;
 }
 
 export class Renewals {
@@ -56,7 +76,8 @@ export class Renewals {
 
   /** Returns false if the renewal must not wait. */
   add(id: SessionId, renewal: Renewal, now: Ending, elapsedMs: Millis): boolean {
-    const { usedAtMs, idleMs } = renewal;
+    const { usedAtMs } = renewal;
+    const { idleMs } = now;
     const slackMs = renewalSlackMs(idleMs);
     const overdueMs = usedAtMs + idleMs - Math.min(now.expiresAtMs, now.exactEndMs ?? Infinity);
     if (slackMs === 0 || overdueMs > slackMs) return false;

@@ -16,6 +16,7 @@ import {
   EXACT_USE,
   firstExactUse,
   hasExactUse,
+  lifetimeAt,
   touchQuantum,
   usedAtMs,
   withLaterUse,
@@ -52,6 +53,8 @@ export interface EnvelopeChange {
   /** Every commit is also a touch. */
   readonly nowMs: Millis;
   readonly stamp: Stamp;
+  /** The clock of `fields`, if they were decided before the commit. */
+  readonly rank?: Hlc | undefined;
 }
 
 /** The envelope of a session created now. */
@@ -87,22 +90,37 @@ export function withIdle(envelope: Envelope, idleMs: Millis, stamp: Stamp): Enve
 }
 
 /**
+ * A peer's earlier touch may be yet to arrive, rounded up by the former idle time. It would outlast a
+ * shorter one, so `touchedAtMs` anticipates it, and the exact use decides.
+ */
+function withUnseenTouches(envelope: Envelope, idleMs: Millis, nowMs: Millis): Envelope {
+  if (idleMs >= envelope.idleMs || lifetimeAt(envelope, nowMs) !== "live") return envelope;
+  const touchedAtMs = Math.max(envelope.touchedAtMs, touchQuantum(nowMs, envelope.idleMs));
+  return replaced(envelope, { touchedAtMs });
+}
+
+/**
  * The envelope after its writer's commit number `rev`, and the changed fields to send to peers. The
  * caller updates the revisions.
  */
 export function withChange(
   envelope: Envelope,
-  { idleMs, fields, nowMs, stamp }: EnvelopeChange,
+  { idleMs, fields, nowMs, stamp, rank }: EnvelopeChange,
   rev = 0,
 ): { envelope: Envelope; changed: DeltaItem["fields"] } {
-  const idled = idleMs === undefined ? envelope : withIdle(envelope, idleMs, stamp);
+  const idled =
+    idleMs === undefined
+      ? envelope
+      : withIdle(withUnseenTouches(envelope, idleMs, nowMs), idleMs, stamp);
   const exactUse = idled === envelope ? undefined : firstExactUse(envelope, idled, nowMs, rev);
-  const written = overlay(exactUse, fields && stampFields(fields, stamp));
+  const ranked = rank !== undefined && rank < stamp.hlc ? { ...stamp, hlc: rank } : stamp;
+  const written = overlay(exactUse, fields && stampFields(fields, ranked));
   const untouched = withLatestLife(written ? withNamed(idled, written) : idled);
   const touched = withTouch(untouched, nowMs);
   if (touched === envelope && !written) return { envelope, changed: NOTHING_CHANGED };
 
-  const changed = touched === untouched ? {} : fieldsOfTouch(touched);
+  const isTouch = touched !== untouched || touched.touchedAtMs > envelope.touchedAtMs;
+  const changed = isTouch ? fieldsOfTouch(touched) : {};
   if (idled !== envelope) {
     changed.idleMs = idled.idleMs;
     changed.idleStamp = idled.idleStamp;

@@ -8,3 +8,9 @@ export const LIFE_START = "life-from.";
  * cannot give that time, because it is rounded up, sometimes by days.
  */
 export const EXACT_END = "x";
+
+/**
+ * The idle time from which `EXACT_END` was computed, if both have the same stamp. An end with this
+ * field follows a concurrent change of the idle time (M10).
+ */
+export const END_IDLE = "xi";

@@ -11,6 +11,9 @@ export interface Door {
   write(keyspace: Keyspace, name: string, lifeMs: Millis, isNew: boolean): Promise<unknown>;
   end(keyspace: Keyspace, name: string): Promise<unknown>;
   read(keyspace: Keyspace, name: string): Promise<Seen>;
+  /** Restarts the lifetime that the client knows, as a page does that only reads. */
+  use(keyspace: Keyspace, name: string, lifeMs: Millis): Promise<unknown>;
+  leftMs(keyspace: Keyspace, name: string): Promise<Millis>;
 }
 
 const VALUE = Uint8Array.of(1);
@@ -23,6 +26,12 @@ async function onKey(keyspace: Keyspace, name: string, act: (key: Key) => void):
     act(key);
     return { kind: "done" };
   });
+}
+
+async function leftMsOfKey(keyspace: Keyspace, name: string): Promise<Millis> {
+  let leftMs = 0;
+  await onKey(keyspace, name, (key) => (leftMs = (key.expiresAtMs ?? key.nowMs) - key.nowMs));
+  return leftMs;
 }
 
 export const DOORS = {
@@ -39,6 +48,14 @@ export const DOORS = {
       const loaded = await mesh.sessions.load(name);
       return loaded.status !== "found" ? "gone" : loaded.staleness ? "marked" : "found";
     },
+    async use({ mesh }, name) {
+      const loaded = await mesh.sessions.load(name);
+      if (loaded.status === "found") loaded.session.touch();
+    },
+    async leftMs({ mesh }, name) {
+      const loaded = await mesh.sessions.load(name);
+      return loaded.status === "found" ? loaded.session.expiresAtMs - mesh.records.nowMs() : 0;
+    },
   },
   redis: {
     write: (keyspace, name, ttlMs) =>
@@ -51,6 +68,11 @@ export const DOORS = {
       await onKey(keyspace, name, ({ bytes }) => (seen = bytes ? "found" : "gone"));
       return seen;
     },
+    use: (keyspace, name, ttlMs) =>
+      onKey(keyspace, name, (key) =>
+        key.expire({ atMs: key.nowMs + ttlMs, ttlMs, isRelative: true }),
+      ),
+    leftMs: leftMsOfKey,
   },
   tomcat: {
     write: ({ sessions }, name, ttlMs, isNew) =>
@@ -68,6 +90,9 @@ export const DOORS = {
       const { status, isStale } = await sessions.load(idOf(name), load);
       return status !== "found" ? "gone" : isStale ? "marked" : "found";
     },
+    use: async ({ sessions }, name) =>
+      sessions.load(idOf(name), { ...NO_COOKIES, isTouch: true, rawId: undefined }),
+    leftMs: leftMsOfKey,
   },
 } satisfies Record<string, Door>;
 

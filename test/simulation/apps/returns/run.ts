@@ -4,6 +4,7 @@ import type { Simulator } from "@session-mesh/sim";
 import type { AppsOptions } from "../draw.js";
 import type { VirtualProcesses } from "../virtual-process.js";
 import { EVENTS } from "./events.js";
+import { changeIdleTimes } from "./idle-times.js";
 import { Site } from "./site.js";
 
 const EVENTS_PER_RUN = 2;
@@ -38,5 +39,6 @@ export class ReturnsRun {
       await site.runFor(HEALED_MS);
       await site.check();
     }
+    await changeIdleTimes(site);
   }
 }

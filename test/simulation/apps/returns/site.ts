@@ -131,6 +131,30 @@ export class Site {
     return this.#call(machine, (keyspace) => DOORS[door].read(keyspace, name));
   }
 
+  async use(machine: string, { door, name }: Thing, lifeMs: Millis): Promise<void> {
+    this.#simulator.note(machine, `uses ${name}`);
+    await this.#call<unknown>(machine, (keyspace) => DOORS[door].use(keyspace, name, lifeMs));
+  }
+
+  /** Gives a thing another lifetime. Returns when it should end, in true time. */
+  async changeLifetime(machine: string, thing: Thing, lifeMs: Millis): Promise<Millis> {
+    const endMs = this.#simulator.nowMs + lifeMs;
+    await this.#write([machine], thing, lifeMs, false);
+    return endMs;
+  }
+
+  /** On every machine, the thing will end between these true times. */
+  async checkEnd({ door, name }: Thing, fromMs: Millis, untilMs: Millis): Promise<void> {
+    for (const machine of this.cluster.names) {
+      const leftMs = await this.#call(machine, (keyspace) => DOORS[door].leftMs(keyspace, name));
+      const endMs = this.#simulator.nowMs + leftMs;
+      this.count("ends compared after a change of the idle time");
+      if (endMs >= fromMs && endMs <= untilMs) continue;
+      const off = `${Math.round(endMs - fromMs)} ms from its latest idle time`;
+      this.#simulator.fail("M10", `on ${machine}: the end of ${name} is ${off}`);
+    }
+  }
+
   #thingOf(door: DoorName): Thing {
     return { name: `${door}-${(this.#nameCount += 1)}`, door, hasEnded: false };
   }
