@@ -201,13 +201,8 @@ export class Replica {
     const pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
     this.#backups = new Backups(context, sessions, this.#pusher, diskQueue);
     const freshness = new Freshness(context, membership, sessions, pulls);
-    this.#sharing = new Sharing(
-      context,
-      membership,
-      this.#pusher,
-      this.#audits,
-      sessions.table.arrivals,
-    );
+    const { arrivals } = sessions.table;
+    this.#sharing = new Sharing(context, membership, this.#pusher, this.#audits, arrivals);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
     this.#drain = new Drain(context, membership, sessions, this.#audits, retention, this.#pusher);
     this.#deciders = new Deciders(context, {
@@ -812,6 +807,11 @@ export class Replica {
     this.#audits.isLoading = true;
   }
 
+  /** Whether a part of the disk may still be unread. */
+  get isLoading(): boolean {
+    return this.#persister.isLoading;
+  }
+
   /** Reads the rest of the disk now, for a caller that needs all sessions. */
   loadAll(): void {
     this.#persister.loadPartition(undefined);
@@ -931,6 +931,7 @@ export class Replica {
       members: this.members,
       seq: this.seq,
       sessions: table.counts,
+      cutoffCount: table.cutoffs.count,
       fill: this.fill,
       history: this.#horizon.status,
       unreadableCount: unreadable.count,
@@ -1050,6 +1051,8 @@ export interface ReplicaStatus {
   /** How many changes this process has made. */
   readonly seq: number;
   readonly sessions: TableCounts;
+  /** How many of `sessions` only record a "log out everywhere". No limit applies to them. */
+  readonly cutoffCount?: number;
   readonly history: HistoryStatus;
   /** The used share of each limit that refuses sessions. Changes from peers can take it above 1. */
   readonly fill: Readonly<Record<CapacityLimit, number>>;

@@ -22,6 +22,7 @@ import type { EventBody } from "./events.js";
 import { isSessionId, type Millis, type SessionId } from "./ids.js";
 import type { CommitResult, LocalCommit, SessionDescription } from "./local/local-sessions.js";
 import type { ShellFields } from "./messages.js";
+import { CUTOFF } from "./session/field-names.js";
 
 /**
  * A user's cutoffs of one day share one session, so that many revokes leave few sessions behind.
@@ -101,6 +102,15 @@ export class Revocations {
     if (!cutoff) return undefined;
     this.index.hold(session, cutoff);
     return this.index.raise(cutoff) ? this.#endAll(replica, cutoff) : undefined;
+  }
+
+  /** The sessions in which a cutoff of this login can be, if cutoffs are kept for `keptMs`. */
+  *holdersOf(login: Login, keptMs: Millis): Iterable<SessionId> {
+    const fromMs = Math.max(login.sinceMs, this.#parts.wallMs() - keptMs - HOLDER_PERIOD_MS);
+    const last = Math.floor(this.#latestMs() / HOLDER_PERIOD_MS);
+    for (let period = Math.floor(fromMs / HOLDER_PERIOD_MS); period <= last; period++) {
+      for (const name of namesOf(login)) yield this.#parts.cutoffIdOf(name, period);
+    }
   }
 
   /** Ends all sessions that the user has started so far. The cutoff is kept for `keptMs`. */
@@ -260,7 +270,6 @@ export class UserIndex {
 type Fields = SessionDescription["fields"];
 
 const USER = "user";
-const CUTOFF = "cutoff";
 const CUTOFF_OF = "cutoff-of";
 
 /** The user of a session. */

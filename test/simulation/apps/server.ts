@@ -95,6 +95,7 @@ export class Server {
       ids,
       nameOf: rawIdHasher(ID_KEY),
       acks,
+      missingNodes: () => [],
       isAcksSet: true,
       isStorageAwaited: durability === "disk",
     };

@@ -76,7 +76,9 @@ export class Logins {
   /** The keys of a user's live sessions, the latest login first. */
   *list(name: string, db: number): Steps<{ keys: string[]; isComplete: boolean }> {
     const logins = this.#users.loginsOf(name, LISTED_MAX + 1);
-    const isComplete = logins.length <= LISTED_MAX && this.#keys.records.isCaughtUp;
+    const { records, problems } = this.#keys.mesh;
+    const isComplete =
+      logins.length <= LISTED_MAX && records.isCaughtUp && problems.missing().length === 0;
     const keys: string[] = [];
     for (const { session } of logins.slice(0, LISTED_MAX)) {
       const id = this.#keys.keyIn(session, db);

@@ -70,6 +70,8 @@ export interface Save {
   readonly lease: LeaseRequest | undefined;
   /** The idle time; 0 for none. */
   readonly ttlMs: Millis;
+  /** The caller has not changed the idle time, so another request's change of it stays (M10). */
+  readonly keepsTtl?: boolean;
   /**
    * `create`: the id is new. `update`: changes an existing session. `restore`: writes all of a
    * session that the mesh has lost. `adopt`: the id came from a user and is unknown, and the
@@ -131,7 +133,7 @@ export class Sessions {
 
   /** Reads a session. Asks the peers only if it is missing, or may be out of date. */
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
-    const key = this.#keys.sessionKey(id);
+    const key = this.#checked(this.#keys.sessionKey(id));
     if (load.lease) this.leases.release(key.session, load.lease);
     if (key.isLive && namedVersionOf(key) !== load.version) this.logins.catchUp(key);
     const opened = key.isLive ? this.#open(key, load.versionCookies) : undefined;
@@ -142,7 +144,7 @@ export class Sessions {
   #loadLive(key: MeshKey, load: Load, { staleness }: Opened): Loaded {
     const { version, isTouch } = load;
     const copy = key.copy as Copy;
-    const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
+    const ttlMs = ttlOf(copy);
     const leftMs = key.remainingMs ?? 0;
     const fields = namedVersionOf(key) === version ? undefined : [...key.fields()];
     const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
@@ -202,7 +204,7 @@ export class Sessions {
 
   /** Writes a session, and waits for the acknowledgements. */
   async save(id: KeyId, save: Save): Promise<Saved> {
-    const key = this.#keys.sessionKey(id);
+    const key = this.#checked(this.#keys.sessionKey(id));
     if (save.lease) this.leases.release(key.session, save.lease);
     if (save.mode !== "create" && !key.copy) {
       await key.ask();
@@ -218,7 +220,8 @@ export class Sessions {
     if (save.mode !== "create" || save.fields.has(FORMER_IDS)) key.notePurpose("successor");
     const isNew = !key.copy;
     const isUpToDate = namedVersionOf(key) === save.version;
-    const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;
+    const ttlMs = save.keepsTtl && key.copy ? ttlOf(key.copy) : save.ttlMs;
+    const isWrite = key.change(save.fields, expiryOf(key, ttlMs)) || isNew;
     this.logins.saved(key, save.fields);
     const version = isUpToDate ? namedVersionOf(key) : NO_VERSION;
     const { acks, degraded } = isWrite
@@ -271,7 +274,16 @@ export class Sessions {
   }
 
   #reread(key: MeshKey): MeshKey {
-    return key.read(this.#keys.nowMs());
+    return this.#checked(key.read(this.#keys.nowMs()));
+  }
+
+  /** While the node reads its disk, a key can be read before its cutoff has ended it (P13). */
+  #checked(key: MeshKey): MeshKey {
+    const { users } = this.#keys.mesh;
+    if (!users?.isLoading || !key.copy) return key;
+    if (!key.login) this.logins.catchUp(key);
+    if (key.login) users.loadCutoffs(key.login);
+    return key.read(key.nowMs);
   }
 
   #whyMissing(key: MeshKey, isSettled: boolean): LoadStatus {
@@ -316,6 +328,10 @@ export class Sessions {
   #versionCookies(cookies: ReadonlyMap<string, string>): VersionTokens {
     return new VersionTokens(cookies, { secrets: this.#secrets, slots: this.#slots });
   }
+}
+
+function ttlOf({ exactEndMs, idleMs }: Copy): Millis {
+  return exactEndMs === undefined ? 0 : idleMs;
 }
 
 function expiryOf({ nowMs }: { readonly nowMs: Millis }, ttlMs: Millis): Expiry {

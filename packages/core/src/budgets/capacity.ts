@@ -7,7 +7,8 @@
  *   beyond it         only changes that add nothing are accepted
  *
  * Changes from peers are never refused. Deleted sessions count against neither limit: they have a
- * budget of their own, beyond which the oldest expire, unless they are owed to a member.
+ * budget of their own, beyond which the oldest expire, unless they are owed to a member. Cutoffs
+ * count against nothing, because a logout is never refused or forgotten early (P13).
  */
 import { type Absences, owedUntilMs } from "./absences.js";
 import type { Context } from "../context.js";
@@ -86,10 +87,10 @@ export class Capacity {
   }
 
   get #used(): Record<CapacityLimit, number> {
-    const { counts, deleted } = this.#sessions.table;
+    const { counts, cutoffs, deleted } = this.#sessions.table;
     return {
-      sessionsMax: counts.hot + counts.cold - deleted.count,
-      sessionsBytesMax: counts.bytes - deleted.bytes,
+      sessionsMax: counts.hot + counts.cold - deleted.count - cutoffs.count,
+      sessionsBytesMax: counts.bytes - deleted.bytes - cutoffs.bytes,
     };
   }
 

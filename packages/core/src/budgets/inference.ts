@@ -8,12 +8,10 @@
 import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
 import { DOUBTS, type Envelope, type Horizons } from "../messages.js";
+import { CUTOFF } from "../session/field-names.js";
 import { GENERATION, generationsIn } from "../session/generations.js";
 import { processOf } from "../session/lives.js";
 import { isPinned } from "../session/tombstones.js";
-
-/** The field of a session that holds a cutoff of "log out everywhere" (P13). */
-const CUTOFF_FIELD = "cutoff";
 
 /** `unproven` means that the session may have ended, but is kept because that is not certain. */
 export type Inference = "ended" | "unproven" | "lives";
@@ -44,7 +42,7 @@ export function infer(
 ): Inference {
   const generations = generationsIn(named);
   const [newest] = generations?.all ?? [];
-  if ((generations && !newest) || named.has(CUTOFF_FIELD)) return "lives";
+  if ((generations && !newest) || named.has(CUTOFF)) return "lives";
   const { horizonMs, deletionHorizonMs } = witness.horizons;
   const isKey = generations !== undefined || isPinned(absoluteExpiresAtMs);
   const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);

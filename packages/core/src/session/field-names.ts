@@ -14,3 +14,6 @@ export const EXACT_END = "x";
  * field follows a concurrent change of the idle time (M10).
  */
 export const END_IDLE = "xi";
+
+/** The time of a "log out everywhere" (P13). A session with this field holds nothing else. */
+export const CUTOFF = "cutoff";

@@ -48,6 +48,7 @@ import {
   withoutStampsAfter,
   withTouch,
 } from "./envelope.js";
+import { CUTOFF } from "./field-names.js";
 import { MergedGenerations, soleView } from "./generation-view.js";
 import { endedIn, type Generation, generationsIn, isDeleted, isEndedEntry } from "./generations.js";
 import {
@@ -416,6 +417,14 @@ export interface LocalChange extends EnvelopeChange {
   readonly removalsMax?: number;
 }
 
+/** A session that holds no data, and only proves a deletion or a "log out everywhere". */
+type Proof = "deleted" | "cutoffs";
+
+export function proofIn(fields: Envelope["named"]): Proof | undefined {
+  if (isDeleted(fields)) return "deleted";
+  return fields.has(CUTOFF) ? "cutoffs" : undefined;
+}
+
 /** The measured size of a record without its document: envelope, vectors, id and index. */
 const RECORD_OVERHEAD_BYTES = 120;
 /** A larger document is not worth copying in and out of a record. */
@@ -456,8 +465,8 @@ export class Session extends SessionDocument {
   hotBytes: Bytes = 0;
   /** Its share of the table's `bytes`. */
   countedBytes: Bytes = 0;
-  /** Whether its bytes count against the budget of deleted sessions. */
-  isCountedAsDeleted = false;
+  /** Where the table has counted it, if the limits of sessions do not apply to it. */
+  countedAs: Proof | undefined = undefined;
   /** Its digest, if that was computed since the last change. */
   knownDigest: Digest | undefined;
   /** Its share of the partition sums. */
@@ -881,7 +890,7 @@ export class Session extends SessionDocument {
     unpackSession(record, session);
     session.summedDigest = session.knownDigest = digestIn(record);
     session.countedBytes = session.takenBytes;
-    session.isCountedAsDeleted = isDeleted(session.named);
+    session.countedAs = proofIn(session.named);
     session.isRecorded = true;
     return session;
   }

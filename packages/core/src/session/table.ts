@@ -56,13 +56,19 @@ import {
   usedAtMs,
   withVagueUse,
 } from "./expiry.js";
-import { isDeleted } from "./generations.js";
 import { isSurelyOf } from "./lives.js";
 import { replaced } from "./named-fields.js";
 import { PackedRead } from "./packed-read.js";
 import { RecentReads, RecentUses } from "./recent-uses.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
-import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
+import {
+  type Applied,
+  type LocalChange,
+  OUTCOMES,
+  proofIn,
+  Session,
+  SessionDocument,
+} from "./session.js";
 import { Tombstones } from "./tombstones.js";
 import { EMPTY_VECTOR, versionOf } from "./version-vector.js";
 import type { View } from "./view.js";
@@ -170,7 +176,7 @@ export class SessionTable {
   #hotCount = 0;
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
-  readonly #deleted = { count: 0, bytes: 0 };
+  readonly #proofs = { deleted: { count: 0, bytes: 0 }, cutoffs: { count: 0, bytes: 0 } };
   #nextCollectedPartition = 0;
   #sweep: { partitionsLeft: number; keptCount: number } | undefined;
 
@@ -195,7 +201,12 @@ export class SessionTable {
 
   /** The part of `counts` that consists of deleted sessions, which are kept only as proof. */
   get deleted(): { readonly count: number; readonly bytes: Bytes } {
-    return this.#deleted;
+    return this.#proofs.deleted;
+  }
+
+  /** The part of `counts` that holds the cutoffs of "log out everywhere". */
+  get cutoffs(): { readonly count: number; readonly bytes: Bytes } {
+    return this.#proofs.cutoffs;
   }
 
   /** How many sessions and tombstones there are. */
@@ -714,15 +725,15 @@ export class SessionTable {
   #count(session: Session): void {
     this.#tally(session, -1);
     session.countedBytes = session.takenBytes;
-    session.isCountedAsDeleted = isDeleted(session.named);
+    session.countedAs = proofIn(session.named);
     this.#tally(session, 1);
   }
 
-  #tally({ countedBytes, isCountedAsDeleted }: Session, sign: 1 | -1): void {
+  #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
     this.#bytes += sign * countedBytes;
-    if (!isCountedAsDeleted) return;
-    this.#deleted.count += sign;
-    this.#deleted.bytes += sign * countedBytes;
+    if (!countedAs) return;
+    this.#proofs[countedAs].count += sign;
+    this.#proofs[countedAs].bytes += sign * countedBytes;
   }
 
   #keep(session: Session): void {
@@ -903,8 +914,11 @@ export class SessionTable {
     let counted = 0;
     for (const session of this.sessions()) counted += session.countedBytes;
     if (counted !== this.#bytes) faults.push(`the bytes, ${this.#bytes} for ${counted}`);
-    const deletedCount = [...this.sessions()].filter(({ named }) => isDeleted(named)).length;
-    if (deletedCount !== this.#deleted.count) faults.push("the count of deleted sessions");
+    const proofs = Array.from(this.sessions(), ({ named }) => proofIn(named));
+    for (const [kind, { count }] of Object.entries(this.#proofs)) {
+      const found = proofs.filter((each) => each === kind).length;
+      if (found !== count) faults.push(`the count of ${kind}, ${count} for ${found}`);
+    }
     return { copies, faults };
   }
 }

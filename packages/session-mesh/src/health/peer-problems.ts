@@ -43,18 +43,39 @@ export function awayNodes(state: Pick<NodeState, "health" | "machines" | "rememb
   });
 }
 
+/** The nodes that `linkProblems` reports as out of reach. Each may be serving its own copies. */
+export function missingNodes(
+  state: Pick<NodeState, "health" | "machines" | "remembered" | "nowMs">,
+): string[] {
+  const away = awayNodes(state);
+  const lost = otherMembers(state, away).filter((each) => each.state !== "alive" || !each.isLinked);
+  const overdue = away.filter((machine) => !isRestarting(machine, state.nowMs));
+  return [...lost, ...overdue].map(({ node }) => node);
+}
+
+function otherMembers(
+  { health }: Pick<NodeState, "health">,
+  away: readonly Machine[],
+): MemberStatus[] {
+  return health.members.filter(
+    ({ node, isSelf, state }) =>
+      !isSelf && state !== "left" && state !== "gone" && !away.some((each) => each.node === node),
+  );
+}
+
+function isRestarting({ state, seenAtMs }: Machine, nowMs: Millis): boolean {
+  return state !== "running" && nowMs - seenAtMs < RESTART_MS;
+}
+
 /** Members and machines that this node does not reach, or that do not keep up. */
 export function linkProblems(state: NodeState): Finding[] {
-  const { health, nowMs } = state;
+  const { nowMs } = state;
   const away = awayNodes(state);
-  const members = health.members.filter(
-    ({ node, isSelf, state: its }) =>
-      !isSelf && its !== "left" && its !== "gone" && !away.some((each) => each.node === node),
-  );
-  const ofAway = away.flatMap(({ node: peer, address, state: listed, seenAtMs }) => {
+  const members = otherMembers(state, away);
+  const overdue = away.filter((machine) => !isRestarting(machine, nowMs));
+  const ofAway = overdue.map(({ node: peer, address, state: listed, seenAtMs }) => {
     const forMs = nowMs - seenAtMs;
     if (listed === "running") return downProblem(state, peer, address, forMs);
-    if (forMs < RESTART_MS) return [];
     const about = { id: "node-down", node: peer, end: `${peer} is back.` } as const;
     return finding(about, "SM_NODE_STAYS_AWAY", { peer, age: duration(forMs) });
   });

@@ -16,7 +16,7 @@ import { Ailments } from "./ailments.js";
 import { type Absence, absenceOf, Machines } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { comparedLimits, PeerConditions } from "./peer-conditions.js";
-import { awayNodes } from "./peer-problems.js";
+import { awayNodes, missingNodes } from "./peer-problems.js";
 import { findProblems, slownessOf } from "./problems.js";
 import { Symptoms } from "./symptoms.js";
 
@@ -141,6 +141,16 @@ export class ProblemWatch {
     const { machines, remembered } = this;
     const health = this.#node.health();
     return awayNodes({ health, machines: machines.all, remembered }).map(absenceOf);
+  }
+
+  /** @internal The nodes and seeds that `status` reports as out of reach, for however long. */
+  missing(): string[] {
+    const { machines, remembered } = this;
+    const [health, nowMs] = [this.#node.health(), this.#node.clock.wallMs()];
+    const nodes = missingNodes({ health, machines: machines.all, remembered, nowMs });
+    if (!this.#findings.some(({ id }) => id === "seed-unreachable")) return nodes;
+    const silent = health.seeds.filter(({ node, isEmpty }) => node === undefined && !isEmpty);
+    return [...nodes, ...silent.map(({ address }) => address)];
   }
 
   /**

@@ -15,6 +15,12 @@ import type { Symptom } from "./symptoms.js";
 const NEAR_SHARE = 0.8;
 const RELIEVED_SHARE = 0.75;
 
+/** The memory of a cutoff, with its entries in the index of users. */
+const CUTOFF_BYTES = 650;
+
+/** Cutoffs are reported when they would take this share of a limit of sessions. */
+const CUTOFFS_SHARE = 0.5;
+
 /** Finds what needs an operator now. */
 export function findProblems(state: NodeState): Finding[] {
   const { health, obstacles, isLeaving, ailments } = state;
@@ -34,6 +40,7 @@ export function findProblems(state: NodeState): Finding[] {
     ...withPeers.filter((each) => !isExplained(each)),
     ...cookieSecretProblems(health),
     ...limitProblems(state),
+    ...cutoffProblems(state),
     ...state.symptoms.map((symptom) => symptomProblem(state, symptom)),
   ];
   const differing = differingLimits(state);
@@ -151,6 +158,16 @@ function limitProblems({ health, limits, nearLimits }: NodeState): Finding[] {
         { node, percent: Math.floor(share * 100), name },
       ),
     );
+}
+
+/** No limit bounds the cutoffs, so this is the only sign before they exhaust the memory. */
+function cutoffProblems({ health, limits }: NodeState): Finding[] {
+  const { node, cutoffCount: count = 0 } = health;
+  const bytes = count * CUTOFF_BYTES;
+  const share = Math.max(count / limits.sessionsMax, bytes / limits.sessionsBytesMax);
+  if (share <= CUTOFFS_SHARE) return [];
+  const about = { id: "limit-near", node, subject: "cutoffs" } as const;
+  return [finding(about, "SM_MANY_CUTOFFS", { node, count, size: size(bytes) })];
 }
 
 /**

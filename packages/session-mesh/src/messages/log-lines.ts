@@ -151,6 +151,11 @@ export const LOG_LINES = {
     problem: "{node} is at {percent} % of {name}.",
     remedy: "Raise `limits.{name}`, or reduce the load.",
   },
+  SM_MANY_CUTOFFS: {
+    problem: '{node} keeps {count} cutoffs of "log out everywhere", which take about {size}.',
+    remedy:
+      "Log users out everywhere less often, or add memory and raise `limits.sessionsMax` and `limits.sessionsBytesMax`.",
+  },
   SM_KEYS_FILL_NODE: {
     problem: "These keys fill {node}: {prefixes}.",
     remedy: "List those that are a cache in `keys.cache`, or raise the limit.",

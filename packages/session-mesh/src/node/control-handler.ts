@@ -86,12 +86,11 @@ async function logOut(mesh: Mesh, query: SessionQuery): Promise<Logout> {
 export async function unconfirmedMembers(mesh: Mesh): Promise<string[]> {
   const { seq } = mesh.health();
   await mesh.records.awaitAcks({ seq, acks: "all" });
-  const unconfirmed = mesh
-    .health()
-    .members.filter(
-      ({ isSelf, state, ackedSeq = -1 }) => !isSelf && state !== "left" && ackedSeq < seq,
-    );
-  return unconfirmed.map(({ node }) => node);
+  const behind = mesh.health().members.filter(({ node, isSelf, state, ackedSeq = -1 }) => {
+    const isForgotten = state === "gone" && mesh.problems.machines.get(node)?.state === "retired";
+    return !isSelf && state !== "left" && !isForgotten && ackedSeq < seq;
+  });
+  return [...new Set([...behind.map(({ node }) => node), ...mesh.problems.missing()])];
 }
 
 async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): Promise<number> {

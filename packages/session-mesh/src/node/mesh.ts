@@ -177,6 +177,7 @@ export class Mesh {
       users: this.users,
       nameOf: rawIdHasher(idKey),
       acks: options.acks ?? 1,
+      missingNodes: () => this.problems.missing(),
       isAcksSet: options.acks !== undefined,
       isStorageAwaited: options.durability === "disk",
     });

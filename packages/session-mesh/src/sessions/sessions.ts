@@ -84,7 +84,10 @@ export interface RevokeOptions {
   readonly deadlineMs?: Millis;
 }
 
-/** The result of a revoke. `acks` counts the peers that already have it. */
+/**
+ * The result of a revoke. `acks` counts the peers that already have it. `degraded` is also true
+ * while any node is out of reach.
+ */
 export interface RevokeResult extends AckResult, Omit<Revoked, "seq"> {}
 
 /** A live session of a user. It has no raw id, because those are not stored. */
@@ -147,6 +150,8 @@ export interface SessionContext {
   readonly isAcksSet: boolean;
   /** A commit waits for this node's disk, even with `acks: 0`. */
   readonly isStorageAwaited: boolean;
+  /** The nodes that `status` reports as out of reach. */
+  readonly missingNodes: () => readonly string[];
   readonly nameOf: (rawId: string) => SessionId;
   readonly emit: (event: EventBody) => void;
 }
@@ -315,7 +320,8 @@ export class Sessions {
    */
   async revoke({ user, deadlineMs }: RevokeOptions): Promise<RevokeResult> {
     const { seq, ...revoked } = this.#requireUsers().revoke(user);
-    return { ...revoked, ...(await awaitLogout(this.#context, seq, deadlineMs)) };
+    const { acks, degraded } = await awaitLogout(this.#context, seq, deadlineMs);
+    return { ...revoked, acks, degraded: degraded || this.#context.missingNodes().length > 0 };
   }
 
   /** The user's live sessions on this node, latest login first. Fails like `revoke`. */

@@ -59,6 +59,7 @@ export class Users {
   readonly #keys: string[] = [];
   /** How long a session can live, and so how long a cutoff is kept. */
   #lifetimeMs: Millis;
+  #replica: Pick<Replica, "isLoading"> | undefined;
 
   constructor(parts: UsersParts) {
     this.#parts = parts;
@@ -126,6 +127,7 @@ export class Users {
    * missed the cutoff, so its question counts as a read.
    */
   attach(replica: Replica): void {
+    this.#replica = replica;
     replica.isRevoked = (session) => {
       if (this.#index.cutoffCount === 0) return false;
       if (this.#revocations.loginOf(replica, session)) return false;
@@ -137,12 +139,28 @@ export class Users {
     };
   }
 
-  /** Whether a cutoff covers a session that was written before `userAttribute` was set. */
+  /** While the node reads its disk, the index lacks logins and cutoffs. */
+  get isLoading(): boolean {
+    return this.#replica?.isLoading === true;
+  }
+
+  /** Reads the stored cutoffs that could end a login ahead of their turn. They end its sessions. */
+  loadCutoffs(login: Login): void {
+    if (!this.isLoading) return;
+    this.#parts.runtime.run((replica) => {
+      for (const holder of this.#revocations.holdersOf(login, this.#lifetimeMs)) {
+        replica.get(holder, "envelope");
+      }
+    });
+  }
+
+  /** Whether a cutoff covers a session that was just loaded, or written before `userAttribute`. */
   isCutOff(session: SessionId, value: object, createdAtMs: Millis): boolean {
-    if (this.#index.cutoffCount === 0) return false;
+    if (this.#index.cutoffCount === 0 && !this.isLoading) return false;
     const text = userAt(value, this.#parts.path);
     if (text === undefined) return false;
     const user = this.#names.nameOf(text);
+    this.loadCutoffs({ user, sinceMs: createdAtMs });
     if (this.#index.cutoffOf(user) === undefined) return false;
     const marked = this.#parts.runtime.run((replica) =>
       this.#revocations.loginOf(replica, session),
@@ -182,6 +200,7 @@ export class Users {
 
   /** Whether a cutoff covers a login that is yet to be committed. */
   isEnded(login: Login): boolean {
+    this.loadCutoffs(login);
     return this.#index.isCutOff(login);
   }
 
@@ -207,6 +226,7 @@ export class Users {
   /** Ends all sessions that the user has started so far. Throws a MeshError for an invalid user. */
   revoke(user: unknown, keptMs: Millis = Infinity): Revoked {
     const name = this.#nameOf(user);
+    this.#loadAll();
     const revoked = this.#parts.runtime.run((replica) =>
       this.#revocations.revoke(replica, name, Math.min(keptMs, this.#lifetimeMs)),
     );
@@ -218,11 +238,15 @@ export class Users {
   /** The user's live sessions that are held here, the latest login first. */
   loginsOf(user: unknown, countMax?: number): UserLogin[] {
     const name = this.#nameOf(user);
-    // The index hears of the loaded sessions when this input has ended.
-    this.#parts.runtime.run((replica) => replica.loadAll());
+    this.#loadAll();
     return this.#parts.runtime.run((replica) =>
       this.#revocations.loginsOf(replica, name, countMax),
     );
+  }
+
+  /** This is an input of its own, because the index hears of the sessions only when it has ended. */
+  #loadAll(): void {
+    this.#parts.runtime.run((replica) => replica.loadAll());
   }
 
   #nameOf(user: unknown): UserName {

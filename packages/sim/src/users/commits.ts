@@ -244,9 +244,9 @@ export class Commits {
   /** Checks that a write is refused exactly when a limit is reached. */
   #checkSpace(run: NodePort, result: CommitResult, { isBirth }: { isBirth: boolean }): void {
     if (result.status !== "full" && !(isBirth && result.status === "committed")) return;
-    const { sessions } = run.replica.status();
+    const { sessions, cutoffCount = 0 } = run.replica.status();
     const { sessionsMax, sessionsBytesMax } = run.config.limits;
-    const count = sessions.hot + sessions.cold;
+    const count = sessions.hot + sessions.cold - cutoffCount;
     if (result.status === "full") {
       const isReached = count >= sessionsMax || sessions.bytes >= sessionsBytesMax;
       if (!isReached) this.#fail("P14", run, `refused at ${JSON.stringify(sessions)}`);

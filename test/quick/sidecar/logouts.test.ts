@@ -1,0 +1,182 @@
+/** P13: "log out everywhere" on nodes that read their disk, miss a machine, or are full. */
+import { createMemoryStorage, type Mesh, type MeshOptions, type SessionId } from "session-mesh";
+import { createTestCluster } from "session-mesh/testing";
+import { describe, expect, test } from "vitest";
+import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
+import { whenOver } from "../../kit/index.js";
+import { startRedis } from "../../simulation/apps/doors/connections.js";
+
+const MINUTE_MS = 60_000;
+const IDLE_MS = 600 * MINUTE_MS;
+
+async function start(nodes: number, options: MeshOptions = {}) {
+  const mesh = { userAttribute: "user", idleMs: IDLE_MS, ackDeadlineMs: MINUTE_MS, ...options };
+  const cluster = await createTestCluster({ nodes, mesh });
+  whenOver(() => cluster.close());
+  return cluster;
+}
+
+function library({ sessions }: Mesh) {
+  return {
+    async logIn(user: string) {
+      const session = sessions.create();
+      session.value["user"] = user;
+      expect((await session.commit()).status).toBe("committed");
+      return session.id;
+    },
+    statusOf: async (id: string): Promise<unknown> => (await sessions.load(id)).status,
+    async revoke(user: string) {
+      const { destroyedCount, degraded } = await sessions.revoke({ user });
+      return { ended: destroyedCount, isConfirmed: !degraded };
+    },
+  };
+}
+
+function sidecar(mesh: Mesh) {
+  const clock = { wallMs: () => mesh.nowMs(), elapsedMs: () => mesh.nowMs() };
+  const connection = startRedis(new Keyspace(mesh, {}, clock))();
+  const call = async (...words: (string | number)[]) => (await connection(words))[0] as unknown[];
+  return {
+    call,
+    async logIn(user: string) {
+      const login = `${Math.floor(mesh.nowMs())} ${user}`;
+      const saved = await call("MESH.SAVE", user, IDLE_MS, "create", "SET", 1, "mesh:user", login);
+      expect(saved[0]).toBe("committed");
+      return user;
+    },
+    statusOf: async (id: string) => (await call("MESH.LOAD", id))[0],
+    async revoke(user: string) {
+      const [ended, confirmed] = await call("MESH.REVOKE", user);
+      return { ended, isConfirmed: confirmed === 1 };
+    },
+  };
+}
+
+/** A disk that seems so large that a node reads it while it serves. */
+function largeDisk(records: Map<SessionId, Uint8Array>): NonNullable<MeshOptions["storage"]> {
+  const from = (first: string, countMax: number) =>
+    [...records.keys()]
+      .filter((name) => name >= first)
+      .sort()
+      .slice(0, countMax)
+      .map((session) => ({ session, bytes: records.get(session)! }));
+  const memory = createMemoryStorage();
+  return {
+    ...memory,
+    open: async (...how) => ({
+      ...(await memory.open(...how)),
+      sorted: { count: () => 1_000_000, from },
+      async write({ puts }) {
+        for (const { session, bytes } of puts) records.set(session, bytes.slice());
+      },
+    }),
+  };
+}
+
+describe.each(Object.entries({ library, sidecar }))("P13: through the %s", (_name, doorOf) => {
+  const USERS = Array.from({ length: 20 }, (_, n) => `user${n}`);
+
+  async function stored() {
+    const records = new Map<SessionId, Uint8Array>();
+    const cluster = await start(1, { storage: largeDisk(records) });
+    const door = doorOf(cluster.nodes[0]!);
+    const ids = [];
+    for (const user of USERS) ids.push(await door.logIn(user));
+    const restart = async (meanwhile = () => {}) => {
+      await cluster.nodes[0]!.close({ drain: false });
+      meanwhile();
+      const mesh = await cluster.add();
+      expect(mesh.users?.isLoading).toBe(true);
+      return doorOf(mesh);
+    };
+    return { records, door, ids, restart };
+  }
+
+  test("a revoke ends the sessions that the node has yet to read from its disk", async () => {
+    const door = await (await stored()).restart();
+    const results = [];
+    for (const user of USERS) results.push(await door.revoke(user));
+    expect(results.map(({ ended }) => ended)).toEqual(USERS.map(() => 1));
+  });
+
+  test("a session is not served if its cutoff is on the disk beside it", async () => {
+    const { records, door, ids, restart } = await stored();
+    const before = new Map(records);
+    for (const user of USERS.slice(1)) await door.revoke(user);
+    // A node stores this if a peer's cutoff arrives before it has read the session.
+    const next = await restart(() => before.forEach((bytes, name) => records.set(name, bytes)));
+    const seen = [];
+    for (const id of ids) seen.push(await next.statusOf(id));
+    expect(seen).toEqual(["found", ...USERS.slice(1).map(() => "destroyed")]);
+  });
+
+  test("P14: cutoffs take no session's room on any node, and many raise a warning", async () => {
+    const lines: string[] = [];
+    const limits = { sessionsMax: 10, sessionsBytesMax: 4_000 };
+    const { nodes, clock } = await start(2, { limits, log: (line) => lines.push(line) });
+    const doors = nodes.map((mesh) => doorOf(mesh));
+    for (const user of USERS) await doors[0]!.revoke(user);
+    await clock.advance(15_000);
+    for (const mesh of nodes) {
+      const fill = { sessionsMax: 0, sessionsBytesMax: 0 };
+      expect(mesh.health()).toMatchObject({ cutoffCount: USERS.length, fill });
+    }
+    for (const [n, door] of doors.entries()) await door.logIn(`visitor${n}`);
+    expect(lines.filter((line) => line.includes("SM_MANY_CUTOFFS"))).toHaveLength(2);
+  });
+});
+
+describe("P13: logouts and lists agree with the status", () => {
+  async function machines(count: number) {
+    const lines: string[] = [];
+    const limits = { goneAfterMs: 20_000 };
+    const cluster = await start(count, { limits, log: (line) => lines.push(line) });
+    for (const { problems } of cluster.nodes) {
+      problems.machines.keep([], { store: async () => {}, stop: () => {} });
+      problems.machines.enrol();
+    }
+    await cluster.clock.advance(15_000);
+    const [near, far] = [cluster.nodes[0]!, cluster.nodes.at(-1)!];
+    const door = sidecar(near);
+    const expectWhole = async (isWhole: boolean) =>
+      expect([
+        !near.problems.list().some(({ id }) => id === "node-down"),
+        (await library(near).revoke("ada")).isConfirmed,
+        (await door.revoke("ada")).isConfirmed,
+        (await door.call("MESH.SESSIONS", "ada"))[1] === 1,
+      ]).toEqual([isWhole, isWhole, isWhole, isWhole]);
+    await expectWhole(true);
+    return { cluster, near, far, lines, expectWhole };
+  }
+
+  test.each([2, 3])("while one of %i machines is cut off, for however long", async (count) => {
+    const { cluster, near, far, lines, expectWhole } = await machines(count);
+    await cluster.cut(far);
+    await expectWhole(false);
+    await cluster.clock.advance(2 * MINUTE_MS);
+    expect(near.health().members).toHaveLength(count - 1);
+    const logged = [...lines];
+    await expectWhole(false);
+    expect(lines).toEqual(logged);
+    await cluster.heal();
+    await cluster.clock.advance(5_000);
+    await expectWhole(true);
+  });
+
+  test("when a crashed machine is forgotten", async () => {
+    const { cluster, near, far, expectWhole } = await machines(2);
+    await cluster.crash(far);
+    await expectWhole(false);
+    near.problems.forget(far.node);
+    await expectWhole(true);
+  });
+
+  test("when a machine stops in order, and stays away", async () => {
+    const { cluster, far, expectWhole } = await machines(2);
+    await far.close();
+    await cluster.clock.advance(MINUTE_MS);
+    await expectWhole(true);
+    await cluster.clock.advance(5 * MINUTE_MS);
+    await expectWhole(false);
+  });
+});
