@@ -191,6 +191,17 @@ describe("M10: a change of the idle time that is on its way", () => {
   });
 });
 
+test.each([0, 5_000, 28_800_000])(
+  "M10: a save that has not changed the idle time keeps another request's %i",
+  async (idleMs) => {
+    const { near, far } = await start();
+    await DOORS.Tomcat(near);
+    await far.call(`MESH.SAVE s ${idleMs} update SET 1 a 2`);
+    await near.call(`MESH.SAVE s ${IDLE_MS} update NOTOUCH SET 1 b 3`);
+    expect((await far.call("MESH.LOAD s")).slice(1, 3)).toEqual([idleMs, ["a", "2", "b", "3"]]);
+  },
+);
+
 test("a renewal from before WATCH does not abort the transaction", async () => {
   const { clock, near, untilOverdue } = await start(1);
   const use = await DOORS.Redis(near);

@@ -92,6 +92,19 @@ function merging(cluster: () => Cluster): void {
     expect((await user.get(second, "get?name=x")).text).toBe("late");
   });
 
+  test("M10: a slow request does not undo the time-out that another Tomcat sets meanwhile", async () => {
+    const { first, second } = cluster();
+    const user = new Browser();
+    await user.get(first, "set?name=x&value=0");
+    const slow = user.get(first, "slow?name=x&value=late&ms=800");
+    await pause(200);
+    await user.get(second, "idle?value=28800");
+    await slow;
+    for (const tomcat of [first, second]) {
+      expect((await user.get(tomcat, "info")).text).toMatch(/\b28800\b/);
+    }
+  });
+
   test("P5: a response carries a token for writes that another Tomcat lacks", async () => {
     const { first, newer, sidecars } = cluster();
     const user = new Browser();

@@ -4,7 +4,7 @@
  *   MESH.LOAD key [NOTOUCH] [ID id] [VERSION v] [TOKENS n name=value ...]
  *     → [status, ttlMs, [field, value, ...], stale, unshared, version, leftMs]
  *   MESH.SAVE key ttlMs create|update|restore|adopt [NOTOKEN] [VERSION v] [TOKENS n name=value ...]
- *             [SET n field value ...] [DEL n field ...] [BEFORE unixMs]
+ *             [SET n field value ...] [DEL n field ...] [BEFORE unixMs] [NOTOUCH]
  *     → [status, tokenName, tokenValue, acks, degraded, [further names and values], version]
  *   MESH.DESTROY key [REGENERATED]
  *     → [acks, degraded]
@@ -166,6 +166,8 @@ function save(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
   }
   const saving = keyspace.sessions.save(keyIdOf(db, args[1] as Buffer), {
     ttlMs: Number(ttlMs),
+    // Earlier sidecars ignore this word here, and would refuse a new one.
+    keepsTtl: sections.flags.has("NOTOUCH"),
     mode,
     lease: sections.lease,
     versionCookies: sections.versionCookies,

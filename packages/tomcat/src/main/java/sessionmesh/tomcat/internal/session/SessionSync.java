@@ -208,6 +208,7 @@ final class SessionSync {
   synchronized void amend(Change change, MeshClient target) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = savedIdleMs;
+    options.keepsIdleTime = true;
     options.change = change;
     lease = null;
     target.save(id(), MeshClient.Mode.UPDATE, options);
@@ -237,6 +238,7 @@ final class SessionSync {
     if (formerId == null || life.isStandIn()) return false;
     MeshClient.SaveOptions nothing = new MeshClient.SaveOptions();
     nothing.idleMs = savedIdleMs;
+    nothing.keepsIdleTime = true;
     Saved saved = client.save(formerId, MeshClient.Mode.UPDATE, nothing);
     if (saved.status != Saved.Status.GONE) return false;
     health.set(Health.SPOILED);
@@ -256,6 +258,7 @@ final class SessionSync {
     Change change = draft.change;
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = copy.idleMs();
+    options.keepsIdleTime = options.idleMs == savedIdleMs;
     options.version = version;
     options.change = change;
     options.versionCookies = exchange == null ? null : exchange.versionCookies();

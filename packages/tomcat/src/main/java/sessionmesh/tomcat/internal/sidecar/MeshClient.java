@@ -271,6 +271,7 @@ public final class MeshClient {
   public Saved save(String id, Mode mode, SaveOptions options) {
     List<byte[]> command = command("MESH.SAVE", id);
     add(command, Long.toString(options.idleMs), mode.name().toLowerCase(Locale.ROOT));
+    if (mode == Mode.UPDATE && options.keepsIdleTime) add(command, "NOTOUCH");
     if (!options.version.text.isEmpty()) add(command, "VERSION", options.version.text);
     if (options.versionCookies == null) add(command, "NOTOKEN");
     else addVersionCookies(command, options.versionCookies);
@@ -305,6 +306,9 @@ public final class MeshClient {
   public static final class SaveOptions {
     /** 0: none. */
     public long idleMs;
+
+    /** An update leaves the idle time as the mesh has it by now. */
+    public boolean keepsIdleTime;
 
     public Version version = Version.NONE;
     public Map<String, String> versionCookies = Collections.emptyMap();
