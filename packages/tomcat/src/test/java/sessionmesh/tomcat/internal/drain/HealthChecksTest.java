@@ -12,7 +12,7 @@ class HealthChecksTest {
   @Test
   void podWaitsAtItsStopAlthoughNobodyAskedOurRoute() {
     HealthChecks checks =
-        new HealthChecks(Collections.singletonMap("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
+        new HealthChecks(Collections.singletonMap("KUBERNETES_SERVICE_HOST", "localhost"));
     assertFalse(checks.stopNoticedAt(NOTICE_MS).hasPassed());
     assertTrue(checks.stopNoticedAt(0).hasPassed());
   }
