@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.realm.GenericPrincipal;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ class SessionSyncTest {
   private MeshClient client;
   private MeshSession session;
   private String cookies = "";
+  private long markNanos;
   private Object result;
   private RuntimeException failure;
 
@@ -136,6 +138,12 @@ class SessionSyncTest {
       case "rename":
         session.setId(words[1], false);
         break;
+      case "mark":
+        markNanos = session.usage.usedAtNanos();
+        break;
+      case "whileEncoding":
+        whileEncoding(Arrays.copyOfRange(words, 1, words.length));
+        break;
       case "logOut":
         result = session.sync.logOut();
         break;
@@ -149,7 +157,9 @@ class SessionSyncTest {
         session.sync.renew(client);
         break;
       case "amend":
-        session.sync.amend(new Change(), client);
+        Change change = new Change();
+        change.put("y", null);
+        session.sync.amend(change, client);
         break;
       case "settle":
         server.held.settle(session, client);
@@ -166,6 +176,19 @@ class SessionSyncTest {
       default:
         throw new IllegalArgumentException(words[0]);
     }
+  }
+
+  /** Logs in with a principal that plays a step when a save first asks for its name. */
+  private void whileEncoding(String... words) {
+    AtomicBoolean isPlayed = new AtomicBoolean();
+    session.setPrincipal(
+        new GenericPrincipal("ann", null, null) {
+          @Override
+          public String getName() {
+            if (!isPlayed.getAndSet(true)) useSession(words);
+            return name;
+          }
+        });
   }
 
   private void begin() throws ReflectiveOperationException {
@@ -224,6 +247,8 @@ class SessionSyncTest {
         return session.sync.isSpoiled();
       case "current":
         return session.sync.has(client.read("s1", false).version);
+      case "used":
+        return session.usage.usedAtNanos() != markNanos;
       case "x":
         return session.map.get("x");
       case "user":
@@ -251,6 +276,9 @@ class SessionSyncTest {
         return mesh.sessions.get(session.getIdInternal()).idleMs / 1000;
       case "formerIds":
         return mesh.sessions.get(session.getIdInternal()).fields.get("f").replace(' ', ',');
+      case "storedUser":
+        other.held.get("s1").refresh(null, client);
+        return other.held.get("s1").getPrincipal().getName();
       case "stale":
         return server.header("Session-Mesh-Stale") != null;
       case "cookie":
