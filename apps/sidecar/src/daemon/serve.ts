@@ -11,9 +11,11 @@ import {
   errorMessage,
   logLine,
   packagedPage,
+  processMemory,
 } from "session-mesh/internal";
 import type { AdminConfig, Config } from "../config/config.js";
 import { falsePasswords } from "../config/secrets.js";
+import { letHeapGrow } from "./heap-growth.js";
 import { watchCrashes } from "./crashes.js";
 import type { DoorAddress, SocketDoor } from "../protocols/door/door.js";
 import { Keyspace } from "../keyspace/keyspace.js";
@@ -125,6 +127,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   drainOnSignal(mesh, together(doors), { ...withoutUndefined(config.drain), log });
   if (machines) mesh.problems.machines.enrol();
   if (isSupervised() && config.peersFile !== undefined) watchCrashes(mesh, config.peersFile);
+  letHeapGrow(processMemory().totalBytes);
   const warmUntilMs = performance.now() + config.warmUpMs;
   // Real writes warm the process up better, and a node that loads many sessions has no time to spare.
   const isCold = (): boolean =>
