@@ -112,6 +112,7 @@ class Machine {
 
 const step = fc.oneof(
   { weight: 8, arbitrary: fc.record({ do: fc.constant("write"), n: fc.nat(IDS.length - 1) }) },
+  { weight: 3, arbitrary: fc.record({ do: fc.constant("large"), n: fc.nat(IDS.length - 1) }) },
   { weight: 6, arbitrary: fc.record({ do: fc.constant("stored"), n: fc.constant(0) }) },
   { weight: 2, arbitrary: fc.record({ do: fc.constant("wait"), n: fc.nat(5) }) },
   fc.record({
@@ -123,7 +124,7 @@ const step = fc.oneof(
 test("P10: a power cut at any moment loses nothing that the disk had confirmed", () => {
   const limits = fc.record({
     journalBytesMax: fc.constantFrom(600, 3_000, 6_000),
-    persistBatchBytesMax: fc.constantFrom(100, 900, 100_000),
+    persistBatchBytesMax: fc.constantFrom(100, 900, 8_000, 100_000),
   });
   const steps = fc.array(step, { minLength: 30, maxLength: 80 });
   const property = fc.property(limits, steps, (drawn, all) => {
@@ -131,13 +132,15 @@ test("P10: a power cut at any moment loses nothing that the disk had confirmed",
     const { node } = machine;
     for (const [count, { do: what, n }] of all.entries()) {
       const isDestroyed = node.replica.get(IDS[n]!, "envelope").status === "destroyed";
-      if (what === "write" && !isDestroyed) node.write(n, { [`k${count % 3}`]: count });
+      const isWrite = what === "write" || what === "large";
+      const value = what === "large" ? `${count}`.padEnd(1_500) : count;
+      if (isWrite && !isDestroyed) node.write(n, { [`k${count % 3}`]: value });
       else if (what === "touch") node.replica.touch(IDS[n]!);
       else if (what === "destroy") node.replica.destroy(IDS[n]!);
       // An expired session is dropped, and its id can then begin another.
       else if (what === "wait") node.pass(n === 0 ? 700_000 : n * 300);
       else if (what === "full") machine.refuseAppends(n);
-      else if (what !== "write") machine.endBatch(what as "stored");
+      else if (!isWrite) machine.endBatch(what as "stored");
       machine.note();
     }
     machine.stop();
@@ -156,6 +159,25 @@ test("a write to a large session appends its change, and stores no record", () =
   const [{ puts, journal }] = machine.node.batches as [StorageBatch];
   expect(puts).toEqual([]);
   expect(typeof journal === "object" && journal.bytes.length).toBeLessThan(200);
+});
+
+test.each([
+  { change: "most of its session", otherBytes: 0, isNamed: false, records: 1 },
+  { change: "a small part of its session", otherBytes: 150_000, isNamed: false, records: 0 },
+  { change: "after one in the journal", otherBytes: 0, isNamed: true, records: 0 },
+])("a large change that is $change stores $records records", ({ otherBytes, isNamed, records }) => {
+  const machine = new Machine({ sessionBytesMax: 1_000_000 });
+  const { node } = machine;
+  node.write(0, { view: "a".repeat(40_000), other: "x".repeat(10_000 + otherBytes) });
+  while (machine.endBatch());
+  if (isNamed) node.write(0, { views: 1 });
+  while (machine.endBatch());
+  node.write(0, { view: "b".repeat(40_000) });
+  node.pass(0);
+  const [{ puts, journal }] = node.batches as [StorageBatch];
+  expect(puts).toHaveLength(records);
+  const appendedBytes = typeof journal === "object" ? journal.bytes.length : 0;
+  expect(Math.round(appendedBytes / 1_000)).toBe(records === 1 ? 0 : 40);
 });
 
 test("the journal stays near its limit while every batch has new changes", () => {

@@ -81,6 +81,11 @@ export class Journal {
     return this.#ahead.has(name);
   }
 
+  /** Whether a whole record of this size would be stored past the journal. */
+  wouldSkip(name: SessionId, bytes: Bytes): boolean {
+    return this.#isBulk(bytes) && !this.#named.has(name);
+  }
+
   /** A batch is due even if nothing has changed. */
   get hasWork(): boolean {
     return this.#phase !== "appending";
@@ -96,8 +101,7 @@ export class Journal {
     const isFree = (write: Write): write is WholeWrite =>
       "record" in write && !this.#named.has(write.name);
     const free = writes.filter(isFree);
-    const isBulk = bytesOf(free) >= this.#context.limits.persistBatchBytesMax * BULK_SHARE;
-    const isDirect = isBulk || slice.length > 0;
+    const isDirect = this.#isBulk(bytesOf(free)) || slice.length > 0;
     const appended = isDirect ? writes.filter((write) => !isFree(write)) : writes;
     const batch = batchOf(isDirect ? [...free, ...slice] : []);
     this.#inFlight = { slice, entryBytes: 0 };
@@ -145,6 +149,10 @@ export class Journal {
       this.holdsWrites = false;
       if (this.#mayBegin && !this.#isFull) this.#phase = "appending";
     }
+  }
+
+  #isBulk(bytes: Bytes): boolean {
+    return bytes >= this.#context.limits.persistBatchBytesMax * BULK_SHARE;
   }
 
   get #isFull(): boolean {

@@ -41,6 +41,12 @@ const STORE_ROUNDS_MAX = 8;
 const LOAD_SLICE_COUNT = 100;
 const LOAD_PAUSE_MS: Millis = 1;
 
+/**
+ * By way of the journal, a change reaches the disk this often: as the zeros that extend the file, as
+ * an entry, and in its record (bench: tomcat-peak).
+ */
+const JOURNAL_COPIES = 3;
+
 /** What the stored records contained. */
 export interface Restored {
   readonly sessions: number;
@@ -132,14 +138,23 @@ export class Persister {
     const writes: Write[] = [];
     let bytes = 0;
     for (const name of this.#journal.holdsWrites ? [] : this.#diskQueue.takeNames()) {
-      const changes = this.#diskQueue.takeChanges(name);
-      const write = changes ? { name, changes } : this.#wholeOf(name);
+      const write = this.#takeWrite(name);
       writes.push(write);
       bytes += "record" in write ? bytesOf([write]) : bytesOfChanges(write.changes);
       if (bytes >= this.#context.limits.persistBatchBytesMax) break;
     }
     const names = writes.map(({ name }) => name);
     this.#diskQueue.write(this.#journal.plan(writes), names, bytes);
+  }
+
+  #takeWrite(name: SessionId): Write {
+    const changes = this.#diskQueue.takeChanges(name);
+    if (!changes) return this.#wholeOf(name);
+    const bytes = changes.reduce((sum, { commit }) => sum + (commit?.update?.length ?? 0), 0);
+    const isRecordCheaper =
+      this.#journal.wouldSkip(name, bytes) &&
+      (this.#sessions.table.get(name)?.takenBytes ?? 0) <= JOURNAL_COPIES * bytes;
+    return isRecordCheaper ? this.#wholeOf(name) : { name, changes };
   }
 
   #settleWaits(): void {

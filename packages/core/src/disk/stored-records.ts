@@ -112,9 +112,12 @@ function checksum(record: Uint8Array, key: RecordKey): readonly [number, number]
   const size = record.length;
   let a = (key[0] ^ size) | 0;
   let b = (key[1] + (record[0] ?? 0)) | 0;
+  const view = new DataView(record.buffer, record.byteOffset, size);
   for (let i = HEADER_BYTES; i < size; i += 4) {
-    const low = (record[i] ?? 0) | ((record[i + 1] ?? 0) << 8);
-    const word = low | ((record[i + 2] ?? 0) << 16) | ((record[i + 3] ?? 0) << 24);
+    const word =
+      i + 4 <= size
+        ? view.getInt32(i, true)
+        : (record[i] ?? 0) | ((record[i + 1] ?? 0) << 8) | ((record[i + 2] ?? 0) << 16);
     a = Math.imul(a ^ word, 0xcc9e2d51);
     a = (a << 15) | (a >>> 17);
     b = Math.imul((b + word) ^ (a >>> 16), 0x85ebca6b);

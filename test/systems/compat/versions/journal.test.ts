@@ -10,7 +10,7 @@ import {
   startStoredNode,
   type StoredNode,
 } from "../../../processes/session-mesh/storage/stored-nodes.js";
-import { buildRelease, type Release } from "./build-release.js";
+import { buildPrevious, buildRelease, type Release } from "./build-release.js";
 
 /** Versions 0.6 and 0.7. Empty in a clone without history. */
 const RELEASES: [string, Release][] = [];
@@ -21,6 +21,8 @@ for (const commit of ["f83ab2e0", "abab06c5"]) {
 
 /** Version 0.8, which was the first with a journal. */
 const journalling = await buildRelease("3cf16809");
+
+const previous = await buildPrevious();
 
 function checkpoint(...args: string[]) {
   const bin = join(ROOT, "packages/session-mesh/dist/command/bin.js");
@@ -108,6 +110,29 @@ test.runIf(journalling)("a journal that version 0.8 has left opens completely", 
   expect(sessions.open(kept.id)).toMatchObject({ session: { value: { views: 3 } } });
   expect(sessions.open(ended.id).status).toBe("destroyed");
 });
+
+test.runIf(previous)(
+  "the last release opens a crash among large and small changes",
+  async () => {
+    const running = tempFolder();
+    const now = await startNode({ storage: createLmdbStorage({ dataDir: running }) });
+    const session = now.sessions.create();
+    // The lengths also give the checksum every number of bytes after its last whole word.
+    for (const length of [40_000, 40_001, 40_002, 40_003, 1, 40_004, 2]) {
+      session.value[length > 2 ? "large" : "small"] = "x".repeat(length);
+      await session.commit({ deadlineMs: 30_000 });
+      const dataDir = tempFolder();
+      for (const file of ["sessions.mdb", "sessions.journal"]) {
+        if (existsSync(join(running, file))) cpSync(join(running, file), join(dataDir, file));
+      }
+      const storage = previous!.createLmdbStorage({ dataDir });
+      const old = await previous!.createMesh({ storage, log: () => {} });
+      whenOver(() => old.close({ drain: false }));
+      expect(old.sessions.open(session.id)).toMatchObject({ session: { value: session.value } });
+    }
+  },
+  60_000,
+);
 
 test("`session-mesh checkpoint` refuses a wrong or busy directory, and reports damage", async () => {
   const dataDir = tempFolder();
