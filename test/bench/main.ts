@@ -25,7 +25,7 @@ import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
 import { springBootBench } from "./spring-boot.bench.js";
 import { storageBench } from "./storage.bench.js";
-import { tomcatBench } from "./tomcat.bench.js";
+import { tomcatBench, tomcatPeakBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
 import { visualizerBench } from "./visualizer.bench.js";
 import { webRtcBench } from "./webrtc.bench.js";
@@ -52,6 +52,7 @@ const benches: Record<string, Part> = {
   "first-keys": firstKeysBench,
   "tomcat-check": () => releaseCheckBench(scale.sessions),
   tomcat: (redis) => tomcatBench(crowd(), redis),
+  "tomcat-peak": () => tomcatPeakBench(peakMs()),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   "spring-boot": springBootBench,
   transfer: async (redis) => (redis ? transferBench(scale.sessions, ROOT) : []),
@@ -68,12 +69,17 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(scale.sessions, checkout)),
   tomcat: (other) => tomcatBench(crowd(), other),
+  "tomcat-peak": (other) => tomcatPeakBench(peakMs(), other),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
 };
 
 /** By default, they make about 300 requests a second. */
 function crowd(): Crowd {
   return { users: Math.ceil(scale.sessions / 10), readingMs: scale.seconds * 1_000 };
+}
+
+function peakMs(): number {
+  return (scale.seconds * 1_000) / 9;
 }
 
 function inTurn(bench: (checkout: string) => Promise<Result[]>) {
@@ -94,7 +100,8 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --sessions N   the size of headline, reads, save, scale, sidecar and transfer (${DEFAULT_SCALE.sessions});
                  tomcat and express have a tenth as many users
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
-  --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS})
+  --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS});
+                 the peak of tomcat-peak lasts a ninth of that
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON
 

@@ -36,7 +36,7 @@ const portOf = (address: string): number => Number(address.split(":").at(-1));
 export async function startPair(
   config: SidecarConfig,
   { program = BUILT, route = (port) => port }: { program?: readonly string[]; route?: Route } = {},
-): Promise<Store & { readonly peerPort: number }> {
+): Promise<Store & { readonly peerPort: number; readonly admins: readonly string[] }> {
   const [first] = (await startSidecars(1, config, program)) as [Sidecar];
   const seeds = [`127.0.0.1:${await route(portOf(first.mesh))}`];
   const [second] = (await startSidecars(1, { ...config, seeds }, program)) as [Sidecar];
@@ -44,6 +44,7 @@ export async function startPair(
   return {
     port: first.address.port,
     peerPort: second.address.port,
+    admins: [first, second].flatMap(({ admin }) => admin ?? []),
     pids: [first.pid, second.pid],
     stop: async () => void (await Promise.all([first.stop(), second.stop()])),
   };

@@ -3,14 +3,20 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Line } from "./lines.js";
 import { cpuMicrosOf } from "./workload.js";
 
-const CONNECTIONS_MAX = 32;
 const PAGE = /<p>\d[^<]*<\/p>$|<\/html>\s*$/;
 
-/** A busy machine may miss a deadline. With more failures than this, the site is broken. */
-const FAILED_MAX = 200;
 const COOKIE = /^set-cookie: ([^=]+)=([^;\r]*)(?:.*max-age=(\d+))?/gim;
 
-export type Action = "login" | "read" | "write";
+export type Action = "login" | "read" | "write" | "view";
+
+export interface SiteOptions {
+  /** To each server. */
+  readonly connectionsMax?: number;
+  /** A busy machine may miss a deadline. With more failures than this, the site is broken. */
+  readonly failedMax?: number;
+  /** The URLs of the sidecars' admin ports. */
+  readonly admins?: readonly string[];
+}
 
 interface User {
   readonly cookies: Map<string, { readonly value: string; readonly untilMs: number }>;
@@ -25,7 +31,10 @@ class Connections {
   readonly #waiting: ((line: Line) => void)[] = [];
   #count = 0;
 
-  constructor(readonly port: number) {}
+  constructor(
+    readonly port: number,
+    readonly max: number,
+  ) {}
 
   async get(text: string): Promise<string> {
     let line = this.#idle.pop() ?? (await this.#another());
@@ -38,7 +47,7 @@ class Connections {
   }
 
   #another(): Promise<Line> {
-    if (this.#count === CONNECTIONS_MAX) return new Promise((take) => this.#waiting.push(take));
+    if (this.#count === this.max) return new Promise((take) => this.#waiting.push(take));
     this.#count += 1;
     return Line.open(this.port);
   }
@@ -57,8 +66,9 @@ export class Site {
     readonly name: string,
     ports: readonly number[],
     readonly pids: readonly number[],
+    readonly options: SiteOptions = {},
   ) {
-    this.#servers = ports.map((port) => new Connections(port));
+    this.#servers = ports.map((port) => new Connections(port, options.connectionsMax ?? 32));
   }
 
   /** Resolves with the page's latency in milliseconds. */
@@ -78,6 +88,16 @@ export class Site {
     return cpuMicrosOf(this.pids) - cpuMicrosOf(this.pids.flatMap(compilersOf));
   }
 
+  /** The writes so far that too few nodes confirmed in time. */
+  async degraded(): Promise<number> {
+    let count = 0;
+    for (const admin of this.options.admins ?? []) {
+      const metrics = await (await fetch(new URL("/metrics", admin))).text();
+      count += Number(/^\w+acks_settled_total.*degraded.* (\d+)$/m.exec(metrics)?.[1] ?? 0);
+    }
+    return count;
+  }
+
   async #get(user: User, server: number, action: Action): Promise<number> {
     const cookies = [...user.cookies]
       .filter(([, { untilMs }]) => untilMs > performance.now())
@@ -87,14 +107,15 @@ export class Site {
     const page = await this.#servers[server]!.get(request);
     const endMs = performance.now();
     if (!page.startsWith("HTTP/1.1 200")) {
-      if (++this.failedCount > FAILED_MAX) throw new Error(`${this.name} answers:\n${page}`);
+      if (++this.failedCount > (this.options.failedMax ?? 200))
+        throw new Error(`${this.name} answers:\n${page}`);
       return endMs - startMs + (await this.#get(user, server, action));
     }
     for (const [, name = "", value = "", seconds = Infinity] of page.matchAll(COOKIE)) {
       user.cookies.set(name, { value, untilMs: endMs + 1_000 * Number(seconds) });
     }
     const shown = Number(/<p>(\d+)/.exec(page)?.[1]);
-    if (shown < user.writes + Number(action === "write")) this.wrongCount += 1;
+    if (shown < user.writes + Number(action === "write" || action === "view")) this.wrongCount += 1;
     user.writes = shown;
     return endMs - startMs;
   }

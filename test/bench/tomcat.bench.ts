@@ -15,7 +15,8 @@ import { managerOf, sidecarOf } from "./builds.js";
 import type { RedisServer } from "./redis.js";
 import type { Result } from "./result.js";
 import { AS_INIT, PASSWORD, startPair } from "./set-ups.js";
-import { Site } from "./site.js";
+import { Site, type SiteOptions } from "./site.js";
+import { comparePeaks } from "./site-peak.js";
 import { compareSites, type Crowd } from "./site-traffic.js";
 
 const REDISSON = "3.52.0";
@@ -47,6 +48,8 @@ class Sites {
   readonly #factory = new TomcatFactory("10");
   readonly #stops: (() => Promise<unknown>)[] = [() => this.#factory.close()];
 
+  constructor(readonly options: SiteOptions = {}) {}
+
   async ours(checkout: string): Promise<Site> {
     const factory = new TomcatFactory("10", managerOf(checkout));
     const pair = await startPair({ ...AS_INIT, ...DEFAULTS }, { program: sidecarOf(checkout) });
@@ -57,7 +60,12 @@ class Sites {
       jars: [factory.jar],
       files: { key: "a key of thirty-two characters or more", password: PASSWORD },
     }));
-    return this.#site(checkout === ROOT ? "session-mesh" : checkout, setUps, pair.pids);
+    return this.#site(
+      checkout === ROOT ? "session-mesh" : checkout,
+      setUps,
+      pair.pids,
+      pair.admins,
+    );
   }
 
   async deltaManager(): Promise<Site> {
@@ -91,7 +99,12 @@ class Sites {
   }
 
   /** One after the other: DeltaManager waits a minute for a peer that cannot answer yet. */
-  async #site(name: string, setUps: readonly SetUp[], stores: readonly number[]): Promise<Site> {
+  async #site(
+    name: string,
+    setUps: readonly SetUp[],
+    stores: readonly number[],
+    admins: readonly string[] = [],
+  ): Promise<Site> {
     const ports: number[] = [];
     const pids = [...stores];
     for (const setUp of setUps) {
@@ -99,7 +112,7 @@ class Sites {
       ports.push(port);
       pids.push(await this.#startTomcat(port, setUp));
     }
-    return new Site(name, ports, pids);
+    return new Site(name, ports, pids, { ...this.options, admins });
   }
 
   async #startTomcat(port: number, setUp: SetUp): Promise<number> {
@@ -152,13 +165,32 @@ function redissonJars(): string[] | undefined {
   return undefined;
 }
 
+function hasTomcat(): boolean {
+  const missing = missingFor("10");
+  if (missing !== undefined) console.warn(`Tomcat is left out: ${missing}`);
+  return missing === undefined;
+}
+
+/** Beside DeltaManager, or beside another checkout. */
+export async function tomcatPeakBench(peakMs: number, other?: string): Promise<Result[]> {
+  if (!hasTomcat()) return [];
+  // One connection for each of a Tomcat's threads.
+  const sites = new Sites({ connectionsMax: 200, failedMax: 100_000 });
+  try {
+    const ours = await sites.ours(ROOT);
+    return await comparePeaks(
+      ours,
+      await (other ? sites.ours(other) : sites.deltaManager()),
+      peakMs,
+    );
+  } finally {
+    await sites.close();
+  }
+}
+
 /** The third site is Redisson on this Redis, or another checkout. Says so if a program is missing. */
 export async function tomcatBench(crowd: Crowd, third?: RedisServer | string): Promise<Result[]> {
-  const missing = missingFor("10");
-  if (missing !== undefined) {
-    console.warn(`Tomcat is left out: ${missing}`);
-    return [];
-  }
+  if (!hasTomcat()) return [];
   const sites = new Sites();
   try {
     const compared = [await sites.ours(ROOT)];

@@ -23,6 +23,9 @@ public final class SitePages extends HttpServlet {
   private static final long serialVersionUID = 1L;
   private static final int CART_SIZE = 5;
 
+  /** They take about 200 KB. */
+  private static final int COMPONENTS = 1_500;
+
   static final class Authority implements Serializable {
     private static final long serialVersionUID = 1L;
     String role;
@@ -64,12 +67,23 @@ public final class SitePages extends HttpServlet {
     SecurityContext context = (SecurityContext) session.getAttribute("security");
     CsrfToken csrf = (CsrfToken) session.getAttribute("csrf");
     List<CartItem> cart = (List<CartItem>) session.getAttribute("cart");
-    if ("/write".equals(request.getPathInfo())) {
+    boolean isView = "/view".equals(request.getPathInfo());
+    if (isView) changeView(session);
+    if (isView || "/write".equals(request.getPathInfo())) {
       cart.add(item(cart.remove(0).number + CART_SIZE));
       session.setAttribute("cart", cart);
     }
     String text = cart.get(0).number + " " + context.principal.name + " " + csrf.token;
     response.getWriter().print("<p>" + text + "</p>");
+  }
+
+  @SuppressWarnings("unchecked")
+  private static void changeView(HttpSession session) {
+    List<Map<String, String>> view = (List<Map<String, String>>) session.getAttribute("view");
+    if (view == null) view = new ArrayList<>();
+    else view.remove(0);
+    while (view.size() < COMPONENTS) view.add(texts("componentState", 2));
+    session.setAttribute("view", view);
   }
 
   private static void logIn(HttpSession session) {
