@@ -104,6 +104,7 @@ export {
   type UserName,
 } from "./revocations.js";
 export {
+  attributeOf,
   declareCounter,
   diff,
   type Difference,

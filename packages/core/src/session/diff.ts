@@ -161,7 +161,7 @@ function withWholeGroups(
 }
 
 /** The top-level attribute that an operation changes. */
-function attributeOf({ key }: Operation): string {
+export function attributeOf({ key }: Operation): string {
   const step = parseKey(key)?.steps[0];
   assert(step?.kind === "field", "an operation has no attribute");
   return step.name;

@@ -254,6 +254,10 @@ export const LOG_LINES = {
     problem: "During a migration, `store.all()` lacks the sessions that only the old store has.",
     remedy: "To log a user out, also pass the ids from the old store's `all()` to `destroy`.",
   },
+  SM_MANY_VALUES: {
+    problem: 'A request wrote {count} values in attribute "{name}", which is slow on every node.',
+    remedy: "If requests replace it as a whole, assign `atomic(value)`.",
+  },
   SM_STORED_AS_JSON: {
     problem: 'Attribute "{name}" holds a value of type {type}, which is stored as in JSON.',
     remedy: "If you need its content, store a plain object or an array.",

@@ -25,6 +25,7 @@ import { isStaying } from "../runtime/members.js";
 import { rawIdHasher, RawIds, rawIdKeys } from "../sessions/session-ids.js";
 import { judgeReadiness, type Readiness, type Verdict } from "../health/readiness.js";
 import { SessionRecords } from "../sessions/session-records.js";
+import { watchValues } from "../sessions/many-values.js";
 import { Sessions } from "../sessions/sessions.js";
 import { Backups } from "../storage/backups.js";
 import { StoredSessions } from "../storage/stored-sessions.js";
@@ -178,6 +179,7 @@ export class Mesh {
       nameOf: rawIdHasher(idKey),
       acks: options.acks ?? 1,
       missingNodes: () => this.problems.missing(),
+      onCommit: watchValues((line) => this.warn(line)),
       isAcksSet: options.acks !== undefined,
       isStorageAwaited: options.durability === "disk",
     });

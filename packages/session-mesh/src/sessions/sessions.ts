@@ -23,6 +23,7 @@ import {
   type MergeRules,
   type Millis,
   type Opened,
+  type Operation,
   type ReadDepth,
   type Reader,
   type ReadResult,
@@ -153,6 +154,7 @@ export interface SessionContext {
   /** The nodes that `status` reports as out of reach. */
   readonly missingNodes: () => readonly string[];
   readonly nameOf: (rawId: string) => SessionId;
+  readonly onCommit?: (operations: readonly Operation[]) => void;
   readonly emit: (event: EventBody) => void;
 }
 
@@ -727,6 +729,7 @@ export function commit(
     if (options.touch === true) touch(baseline);
     return { result: { status: baseline.isDestroyed ? "gone" : "unchanged" }, value };
   }
+  baseline.context.onCommit?.(operations);
   const { createdAtMs, fields } = baseline.lifetimes;
   const drafts = draftsOf(baseline, options.rules);
   const isRewritten = users?.isRewrittenBy(operations, options.rules) === true;
