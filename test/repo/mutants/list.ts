@@ -1,6 +1,7 @@
 /** All saved defects. */
 import { ADAPTERS_MUTANTS } from "./adapters.js";
 import { CORE_MUTANTS } from "./core.js";
+import { DEPLOY_MUTANTS } from "./deploy.js";
 import type { Mutant } from "./mutant.js";
 import { SIDECAR_MUTANTS } from "./sidecar.js";
 
@@ -8,4 +9,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...CORE_MUTANTS,
   ...ADAPTERS_MUTANTS,
   ...SIDECAR_MUTANTS,
+  ...DEPLOY_MUTANTS,
 ];

@@ -4,17 +4,15 @@ import type { Millis } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import {
   type ApplicationRow,
-  applicationRows,
   applicationsText,
   rowsNamed,
   servesEverywhere,
-  servesOnlyOn,
 } from "../health/application-view.js";
 import { hasEnded } from "../health/applications.js";
 import { type ClusterReport, type Evidence, judgeCluster } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";
-import { ask, findLocalNodes, localNodes, type Target } from "./node-client.js";
+import { ask, localNodes, type Target } from "./node-client.js";
 import { CommandError, EXIT, type Outcome, printable, table } from "./output.js";
 
 const RETRY_MS: Millis = 500;
@@ -91,16 +89,6 @@ export async function status(target: Target, application?: string): Promise<Outc
       `As seen by ${cluster.node}.`,
     ],
   };
-}
-
-/** Whether an application serves on this machine, and is known to have ended on all others. */
-export async function servesOnlyHere(application: string): Promise<boolean> {
-  for (const { target, report } of (await findLocalNodes()).nodes) {
-    if (!report.applications?.some(({ name }) => name === application)) continue;
-    const rows = rowsNamed(applicationRows(await askCluster(target)), application);
-    if (servesOnlyOn(rows, report.node)) return true;
-  }
-  return false;
 }
 
 function whyUnserved(all: readonly ApplicationRow[], name: string): string | undefined {

@@ -1,7 +1,7 @@
 /** The applications of a whole cluster: a row for each machine and application, and the words. */
 import type { Millis } from "@session-mesh/core";
 import { counted } from "../messages/amounts.js";
-import { type Application, type AttributeCount, hasEnded } from "./applications.js";
+import { type Application, type AttributeCount } from "./applications.js";
 import type { ClusterReport } from "./cluster-view.js";
 
 /** The first line has no more sentences about applications than this. The table has all. */
@@ -69,13 +69,6 @@ export function rowsNamed(rows: readonly ApplicationRow[], given: string): Appli
 export function servesEverywhere(rows: readonly ApplicationRow[]): boolean {
   const serving = new Set(rows.flatMap(({ node, state }) => (state === "serving" ? node : [])));
   return rows.length > 0 && rows.every(({ node }) => serving.has(node));
-}
-
-/** Whether an application serves on `node`, and is known to have ended on all other machines. */
-export function servesOnlyOn(rows: readonly ApplicationRow[], node: string): boolean {
-  const others = rows.filter((row) => row.node !== node);
-  const servesHere = rows.some((row) => row.node === node && row.state === "serving");
-  return servesHere && others.length > 0 && others.every(hasEnded);
 }
 
 /**

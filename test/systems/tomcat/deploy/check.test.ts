@@ -1,13 +1,12 @@
 /** `tomcat check`, and what Tomcat then makes of the same sessions. */
 import { readFileSync, statSync } from "node:fs";
 import { Redis } from "ioredis-5";
-import { describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { beforeEach, describe, expect, test } from "vitest";
 import type { Trial } from "../../../../apps/sidecar/src/tomcat/release/trial.js";
 import { Browser, whenOver } from "../../../kit/index.js";
 import { portOf } from "../cluster.js";
 import { answerOf, type Machine, managerWith, PATIENCE_MS } from "./machine.js";
-import { answersDuring, missing, RELEASES, startSite, WHOLE } from "./site.js";
+import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 import { CHANGES, classesWith } from "./wars.js";
 
 const KINDS = Object.keys(CHANGES);
@@ -33,11 +32,20 @@ const readingWith = (code: string): string =>
       private void readObject(ObjectInputStream in) throws Exception { ${code} } }`,
   });
 
-describe.skipIf(missing)("tomcat check", { timeout: 2 * PATIENCE_MS }, () => {
-  test.each(RELEASES)(
-    "agrees with Tomcat on each change of a class: alone, in a list and in a principal (Tomcat %s)",
-    async (release) => {
-      const { machine, wars, war, sidecar } = await startSite({ release });
+describe.skipIf(missing).each(RELEASES)(
+  "tomcat check on Tomcat %s",
+  { timeout: 2 * PATIENCE_MS },
+  (release) => {
+    const site = shareSite(release);
+
+    beforeEach(async () => {
+      const redis = new Redis(portOf(site().sidecar), "127.0.0.1");
+      whenOver(() => redis.disconnect());
+      await Promise.all((await redis.keys("tomcat:*")).map((key) => redis.del(key)));
+    }, PATIENCE_MS);
+
+    test("agrees with Tomcat on each change of a class: alone, in a list and in a principal", async () => {
+      const { machine, wars, war, sidecar } = site();
       const changed = await wars.build("changed", classesWith(KINDS));
       expect(await machine.run("check", changed)).toBe("exit 0\n/shop has no sessions to try.\n");
       const askUsers = await logIn(machine, KINDS);
@@ -99,45 +107,50 @@ describe.skipIf(missing)("tomcat check", { timeout: 2 * PATIENCE_MS }, () => {
       const advised = classesWith([], { Field: CHANGES["Field"]!.after.replace("{", `{ ${line}`) });
       expect(await machine.run("deploy", await wars.build("third", advised))).toMatch(/^exit 0/);
       expect(new Set([...(await askUsers()), ...(await askNewUsers())])).toEqual(new Set([WHOLE]));
-    },
-  );
+    });
 
-  test.runIf(IS_EXHAUSTIVE)("takes a sample of many sessions, unless told to try all", async () => {
-    const { machine, wars } = await startSite();
-    for (let count = 0; count < 5_020; count += 20) {
-      await Promise.all(Array.from({ length: 20 }, () => machine.get("/shop/put?Field")));
-    }
-    const changed = await wars.build("changed", classesWith(["Field"]));
-    expect(await machine.run("check", changed)).toMatch(
-      /^exit 1.*sample of 5,000 of the 5,020 .*5,000 of 5,000 sessions would lose/s,
-    );
-    expect(await machine.run("check", changed, "--all")).toMatch(
-      /^exit 1.*5,020 of 5,020 sessions would lose.*Tried 1,000 of 5,020/s,
-    );
-  });
+    test("takes a sample of many sessions, unless told to try all", async () => {
+      const { machine, wars } = site();
+      for (let count = 0; count < 5_020; count += 20) {
+        await Promise.all(Array.from({ length: 20 }, () => machine.get("/shop/put?Lock")));
+      }
+      const changed = await wars.build("changed", classesWith(["Lock"]));
+      expect(await machine.run("check", changed)).toMatch(
+        /^exit 1.*sample of 5,000 of the 5,020 .*5,000 of 5,000 sessions would lose/s,
+      );
+      expect(await machine.run("check", changed, "--all")).toMatch(
+        /^exit 1.*5,020 of 5,020 sessions would lose.*Tried 1,000 of 5,020/s,
+      );
+    });
 
-  test.runIf(IS_EXHAUSTIVE)("applies the options of the release's own Manager", async () => {
-    const { machine, wars } = await startSite();
-    const askUsers = await logIn(machine, ["Method"]);
-    const withManager = (manager: string) =>
-      wars.build("second", classesWith(HARMLESS), `<Context>${manager}</Context>`);
-    const check = async (manager: string) => machine.run("check", await withManager(manager));
-    expect(await check(managerWith('allow="other"'))).toMatch(/^exit 1.*`allow`/s);
-    expect(await check(managerWith('allow="*" application="other"'))).toMatch(
-      /^exit 1.*`application`/s,
-    );
-    expect(await check("<Manager/>")).toMatch(/^exit 2.*SM_RELEASE_NO_MANAGER/s);
-    const strict = await withManager(managerWith('allow="*" tolerantReading="false"'));
-    expect(await machine.run("deploy", strict, "--force")).toMatch(
-      /^exit 0.*`tolerantReading` is off/s,
-    );
-    expect(await askUsers()).toEqual([HIDDEN]);
-  });
+    test("names an attribute that stays local, and passes all the same", async () => {
+      const { machine, war } = site();
+      await machine.get("/shop/local?account");
+      await expect
+        .poll(() => machine.run("check", war), { timeout: 60_000 })
+        .toMatch(/^exit 0.*users lose account/s);
+    });
 
-  test.runIf(IS_EXHAUSTIVE)(
-    "runs the release as Tomcat's user, and exits 2 at each limit",
-    async () => {
-      const { machine, wars, war, sidecar } = await startSite();
+    test("applies the options of the release's own Manager", async () => {
+      const { machine, wars } = site();
+      const askUsers = await logIn(machine, ["Method"]);
+      const withManager = (manager: string) =>
+        wars.build("second", classesWith(HARMLESS), `<Context>${manager}</Context>`);
+      const check = async (manager: string) => machine.run("check", await withManager(manager));
+      expect(await check(managerWith('allow="other"'))).toMatch(/^exit 1.*`allow`/s);
+      expect(await check(managerWith('allow="*" application="other"'))).toMatch(
+        /^exit 1.*`application`/s,
+      );
+      expect(await check("<Manager/>")).toMatch(/^exit 2.*SM_RELEASE_NO_MANAGER/s);
+      const strict = await withManager(managerWith('allow="*" tolerantReading="false"'));
+      expect(await machine.run("deploy", strict, "--force")).toMatch(
+        /^exit 0.*`tolerantReading` is off/s,
+      );
+      expect(await askUsers()).toEqual([HIDDEN]);
+    });
+
+    test("runs the release as Tomcat's user, and exits 2 at each limit", async () => {
+      const { machine, wars, war, sidecar } = site();
       await logIn(machine, ["Method"]);
       const check = async (code: string, ...flags: string[]) =>
         machine.run("check", await wars.build("throws", readingWith(code)), ...flags);
@@ -148,11 +161,12 @@ describe.skipIf(missing)("tomcat check", { timeout: 2 * PATIENCE_MS }, () => {
       expect(await check("Thread.sleep(999999);", "--timeout", "5")).toMatch(/^exit 2.*--timeout/s);
       expect(await check("text = new String(new byte[1 << 30]);")).toMatch(/^exit 2.*--memory/s);
       expect(await check("System.exit(0);")).toMatch(/^exit 2.*exit code 0/s);
+      const exiting = await wars.build("second", readingWith("System.exit(0);"));
+      expect(await machine.run("deploy", exiting)).toMatch(/^exit 1.*could not be checked/s);
       await sidecar.stop();
       expect(await machine.run("check", war, "--json")).toMatch(
         /^exit 2\n\{"verdict":"unchecked".*sidecar/,
       );
-      expect(await machine.run("deploy", war)).toMatch(/^exit 1.*could not be checked/s);
-    },
-  );
-});
+    });
+  },
+);

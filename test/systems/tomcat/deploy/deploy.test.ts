@@ -1,13 +1,22 @@
 /** `tomcat deploy` with releases that do not start, and with accidents on the way. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { freePort, Program, whenOver } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars.js";
-import { type Machine, PATIENCE_MS, ROUTE } from "./machine.js";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
-import { answersDuring, missing, RELEASES, startSite, WHOLE } from "./site.js";
+import { type Machine, PATIENCE_MS, ROUTE, USER } from "./machine.js";
+import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 
 const APACHE = "/usr/sbin/apache2";
 const MODULES =
@@ -41,19 +50,46 @@ async function startApache(folder: string, machines: readonly Machine[]): Promis
 async function expectFirstRelease(machine: Machine, war: string): Promise<void> {
   expect(await machine.get("/shop/")).toBe("200 first");
   expect(readFileSync(machine.war)).toEqual(readFileSync(war));
-  expect(readdirSync(join(machine.base, "webapps"))).toEqual(["shop", "shop.war"]);
+  expect(
+    readdirSync(join(machine.base, "webapps")).filter((name) => !name.endsWith(".previous")),
+  ).toEqual(["shop", "shop.war"]);
+}
+
+/** Uploads all the while that a deploy fails, and expects each file to be there afterwards. */
+async function expectRollbackWithFiles(
+  machine: Machine,
+  war: string,
+  reason: string,
+): Promise<void> {
+  machine.write("outside/photo", "photo");
+  symlinkSync("../../outside", join(machine.base, "webapps/shop/media"));
+  machine.handOver("outside");
+  const deploy = machine.begin("deploy", war);
+  const uploads: string[] = [];
+  for (; deploy.child.exitCode === null; await delay(50)) {
+    const name = `upload-${Date.now()}`;
+    if ((await machine.get(`/shop/upload?${name}`)).endsWith(" true")) uploads.push(name);
+  }
+  expect(`exit ${await deploy.exited} ${deploy.output}`).toMatch(
+    rolledBack(`session-mesh-kept.*${reason}`),
+  );
+  expect(uploads).not.toEqual([]);
+  expect(machine.read("webapps/shop/media/photo")).toBe("photo");
+  // It throws if a file is missing.
+  for (const name of [...uploads, "media"]) unlinkSync(join(machine.base, "webapps/shop", name));
 }
 
 const rolledBack = (reason: string): RegExp =>
   new RegExp(`^exit 1.*${reason}.*SM_RELEASE_ROLLED_BACK`, "s");
 
-const exhaustive = test.runIf(IS_EXHAUSTIVE);
+describe.skipIf(missing).each(RELEASES)(
+  "tomcat deploy on Tomcat %s",
+  { timeout: 2 * PATIENCE_MS },
+  (release) => {
+    const site = shareSite(release);
 
-describe.skipIf(missing)("tomcat deploy", { timeout: 2 * PATIENCE_MS }, () => {
-  test.each(RELEASES)(
-    "fails no request without health checks when a WAR is misnamed or truncated, or its listener throws (Tomcat %s)",
-    async (release) => {
-      const { machine, wars, war } = await startSite({ release });
+    test("fails no request without health checks when a WAR is misnamed or truncated, or its listener throws", async () => {
+      const { machine, wars, war } = site();
       const truncated = await wars.build("second");
       writeFileSync(truncated, readFileSync(truncated).subarray(0, -30));
       const throwing = await wars.build("throws");
@@ -77,63 +113,76 @@ describe.skipIf(missing)("tomcat deploy", { timeout: 2 * PATIENCE_MS }, () => {
       });
       expect(answers).toEqual([WHOLE]);
       await expectFirstRelease(machine, war);
-    },
-  );
+    });
 
-  test("goes back to the last good release after a run that was killed, with a restart", async () => {
-    const { machine, wars, war } = await startSite();
-    const killed = machine.begin("deploy", await wars.build("throws"));
-    await killed.untilPrinted(/Replaced/, PATIENCE_MS);
-    await killed.stop();
-    await machine.untilAnswers(
-      `${ROUTE}?app=/shop`,
-      "503 not ready: the application failed to start",
-    );
-    expect(await machine.get(`${ROUTE}?app=/other`)).toBe(
-      "503 not ready: the application is missing",
-    );
-    const output = await machine.run(
-      "deploy",
-      await wars.build("hangs"),
-      "--restart",
-      "--wait",
-      "5",
-    );
-    expect(output).toMatch(rolledBack("after 5 s"));
-    await expectFirstRelease(machine, war);
-  });
+    test("takes back a release without pages, and loses no upload and no linked folder", async () => {
+      const { machine, wars, war } = site();
+      await expectRollbackWithFiles(machine, await wars.build("empty"), "/shop/ answers 404");
+      await expectFirstRelease(machine, war);
+    });
 
-  test.runIf(IS_EXHAUSTIVE && existsSync(APACHE))(
-    "fails no request behind Apache's health checks",
-    async () => {
-      const { folder, machine, addMachine, wars, war } = await startSite({ hasHealthChecks: true });
-      const url = await startApache(folder, [machine, await addMachine("two")]);
-      const answers = await answersDuring(url, async () => {
-        expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
-          rolledBack("failed to start.*no database"),
-        );
-        expect(await machine.run("deploy", await wars.build("hangs"), "--wait", "20")).toMatch(
-          rolledBack("is starting"),
-        );
-        expect(await machine.run("deploy", await wars.build("halts"))).toMatch(
-          rolledBack("Tomcat has ended"),
-        );
-        await expectFirstRelease(machine, war);
-        expect(await machine.run("deploy", await wars.build("second"), "--restart")).toMatch(
-          /^exit 0/,
-        );
-      });
-      expect(answers).toEqual([WHOLE]);
+    test("replaces a folder that was unzipped by hand, and goes back with its last line", async () => {
+      const { machine, wars, war } = site();
+      const second = await wars.build("second");
+      writeFileSync(second, Buffer.concat([Buffer.from("#!/bin/sh\n"), readFileSync(second)]));
+      rmSync(join(machine.base, "webapps/shop/META-INF/war-tracker"));
+      const output = await machine.run("deploy", second, "--restart", "--path", "/secure");
+      expect(output).toMatch(/^exit 0.*serves/s);
       expect(await machine.get("/shop/")).toBe("200 second");
-    },
-  );
+      const [, back = ""] = /session-mesh tomcat (.*) --tomcat .*\n$/.exec(output) ?? [];
+      expect(await machine.run(...back.split(" "))).toMatch(/^exit 0.*serves/s);
+      await expectFirstRelease(machine, war);
+    });
 
-  exhaustive(
-    "keeps the context file when the connection is lost, the disk fills or a page fails",
-    async () => {
-      const { machine, wars, war } = await startSite();
+    // Without root, the command has no more rights than Tomcat.
+    test.runIf(USER)("as root, writes and reads nothing that Tomcat's user could not", async () => {
+      const { machine, war } = site();
+      const planted = "conf/Catalina/localhost/planted.xml";
+      machine.write("roots/file", "");
+      machine.write(planted, `<Context docBase="${machine.base}/roots/x.war"/>`);
+      machine.handOver(planted);
+      expect(await machine.run("deploy", war, "--app", "/planted", "--force")).toContain(
+        "SM_RELEASE_PLACE",
+      );
+      rmSync(join(machine.base, planted));
+      expect(readdirSync(join(machine.base, "roots"))).toEqual(["file"]);
+      const secret = join(machine.base, "webapps/shop/secret");
+      writeFileSync(secret, "root's", { mode: 0o600 });
+      expect(await machine.run("deploy", war, "--force")).toMatch(/EACCES.*SM_RELEASE_FOLDER/);
+      rmSync(secret);
+    });
+
+    test("goes back to the last good release after a run that was killed, with a restart", async () => {
+      const { machine, wars, war } = site();
+      const killed = machine.begin("deploy", await wars.build("errs"), "--wait", "300");
+      await machine.untilAnswers(
+        `${ROUTE}?app=/shop`,
+        "503 not ready: the application is being tested",
+      );
+      expect(await machine.get(ROUTE)).toMatch(/^503/);
+      await killed.stop();
+      await machine.untilAnswers(`${ROUTE}?app=/shop`, "200 ready");
+      expect(await machine.get(`${ROUTE}?app=/other`)).toBe(
+        "503 not ready: the application is missing",
+      );
+      const output = await machine.run(
+        "deploy",
+        await wars.build("hangs"),
+        "--restart",
+        "--wait",
+        "5",
+      );
+      expect(output).toMatch(rolledBack("after 5 s"));
+      await expectFirstRelease(machine, war);
+    });
+
+    test("keeps the context file when the connection is lost, the disk fills or a start fails", async () => {
+      const { machine, wars, war } = site();
       machine.write(CONTEXT_FILE, "<Context/>");
-      expect(await machine.run("deploy", war, "--restart", "--path", "/health")).toMatch(/^exit 0/);
+      await expect
+        .poll(() => machine.read("logs/catalina.out"), { timeout: PATIENCE_MS })
+        .toMatch(/shop\.xml\] has finished/);
+      expect(await machine.run("deploy", war, "--path", "/health")).toMatch(/^exit 0/);
       const deploy = machine.begin("deploy", await wars.build("throws"));
       await deploy.untilPrinted(/Replaced/, PATIENCE_MS);
       for (const stream of deploy.child.stdio) stream?.destroy();
@@ -155,18 +204,38 @@ describe.skipIf(missing)("tomcat deploy", { timeout: 2 * PATIENCE_MS }, () => {
       expect(`${await limited.exited} ${limited.stderr}`).toMatch(/^1 .*EFBIG/);
       await expectFirstRelease(machine, war);
 
-      expect(await machine.run("deploy", erring, "--wait", "20")).toMatch(
-        rolledBack("/shop/ answers 500"),
-      );
+      await expectRollbackWithFiles(machine, await wars.build("throws"), "no database");
       await expectFirstRelease(machine, war);
       expect(machine.read(CONTEXT_FILE)).toBe("<Context/>");
-    },
-  );
+    });
 
-  exhaustive(
-    "deploys new applications and versions, and leaves a failed one if told to",
-    async () => {
-      const { machine, wars, war } = await startSite();
+    test.runIf(existsSync(APACHE))("fails no request behind Apache's health checks", async () => {
+      const { folder, machine, addMachine, wars, war } = site();
+      const url = await startApache(folder, [machine, await addMachine("two")]);
+      const answers = await answersDuring(url, async () => {
+        expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
+          rolledBack("failed to start.*no database"),
+        );
+        expect(await machine.run("deploy", await wars.build("hangs"), "--wait", "30")).toMatch(
+          rolledBack("is starting"),
+        );
+        expect(await machine.run("deploy", await wars.build("halts"))).toMatch(
+          rolledBack("Tomcat has ended"),
+        );
+        expect(await machine.run("deploy", await wars.build("errs"))).toMatch(
+          rolledBack("/shop/ answers 500"),
+        );
+        await expectFirstRelease(machine, war);
+        expect(await machine.run("deploy", await wars.build("second"), "--restart")).toMatch(
+          /^exit 0/,
+        );
+      });
+      expect(answers).toEqual([WHOLE]);
+      expect(await machine.get("/shop/")).toBe("200 second");
+    });
+
+    test("deploys new applications and versions, and leaves a failed one if told to", async () => {
+      const { machine, wars, war } = site();
       const throwing = await wars.build("throws");
       expect(await machine.run("deploy", throwing, "--app", "/shop##2")).toMatch(
         rolledBack("Removed"),
@@ -177,15 +246,22 @@ describe.skipIf(missing)("tomcat deploy", { timeout: 2 * PATIENCE_MS }, () => {
       expect(await machine.get(`${ROUTE}?app=/shop&app=/`)).toBe(
         "503 not ready: the application is stopped",
       );
+      const lastGood = readFileSync(machine.war);
       expect(await machine.run("deploy", throwing, "--no-rollback")).toMatch(
         /^exit 1.*SM_RELEASE_LEFT/s,
       );
-      expect(readFileSync(join(machine.base, "webapps/.shop.war.old"))).toEqual(readFileSync(war));
+      expect(readFileSync(join(machine.base, "webapps/.shop.war.old"))).toEqual(lastGood);
       await machine.untilAnswers(ROUTE, "200 ready");
+      expect(await machine.get(`${ROUTE}?app=/shop`)).toContain("failed to start");
+      expect(await machine.run("deploy", war, "--app", "/shop##3")).toMatch(/^exit 0/);
+      expect(await machine.get("/shop/")).toBe("200 first");
+      expect(await machine.run("deploy", war, "--app", "/shop##2")).toContain(
+        "SM_RELEASE_SUPERSEDED",
+      );
       machine.write("webapps/plain/index.html", "");
       expect(await machine.run("deploy", war, "--app", "/plain")).toMatch(
         /^exit 1.*SM_RELEASE_DIRECTORY/s,
       );
-    },
-  );
-});
+    });
+  },
+);

@@ -14,14 +14,12 @@ export const ROUTE = "/META-INF/session-mesh/ready";
 export const PATIENCE_MS = 300_000;
 
 /** The user nobody, if the tests run as root. */
-const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+export const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 interface Setup {
   readonly release: Release;
   readonly sidecarPort: number;
   readonly war: string;
-  /** Without them, no stop needs to wait until a proxy has noticed it. */
-  readonly hasHealthChecks?: boolean;
 }
 
 export class Machine {
@@ -34,15 +32,21 @@ export class Machine {
     this.war = join(base, "webapps/shop.war");
   }
 
-  async start({ release, sidecarPort, war, hasHealthChecks }: Setup): Promise<void> {
-    const manager = managerWith(hasHealthChecks ? 'allow="*"' : 'allow="*" noticeMs="0"');
+  async start({ release, sidecarPort, war }: Setup): Promise<void> {
+    const manager = managerWith('allow="*"');
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
+    // Only the running Tomcat can tell its port.
+    this.write(
+      "conf/connector.xml",
+      '<Connector bindOnInit="false" address="127.0.0.1" port="${http.port}"/>',
+    );
     this.write(
       "conf/server.xml",
-      `<Server port="-1"><Service name="Catalina">
-        <Connector bindOnInit="false" address="127.0.0.1" port="\${http.port}"/>
+      `<!DOCTYPE Server [<!ENTITY connector SYSTEM "connector.xml">]>
+        <Server port="-1" portOffset="1"><Service name="Catalina">&connector;
         <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="1">
+        <Valve className="org.apache.catalina.valves.RemoteIpValve"/>
         <Host name="localhost" appBase="webapps"/></Engine></Service></Server>`,
     );
     this.write(
@@ -60,16 +64,21 @@ export class Machine {
     copyFileSync(join(ROOT, "packages/tomcat/dist/jars", jar), join(this.base, "lib", jar));
     for (const each of jarsOf(release)) copyFileSync(each, join(this.base, "lib", basename(each)));
     copyFileSync(war, this.war);
-    if (USER) execFileSync("chown", ["-R", `${USER.uid}:${USER.gid}`, this.base]);
+    this.handOver(".");
     const log = openSync(join(this.base, "logs/catalina.out"), "a");
-    const flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", `-Dhttp.port=${port}`];
+    const flags = [
+      "-XX:TieredStopAtLevel=1",
+      "-XX:+UseSerialGC",
+      "-Xmx1g",
+      `-Dhttp.port=${port - 1}`,
+    ];
     const main = ["-cp", "lib/*", "org.apache.catalina.startup.Bootstrap", "start"];
     spawn("java", [...flags, `-Dcatalina.home=${this.base}`, ...main], {
       ...USER,
       cwd: this.base,
       stdio: ["ignore", log, log],
     });
-    await this.untilAnswers(`${ROUTE}?app=/shop`, "200 ready");
+    await this.untilAnswers("/shop/", "200 first");
   }
 
   /** `deploy` may have started it anew. */
@@ -82,6 +91,11 @@ export class Machine {
   write(path: string, text: string): void {
     mkdirSync(dirname(join(this.base, path)), { recursive: true });
     writeFileSync(join(this.base, path), text);
+  }
+
+  /** Gives a file or a folder to Tomcat's user. */
+  handOver(path: string): void {
+    if (USER) execFileSync("chown", ["-R", `${USER.uid}:${USER.gid}`, join(this.base, path)]);
   }
 
   read(path: string): string {
@@ -104,6 +118,7 @@ export class Machine {
   begin(...words: string[]): Program {
     return new Program(process.execPath, [...BUILT, "tomcat", ...words, "--tomcat", this.base], {
       detached: true,
+      env: { ...process.env, SESSION_MESH_CONTROL_DIR: join(this.base, "../control") },
     });
   }
 

@@ -2,13 +2,13 @@
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { expect } from "vitest";
+import { afterAll, beforeAll, expect, vi } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
-import { Browser, scratchDirectory, whenOver } from "../../../kit/index.js";
+import { Browser, scratchDirectory } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";
 import { missingFor, type Release } from "../tomcats.js";
-import { answerOf, Machine } from "./machine.js";
+import { answerOf, Machine, PATIENCE_MS } from "./machine.js";
 import { Wars } from "./wars.js";
 
 /** For what depends on Tomcat's version: its class loader, and the steps of its deployer. */
@@ -17,23 +17,34 @@ export const RELEASES: readonly Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : 
 export const missing = RELEASES.map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Releases are not tested: ${missing}\n`);
 
-interface SiteOptions {
-  readonly release?: Release;
-  readonly hasHealthChecks?: boolean;
+type Site = Awaited<ReturnType<typeof startSite>>;
+
+/** One site for all tests of a `describe`. */
+export function shareSite(release: Release): () => Site {
+  const closers: (() => unknown)[] = [];
+  let site: Site;
+  beforeAll(async () => {
+    site = await startSite(release, (close) => closers.push(close));
+  }, PATIENCE_MS);
+  afterAll(async () => {
+    for (const close of closers.reverse()) await close();
+  }, PATIENCE_MS);
+  return () => site;
 }
 
-export async function startSite({ release = "10", hasHealthChecks = false }: SiteOptions = {}) {
+async function startSite(release: Release, whenOver: (close: () => unknown) => void) {
   const { path: folder, remove } = scratchDirectory();
   whenOver(remove);
   chmodSync(folder, 0o755);
   const wars = new Wars(join(folder, "wars"), release);
+  vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(folder, "control"));
   const sidecar = (await startPatientSidecars(1))[0]!;
   whenOver(() => sidecar.stop());
   const war = await wars.build("first");
   const addMachine = async (name: string): Promise<Machine> => {
     const machine = new Machine(join(folder, name));
     whenOver(() => machine.kill());
-    await machine.start({ release, sidecarPort: portOf(sidecar), war, hasHealthChecks });
+    await machine.start({ release, sidecarPort: portOf(sidecar), war });
     return machine;
   };
   return { folder, wars, war, sidecar, addMachine, machine: await addMachine("one") };

@@ -1,5 +1,5 @@
 /** What an installed Tomcat lacks for a deploy that fails no request, for `install` and `doctor`. */
-import { readFileSync } from "node:fs";
+import { accessSync, constants, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Check } from "session-mesh/command";
 import { isReadable } from "../../host/system.js";
@@ -9,6 +9,7 @@ import { findBases } from "./find.js";
 import { entriesOf } from "./overrides.js";
 import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
 import { findUnit, lacksOrder, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
+import { entitiesIn } from "./xml.js";
 
 /** The Manager's defaults. */
 const NOTICE_MS = 7_000;
@@ -16,6 +17,9 @@ const DRAIN_MS = 20_000;
 
 /** For the applications' own stop. */
 const DESTROY_SECONDS = 3;
+
+/** Jars up to 0.9 lack it. */
+const DEPLOY_CLASS = "sessionmesh/tomcat/internal/release/DeployFile.class";
 
 /** Jars before 0.9 lack it. */
 const DRAIN_CLASS = "sessionmesh/tomcat/internal/drain/Ports.class";
@@ -33,10 +37,38 @@ function optionsOf(base: string): Readonly<Record<string, string>> | undefined {
   return managersOf(textOf(file, "<Context/>"), file).find(isMeshManager)?.attributes;
 }
 
+const untested = (text: string): Check => ({ result: "untested", text });
+
+/** A line for each part of a file in `conf` that Tomcat reads, and this command cannot. */
+function unread(base: string, name: "server.xml" | "context.xml"): string[] {
+  const file = join(base, "conf", name);
+  try {
+    accessSync(file, constants.R_OK);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" && name === "context.xml") return [];
+    return [`${file} was not checked, because it cannot be read (${code}).`];
+  }
+  const wanted =
+    name === "server.xml"
+      ? 'each Connector there has bindOnInit="false"'
+      : "it has no other <Manager>";
+  return entitiesIn(readFileSync(file, "latin1")).map(
+    (entity) => `What ${file} includes as ${entity} was not checked. Make sure that ${wanted}.`,
+  );
+}
+
+const allUnread = (base: string): string[] => [
+  ...unread(base, "server.xml"),
+  ...unread(base, "context.xml"),
+];
+
 /** Checks each Tomcat that has the Manager in its global `context.xml`. */
 export function reviewTomcats(): Check[] {
   try {
-    return findBases().filter(optionsOf).flatMap(reviewTomcat);
+    return findBases().flatMap((base) =>
+      optionsOf(base) ? reviewTomcat(base) : unread(base, "context.xml").map(untested),
+    );
   } catch (error) {
     return [{ result: "untested", text: `Tomcat was not checked: ${(error as Error).message}` }];
   }
@@ -60,7 +92,15 @@ export function reviewTomcat(base: string): Check[] {
           text: `The Tomcat in ${base} lacks ${lacks.join(" and ")}, so a restart can fail requests. ${remedy}`,
         }
       : { result: "ok", text: `The Tomcat in ${base} has all that \`tomcat install\` sets up.` };
-  return [verdict, ...adviceFor(base, unit).map((text): Check => ({ result: "untested", text }))];
+  const advice = adviceFor(base, unit);
+  const isCurrent = jars.some((jar) => readEntry(jar, DEPLOY_CLASS) !== undefined);
+  if (!isCurrent && lacks.length === 0) {
+    advice.push(
+      `The current jar, which \`tomcat deploy\` needs for some safeguards, is not in ${base}/lib. ${remedy}`,
+    );
+  }
+  const isKnown = lacks.length > 0 || (isCurrent && allUnread(base).length === 0);
+  return [...(isKnown ? [verdict] : []), ...advice.map(untested)];
 }
 
 /** What `install` leaves to the administrator. */
@@ -78,7 +118,7 @@ export function adviceFor(base: string, unit: string | undefined): string[] {
         "Until then, users whose Tomcat is down are not sticky.",
     );
   }
-  return [...advice, ...stopAdvice(base, unit)];
+  return [...allUnread(base), ...advice, ...stopAdvice(base, unit)];
 }
 
 function stopAdvice(base: string, unit: string | undefined): string[] {

@@ -1,5 +1,5 @@
 /** Tomcat's XML files. They are read a character for each byte, so that edits keep any encoding. */
-import { parseXml, XmlElement } from "@rgrove/parse-xml";
+import { parseXml, XmlElement, XmlText } from "@rgrove/parse-xml";
 import { setupError } from "../../host/setup-error.js";
 
 const BYTE_ORDER_MARK = "\xef\xbb\xbf";
@@ -31,6 +31,17 @@ export function parseRoot(text: string, file: string): Element {
     const [reason = ""] = (error as Error).message.split("\n");
     throw setupError("SM_SETUP_XML", { file, reason });
   }
+}
+
+/** The entities, such as `&connectors;`, through which Tomcat includes what this parser cannot see. */
+export function entitiesIn(text: string): string[] {
+  const within = ({ children }: XmlElement): string[] =>
+    children.flatMap((child) => {
+      if (child instanceof XmlElement) return within(child);
+      return child instanceof XmlText ? (child.text.match(/&[\w.:-]+;/g) ?? []) : [];
+    });
+  const xml = text.slice(text.indexOf("<"));
+  return within(parseXml(xml, { ignoreUndefinedEntities: true }).root as XmlElement);
 }
 
 /** The elements of that name at any depth. */

@@ -1,16 +1,23 @@
-/** Finds the application that a WAR replaces, by Tomcat's rules for names and context files. */
-import { existsSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+/** Finds the application that a WAR replaces: by Tomcat's report, or else by reading its files. */
+import { existsSync, statSync } from "node:fs";
+import { isIPv6 } from "node:net";
+import { basename, dirname, join, resolve } from "node:path";
+import type { TomcatFacts } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
 import { entriesOf } from "../install/overrides.js";
 import { descendants, type Element } from "../install/xml.js";
-import { readXml, type RunningTomcat } from "./running-tomcat.js";
+import { asRootWroteIt, readXml, realOf, type RunningTomcat } from "./running-tomcat.js";
 
 /** One application of one Host. None of its files need exist. */
 export interface Application {
   readonly tomcat: RunningTomcat;
-  readonly service: Element;
+  readonly facts: RunningTomcat["facts"][number] | undefined;
+  /** The HTTP Connectors as URLs, those without TLS first. */
+  readonly connectors: readonly string[];
   readonly host: string;
+  readonly appBase: string;
+  /** Such as `ROOT` or `shop##002`. */
+  readonly fileName: string;
   /** Such as `/shop`, or `/` for the root application. */
   readonly path: string;
   /** Such as `##002`, or empty. */
@@ -18,6 +25,8 @@ export interface Application {
   /** The default of the Manager's option `application`. */
   readonly name: string;
   readonly war: string;
+  /** The directory that it runs from. Undefined if Tomcat does not unpack the WAR. */
+  readonly folder: string | undefined;
   readonly contextFile: string;
   /** Its `<Context>` in `server.xml`. */
   readonly declared: Element | undefined;
@@ -25,18 +34,20 @@ export interface Application {
   readonly current: string | undefined;
   /** Whether the running Tomcat notices a new WAR. */
   readonly isWatched: boolean;
+  /** Whether the appBase holds a parallel version that Tomcat would prefer. */
+  readonly hasLaterVersion: boolean;
 }
 
-interface Place {
-  readonly service: Element;
-  readonly engine: Element;
-  readonly host: Element;
-  readonly isDefault: boolean;
-  /** What stands before the path in the names of its applications. */
-  readonly prefix: string;
-}
+/** A Host. */
+type Place = Pick<
+  TomcatFacts,
+  "host" | "prefix" | "appBase" | "xmlBase" | "autoDeploy" | "connectors"
+> & {
+  /** Its part of `server.xml`. */
+  readonly element?: Element | undefined;
+};
 
-const hostName = (host: Element): string => (host.attributes["name"] ?? "").toLowerCase();
+const isDefault = ({ prefix }: Place): boolean => prefix === "" || prefix.endsWith("@");
 
 /**
  * `named` is [HOST]/PATH[##VERSION]. Without it, the WAR must have the name of an application that
@@ -45,69 +56,133 @@ const hostName = (host: Element): string => (host.attributes["name"] ?? "").toLo
 export function findApplication(tomcat: RunningTomcat, war: string, named?: string): Application {
   const [, host = "", rest = named || undefined] = /^([^/]*)\/(.*?)\/?$/.exec(named ?? "") ?? [];
   const fileName = rest?.replaceAll("/", "#") ?? basename(war).replace(/\.war$/i, "");
-  const places = placesOf(tomcat).filter(
-    (each) => !host || hostName(each.host) === host.toLowerCase(),
-  );
+  const places = placesOf(tomcat).filter((each) => !host || each.host === host.toLowerCase());
   const all = places.map((place) => describe(tomcat, place, fileName.replace(/^(?=##|$)/, "ROOT")));
   const deployed = all.filter(({ current }) => current !== undefined);
   if (!named && deployed.length === 0) {
     throw setupError("SM_RELEASE_WHICH_APP", { file: basename(war) });
   }
-  const found = deployed[0] ?? all[places.findIndex(({ isDefault }) => isDefault)] ?? all[0];
+  const found = deployed[0] ?? all[places.findIndex(isDefault)] ?? all[0];
   if (found && deployed.length <= 1) return found;
-  const hosts = placesOf(tomcat).map((each) => hostName(each.host));
+  const hosts = placesOf(tomcat).map((each) => each.host);
   throw setupError("SM_RELEASE_WHICH_HOST", { hosts: hosts.join(", ") });
 }
 
+export const appBasesOf = (tomcat: RunningTomcat): string[] =>
+  placesOf(tomcat).map(({ appBase }) => appBase);
+
+/** Whether that path is Tomcat's default, or follows from files that only root can write. */
+export function isRootsChoice(app: Application, which: "war" | "appBase"): boolean {
+  const webapps = join(app.tomcat.base, "webapps");
+  const tomcat = asRootWroteIt(app.tomcat);
+  const standard = { appBase: webapps, war: join(webapps, `${app.fileName}.war`) };
+  return [standard, ...placesOf(tomcat).map((place) => describe(tomcat, place, app.fileName))].some(
+    (each) => each[which] === app[which],
+  );
+}
+
+/** The path as the files spell it, if Tomcat reports the same file. It may lead through a link. */
+const spelled = (reported: string, read: string | undefined): string =>
+  read !== undefined && realOf(read) === realOf(reported) ? read : resolve(reported);
+
 function placesOf(tomcat: RunningTomcat): Place[] {
+  const places = new Map(placesInFiles(tomcat).map((place) => [place.prefix, place]));
+  for (const facts of tomcat.facts) {
+    const read = places.get(facts.prefix);
+    places.set(facts.prefix, {
+      ...facts,
+      element: read?.element,
+      appBase: spelled(facts.appBase, read?.appBase),
+      xmlBase: spelled(facts.xmlBase, read?.xmlBase),
+      // While Tomcat starts, none may be bound yet.
+      connectors: facts.connectors.length > 0 ? facts.connectors : (read?.connectors ?? []),
+    });
+  }
+  return [...places.values()];
+}
+
+function placesInFiles(tomcat: RunningTomcat): Place[] {
   const server = readXml(tomcat, join(tomcat.base, "conf/server.xml"));
+  const offset = Number(server?.attributes["portOffset"]) || 0;
   return (server ? descendants(server, "Service") : []).flatMap((service, index) =>
     descendants(service, "Engine").flatMap((engine) =>
-      descendants(engine, "Host").map((host) => {
-        const { name, defaultHost } = engine.attributes;
-        const isDefault = hostName(host) === defaultHost?.toLowerCase();
-        const prefix = (index === 0 ? "" : `${name}@`) + (isDefault ? "" : hostName(host));
-        return { service, engine, host, isDefault, prefix };
+      descendants(engine, "Host").map((element) => {
+        const { name = "", defaultHost = "" } = engine.attributes;
+        const { appBase = "webapps", xmlBase, autoDeploy = "true" } = element.attributes;
+        const host = (element.attributes["name"] ?? "").toLowerCase();
+        return {
+          element,
+          host,
+          prefix:
+            (index === 0 ? "" : `${name}@`) + (host === defaultHost.toLowerCase() ? "" : host),
+          appBase: resolve(tomcat.base, appBase),
+          xmlBase: resolve(tomcat.base, xmlBase ?? join("conf", name, host)),
+          autoDeploy: autoDeploy.toLowerCase() === "true",
+          connectors: connectorsIn(service, offset),
+        };
       }),
     ),
   );
 }
 
+function connectorsIn(service: Element, offset: number): string[] {
+  return descendants(service, "Connector")
+    .map(({ attributes }) => attributes)
+    .filter(({ protocol = "", port }) => !/ajp/i.test(protocol) && Number(port) > 0)
+    .map(({ address = "0.0.0.0", port, SSLEnabled }) => {
+      const host = ["0.0.0.0", "::"].includes(address) ? "127.0.0.1" : address;
+      const scheme = SSLEnabled === "true" ? "https" : "http";
+      return `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${Number(port) + offset}`;
+    });
+}
+
 function describe(tomcat: RunningTomcat, place: Place, fileName: string): Application {
-  const { service, engine, host, prefix } = place;
+  const { host, prefix, appBase, element } = place;
   const [stem = "", version = ""] = fileName.split(/(##.*)/);
   const path = stem === "ROOT" ? "/" : `/${stem.replaceAll("#", "/")}`;
-  const { appBase = "webapps", xmlBase, autoDeploy = "true" } = host.attributes;
-  const contexts = xmlBase ?? join("conf", engine.attributes["name"] ?? "", hostName(host));
-  const contextFile = resolve(tomcat.base, contexts, `${fileName}.xml`);
-  const declared = descendants(host, "Context").find(
+  const facts = tomcat.facts.find((each) => each.prefix === prefix && each.fileName === fileName);
+  const contextFile = join(place.xmlBase, `${fileName}.xml`);
+  const declared = (element ? descendants(element, "Context") : []).find(
     ({ attributes }) => (attributes["path"] || "/") === path,
   );
-  const folder = resolve(tomcat.base, appBase);
   const docBase = (declared ?? readXml(tomcat, contextFile))?.attributes["docBase"];
-  const named = resolve(folder, docBase ?? fileName);
+  const named = resolve(appBase, docBase ?? fileName);
+  const unpacked = join(appBase, fileName);
   // Tomcat ignores a context file's docBase if that lies in the appBase.
-  const used = declared || !named.startsWith(`${folder}/`) ? named : join(folder, fileName);
-  const war = /\.war$/i.test(used) ? used : `${used}.war`;
-  const versions = entriesOf(folder)
+  const used = declared || !named.startsWith(`${appBase}/`) ? named : unpacked;
+  const warInFiles = isWar(used) ? used : `${used}.war`;
+  const war = facts?.war && isWar(facts.war) ? spelled(facts.war, warInFiles) : warInFiles;
+  const isPacked =
+    element?.attributes["unpackWARs"] === "false" && existsSync(war) && dirname(war) === appBase;
+  const baseInFiles = isPacked ? war : isWar(used) || !existsSync(used) ? unpacked : used;
+  const base = facts?.base ? spelled(facts.base, baseInFiles) : baseInFiles;
+  const newest = entriesOf(appBase)
     .map((each) => each.replace(/\.war$/, ""))
     .filter((each) => basename(each).split("##")[0] === stem)
-    .sort();
-  const newest = versions.slice(-1).flatMap((each) => [`${each}.war`, each]);
+    .sort()
+    .slice(-1);
+  const isTls = (url: string): number => Number(url.startsWith("https:"));
   return {
     tomcat,
-    service,
-    host: hostName(host),
+    facts,
+    connectors: [...place.connectors].sort((a, b) => isTls(a) - isTls(b)),
+    host,
+    appBase,
+    fileName,
     path,
     version,
     name: prefix + path,
     war,
+    folder: statSync(base, { throwIfNoEntry: false })?.isFile() ? undefined : base,
     contextFile,
     declared,
-    current: [war, used, ...newest].find(existsSync),
-    isWatched: !declared && autoDeploy.toLowerCase() === "true",
+    current: [war, used, ...newest.flatMap((each) => [`${each}.war`, each])].find(existsSync),
+    isWatched: !declared && place.autoDeploy,
+    hasLaterVersion: newest.some((each) => each > unpacked),
   };
 }
+
+const isWar = (path: string): boolean => /\.war$/i.test(path);
 
 /** The `<Manager>` that the release in the directory `unpacked` gets. */
 export function managerOf(app: Application, unpacked: string): Element | undefined {

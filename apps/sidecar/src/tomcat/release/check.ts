@@ -7,7 +7,8 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import { isMeshManager } from "../install/context-xml.js";
 import { type Application, findApplication, managerOf } from "./application.js";
 import { catchInterrupts } from "./interrupts.js";
-import { safePath } from "./kept-file.js";
+import { asUser } from "./rights.js";
+import { askSpread } from "./spread.js";
 import { findRunningTomcat } from "./running-tomcat.js";
 import { runTrial, type Trial, type TrialLimits } from "./trial.js";
 import { readWar, unpackCode, type War } from "./war.js";
@@ -24,6 +25,12 @@ export interface CheckFlags extends TrialLimits {
   readonly all?: boolean;
 }
 
+/** What the check has found. */
+export interface Checked extends Trial {
+  /** Attributes that Tomcats keep to themselves. Null if no sidecar could tell. */
+  readonly localAttributes: readonly string[] | null;
+}
+
 const count = (number: number): string => number.toLocaleString("en-US");
 
 export async function checkVerb(
@@ -33,7 +40,11 @@ export async function checkVerb(
   const signal = catchInterrupts();
   try {
     const war = readWar(file);
-    const app = findApplication(findRunningTomcat(flags.tomcat, "tomcat check"), file, flags.app);
+    const app = findApplication(
+      await findRunningTomcat(flags.tomcat, "tomcat check"),
+      file,
+      flags.app,
+    );
     const trial = await check(app, war, flags, signal);
     const verdict = trial.affected === 0 ? "passed" : "failed";
     say(
@@ -64,7 +75,7 @@ export async function check(
   war: War,
   flags: CheckFlags,
   signal: AbortSignal,
-): Promise<Trial> {
+): Promise<Checked> {
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-check-"));
   try {
     if (process.getuid?.() === 0) {
@@ -82,17 +93,27 @@ export async function check(
     const onProgress = ({ tried, sessions }: Trial): void => {
       if (flags.all) process.stderr.write(`Tried ${count(tried)} of ${count(sessions)} sessions\n`);
     };
-    return await runTrial(app.tomcat, settings, flags, { signal, onProgress });
+    const trial = await runTrial(app.tomcat, settings, flags, { signal, onProgress });
+    // The verdict says so if the sidecar could not tell.
+    const spread = await askSpread(app).catch(() => undefined);
+    const local = spread?.rows.flatMap((row) => row.localAttributes ?? []);
+    return {
+      ...trial,
+      localAttributes: local ? [...new Set(local.map(({ name }) => name))] : null,
+    };
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
 /** Without a release to compare with, all that the new one cannot read counts against it. */
-function unpackCurrent({ current }: Application, folder: string): string | undefined {
+function unpackCurrent({ current, tomcat }: Application, folder: string): string | undefined {
   if (current === undefined || statSync(current).isDirectory()) return current;
   try {
-    return unpackCode(readWar(safePath(current)), folder);
+    return unpackCode(
+      asUser(tomcat.launch, () => readWar(current)),
+      folder,
+    );
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     process.stderr.write(`The deployed release is left out of the check. ${error.message}\n`);
@@ -116,10 +137,17 @@ function settingsOf(
 }
 
 /** The result for people. */
-export function report({ name, current }: Application, trial: Trial): string {
+export function report(
+  { name, current }: Pick<Application, "name" | "current">,
+  trial: Checked,
+): string {
   const { sessions, tried, affected, unreadable, alreadyUnreadable } = trial;
   const intro = current === undefined ? [`${name} is new to this Tomcat.`] : [];
-  if (tried === 0) return [...intro, `${name} has no sessions to try.`].join("\n");
+  const local = (trial.localAttributes ?? []).map(
+    (attribute) =>
+      `${attribute}: stays in one Tomcat, so its users lose it in a deploy. Tomcat's log says why; usually its class is not Serializable.`,
+  );
+  if (tried === 0) return [...intro, `${name} has no sessions to try.`, ...local].join("\n");
   const share = (part: number): string => `${count(part)} of ${count(tried)} sessions`;
   return [
     ...intro,
@@ -134,6 +162,19 @@ export function report({ name, current }: Application, trial: Trial): string {
       (each) =>
         `${each.attribute}: ${share(each.sessions)} do not count, because the deployed release cannot read them either: ${each.reason}`,
     ),
-    affected === 0 ? "No session would lose data." : `${share(affected)} would lose data.`,
+    ...local,
+    affected === 0 ? passedText(trial) : `${share(affected)} would lose data.`,
   ].join("\n");
+}
+
+/** It claims no more than was tried. */
+function passedText({ tried, sessions, localAttributes }: Checked): string {
+  const readable = "The release loses none of the shared attributes that were tried";
+  if (localAttributes === null)
+    return `${readable}. No sidecar could tell whether others stay local.`;
+  if (localAttributes.length > 0)
+    return `${readable}, but users lose ${localAttributes.join(", ")}.`;
+  return tried < sessions
+    ? "No session of the sample would lose data."
+    : "No session would lose data.";
 }

@@ -1,47 +1,72 @@
 /** `tomcat deploy`: every reason to refuse a release comes first, and then the rollout. */
 import { spawnSync } from "node:child_process";
-import { existsSync, openSync, statfsSync } from "node:fs";
+import { existsSync, openSync } from "node:fs";
 import { dirname } from "node:path";
-import { servesOnlyHere } from "session-mesh/internal";
-import { accessOf, say } from "../../host/changes.js";
+import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
-import { type Application, findApplication, managerOf } from "./application.js";
+import { type Application, findApplication } from "./application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import { catchInterrupts } from "./interrupts.js";
-import { KeptFile } from "./kept-file.js";
-import { askStanding, type Standing } from "./probe.js";
+import { layoutOf } from "./layout.js";
+import { localTomcat } from "./local-tomcat.js";
+import { requireRoom } from "./own-files.js";
+import { isError, type Page, pathOfPage } from "./page.js";
+import { askPage, askStanding, type Standing } from "./probe.js";
+import { isLastMachine, refuseImpossible, refuseRisky } from "./refusals.js";
+import { ReleaseFiles } from "./release-files.js";
 import { Rollout, type RolloutFlags } from "./rollout.js";
 import { findRunningTomcat } from "./running-tomcat.js";
+import { askSpread } from "./spread.js";
+import type { Trial } from "./trial.js";
 import { readWar, type War } from "./war.js";
 
-type Flags = CheckFlags & RolloutFlags & { readonly force?: boolean };
+/** The old release may have to compile its page first. */
+const OLD_PAGE_MS = 30_000;
+
+type Flags = CheckFlags & RolloutFlags;
 
 export async function deployVerb(file: string, flags: Flags): Promise<void> {
   const signal = catchInterrupts();
   const war = readWar(file);
-  const app = findApplication(findRunningTomcat(flags.tomcat, "tomcat deploy"), file, flags.app);
+  const app = findApplication(
+    await findRunningTomcat(flags.tomcat, "tomcat deploy"),
+    file,
+    flags.app,
+  );
   lock(app.tomcat.base);
+  const layout = layoutOf(app);
   const standing = await askStanding(app);
-  refuseImpossible(app, war, standing, flags);
+  refuseImpossible(app, standing, flags);
+  requireRoom(dirname(app.war), war.bytes.length + war.unpackedBytes);
+  const page = await choosePage(app, standing, flags);
 
-  const files = { war: new KeptFile(app.war), context: new KeptFile(app.contextFile) };
   // A run that was killed has left the last good release there.
-  const isResumed = files.war.isKept() && standing.state !== "serving";
-  const lastGood = isResumed ? files.war.old : app.current;
-  const objection = await objectionOfCheck({ ...app, current: lastGood }, war, flags, signal);
-  if (!flags.force) await refuseLastMachine(app, flags);
+  const isWell = !isError(page.before?.status) && !standing.findings?.includes("other-files");
+  const isResumed = layout.war.isKept() && !isWell;
+  const lastGood = isResumed ? layout.war.old : app.current;
+  const trial = await tryCheck({ ...app, current: lastGood }, war, flags, signal);
+  // A new parallel version stops nothing.
+  const stopsApp = flags.restart === true || app.current === app.war;
+  const turnsUsersAway = flags.restart === true || app.facts?.checkIntervalMs !== undefined;
+  // It asks after the check, during which another machine may have stopped.
+  const spread = stopsApp && !flags.force ? await askSpread(app) : undefined;
+  const isLast = spread !== undefined && isLastMachine(spread, turnsUsersAway);
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
-  if (objection && !flags.force) throw setupError("SM_RELEASE_REFUSED", { reason: objection });
+  refuseRisky({ app: app.name, page, trial, isLastMachine: isLast }, flags);
 
   signal.addEventListener("abort", () => say("Going on until one release serves."));
+  const holdsUsers = stopsApp && !turnsUsersAway;
+  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs: app.facts?.startMs };
+  // What this command unpacks gets the permissions that Tomcat would give it.
+  process.umask(app.tomcat.launch.umask);
+  const tomcat = localTomcat(app);
   try {
-    const { uid, gid } = app.tomcat.launch;
-    files.war.stage(war.bytes, existsSync(app.war) ? accessOf(app.war) : { uid, gid, mode: 0o640 });
-    if (!isResumed) for (const each of Object.values(files)) each.keep();
-    await new Rollout(app, files, flags).run();
+    await new Rollout(tomcat, new ReleaseFiles(layout, war, isResumed), plan, say).run();
   } finally {
-    files.war.unstage();
+    tomcat.close();
+    layout.war.unstage();
   }
+  sayWayBack(app, app.current === app.war ? layout.war.previous : app.current, flags);
 }
 
 /** The lock belongs to the open directory, so it lasts exactly as long as this process. */
@@ -51,55 +76,40 @@ function lock(base: string): void {
   if (status !== 0) throw setupError("SM_RELEASE_BUSY", { base });
 }
 
-/** What `--force` does not override, because there would be no way back. */
-function refuseImpossible(
-  app: Application,
-  war: War,
-  standing: Standing,
-  { restart }: Flags,
-): void {
-  const directory = app.war.slice(0, -".war".length);
-  if (!existsSync(app.war) && existsSync(directory))
-    throw setupError("SM_RELEASE_DIRECTORY", { directory });
-  // A Tomcat in which no application has started may have no route yet.
-  if (standing.state === "unknown" && standing.status !== 404) {
-    throw setupError("SM_RELEASE_NO_ROUTE", { app: app.name, reason: standing.reason });
-  }
-  if (!restart && (!app.isWatched || ["silent", "starting"].includes(standing.state))) {
-    const reason = app.isWatched ? standing.reason : "autoDeploy does not apply to it";
-    throw setupError("SM_RELEASE_NEEDS_RESTART", { reason });
-  }
-  const { bavail, bsize } = statfsSync(dirname(app.war));
-  const neededBytes = war.bytes.length + war.unpackedBytes;
-  if (bavail * bsize < neededBytes) {
-    throw setupError("SM_RELEASE_DISK", {
-      folder: dirname(app.war),
-      size: Math.ceil(neededBytes / 1e6),
-    });
-  }
+async function choosePage(app: Application, { state }: Standing, flags: Flags): Promise<Page> {
+  const path = pathOfPage(app.path, flags.path);
+  const hasOtherVersion = app.current !== undefined && app.current !== app.war;
+  // Otherwise the root application would answer.
+  const isServed = state === "serving" || hasOtherVersion || (state === "unknown" && app.current);
+  const before = isServed ? await askPage(app, path, OLD_PAGE_MS) : undefined;
+  return { path, isNamed: flags.path !== undefined, before };
 }
 
-/** It asks after the check, during which another machine may have stopped. */
-async function refuseLastMachine(app: Application, { restart }: Flags): Promise<void> {
-  // A new parallel version stops nothing.
-  if (!restart && app.current !== app.war) return;
-  const unpacked = (app.current ?? app.war).replace(/\.war$/i, "");
-  const name = managerOf(app, unpacked)?.attributes["application"] || app.name;
-  if (await servesOnlyHere(name)) throw setupError("SM_RELEASE_LAST_MACHINE", { app: name });
-}
-
-async function objectionOfCheck(
+/** Undefined if the release could not be checked. */
+async function tryCheck(
   app: Application,
   war: War,
   flags: Flags,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<Trial | undefined> {
   try {
-    const trial = await check(app, war, flags, signal);
-    say(report(app, trial));
-    return trial.affected === 0 ? undefined : "users would lose data";
+    const result = await check(app, war, flags, signal);
+    say(report(app, result));
+    return result;
   } catch (error) {
     if (!signal.aborted) say(whyUnchecked(error));
-    return "it could not be checked";
+    return undefined;
   }
 }
+
+function sayWayBack(app: Application, previous: string | undefined, flags: Flags): void {
+  if (!previous || !/\.war(\.previous)?$/i.test(previous) || !existsSync(previous)) return;
+  const host = app.name === app.path && !/^[^/]+\//.test(flags.app ?? "") ? "" : app.host;
+  const words = [previous, "--app", host + app.path + app.version];
+  if (flags.tomcat !== undefined) words.push("--tomcat", app.tomcat.base);
+  if (flags.restart) words.push("--restart");
+  say(`To go back: session-mesh tomcat deploy ${words.map(forShell).join(" ")}`);
+}
+
+const forShell = (word: string): string =>
+  /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

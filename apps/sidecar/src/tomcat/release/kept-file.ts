@@ -18,41 +18,47 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Access } from "../../host/changes.js";
-import { resolveRootLinks } from "../install/links.js";
-
-/** Root follows no link that Tomcat's user could have made. */
-export const safePath = (path: string): string =>
-  process.getuid?.() === 0 ? resolveRootLinks(path) : path;
 
 const inodeOf = (path: string): bigint | undefined =>
   lstatSync(path, { bigint: true, throwIfNoEntry: false })?.ino;
 
-/** `shop.war`, with `.shop.war.old` and `.shop.war.new` beside it, which Tomcat ignores. */
+const beside = (path: string, ending: string): string =>
+  join(dirname(path), `.${basename(path)}.${ending}`);
+
+/** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
 export class KeptFile {
   readonly path: string;
+  /** It exists during a deploy, and after one that has not ended. */
   readonly old: string;
+  /** What the last successful deploy has replaced. */
+  readonly previous: string;
+  readonly #file: string;
+  readonly #old: string;
   readonly #staged: string;
 
-  constructor(path: string) {
-    const folder = safePath(dirname(path));
-    this.path = join(folder, basename(path));
-    this.old = join(folder, `.${basename(path)}.old`);
-    this.#staged = join(folder, `.${basename(path)}.new`);
+  /** All writes go through `folder`, which is the result of `openFolder`. */
+  constructor(path: string, folder: string) {
+    this.path = path;
+    this.old = beside(path, "old");
+    this.previous = beside(path, "previous");
+    this.#file = join(folder, basename(path));
+    this.#old = beside(this.#file, "old");
+    this.#staged = beside(this.#file, "new");
   }
 
   /** Whether there is a file to go back to. */
   isKept(): boolean {
-    return existsSync(this.old);
+    return existsSync(this.#old);
   }
 
   isChanged(): boolean {
-    return inodeOf(this.path) !== inodeOf(this.old);
+    return inodeOf(this.#file) !== inodeOf(this.#old);
   }
 
   /** Makes the present file, or its absence, the state to go back to. */
   keep(): void {
     this.forget();
-    if (existsSync(this.path)) linkSync(this.path, this.old);
+    if (existsSync(this.#file)) linkSync(this.#file, this.#old);
   }
 
   /** Writes the next content to the disk, where Tomcat does not see it yet. */
@@ -74,17 +80,30 @@ export class KeptFile {
   }
 
   replace(): void {
-    renameSync(this.#staged, this.path);
+    renameSync(this.#staged, this.#file);
   }
 
   restore(): void {
-    if (this.isKept()) renameSync(this.old, this.path);
-    else rmSync(this.path, { force: true });
+    if (this.isKept()) renameSync(this.#old, this.#file);
+    else rmSync(this.#file, { force: true });
     // A rename between two links to one file leaves both.
     this.forget();
   }
 
+  /** Makes the old file the previous one. */
+  retire(): void {
+    renameSync(this.#old, beside(this.#file, "previous"));
+    this.forget();
+  }
+
+  /** Keeps the old file for good, unless an earlier one is kept. Returns where that is. */
+  keepOriginal(): string {
+    const original = beside(this.#file, "original");
+    if (inodeOf(original) === undefined) linkSync(this.#old, original);
+    return beside(this.path, "original");
+  }
+
   forget(): void {
-    rmSync(this.old, { force: true });
+    rmSync(this.#old, { force: true });
   }
 }

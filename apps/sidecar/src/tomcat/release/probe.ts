@@ -3,11 +3,21 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { text } from "node:stream/consumers";
 import { setupError } from "../../host/setup-error.js";
-import { descendants } from "../install/xml.js";
 import type { Application } from "./application.js";
+import { type Answer, visit } from "./page.js";
+import { stampOf } from "./war.js";
 
 const ROUTE = "/META-INF/session-mesh/ready";
 const ANSWER_MS = 5_000;
+
+/** With this header, a request is no health check, and learns whether that WAR is loaded. */
+const PROBE = "session-mesh-probe";
+
+/**
+ * `pausable`: it can wait at its stop and its start. `other-files`: it has not loaded the present
+ * WAR. `superseded`: a later version gets new visitors. `unwatched`: autoDeploy does not know it.
+ */
+export type Finding = "pausable" | "other-files" | "superseded" | "unwatched";
 
 /** What the readiness route says. */
 export interface Standing {
@@ -17,11 +27,16 @@ export interface Standing {
   readonly mark?: string | undefined;
   readonly status?: number | undefined;
   readonly reason: string;
+  /** Undefined with a jar of 0.9. */
+  readonly findings?: readonly Finding[] | undefined;
 }
 
 export async function askStanding(app: Application): Promise<Standing> {
   const name = encodeURIComponent(app.host + app.path + app.version);
-  const response = await request(app, `${ROUTE}?app=${name}`, ANSWER_MS);
+  const [connector] = app.connectors;
+  if (connector === undefined) throw setupError("SM_RELEASE_NO_CONNECTOR", {});
+  const asking = { host: app.host, [PROBE]: stampOf(app.war) };
+  const response = await request(connector, `${ROUTE}?app=${name}`, asking, ANSWER_MS);
   if (!response) return { state: "silent", reason: "Tomcat does not answer" };
   const { statusCode: status, headers } = response;
   const [state, mark] = headers["session-mesh-application"]?.toString().split(" ") ?? [];
@@ -33,55 +48,44 @@ export async function askStanding(app: Application): Promise<Standing> {
   return {
     state: state as Standing["state"],
     mark,
+    findings: headers[PROBE]?.toString().split(" ") as Finding[] | undefined,
     status,
     reason: body.trim().replace("not ready: ", ""),
   };
 }
 
-/** The status of a page; undefined if it does not answer in time. */
-export async function askPage(
-  app: Application,
-  path: string,
-  timeoutMs: number,
-): Promise<number | undefined> {
-  const response = await request(
-    app,
-    path.replace(/[^!-~]+/g, encodeURI),
-    Math.max(timeoutMs, ANSWER_MS),
-  );
-  return response?.destroy().statusCode;
+export function askPage(app: Application, page: string, timeoutMs: number): Promise<Answer> {
+  const cookies = new Map<string, string>();
+  return visit(app, page.replace(/[^!-~]+/g, encodeURI), async ({ connector, site }, path) => {
+    const headers = {
+      host: site ?? app.host,
+      ...(site !== undefined && { "x-forwarded-proto": "https", "x-forwarded-for": "127.0.0.1" }),
+      ...(cookies.size > 0 && { cookie: [...cookies.values()].join("; ") }),
+    };
+    const response = await request(connector, path, headers, Math.max(timeoutMs, ANSWER_MS));
+    for (const line of response?.headers["set-cookie"] ?? []) {
+      cookies.set(line.replace(/=.*/, ""), line.replace(/;.*/, ""));
+    }
+    return { status: response?.destroy().statusCode, location: response?.headers.location };
+  });
 }
 
 function request(
-  app: Application,
+  connector: string,
   path: string,
+  headers: Record<string, string>,
   timeoutMs: number,
 ): Promise<IncomingMessage | undefined> {
-  const { isTls, ...address } = connectorOf(app);
   const options = {
-    ...address,
     path,
-    headers: { host: app.host },
+    headers,
     agent: false,
     signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
     // The certificate is for the site's name, and the request does not leave this machine.
     rejectUnauthorized: false,
   };
+  const get = connector.startsWith("https:") ? getHttps : getHttp;
   return new Promise((resolve) => {
-    (isTls ? getHttps : getHttp)(options, resolve).on("error", () => resolve(undefined));
+    get(connector, options, resolve).on("error", () => resolve(undefined));
   });
-}
-
-function connectorOf({ service }: Application): { host: string; port: number; isTls: boolean } {
-  const all = descendants(service, "Connector")
-    .map(({ attributes }) => attributes)
-    .filter(({ protocol = "", port }) => !/ajp/i.test(protocol) && Number(port) > 0)
-    .map(({ address = "0.0.0.0", port, SSLEnabled }) => ({
-      host: ["0.0.0.0", "::"].includes(address) ? "127.0.0.1" : address,
-      port: Number(port),
-      isTls: SSLEnabled === "true",
-    }));
-  const found = all.find(({ isTls }) => !isTls) ?? all[0];
-  if (found) return found;
-  throw setupError("SM_RELEASE_NO_CONNECTOR", {});
 }

@@ -1,14 +1,9 @@
 /** Replaces a WAR, waits until the new release serves, and puts the old one back if it does not. */
-import { rmSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
-import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
-import { starterOf, stopTomcat, unitOf } from "../install/processes.js";
-import type { Application } from "./application.js";
-import type { KeptFile } from "./kept-file.js";
-import { askPage, askStanding } from "./probe.js";
-import { processesOf } from "./running-tomcat.js";
-import { followLog } from "./tomcat-log.js";
+import type { Step } from "./deploy-file.js";
+import { type Answer, judgePage, type Page, type Verdict, works } from "./page.js";
+import type { Standing } from "./probe.js";
+import type { ReleaseFiles } from "./release-files.js";
 
 const POLL_MS = 250;
 
@@ -18,169 +13,260 @@ const SETTLE_MS = 1_000;
 /** How long a script or a supervisor may take to start Tomcat's JVM. */
 const LAUNCH_MS = 15_000;
 
-/** The old release is known to start, so a short `--wait` is no reason to give it up. */
-const ROLLBACK_SECONDS_MIN = 120;
+/** The default of `--wait`. The old release is known to start, so it never gets less. */
+const WAIT_SECONDS = 120;
 
-/** A start that hangs keeps Tomcat from ending. This leaves time for the drain. */
-const HUNG_STOP_MS = 30_000;
+/** Without `--wait`, a page that gives such a status for so long is not warming up. */
+const BROKEN_STATUSES: readonly (number | undefined)[] = [404, 500];
+const BROKEN_MS = 10_000;
+
+/** Users notice a start that holds their requests for longer. */
+const SLOW_START_MS = 10_000;
 
 /** The flags of `deploy` that steer the rollout. */
 export interface RolloutFlags {
   readonly restart?: boolean;
+  readonly force?: boolean;
   readonly rollback: boolean;
   /** Seconds. */
-  readonly wait: number;
+  readonly wait?: number;
   readonly path?: string;
 }
 
-interface Files {
-  readonly war: KeptFile;
-  readonly context: KeptFile;
+/** All that a rollout needs of Tomcat, and the time that passes for it. */
+export interface Tomcat {
+  standing(): Promise<Standing>;
+  page(path: string, timeoutMs: number): Promise<Answer>;
+  /** Until the command ends, health checks fail for each start but the one with this mark. */
+  withhold(mark: string | undefined): void;
+  /** Has an application that is `pausable` wait at its next such step, while `work` runs. */
+  at(step: Step, work: () => void): void;
+  isRunning(): boolean;
+  stop(isHung: boolean): Promise<void>;
+  start(): void;
+  /** What it has logged since the rollout began. */
+  errors(): string[];
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
 }
 
-/** A page that must answer with a status below `statusLimit`. */
-interface Page {
-  readonly path: string;
-  readonly statusLimit: number;
+/** What is known before the rollout. */
+export interface Plan {
+  readonly app: string;
+  readonly page: Page;
+  readonly flags: RolloutFlags;
+  /** Whether requests will wait in this Tomcat while the release starts. */
+  readonly holdsUsers: boolean;
+  readonly lastStartMs: number | undefined;
 }
 
-/** One attempt to deploy a WAR that is staged. */
+/** A start to wait for. */
+interface Goal {
+  readonly isNew: boolean;
+  readonly markBefore: string | undefined;
+  readonly seconds: number;
+  readonly page: Page | undefined;
+}
+
+const fails = (text: string): Verdict => ({ kind: "fails", text });
+const failureOf = (error: unknown): Verdict => fails((error as Error).message);
+const isPausable = ({ findings }: Standing): boolean => findings?.includes("pausable") === true;
+
+/** One attempt to deploy a release. */
 export class Rollout {
-  readonly #app: Application;
-  readonly #files: Files;
-  readonly #flags: RolloutFlags;
-  /** Made beforehand, because a release can end Tomcat. */
-  readonly #startTomcat: () => void;
-  readonly #readLog: () => string[];
+  readonly #tomcat: Tomcat;
+  readonly #files: ReleaseFiles;
+  readonly #plan: Plan;
+  readonly #say: (line: string) => void;
+  readonly #noted = new Set<string>();
+  #hasWarned = false;
 
-  constructor(app: Application, files: Files, flags: RolloutFlags) {
-    this.#app = app;
+  constructor(tomcat: Tomcat, files: ReleaseFiles, plan: Plan, say: (line: string) => void) {
+    this.#tomcat = tomcat;
     this.#files = files;
-    this.#flags = flags;
-    const processes = processesOf(app.tomcat.base);
-    this.#startTomcat = starterOf(processes);
-    this.#readLog = followLog(app.tomcat, processes.map(unitOf).find(Boolean));
+    this.#plan = plan;
+    this.#say = say;
   }
 
-  /** Throws unless the new release serves. */
+  /** Throws unless the new release stays. */
   async run(): Promise<void> {
-    const { war, context } = this.#files;
-    const app = this.#app.name;
-    const page = await this.#choosePage();
-    const { mark } = await askStanding(this.#app);
-    const reason = await this.#deploy(mark, page).catch(messageOf);
-    if (reason === undefined) {
-      war.forget();
-      context.forget();
-      return say(`The new release of ${app} serves.`);
+    const { app, flags } = this.#plan;
+    const before = await this.#prepare();
+    const { kind, text: reason } = await this.#deploy(before).catch(failureOf);
+    this.#nameCopies();
+    if (kind !== "fails") {
+      for (const line of this.#files.commit()) this.#say(line);
+      return this.#say(
+        kind === "works"
+          ? `The new release of ${app} serves.`
+          : `The new release of ${app} has started, but no page was seen to work: ${reason}. Name one with --path.`,
+      );
     }
-    await delay(SETTLE_MS);
-    say(`The new release does not serve: ${reason}.`);
-    for (const line of this.#readLog()) say(`  ${line}`);
-    if (!this.#flags.rollback) {
-      if (war.isKept()) say(`The old WAR is ${war.old}`);
+    await this.#tomcat.sleep(SETTLE_MS);
+    this.#say(`The new release does not serve: ${reason}.`);
+    for (const line of this.#tomcat.errors()) this.#say(`  ${line}`);
+    if (!flags.rollback) {
+      // Tomcat may notice the WAR only after this command has ended.
+      if ((await this.#tomcat.standing()).mark === before.mark) this.#files.vacate();
+      this.#nameCopies();
+      if (this.#files.war.isKept()) this.#say(`The old WAR is ${this.#files.war.old}`);
       throw setupError("SM_RELEASE_LEFT", { app, reason });
     }
-    const failure = await this.#rollBack(mark).catch(messageOf);
-    if (failure === undefined) throw setupError("SM_RELEASE_ROLLED_BACK", { app, reason });
-    throw setupError("SM_RELEASE_DOWN", { app, reason: failure });
+    const old = await this.#rollBack(before).catch(failureOf);
+    this.#nameCopies();
+    if (old?.kind === "fails") throw setupError("SM_RELEASE_DOWN", { app, reason: old.text });
+    if (this.#files.lacksOwnFiles()) throw setupError("SM_RELEASE_FILES_MISSING", { app });
+    throw setupError("SM_RELEASE_ROLLED_BACK", { app, reason });
   }
 
-  /** Tomcat calls an application started even if its servlets have failed, so a page is asked. */
-  async #choosePage(): Promise<Page | undefined> {
-    const root = this.#app.path.replace(/\/?$/, "/");
-    const given = this.#flags.path?.replace(/^\/?/, "/");
-    if (given !== undefined) {
-      return {
-        path: `${given}/`.startsWith(root) ? given : root + given.slice(1),
-        statusLimit: 400,
-      };
+  /** The last chance to refuse. */
+  async #prepare(): Promise<Standing> {
+    const { app, flags, lastStartMs = 0 } = this.#plan;
+    try {
+      this.#files.copyOwnFiles();
+    } finally {
+      this.#nameCopies();
     }
-    const page = { path: root, statusLimit: 500 };
-    return (await this.#whyNotAnswered(page, 0)) === undefined ? page : undefined;
+    const before = await this.#tomcat.standing();
+    const mayLoseUploads =
+      before.state === "serving" && !isPausable(before) && this.#files.hasOwnFiles();
+    if (mayLoseUploads && !flags.restart && !flags.force)
+      throw setupError("SM_RELEASE_UPLOADS", { app });
+    this.#warnIfSlow("The last start took", lastStartMs);
+    this.#files.stage();
+    this.#tomcat.withhold(before.mark);
+    return before;
   }
 
-  async #deploy(oldMark: string | undefined, page: Page | undefined): Promise<string | undefined> {
-    const { war } = this.#files;
-    const replace = (): void => {
-      war.replace();
-      say(`Replaced ${war.path}`);
-    };
-    if (this.#flags.restart) await this.#whileStopped(replace);
-    else replace();
-    return this.#whyNotServed(oldMark, this.#flags.wait, page);
-  }
-
-  /** Returns why the old release does not serve, if it does not. */
-  async #rollBack(oldMark: string | undefined): Promise<string | undefined> {
-    const { war, context } = this.#files;
-    const isFirst = !war.isKept();
-    const { state, mark } = await askStanding(this.#app);
-    const isUnnoticed = state === "serving" && mark === oldMark;
-    const isAtRest = state === "serving" || state === "failed";
-    // A running Tomcat may delete the context file together with the release.
-    const risksContext = context.isKept() && (isFirst || context.isChanged());
-    const restore = (): void => {
-      war.restore();
-      context.restore();
-      say(isFirst ? `Removed ${war.path}` : `Put the old ${war.path} back`);
-    };
-    if (isAtRest && !risksContext && !this.#flags.restart) restore();
+  async #deploy(before: Standing): Promise<Verdict> {
+    const { page, flags } = this.#plan;
+    if (flags.restart) await this.#whileStopped(() => this.#say(this.#files.replace()));
     else {
+      this.#vacateAtStop(before);
+      this.#say(this.#files.replace());
+    }
+    return this.#await({
+      isNew: true,
+      markBefore: before.mark,
+      seconds: flags.wait ?? WAIT_SECONDS,
+      page,
+    });
+  }
+
+  /** Undefined if there is no old release. */
+  async #rollBack(before: Standing): Promise<Verdict | undefined> {
+    const files = this.#files;
+    const { page, flags } = this.#plan;
+    const isFirst = !files.war.isKept();
+    const now = await this.#tomcat.standing();
+    const isAtRest = now.state === "serving" || now.state === "failed";
+    const risksFiles = files.risksContext() || (files.hasOwnFiles() && !isPausable(before));
+    if (isAtRest && !risksFiles && !flags.restart) {
+      this.#vacateAtStop(now);
+      this.#tomcat.at("start", () => files.putBack());
+      this.#say(files.restore());
+    } else {
       await this.#whileStopped(() => {
-        restore();
-        if (isFirst) rmSync(war.path.slice(0, -".war".length), { recursive: true, force: true });
+        this.#say(files.restore());
+        files.putBack();
       });
     }
-    if (isFirst) return undefined;
-    const seconds = Math.max(this.#flags.wait, ROLLBACK_SECONDS_MIN);
-    return this.#whyNotServed(isUnnoticed ? undefined : mark, seconds);
+    if (isFirst) return this.#awaitRemoval();
+    const isUnnoticed = now.state === "serving" && now.mark === before.mark;
+    return this.#await({
+      isNew: false,
+      markBefore: isUnnoticed ? undefined : now.mark,
+      seconds: Math.max(flags.wait ?? 0, WAIT_SECONDS),
+      page: works(page.before) ? { ...page, isNamed: false } : undefined,
+    });
+  }
+
+  #vacateAtStop(standing: Standing): void {
+    const vacate = (): void => this.#files.vacate();
+    if (standing.state === "serving" && isPausable(standing)) this.#tomcat.at("stop", vacate);
+    else vacate();
   }
 
   async #whileStopped(edit: () => void): Promise<void> {
-    const { state } = await askStanding(this.#app);
-    const isHung = state === "starting" || state === "silent";
-    say("Stopping Tomcat");
-    await stopTomcat(processesOf(this.#app.tomcat.base), isHung ? HUNG_STOP_MS : undefined);
+    const { state } = await this.#tomcat.standing();
+    this.#say("Stopping Tomcat");
+    await this.#tomcat.stop(state === "starting" || state === "silent");
     try {
+      this.#files.removeFolders();
       edit();
     } finally {
-      this.#startTomcat();
-      say("Started Tomcat");
+      this.#tomcat.start();
+      this.#say("Started Tomcat");
     }
   }
 
-  /** Waits for the outcome of a start that has another mark than `markBefore`. */
-  async #whyNotServed(
-    markBefore: string | undefined,
-    seconds: number,
-    page?: Page,
-  ): Promise<string | undefined> {
-    const untilMs = performance.now() + seconds * 1_000;
-    for (let aliveAtMs = performance.now(); ; await delay(POLL_MS)) {
-      const { state, mark, status, reason } = await askStanding(this.#app);
-      let lack: string | undefined = reason;
-      if (mark !== undefined && mark === markBefore) lack = "Tomcat has not started the WAR";
-      else if (state === "failed") return reason;
+  /** A parallel version gets the new visitors until Tomcat has noticed that its WAR is gone. */
+  async #awaitRemoval(): Promise<Verdict | undefined> {
+    const untilMs = this.#tomcat.nowMs() + WAIT_SECONDS * 1_000;
+    for (; ; await this.#tomcat.sleep(POLL_MS)) {
+      const { state, reason } = await this.#tomcat.standing();
+      if (["missing", "failed", "unknown"].includes(state)) return undefined;
+      if (this.#tomcat.nowMs() > untilMs)
+        return fails(state === "silent" ? reason : "Tomcat has not removed it");
+    }
+  }
+
+  async #await({ isNew, markBefore, seconds, page }: Goal): Promise<Verdict> {
+    const tomcat = this.#tomcat;
+    const { flags } = this.#plan;
+    const untilMs = tomcat.nowMs() + seconds * 1_000;
+    const [endedMs, brokenMs, startingMs] = [streak(tomcat), streak(tomcat), streak(tomcat)];
+    for (; ; await tomcat.sleep(POLL_MS)) {
+      const { state, mark, status, reason, findings } = await tomcat.standing();
+      let verdict = fails(reason);
+      if (mark !== undefined && mark === markBefore)
+        verdict = fails("Tomcat has not started the WAR");
+      else if (state === "failed") return verdict;
       else if (state === "serving" && status === 200) {
-        lack = page && (await this.#whyNotAnswered(page, untilMs - performance.now()));
+        if (isNew && findings?.includes("other-files"))
+          return fails("Tomcat has loaded other files than those of the WAR");
+        if (isNew && findings?.includes("superseded"))
+          return fails("a later version gets the new visitors");
+        if (!page) return { kind: "unproven", text: reason };
+        verdict = judgePage(
+          page,
+          await tomcat.page(page.path, untilMs - tomcat.nowMs()),
+          flags.force,
+        );
       }
-      if (lack === undefined) return undefined;
-      const nowMs = performance.now();
-      if (state !== "silent" || processesOf(this.#app.tomcat.base).length > 0) aliveAtMs = nowMs;
-      if (nowMs - aliveAtMs > LAUNCH_MS) return "Tomcat has ended";
-      if (nowMs > untilMs) return `after ${seconds} s, ${lack}`;
+      if (verdict.kind !== "fails") return verdict;
+      this.#warnIfSlow("The start has already taken", startingMs(state === "starting"));
+      if (endedMs(state === "silent" && !tomcat.isRunning()) > LAUNCH_MS)
+        return fails("Tomcat has ended");
+      const isBroken = brokenMs(BROKEN_STATUSES.includes(verdict.status)) >= BROKEN_MS;
+      if (isBroken && isNew && flags.wait === undefined) return verdict;
+      if (tomcat.nowMs() > untilMs) return fails(`after ${seconds} s, ${verdict.text}`);
     }
   }
 
-  async #whyNotAnswered(
-    { path, statusLimit }: Page,
-    timeoutMs: number,
-  ): Promise<string | undefined> {
-    const status = await askPage(this.#app, path, timeoutMs);
-    if (status === undefined) return `${path} does not answer`;
-    return status < statusLimit ? undefined : `${path} answers ${status}`;
+  #warnIfSlow(subject: string, ms: number): void {
+    if (!this.#plan.holdsUsers || ms < SLOW_START_MS || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#say(
+      `${subject} ${Math.round(ms / 1_000)} s. No health checks arrive here, so users wait for a start, and get 503 if it is too long. ` +
+        "With --restart, the proxy turns to another Tomcat instead.",
+    );
+  }
+
+  /** Names each copy as soon as it exists, in case the command is killed. */
+  #nameCopies(): void {
+    for (const line of this.#files.notes()) {
+      if (!this.#noted.has(line)) this.#say(line);
+      this.#noted.add(line);
+    }
   }
 }
 
-const messageOf = (error: unknown): string => (error as Error).message;
+/** Returns a function that tells for how long a condition has held without a break. */
+function streak(tomcat: Tomcat): (holds: boolean) => number {
+  let sinceMs: number | undefined;
+  return (holds) => {
+    sinceMs = holds ? (sinceMs ?? tomcat.nowMs()) : undefined;
+    return sinceMs === undefined ? 0 : tomcat.nowMs() - sinceMs;
+  };
+}

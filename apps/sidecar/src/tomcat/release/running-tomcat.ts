@@ -1,6 +1,7 @@
 /** The Tomcat that a release is for: how it was started, and its files as it reads them. */
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { findLocalNodes, type TomcatFacts } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
 import { accessForTomcat, findBase, FIRST_LOGIN_UID } from "../install/find.js";
 import {
@@ -25,9 +26,19 @@ export interface RunningTomcat {
   readonly launch: Launch;
   /** Its system properties, with those of `catalina.properties`. */
   readonly properties: Readonly<Record<string, string>>;
+  /** What it has told its sidecar. None if either is of 0.9, or this user cannot ask the sidecar. */
+  readonly facts: readonly (TomcatFacts & { readonly name: string })[];
+  /** Files that another user than root could have written count as absent. */
+  readonly trustsOnlyRoot?: boolean;
 }
 
-export function findRunningTomcat(directory: string | undefined, verb: string): RunningTomcat {
+/** The real path, if the file exists. */
+export const realOf = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+
+export async function findRunningTomcat(
+  directory: string | undefined,
+  verb: string,
+): Promise<RunningTomcat> {
   if (process.platform !== "linux") throw setupError("SM_SETUP_LINUX", { verb });
   const base = findBase(directory);
   const all = processesOf(base);
@@ -45,11 +56,38 @@ export function findRunningTomcat(directory: string | undefined, verb: string): 
     .map((word) => word.slice(2).split(/=(.*)/s, 2));
   const properties = {
     ...Object.fromEntries(defined),
-    ...readProperties(join(base, "conf/catalina.properties")),
+    ...readProperties(base, false),
     "catalina.base": base,
     "catalina.home": found.home,
   };
-  return { base, launch, properties };
+  // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
+  const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
+  const facts = nodes
+    .flatMap(({ report }) => report.tomcatFacts ?? [])
+    .filter(({ catalinaBase }) => realOf(catalinaBase) === base);
+  return { base, launch, properties, facts };
+}
+
+/** The same Tomcat without all that its own user can influence. */
+export function asRootWroteIt({ base, launch }: RunningTomcat): RunningTomcat {
+  const properties = {
+    ...readProperties(base, true),
+    "catalina.base": base,
+    "catalina.home": base,
+  };
+  return { base, launch: { ...launch, env: {} }, properties, facts: [], trustsOnlyRoot: true };
+}
+
+function read(file: string, trustsOnlyRoot = false): Buffer | undefined {
+  if (!existsSync(file)) return undefined;
+  const open = openSync(file, "r");
+  try {
+    const { uid, gid, mode } = fstatSync(open);
+    const isRoots = uid === 0 && (mode & (gid === 0 ? 0o002 : 0o022)) === 0;
+    return isRoots || !trustsOnlyRoot ? readFileSync(open) : undefined;
+  } finally {
+    closeSync(open);
+  }
 }
 
 /** Any user can start a process that looks like this Tomcat, so only its own users count. */
@@ -82,7 +120,8 @@ export function expand({ properties, launch }: RunningTomcat, text: string): str
 
 /** An XML file of Tomcat, with the properties in its attributes replaced. */
 export function readXml(tomcat: RunningTomcat, file: string): Element | undefined {
-  if (!existsSync(file)) return undefined;
+  const text = read(file, tomcat.trustsOnlyRoot)?.toString();
+  if (text === undefined) return undefined;
   const expanded = (element: Element): Element => ({
     ...element,
     attributes: Object.fromEntries(
@@ -90,11 +129,12 @@ export function readXml(tomcat: RunningTomcat, file: string): Element | undefine
     ),
     children: element.children.map(expanded),
   });
-  return expanded(parseRoot(readFileSync(file, "utf8").replace(/^\ufeff/, ""), file));
+  return expanded(parseRoot(text.replace(/^\ufeff/, ""), file));
 }
 
-function readProperties(file: string): Record<string, string> {
-  const text = existsSync(file) ? readFileSync(file, "latin1") : "";
+function readProperties(base: string, trustsOnlyRoot: boolean): Record<string, string> {
+  const text =
+    read(join(base, "conf/catalina.properties"), trustsOnlyRoot)?.toString("latin1") ?? "";
   const joined = text.replace(/^[ \t]*[#!].*/gm, "").replace(/\\\r?\n[ \t]*/g, "");
   const lines = joined.matchAll(/^[ \t]*([^\s=:]+)[ \t]*[=:]?[ \t]*(.*)/gm);
   return Object.fromEntries(

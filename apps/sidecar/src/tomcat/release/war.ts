@@ -1,12 +1,14 @@
 /** A WAR file. It is read once, so the bytes that are deployed are those that were checked. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { isUtf8 } from "node:buffer";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type UnzipFileInfo, unzipSync } from "fflate";
 import { setupError } from "../../host/setup-error.js";
+import { zipIn } from "../install/archive.js";
 
-/** The record that ends a zip file. Its last field is the length of a comment that follows. */
-const END_SIGNATURE = "PK\x05\x06";
-const END_BYTES = 22;
+/** Tomcat gives this file the date of the WAR that it has unpacked. */
+export const TRACKER = "META-INF/war-tracker";
 
 const CODE = /^(WEB-INF\/(classes|lib)\/.*[^/]|META-INF\/context\.xml)$/;
 
@@ -20,38 +22,89 @@ export interface War {
 export function readWar(file: string): War {
   return reading(file, () => {
     const bytes = readFileSync(file);
-    // In a truncated WAR, the search would find the end of a jar within it.
-    const end = bytes.lastIndexOf(END_SIGNATURE, -END_BYTES, "latin1") + END_BYTES;
-    if (end < END_BYTES || end + bytes.readUInt16LE(end - 2) !== bytes.length) {
-      throw new Error("truncated");
-    }
     let unpackedBytes = 0;
     const filter = ({ originalSize }: UnzipFileInfo): boolean => {
       unpackedBytes += originalSize;
       return false;
     };
-    unzipSync(bytes, { filter });
+    unzipSync(zipIn(bytes), { filter });
     if (unpackedBytes === 0) throw new Error("empty");
     return { file, bytes, unpackedBytes };
   });
 }
 
 /** Writes its classes, libraries and context file into a new directory, and returns that. */
-export function unpackCode({ file, bytes }: War, directory: string): string {
-  const filter = ({ name }: UnzipFileInfo): boolean => CODE.test(name) && !name.includes("/../");
-  const entries = reading(file, () => unzipSync(bytes, { filter }));
+export function unpackCode(war: War, directory: string): string {
   // Tomcat's user reads them, whatever the umask of the administrator is.
   const umask = process.umask(0o022);
   try {
-    mkdirSync(directory);
-    for (const [name, content] of Object.entries(entries)) {
-      mkdirSync(dirname(join(directory, name)), { recursive: true });
-      writeFileSync(join(directory, name), content);
-    }
+    unpack(entriesIn(war, CODE), directory);
   } finally {
     process.umask(umask);
   }
   return directory;
+}
+
+/** Unpacks a WAR into a new directory, which Tomcat then takes for its own work. */
+export function unpackAll(file: string, directory: string): void {
+  const entries = entriesIn(readWar(file)).concat([[TRACKER, new Uint8Array()]]);
+  unpack(entries, directory);
+  // The middle of the millisecond, which no rounding turns into another.
+  const seconds = (modifiedMsOf(file) + 0.5) / 1_000;
+  for (const [name] of entries) utimesSync(join(directory, name), seconds, seconds);
+}
+
+const modifiedMsOf = (file: string): number => Number(statSync(file, { bigint: true }).mtimeMs);
+
+/** The date of the WAR that Tomcat has unpacked there, if it has. */
+export function trackedMsOf(directory: string): number | undefined {
+  const tracker = join(directory, TRACKER);
+  return existsSync(tracker) ? modifiedMsOf(tracker) : undefined;
+}
+
+export const isUnpackedFrom = (file: string, directory: string): boolean =>
+  trackedMsOf(directory) === modifiedMsOf(file);
+
+/** How the jar tells a WAR from its predecessor. */
+export const stampOf = (file: string): string =>
+  existsSync(file) ? `${statSync(file).size}-${Math.floor(modifiedMsOf(file) / 1_000)}` : "none";
+
+/** The files of a WAR, and its folders as undefined. A name has a character for each byte. */
+export type Contents = ReadonlyMap<string, { size: number; digest: string } | undefined>;
+
+export const digestOf = (bytes: Uint8Array): string =>
+  createHash("sha256").update(bytes).digest("base64");
+
+export function contentsOf(war: War): Contents {
+  const contents = new Map<string, ReturnType<Contents["get"]>>();
+  for (const [path, bytes] of entriesIn(war)) {
+    const name = Buffer.from(path).toString("latin1");
+    for (const { index } of name.matchAll(/\//g)) contents.set(name.slice(0, index), undefined);
+    if (!name.endsWith("/")) contents.set(name, { size: bytes.length, digest: digestOf(bytes) });
+  }
+  return contents;
+}
+
+function entriesIn({ file, bytes }: War, names = /./): [string, Uint8Array][] {
+  const filter = ({ name }: UnzipFileInfo): boolean =>
+    names.test(name) && !name.split("/").includes("..");
+  const entries = Object.entries(reading(file, () => unzipSync(zipIn(bytes), { filter })));
+  return entries.map(([name, content]) => [join("/", asJavaReads(name)).slice(1) || "/", content]);
+}
+
+/** Java takes each name for UTF-8, even if the zip does not mark it so. */
+function asJavaReads(name: string): string {
+  const bytes = Buffer.from(name, "latin1");
+  return bytes.toString("latin1") === name && isUtf8(bytes) ? bytes.toString() : name;
+}
+
+function unpack(entries: readonly [string, Uint8Array][], directory: string): void {
+  mkdirSync(directory);
+  for (const [name, content] of entries) {
+    const path = join(directory, name);
+    mkdirSync(name.endsWith("/") ? path : dirname(path), { recursive: true });
+    if (!name.endsWith("/")) writeFileSync(path, content);
+  }
 }
 
 function reading<T>(file: string, read: () => T): T {

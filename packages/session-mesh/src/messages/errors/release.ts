@@ -39,8 +39,8 @@ export const RELEASE_ERRORS = {
       "Install the current jar with `session-mesh tomcat install --restart`, and let this machine reach the readiness route.",
   },
   SM_RELEASE_LAST_MACHINE: {
-    problem: "Nothing was deployed, because {app} has failed or stopped on every other machine.",
-    remedy: "Deploy there first, or pass --force to interrupt its users.",
+    problem: "Nothing was deployed, because {app} serves on no other machine.",
+    remedy: "Start it or deploy there first, or pass --force to interrupt its users.",
   },
   SM_RELEASE_BUSY: {
     problem: "Another deploy to {base} is running.",
@@ -49,6 +49,41 @@ export const RELEASE_ERRORS = {
   SM_RELEASE_DIRECTORY: {
     problem: "{directory} has no WAR that could be put back, and Tomcat would delete it.",
     remedy: "Replace the directory with a WAR of the same release first.",
+  },
+  SM_RELEASE_PLACE: {
+    problem:
+      "The release belongs in {file}, but Tomcat's user cannot write to that folder, and no file that only root can change names it.",
+    remedy:
+      "If that place is right, give the file that names it to root, or the folder to Tomcat's user.",
+  },
+  SM_RELEASE_NOT_UNPACKED: {
+    problem: "Tomcat runs the application from {directory}, and would not unpack {war} there.",
+    remedy: "Make the WAR itself the application's docBase.",
+  },
+  SM_RELEASE_FOLDER: {
+    problem:
+      "Nothing was deployed, because Tomcat's user cannot safely replace {folder} ({reason}).",
+    remedy: "Give that folder and all in it to Tomcat's user, and keep other disks outside it.",
+  },
+  SM_RELEASE_SUPERSEDED: {
+    problem:
+      "A later parallel version of {app} gets the new visitors, so this release would not serve them.",
+    remedy: "Name a version that sorts after it, as in `--app '/shop##003'`.",
+  },
+  SM_RELEASE_HTTPS: {
+    problem:
+      "Nothing was deployed, because {path} only redirects to https, which does not show that a release works.",
+    remedy:
+      'Give Tomcat a RemoteIpValve or a Connector with secure="true" on 127.0.0.1, name another page, or add `--force`.',
+  },
+  SM_RELEASE_UPLOADS: {
+    problem:
+      "Nothing was deployed, because {app} runs without the current jar, so Tomcat would delete what is uploaded during the deploy.",
+    remedy: "Add `--restart`, or run `session-mesh tomcat install --restart` first.",
+  },
+  SM_RELEASE_FILES_MISSING: {
+    problem: "The old release of {app} is back, but without the files that are not in its WAR.",
+    remedy: "Take them from the copy that is named above.",
   },
   SM_RELEASE_NEEDS_RESTART: {
     problem: "The running Tomcat would not notice a new WAR ({reason}).",
@@ -68,7 +103,8 @@ export const RELEASE_ERRORS = {
   },
   SM_RELEASE_ROLLED_BACK: {
     problem: "The new release of {app} did not serve ({reason}), so the deploy was undone.",
-    remedy: "Correct the release, or raise `--wait` if it only starts slowly.",
+    remedy:
+      "Correct the release, raise `--wait` if it only starts slowly, or name another page with `--path`.",
   },
   SM_RELEASE_LEFT: {
     problem: "The new release of {app} does not serve ({reason}), and was left in place.",

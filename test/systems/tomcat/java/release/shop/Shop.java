@@ -10,6 +10,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
+import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
@@ -44,6 +45,11 @@ public class Shop extends HttpServlet implements ServletContextListener {
   protected void service(HttpServletRequest request, HttpServletResponse response)
       throws IOException, ServletException {
     if ("errs".equals(nameOf(getServletContext()))) throw new ServletException("no template");
+    if ("empty".equals(nameOf(getServletContext()))) response.setStatus(404);
+    if ("/secure".equals(request.getPathInfo()) && !request.isSecure()) {
+      response.sendRedirect("https://localhost" + request.getRequestURI());
+      return;
+    }
     try {
       response.getWriter().print(answer(request, request.getQueryString()));
     } catch (ReflectiveOperationException | JMException error) {
@@ -52,7 +58,7 @@ public class Shop extends HttpServlet implements ServletContextListener {
   }
 
   private Object answer(HttpServletRequest request, String kind)
-      throws ReflectiveOperationException, JMException {
+      throws ReflectiveOperationException, JMException, IOException {
     MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
     switch (request.getPathInfo()) {
       case "/put":
@@ -63,6 +69,11 @@ public class Shop extends HttpServlet implements ServletContextListener {
             request.getSession().getAttribute(kind) != null,
             request.getSession().getAttribute(kind + "-list") != null,
             request.getUserPrincipal() != null);
+      case "/upload":
+        return new File(getServletContext().getRealPath("/"), kind).createNewFile();
+      case "/local":
+        request.getSession().setAttribute(kind, new Object());
+        return "done";
       case "/hidden":
         return beans.getAttribute(
             new ObjectName("Catalina:type=Manager,host=localhost,context=/shop"),

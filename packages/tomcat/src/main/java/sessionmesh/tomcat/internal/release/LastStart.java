@@ -102,7 +102,7 @@ public final class LastStart implements LifecycleListener {
 
   /** The application's requests and listeners have ended, and Tomcat has deleted nothing yet. */
   private void onLastWrite(Context context) {
-    if (origin == null) return;
+    if (origin == null || !origin.base.isDirectory()) return;
     DeployFile deploy = deployFileOf(context);
     deploy.pause(context.getName(), "stop");
     deploy.detachLinksIfAbandoned(Integer.toHexString(mark), origin.base);

@@ -1,0 +1,93 @@
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { zipSync } from "fflate";
+import { expect, onTestFinished, test } from "vitest";
+import { zipIn } from "../install/archive.js";
+import { reviewTomcat } from "../install/review.js";
+import { findApplication, isRootsChoice } from "./application.js";
+import { layoutOf } from "./layout.js";
+import { warOf, write } from "./model-tomcat.suite.js";
+import type { RunningTomcat } from "./running-tomcat.js";
+
+const SERVER = `<Server portOffset="100"><Service><Connector port="8080"/>
+  <Engine name="Catalina" defaultHost="localhost"><Host name="localhost"/></Engine></Service></Server>`;
+const INCLUDING =
+  '<!DOCTYPE Server [<!ENTITY all SYSTEM "all.xml">]><Server><!-- &no; -->&all;</Server>';
+
+function tomcatWith(files: Record<string, string>, facts: object[] = []): RunningTomcat {
+  const base = realpathSync(mkdtempSync(join(tmpdir(), "application-")));
+  onTestFinished(() => rmSync(base, { recursive: true }));
+  for (const [name, text] of Object.entries({ "conf/server.xml": SERVER, ...files }))
+    write(join(base, name), text);
+  return { base, properties: {}, launch: { env: {} }, facts } as unknown as RunningTomcat;
+}
+
+test("without a report, the files name the Connector and the WAR", () => {
+  const app = findApplication(
+    tomcatWith({ "webapps/shop.war": "", "webapps/shop##2.war": "" }),
+    "shop.war",
+  );
+  expect(app).toMatchObject({ connectors: ["http://127.0.0.1:8180"], hasLaterVersion: true });
+  expect(isRootsChoice(app, "war")).toBe(true);
+});
+
+test.each([SERVER, INCLUDING])(
+  "Tomcat's report overrides the files, but gives root no place to write (%#)",
+  (server) => {
+    const told = {
+      host: "localhost",
+      appBase: "/srv/apps",
+      war: "/srv/shop-1.2.war",
+      connectors: ["http://[::1]:1"],
+    };
+    const facts = { ...told, prefix: "", xmlBase: "/srv/xml", fileName: "shop" };
+    const app = findApplication(
+      tomcatWith({ "conf/server.xml": server }, [facts]),
+      "x.war",
+      "/shop",
+    );
+    expect(app).toMatchObject(told);
+    expect([isRootsChoice(app, "war"), isRootsChoice(app, "appBase")]).toEqual([false, false]);
+  },
+);
+
+test.each([
+  ["DIRECTORY", { "webapps/shop/index.html": "" }],
+  [
+    "NOT_UNPACKED",
+    {
+      "conf/Catalina/localhost/shop.xml": '<Context docBase="../shop"/>',
+      "shop/index.html": "",
+      "shop.war": "",
+    },
+  ],
+])("a folder that no WAR would replace is refused with %s", (code, files) => {
+  expect(() => layoutOf(findApplication(tomcatWith(files), "shop.war"))).toThrow(
+    `SM_RELEASE_${code}`,
+  );
+});
+
+test("a launch script is skipped, but not the start of a WAR that is cut behind a jar", () => {
+  const inner = warOf("inner");
+  expect(zipIn(Buffer.concat([Buffer.from("#!/bin/sh\n"), inner]))).toEqual(inner);
+  const outer = Buffer.from(zipSync({ "a.jar": inner }, { level: 0 }));
+  expect(() => zipIn(outer.subarray(0, outer.indexOf(inner) + inner.length))).toThrow("truncated");
+});
+
+test("a Tomcat whose server.xml includes an entity is not checked, instead of ok", () => {
+  const review = (server: string): string => {
+    const { base } = tomcatWith({ "conf/server.xml": server });
+    const names = ["drain/Ports", "release/DeployFile"].map((name) => [
+      `sessionmesh/tomcat/internal/${name}.class`,
+      new Uint8Array(1),
+    ]);
+    write(
+      join(base, "lib/session-mesh-tomcat10.jar"),
+      Buffer.from(zipSync(Object.fromEntries(names))),
+    );
+    return reviewTomcat(base).map(({ result, text }) => `${result} ${text}`)[0] ?? "";
+  };
+  expect(review("<Server/>")).toMatch(/^ok/);
+  expect(review(INCLUDING)).toMatch(/^untested .* &all; was not checked/);
+});

@@ -1,0 +1,63 @@
+/** Decides where a deploy may write. */
+import { existsSync, lchownSync, lstatSync, mkdirSync, mkdtempSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setupError } from "../../host/setup-error.js";
+import { type Application, appBasesOf, isRootsChoice } from "./application.js";
+import { KeptFile } from "./kept-file.js";
+import type { Layout } from "./release-files.js";
+import { asRoot, canChange, openFolder } from "./rights.js";
+import { realOf } from "./running-tomcat.js";
+import { trackedMsOf } from "./war.js";
+
+const COPIES = "session-mesh-kept";
+
+/** Throws for a layout that has no way back, or in which a new WAR would change nothing. */
+export function layoutOf(app: Application): Layout {
+  const { tomcat, war, contextFile, fileName } = app;
+  const user = tomcat.launch;
+  const folders = foldersOf(app);
+  const ofWar = openFolder(user, dirname(war), isRootsChoice(app, "war"));
+  if (ofWar === undefined) throw setupError("SM_RELEASE_PLACE", { file: war });
+  const ofContext = openFolder(user, dirname(contextFile), false);
+  return {
+    user,
+    fileName,
+    folders,
+    war: new KeptFile(war, ofWar),
+    context: ofContext === undefined ? undefined : new KeptFile(contextFile, ofContext),
+    newCopy: () => newCopy(app),
+  };
+}
+
+function foldersOf({ folder: directory, war, appBase, fileName }: Application): string[] {
+  if (directory === undefined) return [];
+  const isInAppBase = (path: string): boolean => dirname(realOf(path)) === realOf(appBase);
+  if (!existsSync(directory)) return [join(appBase, fileName)];
+  if (!existsSync(war)) throw setupError("SM_RELEASE_DIRECTORY", { directory });
+  if (!isInAppBase(directory) || lstatSync(directory).isSymbolicLink()) {
+    throw setupError("SM_RELEASE_NOT_UNPACKED", { directory, war });
+  }
+  // A Context in server.xml can have Tomcat unpack one WAR under two names.
+  const twins = [join(appBase, fileName), war.replace(/\.war$/i, "")].filter(
+    (each) => isInAppBase(each) && trackedMsOf(each) !== undefined,
+  );
+  return [...new Set([directory, ...twins].map(realOf))];
+}
+
+/** It is called with the rights of Tomcat's user. */
+function newCopy({ tomcat, fileName }: Application): string {
+  const { base, launch: user } = tomcat;
+  const isServed = asRoot(() => appBasesOf(tomcat)).some((each) =>
+    `${base}/`.startsWith(`${realOf(each)}/`),
+  );
+  const store = isServed ? `/var/lib/${COPIES}-${user.uid}` : join(base, COPIES);
+  if (canChange(user, dirname(store))) mkdirSync(store, { recursive: true, mode: 0o700 });
+  else if (!existsSync(store)) {
+    asRoot(() => {
+      mkdirSync(store, { mode: 0o700 });
+      lchownSync(store, user.uid, user.gid);
+    });
+  }
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
+  return mkdtempSync(join(store, `${fileName}-${time}-`));
+}

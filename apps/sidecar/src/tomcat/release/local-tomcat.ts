@@ -1,0 +1,49 @@
+/** The Tomcat of this machine, as a rollout uses it. */
+import { setTimeout as delay } from "node:timers/promises";
+import { say } from "../../host/changes.js";
+import { starterOf, stopTomcat, unitOf } from "../install/processes.js";
+import { type Application, isRootsChoice } from "./application.js";
+import { DeployFile } from "./deploy-file.js";
+import { askPage, askStanding } from "./probe.js";
+import { openFolder } from "./rights.js";
+import type { Tomcat } from "./rollout.js";
+import { processesOf } from "./running-tomcat.js";
+import { followLog } from "./tomcat-log.js";
+
+/** A start that hangs keeps Tomcat from ending. This leaves time for the drain. */
+const HUNG_STOP_MS = 30_000;
+
+/** `close` ends all that the rollout has asked of Tomcat. */
+export function localTomcat(app: Application): Tomcat & { close(): void } {
+  const { base, launch } = app.tomcat;
+  const processes = processesOf(base);
+  let orders: DeployFile | undefined;
+  return {
+    standing: () => askStanding(app),
+    page: (path, timeoutMs) => askPage(app, path, timeoutMs),
+    withhold(before) {
+      const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));
+      if (folder === undefined) {
+        return say(
+          `Cannot write to ${app.appBase}, so the release gets users before it is tested.`,
+        );
+      }
+      orders = new DeployFile(folder, launch, ({ message }) => say(`A step failed: ${message}`));
+      const context = app.path.replace(/^\/$/, "") + app.version;
+      orders.write({ before: before ?? "", isNew: String(app.current === undefined), context });
+    },
+    at: (step, work) => orders?.at(step, work),
+    isRunning: () => processesOf(base).length > 0,
+    async stop(isHung) {
+      // `systemctl stop` blocks this process, so Tomcat must not wait for it.
+      orders?.pass("stop");
+      await stopTomcat(processesOf(base), isHung ? HUNG_STOP_MS : undefined);
+    },
+    // Made beforehand, because a release can end Tomcat.
+    start: starterOf(processes),
+    errors: followLog(app.tomcat, processes.map(unitOf).find(Boolean)),
+    nowMs: () => performance.now(),
+    sleep: (ms) => delay(ms),
+    close: () => orders?.close(),
+  };
+}

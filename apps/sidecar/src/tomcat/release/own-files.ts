@@ -1,0 +1,160 @@
+/**
+ * What an unpacked folder holds besides its WAR's content: uploads, settings and links. No link is
+ * followed. A name has a character for each byte, because an upload's name need not be UTF-8.
+ */
+import {
+  chmodSync,
+  constants,
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  type Stats,
+  statfsSync,
+  symlinkSync,
+  unlinkSync,
+  utimesSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { setupError } from "../../host/setup-error.js";
+import { type Contents, digestOf, TRACKER } from "./war.js";
+
+/** The bytes of a path. */
+export const pathIn = (folder: string, name: string): Buffer =>
+  Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(name, "latin1")]);
+
+const statsOf = (path: string | Buffer): Stats | undefined =>
+  lstatSync(path, { throwIfNoEntry: false });
+
+/** All that is in a folder, each folder before its content. */
+export function* walk(folder: string, prefix = ""): Generator<[string, Stats]> {
+  for (const each of unlessGone(() => readdirSync(pathIn(folder, prefix), "latin1")) ?? []) {
+    const stats = statsOf(pathIn(folder, prefix + each));
+    if (stats) yield [prefix + each, stats];
+    if (stats?.isDirectory()) yield* walk(folder, `${prefix}${each}/`);
+  }
+}
+
+/** Throws unless the disk of that folder has so many bytes free. */
+export function requireRoom(folder: string, bytes: number): void {
+  const { bavail, bsize } = statfsSync(folder);
+  if (bavail * bsize >= bytes) return;
+  throw setupError("SM_RELEASE_DISK", { folder, size: Math.ceil(bytes / 1e6) });
+}
+
+/** The own files of one release, and their copy. */
+export class OwnFiles {
+  /** Undefined while there has been nothing to copy. */
+  copy: string | undefined;
+  readonly #folder: string;
+  readonly #wars: readonly Contents[];
+  readonly #newCopy: () => string;
+  #entries = new Map<string, Stats>();
+  /** The verdicts of earlier passes. Tomcat waits for the last pass, so that one must be quick. */
+  readonly #known = new Map<string, { version: string; isOwn: boolean }>();
+
+  /** `wars` are those that the folder may have been unpacked from. */
+  constructor(folder: string, wars: readonly Contents[], newCopy: () => string) {
+    this.#folder = folder;
+    this.#wars = wars;
+    this.#newCopy = newCopy;
+  }
+
+  /** Brings the copy up to date. */
+  save(): void {
+    const entries = new Map(walk(this.#folder));
+    const changed = [...entries]
+      .filter(([name, stats]) => this.#known.get(name)?.version !== versionOf(stats))
+      .map(([name, stats]) => ({ name, stats, isOwn: this.#isOwn(name, stats) }));
+    const due = changed.filter(({ isOwn }) => isOwn);
+    if (due.length > 0) {
+      const copy = (this.copy ??= this.#newCopy());
+      requireRoom(
+        copy,
+        due.reduce((sum, { stats }) => sum + stats.size, 0),
+      );
+      for (const { name, stats } of due)
+        unlessGone(() => transfer(this.#folder, copy, name, stats));
+    }
+    for (const { name, stats, isOwn } of changed) {
+      this.#known.set(name, { version: versionOf(stats), isOwn });
+    }
+    this.#entries = entries;
+  }
+
+  /** Tomcat follows links when it deletes a folder. */
+  detachLinks(): void {
+    for (const [name, stats] of this.#entries) {
+      if (stats.isSymbolicLink()) unlinkSync(pathIn(this.#folder, name));
+    }
+  }
+
+  /** The files of the WAR that somebody had deleted from the folder. */
+  #deleted(): string[] {
+    const names = this.#entries.size === 0 ? [] : [...(this.#wars[0]?.keys() ?? [])];
+    return names.filter(
+      (name) => !this.#entries.has(name) && this.#wars.every((war) => war.get(name)),
+    );
+  }
+
+  /** Makes a freshly unpacked folder what it was at the last save. */
+  putBack(): void {
+    for (const name of this.#deleted()) rmSync(pathIn(this.#folder, name), { force: true });
+    this.#copyBack(() => true);
+  }
+
+  /** Adds to the folder those that it lacks. */
+  addMissing(): void {
+    this.#copyBack((name) => !statsOf(pathIn(this.#folder, name)));
+  }
+
+  #copyBack(isWanted: (name: string) => boolean): void {
+    if (this.copy === undefined) return;
+    for (const [name, stats] of this.#entries) {
+      if (this.#known.get(name)?.isOwn && isWanted(name))
+        transfer(this.copy, this.#folder, name, stats);
+    }
+  }
+
+  #isOwn(name: string, stats: Stats): boolean {
+    if (name === TRACKER) return false;
+    if (stats.isDirectory())
+      return name !== dirname(TRACKER) && !this.#wars.some((war) => war.has(name));
+    // A socket or a pipe holds nothing.
+    if (!stats.isFile()) return stats.isSymbolicLink();
+    const alike = this.#wars
+      .map((war) => war.get(name))
+      .filter((file) => file?.size === stats.size);
+    if (alike.length === 0) return true;
+    const digest = unlessGone(() => digestOf(readFileSync(pathIn(this.#folder, name))));
+    return !alike.some((file) => file?.digest === digest);
+  }
+}
+
+const versionOf = ({ ino, size, ctimeMs }: Stats): string => `${ino} ${size} ${ctimeMs}`;
+
+function transfer(fromFolder: string, toFolder: string, name: string, stats: Stats): void {
+  const [from, to] = [pathIn(fromFolder, name), pathIn(toFolder, name)];
+  mkdirSync(pathIn(toFolder, dirname(name)), { recursive: true });
+  const present = statsOf(to);
+  if (present && !present.isDirectory()) unlinkSync(to);
+  else if (present && !stats.isDirectory()) rmSync(to, { recursive: true });
+  if (stats.isSymbolicLink()) return symlinkSync(readlinkSync(from, "buffer"), to);
+  if (stats.isDirectory()) mkdirSync(to, { recursive: true });
+  else copyFileSync(from, to, constants.COPYFILE_FICLONE);
+  chmodSync(to, stats.mode & (stats.isDirectory() ? 0o7777 : 0o777));
+  utimesSync(to, stats.atime, stats.mtime);
+}
+
+/** A running application may delete a file at any moment. */
+function unlessGone<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,120 @@
+/** Tomcat calls an application started even if it has no working page, so a deploy asks for one. */
+
+const REDIRECTS_MAX = 5;
+
+/** What a visitor gets. */
+export interface Answer {
+  /** Undefined if there was no answer in time. */
+  readonly status: number | undefined;
+  /** Each way of asking was sent on to the same page under https, which proves nothing. */
+  readonly wantsHttps?: boolean;
+  /** Where its redirects within the application end. */
+  readonly target?: { readonly path: string; readonly status: number | undefined };
+}
+
+/** The page by which a release is judged. */
+export interface Page {
+  readonly path: string;
+  /** It was named with `--path`. */
+  readonly isNamed: boolean;
+  /** Undefined if no release served. */
+  readonly before: Answer | undefined;
+}
+
+/** `unproven`: the page does not work, but that is not known to be the release's fault. */
+export interface Verdict {
+  readonly kind: "works" | "unproven" | "fails";
+  readonly text: string;
+  readonly status?: number | undefined;
+}
+
+/** `given` may or may not begin with the application's path. */
+export function pathOfPage(appPath: string, given = ""): string {
+  const root = appPath.replace(/\/?$/, "/");
+  const path = given.trim().replace(/^\/?/, "/");
+  return `${path}/`.startsWith(root) ? path : root + path.slice(1);
+}
+
+/** A demand to log in is an answer too. */
+const isAnswer = (status: number | undefined): boolean =>
+  status !== undefined && (status < 400 || status === 401 || status === 403);
+
+/** Whether a visitor gets an error of the server, or nothing. */
+export const isError = (status: number | undefined): boolean =>
+  status === undefined || status >= 500;
+
+/** Whether the answer shows a working page. */
+export const works = (answer: Answer | undefined): boolean =>
+  answer !== undefined && !answer.wantsHttps && isAnswer(answer.status);
+
+const textOf = (path: string, status: number | undefined): string =>
+  status === undefined ? `${path} does not answer` : `${path} answers ${status}`;
+
+export function judgePage({ path, isNamed, before }: Page, now: Answer, isForced = false): Verdict {
+  const { status, target } = now;
+  if (now.wantsHttps) {
+    const kind = isNamed && !isForced ? "fails" : "unproven";
+    return { kind, status, text: `${path} only redirects to https` };
+  }
+  if (target && !isAnswer(target.status)) {
+    const last = (before?.target ?? before)?.status;
+    const isWorse =
+      (works(before) && isAnswer(last)) || (isError(target.status) && last !== target.status);
+    const text = `${path} redirects, and ${textOf(target.path, target.status)}`;
+    return { kind: isWorse ? "fails" : "unproven", status: target.status, text };
+  }
+  const seen = { status, text: textOf(path, status) };
+  if (isNamed) return { kind: status !== undefined && status < 400 ? "works" : "fails", ...seen };
+  if (isAnswer(status)) return { kind: "works", ...seen };
+  const isNewError = isError(status) && (!before || before.status !== status);
+  const hadPage = isAnswer(before?.status);
+  return { kind: hadPage || isNewError ? "fails" : "unproven", ...seen };
+}
+
+/** One way to ask Tomcat. `site` is the name under which a proxy that has ended TLS would ask. */
+export interface Way {
+  readonly connector: string;
+  readonly site?: string;
+}
+
+/** One GET. */
+export type Get = (
+  way: Way,
+  path: string,
+) => Promise<{ status: number | undefined; location?: string | undefined }>;
+
+interface Visited {
+  readonly connectors: readonly string[];
+  readonly host: string;
+  /** The application's. */
+  readonly path: string;
+}
+
+/** Asks as a visitor behind the proxy would. No redirect leads it away from the application. */
+export async function visit(app: Visited, page: string, get: Get): Promise<Answer> {
+  const root = pathOfPage(app.path);
+  const untried = [...app.connectors];
+  let way: Way = { connector: untried[0] ?? "" };
+  let first: Answer | undefined;
+  for (let path = page, redirects = 0; ;) {
+    const { status, location = "" } = await get(way, path);
+    const answer = first ? { ...first, target: { path, status } } : { status };
+    const from = new URL(`http://${way.site ?? app.host}${path}`);
+    const isRedirect = status !== undefined && status >= 300 && status < 400 && location !== "";
+    if (!isRedirect || !URL.canParse(location, from.href)) return answer;
+    const to = new URL(location, from);
+    const isSamePage =
+      to.pathname.replace(/;.*/, "") === from.pathname && to.search === from.search;
+    if (to.protocol === "https:" && isSamePage) {
+      const connector = untried.shift();
+      if (connector === undefined) return first ?? { status, wantsHttps: true };
+      way = { connector, site: to.hostname };
+      continue;
+    }
+    const isInside = to.hostname === from.hostname && to.pathname.startsWith(root);
+    if (!isInside || (redirects += 1) > REDIRECTS_MAX) return answer;
+    // Tomcat adds a slash without asking the application.
+    if (to.pathname !== `${from.pathname}/`) first ??= { status };
+    path = to.pathname + to.search;
+  }
+}

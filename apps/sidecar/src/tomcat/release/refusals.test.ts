@@ -1,0 +1,111 @@
+import { expect, test } from "vitest";
+import { type Checked, report } from "./check.js";
+import type { Standing } from "./probe.js";
+import {
+  isLastMachine,
+  refuseImpossible,
+  refuseRisky,
+  type Risks,
+  type Spread,
+} from "./refusals.js";
+
+function refusalOf(decide: () => void): string {
+  try {
+    decide();
+    return "none";
+  } catch (error) {
+    return /SM_RELEASE_(\w+)/.exec(String(error))?.[1] ?? String(error);
+  }
+}
+
+const page = { path: "/shop/", isNamed: true, before: { status: 200 } };
+const HTTPS = { status: 302, wantsHttps: true };
+
+test.each<[Partial<Risks>, string]>([
+  [{}, "none"],
+  [{ trial: undefined }, "REFUSED"],
+  [{ trial: { affected: 1 } }, "REFUSED"],
+  [{ isLastMachine: true }, "LAST_MACHINE"],
+  [{ page: { ...page, before: HTTPS } }, "HTTPS"],
+  [{ page: { ...page, before: HTTPS, isNamed: false } }, "none"],
+  [{ page: { ...page, before: { status: 500 } } }, "none"],
+  [{ page: { ...page, before: undefined } }, "none"],
+])("the refusal for %o is %s, and none with --force", (given, refusal) => {
+  const risks = { app: "/shop", page, trial: { affected: 0 }, isLastMachine: false, ...given };
+  expect([false, true].map((force) => refusalOf(() => refuseRisky(risks, { force })))).toEqual([
+    refusal,
+    "none",
+  ]);
+});
+
+test.each<[Partial<Standing & { isWatched: boolean; hasLaterVersion: boolean }>, string, string]>([
+  [{ state: "failed" }, "none", "none"],
+  [{ state: "missing" }, "none", "none"],
+  [{ state: "unknown", status: 404 }, "none", "none"],
+  [{ state: "unknown", status: 403 }, "NO_ROUTE", "NO_ROUTE"],
+  [{ state: "silent" }, "NEEDS_RESTART", "none"],
+  [{ state: "starting" }, "NEEDS_RESTART", "none"],
+  [{ isWatched: false }, "NEEDS_RESTART", "none"],
+  [{ findings: ["unwatched"] }, "NEEDS_RESTART", "none"],
+  [{ findings: ["superseded"] }, "SUPERSEDED", "SUPERSEDED"],
+  [{ hasLaterVersion: true }, "SUPERSEDED", "SUPERSEDED"],
+  [{ hasLaterVersion: true, findings: [] }, "none", "none"],
+])("despite --force, the refusal for %j is %s, and with --restart %s", (given, ...refusals) => {
+  const app = { name: "/shop", isWatched: true, hasLaterVersion: false, ...given };
+  const standing: Standing = { state: "serving", reason: "", ...given };
+  const refusal = (restart: boolean) =>
+    refusalOf(() => refuseImpossible(app, standing, { restart, force: true }));
+  expect([refusal(false), refusal(true)]).toEqual(refusals);
+});
+
+const REPORTS: Record<string, object | undefined> = {
+  off: undefined,
+  bare: { applications: [] },
+  "0.8": {},
+};
+
+test.each([
+  ["serving", false, false],
+  ["serving serving", false, false],
+  ["serving failed", true, true],
+  ["serving gone", true, true],
+  ["serving off", false, true],
+  ["serving starting", false, true],
+  ["serving draining", false, true],
+  ["serving off serving", false, false],
+  ["serving bare", false, false],
+  ["serving bare off", false, true],
+  ["serving 0.8", false, false],
+  ["failed off", false, false],
+])(
+  "the first of the machines %s is the last one: %s, and with --restart: %s",
+  (machines, ...expected) => {
+    const all = machines.split(" ").map((word, at) => ({
+      node: String(at),
+      state: word in REPORTS ? "unknown" : word,
+      report: REPORTS[word],
+    }));
+    const spread = { cluster: { node: "0", members: all }, rows: all } as unknown as Spread;
+    expect([isLastMachine(spread, false), isLastMachine(spread, true)]).toEqual(expected);
+  },
+);
+
+test.each<[Partial<Checked>, RegExp]>([
+  [{}, /^No session would lose data/],
+  [{ sessions: 9 }, /^No session of the sample/],
+  [{ affected: 1 }, /^1 of 2 sessions would lose/],
+  [{ localAttributes: ["account"] }, /but users lose account/],
+  [{ localAttributes: ["account"], tried: 0 }, /^account: stays in one Tomcat/],
+  [{ localAttributes: null }, /No sidecar could tell/],
+])("the check's last line for %j is %s", (given, line) => {
+  const trial = {
+    sessions: 2,
+    tried: 2,
+    affected: 0,
+    unreadable: [],
+    alreadyUnreadable: [],
+    localAttributes: [],
+    ...given,
+  };
+  expect(report({ name: "/shop", current: "shop.war" }, trial).split("\n").at(-1)).toMatch(line);
+});

@@ -1,0 +1,245 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
+import { tmpdir, userInfo } from "node:os";
+import { dirname, join } from "node:path";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { KeptFile } from "./kept-file.js";
+import { ModelTomcat, warOf, write } from "./model-tomcat.suite.js";
+import { requireRoom } from "./own-files.js";
+import { ReleaseFiles } from "./release-files.js";
+import { type Plan, Rollout, type RolloutFlags } from "./rollout.js";
+
+type Options = Partial<RolloutFlags & Plan & { fileName: string; isResumed: boolean }>;
+
+const textOf = (...path: string[]): string => readFileSync(join(...path), "utf8");
+const kept = (path: string): KeptFile => new KeptFile(path, dirname(path));
+
+function machineWith(old: string | undefined) {
+  const base = mkdtempSync(join(tmpdir(), "rollout-"));
+  onTestFinished(() => rmSync(base, { recursive: true }));
+  const tomcat = new ModelTomcat(base);
+  write(tomcat.contextFile, "<Context/>");
+  mkdirSync(dirname(tomcat.war));
+  if (old) write(tomcat.war, warOf(old));
+  tomcat.start();
+  const war = kept(tomcat.war);
+  const newCopy = vi.fn(() => mkdtempSync(join(base, "copy-")));
+  const layout = {
+    user: { ...userInfo(), groups: [] },
+    war,
+    context: kept(tomcat.contextFile),
+    folders: [tomcat.folder],
+    newCopy,
+  };
+  /** Returns all output. */
+  const deploy = async (name: string, options: Options = {}): Promise<string> => {
+    const { fileName = "shop", isResumed = false } = options;
+    const release = { file: name, bytes: warOf(name), unpackedBytes: 1 };
+    const files = new ReleaseFiles({ ...layout, fileName }, release, isResumed);
+    const before = (await tomcat.standing()).state === "serving" ? await tomcat.page() : undefined;
+    const page = { path: "/shop/", isNamed: false, before };
+    const plan = {
+      app: "/shop",
+      page,
+      holdsUsers: true,
+      lastStartMs: 0,
+      ...options,
+      flags: { rollback: true, ...options },
+    };
+    const lines: string[] = [];
+    await new Rollout(tomcat, files, plan, (line) => lines.push(line))
+      .run()
+      .catch((error: Error) => lines.push(error.message));
+    return lines.join("\n");
+  };
+  return { base, tomcat, war, newCopy, deploy };
+}
+
+const SERVES = /The new release of \/shop serves\.$/;
+
+describe.each([false, true])("with restart: %s", (restart) => {
+  test.each<
+    [
+      old: string | undefined,
+      release: string,
+      Options,
+      output: RegExp,
+      runs: string | undefined,
+      secondsMax: number,
+    ]
+  >([
+    ["old", "new", {}, SERVES, "new", 5],
+    [undefined, "new", {}, SERVES, "new", 5],
+    ["throws", "new", {}, SERVES, "new", 5],
+    ["500", "new", {}, SERVES, "new", 5],
+    ["old", "slow", {}, SERVES, "slow", 75],
+    ["old", "503 for 100", {}, SERVES, "503 for 100", 105],
+    ["old", "500 for 9", {}, SERVES, "500 for 9", 15],
+    ["old", "500 for 20", { wait: 30 }, SERVES, "500 for 20", 25],
+    ["old", "flickers", {}, SERVES, "flickers", 35],
+    ["404", "404 too", {}, /has started, but no page was seen to work/, "404 too", 5],
+    ["old", "500", {}, /answers 500.*ROLLED_BACK/, "old", 20],
+    ["old", "404", {}, /answers 404.*ROLLED_BACK/, "old", 20],
+    ["old", "503", {}, /after 120 s.*ROLLED_BACK/, "old", 130],
+    ["old", "throws", {}, /no database.*ROLLED_BACK/s, "old", 10],
+    ["old", "hangs", { wait: 20 }, /after 20 s, starting.*ROLLED_BACK/, "old", 25],
+    ["old", "halts", {}, /Tomcat has ended.*ROLLED_BACK/, "old", 25],
+    ["old", "other-files", {}, /loaded other files.*ROLLED_BACK/, "old", 10],
+    ["old", "superseded", {}, /later version.*ROLLED_BACK/, "old", 10],
+    ["old", "500", { force: true }, /ROLLED_BACK/, "old", 20],
+    [undefined, "500", {}, /Removed.*ROLLED_BACK/s, undefined, 20],
+    ["throws", "500", {}, /SM_RELEASE_DOWN/, "throws", 20],
+    ["old", "500", { rollback: false }, /\.shop\.war\.old.*SM_RELEASE_LEFT/s, "500", 20],
+  ])("from %s to %s with %j says %s", async (old, release, options, output, runs, secondsMax) => {
+    const { tomcat, war, newCopy, deploy } = machineWith(old);
+    expect(await deploy(release, { ...options, restart })).toMatch(output);
+    expect(tomcat.release).toBe(runs);
+    expect(tomcat.nowMs()).toBeLessThan(secondsMax * 1_000);
+    expect([...tomcat.offered]).not.toContain(release);
+    expect(textOf(tomcat.contextFile)).toBe("<Context/>");
+    expect(existsSync(war.old)).toBe(options.rollback === false);
+    expect(newCopy).not.toHaveBeenCalled();
+  });
+
+  test.each(["throws", "500", "hangs", "new"])("a deploy of %s loses no file", async (release) => {
+    const { base, tomcat, deploy } = machineWith("old");
+    const { folder } = tomcat;
+    write(join(base, "outside/photo"), "photo");
+    write(join(folder, "WEB-INF/settings"), "by hand");
+    write(join(folder, "uploads/größe"), "first half");
+    mkdirSync(join(folder, "empty"), 0o700);
+    rmSync(join(folder, "sample"));
+    symlinkSync("../../outside", join(folder, "media"));
+    tomcat.onLastRequest = () => {
+      write(join(folder, `uploads/to-${tomcat.release}`), "last");
+      if (tomcat.release === "old") write(join(folder, "uploads/größe"), "whole");
+    };
+    const output = await deploy(release, { restart });
+    const [, copy = ""] = /A copy of them is in (.*)/.exec(output) ?? [];
+    expect(readdirSync(copy)).toEqual(["WEB-INF", "empty", "media", "uploads"]);
+    expect(textOf(base, "outside/photo")).toBe("photo");
+    for (const place of release === "new" ? [copy] : [copy, folder]) {
+      expect(["uploads/to-old", "uploads/größe"].map((name) => textOf(place, name))).toEqual([
+        "last",
+        "whole",
+      ]);
+      expect(readlinkSync(join(place, "media"))).toBe("../../outside");
+      expect(statSync(join(place, "empty")).mode & 0o777).toBe(0o700);
+      expect(existsSync(join(place, "sample"))).toBe(false);
+    }
+    expect(output).toMatch(release === "new" ? /does not have the files/ : /ROLLED_BACK/);
+    expect(tomcat.settings).toBe(release === "new" ? "default" : "by hand");
+    expect(existsSync(join(folder, "uploads/to-500"))).toBe(release === "500");
+  });
+});
+
+test.each([false, true])(
+  "a rollback restarts Tomcat only to restore a context file (deleted: %s)",
+  async (isDeleted) => {
+    const { tomcat, deploy } = machineWith("old");
+    tomcat.deletesContext = isDeleted;
+    expect(await deploy("throws")).toContain("ROLLED_BACK");
+    expect([textOf(tomcat.contextFile), tomcat.restarts]).toEqual([
+      "<Context/>",
+      Number(isDeleted),
+    ]);
+  },
+);
+
+test("a WAR that Tomcat has not noticed does not count as serving", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  expect(await deploy("new", { wait: 1 })).toMatch(/has not started the WAR.*ROLLED_BACK/);
+  expect(readFileSync(tomcat.war)).toEqual(warOf("old"));
+});
+
+test("a deploy is not called undone if the old page fails afterwards", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  tomcat.onLastRequest = () => void vi.spyOn(tomcat, "page").mockResolvedValue({ status: 500 });
+  expect(await deploy("new")).toContain("SM_RELEASE_DOWN");
+});
+
+test("a deploy is not called undone if the files did not come back", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  write(join(tomcat.folder, "upload"), "");
+  vi.spyOn(tomcat, "at").mockImplementation(() => {});
+  expect(await deploy("throws")).toContain("SM_RELEASE_FILES_MISSING");
+});
+
+test("with a jar of 0.9, own files need a restart", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  tomcat.hasOldJar = true;
+  expect(await deploy("new")).toMatch(SERVES);
+  write(join(tomcat.folder, "WEB-INF/settings"), "by hand");
+  expect(await deploy("throws")).toContain("SM_RELEASE_UPLOADS");
+  expect(await deploy("throws", { force: true })).toContain("ROLLED_BACK");
+  expect(tomcat.settings).toBe("by hand");
+});
+
+test("without room for the copy it refuses, or moves the folder aside if that is too late", async () => {
+  const { base, tomcat, newCopy, deploy } = machineWith("old");
+  const { blocks, bsize } = statfsSync(base);
+  newCopy.mockImplementation(() => (requireRoom(base, 2 * blocks * bsize), base));
+  tomcat.onLastRequest = () => write(join(tomcat.folder, "upload"), "late");
+  const [, aside = ""] = /are only in (.*?), because/.exec(await deploy("new")) ?? [];
+  expect(textOf(aside, "upload")).toBe("late");
+  tomcat.onLastRequest();
+  expect(await deploy("third")).toContain("SM_RELEASE_DISK");
+  expect(readFileSync(tomcat.war)).toEqual(warOf("new"));
+});
+
+test.each<[string, Options, RegExp]>([
+  ["new", { lastStartMs: 70_000 }, /^The last start took 70 s.*--restart.*\nReplaced/],
+  ["slow", {}, /^Replaced.*\nThe start has already taken 10 s.*--restart.*\nThe new/],
+  ["slow", { lastStartMs: 70_000, holdsUsers: false }, /^Replaced.*\nThe new/],
+  ["new", { lastStartMs: 3_000 }, /^Replaced.*\nThe new/],
+])(
+  "a start of %s with %j gets a warning only if users wait long",
+  async (release, options, output) => {
+    expect(await machineWith("old").deploy(release, options)).toMatch(output);
+  },
+);
+
+test("the previous WAR outlasts a repeated deploy and a failed one", async () => {
+  const { war, deploy } = machineWith("first");
+  for (const name of ["second", "third", "third", "throws"]) await deploy(name);
+  expect(readFileSync(war.previous)).toEqual(warOf("second"));
+  expect(readdirSync(dirname(war.path))).toEqual([".shop.war.previous", "shop", "shop.war"]);
+});
+
+test("a resumed deploy goes back to the last good release", async () => {
+  const { tomcat, deploy } = machineWith("good");
+  await deploy("500", { rollback: false });
+  expect(await deploy("throws", { isResumed: true })).toContain("ROLLED_BACK");
+  expect(tomcat.release).toBe("good");
+});
+
+test("a WAR with a name of its own keeps its first content for good", async () => {
+  const { deploy } = machineWith("first");
+  await deploy("second", { fileName: "ROOT" });
+  const [, original = ""] =
+    /first content is in (.*)/.exec(await deploy("third", { fileName: "ROOT" })) ?? [];
+  expect(readFileSync(original)).toEqual(warOf("first"));
+});
+
+test("a linked WAR is a link again after a rollback, and its target never changes", async () => {
+  const { base, tomcat, deploy } = machineWith("old");
+  const target = join(base, "shop-1.2.war");
+  renameSync(tomcat.war, target);
+  symlinkSync(target, tomcat.war);
+  expect(await deploy("throws")).toContain(`Its target ${target} is unchanged`);
+  // Only Linux, on which the command runs, makes a hard link to a link.
+  if (process.platform === "linux") expect(readlinkSync(tomcat.war)).toBe(target);
+  expect(await deploy("new")).toMatch(SERVES);
+  expect(readFileSync(target)).toEqual(warOf("old"));
+});

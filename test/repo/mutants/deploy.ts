@@ -1,0 +1,70 @@
+/** Saved defects in `tomcat deploy`. */
+import type { Mutant } from "./mutant.js";
+
+const RELEASE = "apps/sidecar/src/tomcat/release";
+
+export const DEPLOY_MUTANTS: readonly Mutant[] = [
+  {
+    name: "a release that could not be checked is deployed",
+    file: `${RELEASE}/refusals.ts`,
+    find: "if (!trial) throw",
+    replace: "if (!trial) return;\n  if (!trial) throw",
+    tests: [`${RELEASE}/refusals.test.ts`],
+  },
+  {
+    name: "a release that answers 500 counts as serving",
+    file: `${RELEASE}/page.ts`,
+    find: "(status < 400 || status === 401",
+    replace: "(status < 400 || status === 500 || status === 401",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "a rollback does not restore the context file",
+    file: `${RELEASE}/release-files.ts`,
+    find: "context?.restore();",
+    replace: "",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "a front page may turn into a 404",
+    file: `${RELEASE}/page.ts`,
+    find: "hadPage || isNewError",
+    replace: "isNewError",
+    tests: [`${RELEASE}/page.test.ts`],
+  },
+  {
+    name: "old code that answers counts as the new release",
+    file: `${RELEASE}/rollout.ts`,
+    find: 'findings?.includes("other-files")',
+    replace: "false",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "Tomcat deletes a folder that still has its links",
+    file: `${RELEASE}/unpacked-folder.ts`,
+    find: "own.detachLinks();",
+    replace: "",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "uploads between the copy and the stop are lost",
+    file: `${RELEASE}/rollout.ts`,
+    find: 'this.#tomcat.at("stop", vacate)',
+    replace: "vacate()",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "a release gets users before its page has passed",
+    file: `${RELEASE}/rollout.ts`,
+    find: "this.#tomcat.withhold(before.mark);",
+    replace: "",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
+  {
+    name: "a machine that is off counts as serving",
+    file: `${RELEASE}/refusals.ts`,
+    find: 'return ["off"]',
+    replace: 'return ["serving"]',
+    tests: [`${RELEASE}/refusals.test.ts`],
+  },
+];
