@@ -61,6 +61,16 @@ test("a Tomcat's facts stay on its machine, and end with its application", async
   expect(a.inspector.applications?.facts()).toEqual([]);
 });
 
+test("status says first that an application runs on one machine, or in differing releases", async () => {
+  const [a, b] = await twoMachines();
+  await a.report("/shop##1", "serving");
+  expect(await b.status()).toMatch(/^0 \/shop is known to run on one machine only\./);
+  await b.report("/shop##2", "serving");
+  expect(await b.status()).toMatch(/^0 \/shop has releases that differ/);
+  await Promise.all([a.report("/shop##2", "serving"), b.report("/shop##1", "serving")]);
+  expect(await b.status()).toMatch(/^0 No problem found/);
+});
+
 test("applications that fare alike share a sentence", async () => {
   const [a, b] = await twoMachines();
   for (const name of ["/", "/docs", "/manager", "/shop"]) {

@@ -1,7 +1,7 @@
 /**
  * The sidecar's part of `doctor`. It runs its checks as the service's user, with the same rights.
  */
-import { accessSync, constants, existsSync } from "node:fs";
+import { accessSync, constants, existsSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Check, Patient } from "session-mesh/command";
 import { beginLine, errorMessage, hostPort } from "session-mesh/internal";
@@ -15,6 +15,9 @@ import { meshOptions } from "../daemon/serve.js";
 import { isPortOfOtherUser, listenProblem } from "../machine/address.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable, requireRoot } from "../host/system.js";
+import { findBases } from "../tomcat/install/find.js";
+import { findOverrides } from "../tomcat/install/overrides.js";
+import { runningTomcats } from "../tomcat/install/processes.js";
 import { reviewTomcats } from "../tomcat/install/review.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
 
@@ -34,6 +37,8 @@ export async function examine(
   const user = process.getuid?.() === 0 ? unit?.user || config.runAs : undefined;
   // The service's user cannot read Tomcat's files.
   const tomcatChecks = isService ? reviewTomcats() : [];
+  const tomcats = tomcatsHere(isService);
+  const unshared = tomcats.flatMap(ownManagerChecks);
   if (user) becomeUser(user);
   // A sidecar that root starts reads its files first, but the service starts as its user.
   if (user && isService) requireReadable([file, ...keyFilesOf(config)], user);
@@ -42,14 +47,43 @@ export async function examine(
   machinesFileOf(config, () => {})?.refuseRetired();
   return {
     options: await meshOptions({ ...config, seeds: addressesToCheck(config, log) }, log),
+    tomcats,
     checks: async (isRunning) => [
       ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
       ...folderChecks(config, unit),
       ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
       ...(await portChecks(config, isRunning || unit?.isActive === true)),
       ...tomcatChecks,
+      ...unshared,
     ],
   };
+}
+
+/** Those that run, and for the machine's service also those that are only installed. */
+function tomcatsHere(isService: boolean): string[] {
+  try {
+    const running = runningTomcats().map(({ base }) => realpathSync(base));
+    return [...new Set([...running, ...(isService ? findBases() : [])])];
+  } catch {
+    // Only Linux has /proc. For the service, the review of the Tomcats reports the same error.
+    return [];
+  }
+}
+
+/** Such an application never reports. Tomcat's two admin applications are meant to stay local. */
+function ownManagerChecks(base: string): Check[] {
+  try {
+    return findOverrides(base)
+      .filter(({ kind, file }) => kind === "manager" && !/\/(host-)?manager[/.]/.test(file))
+      .map(({ file }) => ({
+        result: "warning",
+        text: `${file} has a <Manager> of its own, so its sessions are shared with no other machine. Remove that element.`,
+      }));
+  } catch (error) {
+    return [
+      { result: "untested", text: `The applications in ${base}: ${(error as Error).message}` },
+    ];
+  }
 }
 
 /** Root has read this configuration, so a file that fails now has the wrong owner or mode. */

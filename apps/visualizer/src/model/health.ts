@@ -25,6 +25,8 @@ export interface Problem {
 export interface Verdict {
   readonly node: string;
   readonly isWell: boolean;
+  /** Nodes up to version 0.9 omit this. */
+  readonly hasWarning?: boolean;
   readonly headline: string;
   readonly problems: readonly Problem[];
   /** The headings, then a row for each node. */

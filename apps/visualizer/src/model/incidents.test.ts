@@ -26,6 +26,6 @@ test("an alarm is over when its node answers without it", () => {
 test("an alarm is not over because its node has fallen silent", () => {
   expect(linesFor(["running", "0.8.0", FULL], ["running", "-", SILENT], ["down", "-"])).toEqual([
     FULL.text,
-    "c is down",
+    "c is out of reach",
   ]);
 });

@@ -119,6 +119,6 @@ function memberState({ name, state: key, status, goneAtMs: sinceMs }: Member): S
     case "left":
       return { key, kind: "deploy", text: `${name} has shut down`, sinceMs };
     case "down":
-      return { key, kind: "fault", text: `${name} is down`, sinceMs };
+      return { key, kind: "fault", text: `${name} is out of reach`, sinceMs };
   }
 }

@@ -21,8 +21,16 @@ export interface Side {
 }
 
 /** Colours that are easy to tell apart. */
-export function colourAt(index: number, theme: Theme): string {
+function colourAt(index: number, theme: Theme): string {
   return PALETTES[theme].sides[index % HUES.length] as string;
+}
+
+/** Blues and greens, far from the red of a failure. Neighbours also differ in lightness. */
+const RELEASES = ["0.72 0.13 250", "0.86 0.14 155", "0.7 0.11 200", "0.86 0.07 265"];
+
+/** The colour of an application's first, second or later release, in both themes. */
+export function releaseColour(index: number): string {
+  return `oklch(${RELEASES[index % RELEASES.length]})`;
 }
 
 /** The sides of the network: a single one unless it is partitioned. */

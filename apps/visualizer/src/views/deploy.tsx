@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { DeployLog, Lane, Phase } from "../model/deploy-log.js";
 import type { Player } from "../player.js";
 import "../style/deploy.css";
-import { colourAt } from "./colours.js";
+import { releaseColour } from "./colours.js";
 import { type Plot, PlotCanvas } from "./plots.js";
 import { durationText, secondsOf } from "./time.js";
 
@@ -29,7 +29,7 @@ export function Deploy({
     <section class="panel deploy" aria-labelledby="deploy-title">
       <header>
         <h2 id="deploy-title">Applications</h2>
-        <ul class="states" aria-label="States" style={{ "--release": colourAt(0, player.theme) }}>
+        <ul class="states" aria-label="States" style={{ "--release": releaseColour(0) }}>
           {STATES.map((state) => (
             <li key={state}>
               <span class="phase" data-state={state} /> {state}
@@ -41,13 +41,7 @@ export function Deploy({
         <div key={name} role="group" aria-label={name}>
           <h3>{name === "/" ? "/ (root application)" : name}</h3>
           {lanes.map((lane, index) => (
-            <LaneRow
-              key={index}
-              player={player}
-              log={log}
-              lane={lane}
-              releases={releasesOf(lanes)}
-            />
+            <LaneRow key={index} log={log} lane={lane} releases={releasesOf(lanes)} />
           ))}
         </div>
       ))}
@@ -82,15 +76,19 @@ function releasesOf(lanes: readonly Lane[]): string[] {
   return [...new Set(phases.flatMap(({ release }) => release || []))];
 }
 
-function LaneRow(properties: Properties & { readonly lane: Lane; readonly releases: string[] }) {
-  const { player, log, lane, releases } = properties;
+function LaneRow(properties: {
+  readonly log: DeployLog;
+  readonly lane: Lane;
+  readonly releases: string[];
+}) {
+  const { log, lane, releases } = properties;
   const { node, state, release, forMs, jar } = lane.now;
   const [fromMs, toMs] = log.span;
   const percentAt = (atMs: number): number => (100 * Math.max(0, atMs - fromMs)) / (toMs - fromMs);
   const styleOf = (phase: Phase) => ({
     left: `${percentAt(phase.fromMs)}%`,
     right: `${100 - percentAt(phase.toMs)}%`,
-    "--release": colourAt(Math.max(0, releases.indexOf(phase.release)), player.theme),
+    "--release": releaseColour(Math.max(0, releases.indexOf(phase.release))),
   });
   return (
     <div class="lane" data-node={node} data-state={state}>

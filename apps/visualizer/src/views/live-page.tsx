@@ -15,7 +15,7 @@ import { SessionSearch } from "./session-search.js";
 import { TimeBar } from "./time-bar.js";
 import { Timeline } from "./timeline.js";
 
-const SIGNS = { well: "✓", unwell: "!", unknown: "?" };
+const SIGNS = { well: "✓", notice: "i", unwell: "!", unknown: "?" };
 
 export function LivePage(properties: {
   readonly player: Player;

@@ -14,7 +14,7 @@ type Moment = Pick<Picture, "sessions" | "nowMs">;
 
 /** The answer to "is it well?". */
 export interface LiveAnswer {
-  readonly mood: "well" | "unwell" | "unknown";
+  readonly mood: "well" | "notice" | "unwell" | "unknown";
   readonly sentence: string;
 }
 
@@ -34,7 +34,8 @@ export function liveAnswer(
   const hasEnded = verdict.applications?.some(
     ({ state }) => state === "failed" || state === "gone",
   );
-  return { mood: verdict.isWell && !hasEnded ? "well" : "unwell", sentence: verdict.headline };
+  const calm = verdict.hasWarning ? "notice" : "well";
+  return { mood: verdict.isWell && !hasEnded ? calm : "unwell", sentence: verdict.headline };
 }
 
 /** What the page sees itself, the worst first. */
@@ -48,7 +49,7 @@ function ownSentence(health: Health, picture: Moment): string {
   const since = health.cutAtMs === undefined ? "" : ` since ${secondsOf(health.cutAtMs)}`;
   if (sides.length > 1) parts.push(`Parted${since || " (start unknown)"}: ${sidesText(health)}.`);
   else if (cuts.length > 0) parts.push(`No direct link${since}: ${cutsText(health)}.`);
-  list("Down:", inState("down"));
+  list("Out of reach:", inState("down"));
   list("Running, but refused:", inState("refused"));
   list("Draining:", inState("draining"));
   const left = inState("left").filter(({ goneAtMs = 0 }) => picture.nowMs - goneAtMs < DEPLOY_MS);

@@ -107,8 +107,9 @@ function clockText(offsetMs: Millis): string {
 }
 
 function stateText({ state, status, goneAtMs }: Member): string {
-  if (goneAtMs !== undefined) return `${state} since ${secondsOf(goneAtMs)}`;
-  return state === "running" && !status ? "running, according to its peers" : state;
+  const words = state === "down" ? "out of reach" : state;
+  if (goneAtMs !== undefined) return `${words} since ${secondsOf(goneAtMs)}`;
+  return state === "running" && !status ? "running, according to its peers" : words;
 }
 
 /** The age of its oldest change that a peer lacks. */

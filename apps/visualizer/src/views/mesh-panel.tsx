@@ -36,7 +36,7 @@ export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): 
         <p class="quiet">
           {running === picture.nodes.size
             ? `${running} ${running === 1 ? "node" : "nodes"}`
-            : `${running} of ${picture.nodes.size} nodes run`}
+            : `${running} of ${picture.nodes.size} nodes ${source.kind === "live" ? "in reach" : "run"}`}
         </p>
         {player.canBeTakenOver && (
           <button

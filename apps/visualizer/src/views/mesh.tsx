@@ -124,8 +124,10 @@ function NodeButton(properties: {
   readonly choose: () => void;
 }): preact.JSX.Element {
   const { player, node, place, colour, isChosen, choose } = properties;
-  const state =
-    node.state === "running" ? (unreachedBy(node, player.picture) ?? "running") : node.state;
+  // Only a simulation knows that a silent node does not run.
+  const known =
+    node.state === "down" && player.source.kind === "live" ? "out of reach" : node.state;
+  const state = node.state === "running" ? (unreachedBy(node, player.picture) ?? "running") : known;
   const isLong = node.name.length > DISC_NAME_MAX;
   const said = node.name === player.source.ownNode ? "this tab" : state;
   return (

@@ -6,6 +6,7 @@ import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { beginLine, duration } from "../messages/finding.js";
+import { applicationRows } from "../health/application-view.js";
 import { lookupFailure } from "../health/peer-problems.js";
 import { checkManifest } from "../storage/manifest.js";
 import {
@@ -27,8 +28,9 @@ import {
 import { createCredentials } from "../transports/handshake.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import { createWebSocketTransport } from "../transports/ws.js";
+import { applicationChecks } from "./application-checks.js";
 import { findLocalNodes } from "./node-client.js";
-import { counted, EXIT, type Outcome } from "./output.js";
+import { type Check, counted, EXIT, type Outcome } from "./output.js";
 import { askCluster, problemLine } from "./status.js";
 
 const RETRY_MS: Millis = 500;
@@ -42,15 +44,13 @@ const STORAGE_MS: Millis = 60_000;
  */
 const LINGER_MS: Millis = 2_500;
 
-/** One line of the result. */
-export interface Check {
-  readonly result: "ok" | "failed" | "untested";
-  readonly text: string;
-}
+export type { Check };
 
 /** A node to examine. */
 export interface Patient {
   readonly options: MeshOptions;
+  /** The CATALINA_BASE of each Tomcat that should report to it. */
+  readonly tomcats?: readonly string[];
   /** The checks of the program around the node, which may be running. */
   checks?(isRunning: boolean): Promise<Check[]>;
 }
@@ -68,7 +68,7 @@ export async function doctor(read: () => Promise<Patient>, waitMs: Millis): Prom
     return { ...outcomeOf(lines.map((text) => ({ result: "failed", text }))), code: EXIT.usage };
   }
   const examination = new Examination(options);
-  const ofNetwork = await examination.run(waitMs);
+  const ofNetwork = await examination.run(waitMs, patient.tomcats ?? []);
   // A hung disk must not keep the other results back.
   const hung = { result: "failed", text: "The storage does not answer. Check its disk." } as const;
   const ofStorage = checkStorage(options);
@@ -95,9 +95,16 @@ async function checkStorage({ storage, cluster, idKey }: CheckedOptions): Promis
 
 function outcomeOf(checks: readonly Check[]): Outcome {
   const failed = checks.filter(({ result }) => result === "failed").length;
-  const headline = failed > 0 ? `${counted(failed, "check")} failed.` : "No check failed.";
+  const warnings = checks.filter(({ result }) => result === "warning").length;
+  const calm = warnings > 0 ? `${counted(warnings, "warning")}.` : "No check failed.";
+  const headline = failed > 0 ? `${counted(failed, "check")} failed.` : calm;
   const lines = [headline, "", ...checks.map(({ result, text }) => `${result.padEnd(9)}${text}`)];
-  return { code: failed > 0 ? EXIT.problem : EXIT.ok, json: { checks }, lines };
+  return {
+    code: failed > 0 ? EXIT.problem : EXIT.ok,
+    json: { checks },
+    lines,
+    isWarning: warnings > 0,
+  };
 }
 
 /** A local node that holds its port and does not answer must not be taken for another program. */
@@ -132,7 +139,7 @@ class Examination {
     };
   }
 
-  async run(waitMs: Millis): Promise<Check[]> {
+  async run(waitMs: Millis, tomcats: readonly string[]): Promise<Check[]> {
     const dialBack = new DialBack(this.#endpoint);
     const identify = (): Identity => ({
       address: this.#address,
@@ -162,21 +169,33 @@ class Examination {
     } finally {
       await links.closeAll("checked");
     }
-    return [...this.#checks, ...(await this.#problemsOfOwnNode())];
+    return [...this.#checks, ...(await this.#problemsOfOwnNode(tomcats))];
   }
 
   /** If the node that this file configures is running, its problems fail the examination. */
-  async #problemsOfOwnNode(): Promise<Check[]> {
-    if (!this.isRunning) return [];
+  async #problemsOfOwnNode(tomcats: readonly string[]): Promise<Check[]> {
+    if (!this.isRunning) {
+      return tomcats.map((base) => ({
+        result: "warning",
+        text: `The Tomcat in ${base} is not connected, because this sidecar does not run.`,
+      }));
+    }
     const { nodes } = await findLocalNodes();
     const own = nodes.find(({ report }) => report.members[0]?.address === this.#address);
     if (!own) {
       const text = "The problems of the running node: run this as its user, on its machine.";
       return [{ result: "untested", text }];
     }
-    const { problems } = await askCluster(own.target);
-    if (problems.length === 0) return [{ result: "ok", text: "The running node has no problem." }];
-    return problems.map((problem) => ({ result: "failed", text: problemLine(problem) }));
+    const cluster = await askCluster(own.target);
+    const checks = cluster.problems.map((it): Check => ({
+      result: "failed",
+      text: problemLine(it),
+    }));
+    if (checks.length === 0)
+      checks.push({ result: "ok", text: "The running node has no problem." });
+    const { node, tomcatFacts: facts = [] } = own.report;
+    const rows = applicationRows(cluster);
+    return [...checks, ...applicationChecks({ node, rows, facts, tomcats })];
   }
 
   /** The port may be taken by the node that this file configures. */

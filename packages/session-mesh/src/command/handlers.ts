@@ -12,6 +12,7 @@ import { type Outcome, usageError } from "./output.js";
 import { type Examiner, findPatient } from "./patient.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
 import { awaitWell, localStatus, status } from "./status.js";
+import { verify } from "./verify/verify.js";
 
 export type LibraryCommand = Exclude<CommandName, SidecarCommand>;
 
@@ -19,6 +20,8 @@ export function libraryHandlers(examiner?: Examiner): Handlers<LibraryCommand, P
   return {
     status: showStatus,
     doctor: ({ config, wait }) => doctor(findPatient(config, examiner), millisOf(wait)),
+    verify: ({ url, command, after, ...flags }) =>
+      verify(url, command, { ...flags, afterMs: millisOf(after) }),
     sessions: showSessions,
     logout: async (given) => {
       const query = await queryOf(given, true);

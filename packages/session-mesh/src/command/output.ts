@@ -15,6 +15,12 @@ export interface Outcome {
   readonly isWarning?: boolean;
 }
 
+/** One line of `doctor`'s result. */
+export interface Check {
+  readonly result: "ok" | "warning" | "failed" | "untested";
+  readonly text: string;
+}
+
 /** Ends the command with a message. */
 export class CommandError extends Error {
   readonly exitCode: number;

@@ -8,7 +8,6 @@ import {
   rowsNamed,
   servesEverywhere,
 } from "../health/application-view.js";
-import { hasEnded } from "../health/applications.js";
 import { type ClusterReport, type Evidence, judgeCluster } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";
@@ -75,7 +74,7 @@ export async function status(target: Target, application?: string): Promise<Outc
   const guides = new Set(cluster.problems.map(({ id }) => `See docs/guides/MONITORING.md#${id}`));
   return {
     code: verdict.isWell && !unserved ? EXIT.ok : EXIT.problem,
-    isWarning: applications.some(hasEnded),
+    isWarning: verdict.hasWarning,
     json: { headline, ...cluster, members, applications },
     lines: [
       headline,

@@ -92,6 +92,39 @@ export function applicationsText(rows: readonly ApplicationRow[]): string {
   return sentences.join(" ");
 }
 
+/** A sentence on the applications that only one machine serves, and one on differing releases. */
+export function applicationWarnings(rows: readonly ApplicationRow[]): string[] {
+  const lone: string[] = [];
+  const mixed: string[] = [];
+  for (const name of namesIn(rows)) {
+    const serving = rows.filter((row) => row.name === name && row.state === "serving");
+    const nodes = [...new Set(serving.map(({ node }) => node))];
+    if (nodes.length === 1) lone.push(name);
+    // Parallel versions do not count if every machine has the same ones.
+    const releases = nodes.map((node) => {
+      const own = serving.filter((row) => row.node === node).map(({ release }) => release);
+      return [...new Set(own)].sort().join();
+    });
+    if (new Set(releases.filter(Boolean)).size > 1) mixed.push(name);
+  }
+  const sentence = (names: readonly string[], one: string, several: string): string[] =>
+    names.length === 0
+      ? []
+      : [`${listed(names.map(spoken), "application")} ${names.length > 1 ? several : one}.`];
+  return [
+    ...sentence(
+      lone,
+      "is known to run on one machine only",
+      "are known to run on one machine only",
+    ),
+    ...sentence(
+      mixed,
+      "has releases that differ between machines",
+      "have releases that differ between machines",
+    ),
+  ];
+}
+
 /** Such as "has failed on b, and serves on a". */
 function statesText(rows: readonly ApplicationRow[], names: readonly string[]): string {
   const own = rows.filter(({ name }) => names.includes(name));

@@ -26,7 +26,7 @@ export interface Evidence {
 
 /** The answer of `/cluster`. All is well exactly if it has no problem. */
 export interface ClusterReport extends Evidence {
-  /** `condition` is one or two words for people, and maybe a duration. */
+  /** `condition` is a few words for people, and maybe a duration. */
   readonly members: readonly (Member & { readonly condition: string })[];
   readonly vanished: readonly (Absence & { readonly condition: string })[];
 }
@@ -78,8 +78,11 @@ function conditionOf(member: Member, problems: readonly Problem[]): string {
     report?.problems.some((problem) => problem.id === id),
   );
   if (own) return own[1];
-  if (state !== "alive")
-    return `${state} ${duration(member.unlinkedForMs ?? member.stateForMs ?? 0)}`;
+  if (state !== "alive") {
+    // A node cannot tell a cut from a crash.
+    const words = state === "suspect" || state === "down" ? "out of reach" : state;
+    return `${words} ${duration(member.unlinkedForMs ?? member.stateForMs ?? 0)}`;
+  }
   if (!member.isSelf && !member.isLinked) return "no link";
   if (member.isDraining) return "draining";
   if (problems.some((each) => each.id === "peer-behind" && each.node === node)) return "slow";

@@ -5,6 +5,7 @@ import {
   type ApplicationRow,
   applicationRows,
   applicationsText,
+  applicationWarnings,
   attributeNotes,
 } from "./application-view.js";
 import { hasEnded } from "./applications.js";
@@ -18,6 +19,8 @@ export interface Verdict {
   readonly node: string;
   /** Whether the nodes have no problem. Their applications do not count. */
   readonly isWell: boolean;
+  /** An application has ended, serves on one machine only, or has releases that differ. */
+  readonly hasWarning: boolean;
   /** The worst problem without its remedy, or what is known if there is none. */
   readonly headline: string;
   /** The worst first. */
@@ -43,6 +46,7 @@ export function verdictOf(cluster: ClusterReport): Verdict {
   return {
     node,
     isWell: problems.length === 0,
+    hasWarning: applications.some(hasEnded) || applicationWarnings(applications).length > 0,
     headline: problems[0]?.text ?? calmHeadline(members, applications),
     problems,
     table: [
@@ -71,6 +75,8 @@ function calmHeadline(members: ClusterReport["members"], rows: readonly Applicat
       ? "1 node runs alone, so its sessions have no second copy."
       : `${counted(alive.length, "node")} run and are connected.`;
   if (rows.some(hasEnded)) return [applicationsText(rows), nodes, ...notes].join(" ");
+  const warnings = applicationWarnings(rows);
+  if (warnings.length > 0) return [...warnings, applicationsText(rows), nodes, ...notes].join(" ");
   if (rows.length > 0) notes.push(applicationsText(rows));
   else if (members.some(({ report }) => report?.applications)) {
     notes.push("No Tomcat has reported, so the applications' state is unknown.");

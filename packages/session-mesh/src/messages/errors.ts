@@ -15,6 +15,7 @@ import { RETIRED_ERRORS } from "./errors/retired.js";
 import { STORAGE_ERRORS } from "./errors/storage.js";
 import { TOMCAT_ERRORS } from "./errors/tomcat.js";
 import { TRANSFER_ERRORS } from "./errors/transfer.js";
+import { VERIFY_ERRORS } from "./errors/verify.js";
 
 type Catalog = typeof COMMAND_ERRORS &
   typeof DAEMON_ERRORS &
@@ -28,7 +29,8 @@ type Catalog = typeof COMMAND_ERRORS &
   typeof STORAGE_ERRORS &
   typeof TOMCAT_ERRORS &
   typeof TRANSFER_ERRORS &
-  typeof VALUE_ERRORS;
+  typeof VALUE_ERRORS &
+  typeof VERIFY_ERRORS;
 
 /** An entry with a `code` is thrown as a MeshError with that code. */
 export const ERRORS: Catalog = {
@@ -45,6 +47,7 @@ export const ERRORS: Catalog = {
   ...TOMCAT_ERRORS,
   ...TRANSFER_ERRORS,
   ...VALUE_ERRORS,
+  ...VERIFY_ERRORS,
 };
 
 /** The id that ends an error message. */

@@ -203,7 +203,7 @@ test("a frozen machine is unknown, and never fine", async () => {
   expect((await cluster.command("a", "forget", "c")).output).toContain("c is running");
   cluster.program("c").child.kill("SIGSTOP");
   // A slow test machine may already have given it up.
-  const output = expect.stringMatching(/^c +(unknown|suspect|down|missing)/m);
+  const output = expect.stringMatching(/^c +(unknown|out of reach|missing)/m);
   expect(await status("a")).toEqual({ code: 1, output });
   expect((await status("c")).output).toContain("SM_CLI_NODE_FROZEN");
   const { output: checks } = await withConfig("c", "doctor");

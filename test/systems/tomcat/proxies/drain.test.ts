@@ -13,9 +13,6 @@ const RELEASES: Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
 const missing = RELEASES.map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Tomcat's drain is not tested: ${missing}\n`);
 
-/** These mostly wait. */
-const slow = test.runIf(IS_EXHAUSTIVE);
-
 describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (release) => {
   test("holds requests with half of its threads, and answers 404 once the application is removed", async () => {
     const [machine] = await prepareMachines([release], {
@@ -74,7 +71,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     expect(machine.tomcat.log()).not.toContain("SEVERE");
   });
 
-  slow("holds a request for holdMs at most, and warns of slow health checks", async () => {
+  test("holds a request for holdMs at most, and warns of slow health checks", async () => {
     const [machine] = await prepareMachines([release], {
       manager: 'noticeMs="1000" holdMs="1000"',
     });
@@ -89,22 +86,19 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     expect(await machine.statusOf(CART)).toBe(503);
   });
 
-  slow(
-    "holds requests while a broken WAR is taken back, and reports one at its start",
-    async () => {
-      const [machine] = await prepareMachines([release]);
-      machine.write("webapps/shop.war", "PK");
-      await machine.start();
-      expect(await machine.statusOf(`${READY}?app=/shop`)).toBe(503);
-      machine.copyWar(1);
-      await until("it serves", async () => (await machine.statusOf(CART)) === 200, MINUTES);
-      const logged = machine.tomcat.log().length;
-      machine.write("webapps/shop.war", "PK");
-      await until("it fails", () => machine.tomcat.log().includes("SEVERE", logged), MINUTES);
-      const held = machine.statusOf(CART);
-      await sleep(10_000);
-      machine.copyWar(1);
-      expect(await held).toBe(200);
-    },
-  );
+  test("holds requests while a broken WAR is taken back, and reports one at its start", async () => {
+    const [machine] = await prepareMachines([release]);
+    machine.write("webapps/shop.war", "PK");
+    await machine.start();
+    expect(await machine.statusOf(`${READY}?app=/shop`)).toBe(503);
+    machine.copyWar(1);
+    await until("it serves", async () => (await machine.statusOf(CART)) === 200, MINUTES);
+    const logged = machine.tomcat.log().length;
+    machine.write("webapps/shop.war", "PK");
+    await until("it fails", () => machine.tomcat.log().includes("SEVERE", logged), MINUTES);
+    const held = machine.statusOf(CART);
+    await sleep(10_000);
+    machine.copyWar(1);
+    expect(await held).toBe(200);
+  });
 });

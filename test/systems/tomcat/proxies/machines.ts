@@ -4,7 +4,12 @@ import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } fr
 import { dirname, join } from "node:path";
 import { withLateBinding } from "../../../../apps/sidecar/src/tomcat/install/server-xml.js";
 import { freePort, until, whenOver } from "../../../kit/index.js";
-import { type Sidecar, startSidecar, startSidecars } from "../../../kit/sidecars.js";
+import {
+  type Sidecar,
+  startPatientSidecars,
+  startSidecar,
+  startSidecars,
+} from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
 import { type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
@@ -16,6 +21,8 @@ interface Options {
   /** Attributes of the Manager, and of the HTTP Connector. */
   readonly manager?: string;
   readonly connector?: string;
+  /** No other test runs meanwhile, so the shipped time-outs apply. */
+  readonly isAlone?: boolean;
 }
 
 export class Machine {
@@ -36,7 +43,8 @@ export class Machine {
   }
 
   /** Writes the configuration as `tomcat install` leaves it. */
-  install({ manager = "", connector = "" }: Options = {}): void {
+  install({ manager = "", connector = "", isAlone }: Options = {}): void {
+    const patience = isAlone ? "" : 'timeoutMs="10000"';
     const server = `<Server port="-1"><Service name="Catalina">
       <Connector address="127.0.0.1" port="${this.ports.http}" ${connector}/>
       <Connector address="127.0.0.1" port="${this.ports.ajp}" protocol="AJP/1.3" secretRequired="false"/>
@@ -46,7 +54,7 @@ export class Machine {
     this.write("conf/key", "a key that only the Tomcats know");
     this.write(
       "conf/context.xml",
-      `<Context unloadDelay="100"><Manager className="sessionmesh.tomcat.MeshManager" timeoutMs="10000"
+      `<Context unloadDelay="100"><Manager className="sessionmesh.tomcat.MeshManager" ${patience}
         port="${portOf(this.sidecar)}" allow="*" keyFile="conf/key" sealed="true" ${manager}/></Context>`,
     );
   }
@@ -111,7 +119,7 @@ export async function prepareMachines<const T extends readonly Release[]>(
   releases: T,
   options: Options = {},
 ): Promise<{ -readonly [K in keyof T]: Machine }> {
-  const sidecars = await startSidecars(releases.length);
+  const sidecars = await (options.isAlone ? startSidecars : startPatientSidecars)(releases.length);
   whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
   const machines = releases.map(async (release, index) => {
     const factory = new TomcatFactory(release);

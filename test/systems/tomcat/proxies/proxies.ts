@@ -8,11 +8,13 @@ const MODULES = "/usr/lib/apache2/modules";
 const BALANCER = "proxy proxy_http proxy_ajp proxy_balancer lbmethod_byrequests slotmem_shm";
 
 /** Why the proxies cannot run here; undefined if they can. */
-export const missingProxy: string | undefined = [`${MODULES}/mod_jk.so`, "/usr/sbin/nginx"].every(
-  (file) => existsSync(file),
-)
+export const missingProxy: string | undefined = [
+  `${MODULES}/mod_jk.so`,
+  "/usr/sbin/nginx",
+  "/usr/sbin/haproxy",
+].every((file) => existsSync(file))
   ? undefined
-  : "install apache2, libapache2-mod-jk and nginx";
+  : "install apache2, libapache2-mod-jk, nginx and haproxy";
 
 async function serve(
   program: string,
@@ -40,6 +42,17 @@ export function startApache(modules: string, lines: string): Promise<string> {
       ServerName shop\nListen ${address}\nDefaultRuntimeDir .\nPidFile pid\nErrorLog log
       ${process.getuid?.() === 0 ? "User www-data\nGroup www-data" : ""}
       ${lines}\n`,
+  );
+}
+
+/** Resolves to its URL. The backend's name is `shop`. */
+export function startHaproxy(backend: string): Promise<string> {
+  return serve(
+    "/usr/sbin/haproxy",
+    (folder) => ["-db", "-f", join(folder, "conf")],
+    (address) => `global\nmaxconn 200
+      defaults\nmode http\ntimeout connect 5s\ntimeout client 50s\ntimeout server 50s
+      frontend site\nbind ${address}\ndefault_backend shop\n${backend}\n`,
   );
 }
 

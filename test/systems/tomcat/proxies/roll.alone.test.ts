@@ -90,7 +90,8 @@ async function underSlowOrders(
   await Promise.all([begin(), slow, sleep(3_000).then(() => machine.remove("slow"))]);
 }
 
-const QUICK: Record<string, Step> = {
+const STEPS: Record<string, Step> = {
+  "a sidecar's restart": (machine, _, peer) => machine.restartSidecar(peer),
   "a new WAR": async (machine, shoppers) => {
     await underSlowOrders(machine, shoppers, () => machine.copyWar(2));
     await machine.untilLogged("starting release 2");
@@ -100,11 +101,6 @@ const QUICK: Record<string, Step> = {
     expect(machine.tomcat.log()).not.toMatch(/SEVERE|SM_TOMCAT/);
     await machine.start();
   },
-};
-
-const ALL: Record<string, Step> = {
-  "a sidecar's restart": (machine, _, peer) => machine.restartSidecar(peer),
-  ...QUICK,
   "a restart of both, as in a reboot": async (machine, _, peer) => {
     await machine.stop();
     await machine.restartSidecar(peer);
@@ -123,7 +119,10 @@ describe.skipIf(missing)("behind proxies without health checks", { timeout: 7 * 
   test.each(PAIRS)(
     "a roll of Tomcat %s and %s fails no request, and repeats no order",
     async (first, second) => {
-      const machines = await prepareMachines([first, second], { manager: 'rebindRoute="true"' });
+      const machines = await prepareMachines([first, second], {
+        manager: 'rebindRoute="true"',
+        isAlone: true,
+      });
       const [one, two] = machines;
       // While /shop is away, Tomcat maps its requests to the root application, or to none.
       one.copyWar(1, "ROOT");
@@ -137,7 +136,7 @@ describe.skipIf(missing)("behind proxies without health checks", { timeout: 7 * 
       const shoppers = new Shoppers(await Promise.all(proxies));
       whenOver(() => shoppers.leave());
       await shoppers.untilMore();
-      for (const [name, step] of Object.entries(IS_EXHAUSTIVE ? ALL : QUICK)) {
+      for (const [name, step] of Object.entries(STEPS)) {
         const before = shoppers.count;
         await step(one, shoppers, two);
         await step(two, shoppers, one);

@@ -80,7 +80,7 @@ describe.skipIf(missing)("a sticky site", { timeout: 4 * MINUTES }, () => {
   );
 
   // It waits for an idle time that must outlast a restart on a busy machine.
-  test.runIf(IS_EXHAUSTIVE)("is adopted with the idle time that was left", async () => {
+  test("is adopted with the idle time that was left", async () => {
     const [machine] = await prepareMachines(["10"]);
     machine.write("conf/context.xml", PLAIN);
     await machine.start();

@@ -75,12 +75,12 @@ test.skipIf(!hasChromium)(
     await c!.sidecar.stop();
     await mood().toBe("unwell");
     await textOf(".agreement").toContain("The copies on c are unknown.");
-    const stateIn = (text: string) => /^c\s+([a-z]+)/m.exec(text)?.[1];
+    const stateIn = (text: string) => /^c\s+([a-z]+( [a-z]+)*)/m.exec(text)?.[1];
     const states = async () => [
       stateIn(await page.locator(".member-table").innerText()),
       stateIn(await a.status()),
     ];
-    await expect.poll(states, SOON).toEqual(["down", "down"]);
+    await expect.poll(states, SOON).toEqual(["out of reach", "out of reach"]);
 
     await a.sidecar.stop();
     await mood().toBe("unknown");

@@ -78,15 +78,17 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
       .click();
     await page.getByRole("button", { name: "Kill" }).click();
     const killedAtMs = performance.now();
-    await page.getByRole("button", { name: "app-1, down" }).waitFor();
+    await page.getByRole("button", { name: "app-1, out of reach" }).waitFor();
     expect(performance.now() - killedAtMs).toBeLessThan(2_000);
     await page.locator('[data-mood="unwell"]', { hasText: "app-1" }).waitFor();
-    await expect.poll(() => lines(page), SOON).toEqual(["app-1 is down", ...deploy]);
+    await expect.poll(() => lines(page), SOON).toEqual(["app-1 is out of reach", ...deploy]);
     await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));
     await headline(page).toContain("No node answers this page");
     await act({ do: "start", node: "app-2" });
     await expect.poll(printed, SOON).toMatch(/audit of .*: [1-9]\d* sessions and [1-9]/);
-    expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual(["app-1 is down"]);
+    expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual([
+      "app-1 is out of reach",
+    ]);
     expect(faults).toEqual([]);
   });
 });

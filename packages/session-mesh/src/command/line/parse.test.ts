@@ -45,6 +45,7 @@ test.each([
   ["logout --user --json", "--user needs a value"],
   ["tomcat deploy a.war --force=false", "--force takes no value"],
   ["tomcat deploy", "WAR is missing"],
+  ["verify http://a --expect Log out -- true", "quotes around a text"],
   ["confirm yes", "moved or copy"],
 ])("refuses %s", (line, message) => {
   expect(() => read(line)).toThrow(message);

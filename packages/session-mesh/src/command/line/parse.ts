@@ -67,10 +67,15 @@ export function parse(command: Command, args: readonly string[]): Record<string,
     if (usual !== undefined) given[key] = usual;
   }
   const [words, rest] = [[] as string[], [...args]];
+  const programAt = command.arguments.findIndex(({ isProgram }) => isProgram);
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     if (arg === "--") words.push(...rest.splice(0));
-    else if (arg === "-" || !arg.startsWith("-")) words.push(arg);
-    else {
+    else if (arg === "-" || !arg.startsWith("-")) {
+      // The second word of a text that lacks its quotes must not be run.
+      if (words.length === programAt)
+        throw invalid(command, "put -- before the command, and quotes around a text");
+      words.push(arg);
+    } else {
       const { name, flag, attached } = split(command, arg);
       if (!flag) throw unknownFlag(command, name);
       const value = takeValue(command, flag, attached, rest);

@@ -157,6 +157,29 @@ export const TABLE = {
     example: "session-mesh tomcat deploy shop.war --wait 5m",
     exits: "0 the release is deployed, 1 refused or failed",
   },
+  verify: {
+    group: "release",
+    summary: "tells whether a site's users would notice a deploy",
+    arguments: {
+      url: { help: "a page that uses the session, at the site's public address" },
+      command: {
+        help: "your deploy; without one, it runs until Ctrl-C",
+        isOptional: true,
+        isList: true,
+        isProgram: true,
+      },
+    },
+    flags: {
+      cookieFile: "a logged-in user's cookie, as NAME=VALUE; needs --expect",
+      expect: "a text that the page must contain",
+      sessionCookie: "the cookie with the session's id, if it has an unusual name",
+      // Tomcat takes up to ten seconds to notice a WAR that the command has copied.
+      after: { help: "how long to keep visiting after the command", default: 15 },
+      json: "print the result as JSON",
+    },
+    example: "session-mesh verify https://shop.example.com/cart -- ./deploy.sh",
+    exits: "0 unnoticed, 1 a request failed or a session was lost, 2 could not judge",
+  },
   drain: {
     group: "release",
     summary: "takes a node out, and says when it may stop",

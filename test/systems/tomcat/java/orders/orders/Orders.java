@@ -40,6 +40,10 @@ public class Orders extends HttpServlet {
       case "/slow" -> waitWhile("slow");
       case "/later" -> dispatchLater(request);
       case "/login" -> request.login("ada", "open-sesame");
+      case "/enter" -> session.setAttribute("user", "ada");
+      case "/enter-unserializable" -> session.setAttribute("user", new Object());
+      case "/account" ->
+          response.getWriter().print(session.getAttribute("user") == null ? "Log in" : "Log out");
       case "/logout" -> session.invalidate();
       case "/idle" -> session.setMaxInactiveInterval(Integer.parseInt(request.getQueryString()));
       default -> {}

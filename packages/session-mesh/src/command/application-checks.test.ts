@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import type { ApplicationRow } from "../health/application-view.js";
+import { applicationChecks } from "./application-checks.js";
+
+const shop = (...states: ApplicationRow["state"][]): ApplicationRow[] =>
+  states.map((state, index) => ({ name: "/shop", node: "ab".charAt(index), state }));
+
+const FACTS = { name: "/shop", catalinaBase: "/one", noticeMs: 7_000 };
+const WELL = {
+  node: "a",
+  rows: shop("serving", "serving"),
+  facts: [{ ...FACTS, checkIntervalMs: 2_004 }],
+  tomcats: ["/one"],
+};
+const SLOW = { ...FACTS, checkIntervalMs: 10_010 };
+const LOCAL = WELL.rows.map((row) => ({ ...row, localAttributes: [{ name: "user", count: 1 }] }));
+
+test.each([
+  ["a site that is well", {}, /^$/],
+  ["a second Tomcat", { tomcats: ["/one", "/two"] }, /^warning .*\/two is not connected.*$/],
+  ["a silent Tomcat", { rows: shop("unknown", "serving"), facts: [] }, /^warning .*not connected/],
+  ["an old jar", { facts: [] }, /^untested .*too old to say\.$/],
+  ["a failed application", { rows: shop("failed", "serving") }, /^warning \/shop has failed on a/],
+  ["a peer without it", { rows: shop("serving", "unknown") }, /^warning .*no other machine/],
+  ["a single machine", { rows: shop("serving") }, /^warning .*no other machine/],
+  ["a local attribute", { rows: LOCAL }, /^warning \/shop keeps "user".*$/],
+  ["no checks", { facts: [FACTS] }, /^warning .*no health check/],
+  ["one check", { facts: [{ ...FACTS, checkedAgoMs: 9_000 }] }, /^warning .*came 9 s ago/],
+  ["slow checks", { facts: [SLOW] }, /^warning .*every 10 s.*noticeMs="32000"/],
+  ["slow checks with their notice", { facts: [{ ...SLOW, noticeMs: 32_000 }] }, /^$/],
+])("doctor judges %s", (_, change, expected) => {
+  const remarks = applicationChecks({ ...WELL, ...change }).filter(({ result }) => result !== "ok");
+  expect(remarks.map(({ result, text }) => `${result} ${text}`).join("\n")).toMatch(expected);
+});

@@ -1,0 +1,91 @@
+/** What `doctor` sees of this machine's Tomcats. The node is well despite them, so none fails. */
+import { type ApplicationRow, applicationsText } from "../health/application-view.js";
+import { hasEnded } from "../health/applications.js";
+import type { TomcatFacts } from "../health/tomcat-facts.js";
+import { duration } from "../messages/finding.js";
+import type { Check } from "./output.js";
+
+/** How many failed health checks most balancers need. */
+const FAILURES = 3;
+const MARGIN_SECONDS = 2;
+
+type Facts = Pick<TomcatFacts, "catalinaBase" | "noticeMs" | "checkedAgoMs" | "checkIntervalMs"> & {
+  readonly name: string;
+};
+
+interface Machine {
+  readonly node: string;
+  /** Of the whole cluster. */
+  readonly rows: readonly ApplicationRow[];
+  readonly facts: readonly Facts[];
+  /** The CATALINA_BASE of each Tomcat that was found on it. */
+  readonly tomcats: readonly string[];
+}
+
+const warning = (text: string): Check => ({ result: "warning", text });
+
+export function applicationChecks({ node, rows, facts, tomcats }: Machine): Check[] {
+  const own = rows.filter((row) => row.node === node && row.state !== "unknown");
+  const hasOldJar = own.some(
+    (row) => !hasEnded(row) && !facts.some(({ name }) => name === row.name),
+  );
+  const bases = new Set([...tomcats, ...facts.map(({ catalinaBase }) => catalinaBase)]);
+  const ofTomcats = [...bases].map((base): Check => {
+    const its = facts.filter(({ catalinaBase }) => catalinaBase === base);
+    if (its.length > 0) return healthCheck(base, its);
+    if (hasOldJar) {
+      const text = `Whether the Tomcat in ${base} is connected and gets health checks: a jar or the sidecar is too old to say.`;
+      return { result: "untested", text };
+    }
+    return warning(
+      `The Tomcat in ${base} is not connected: none of its applications reports to this sidecar. Start it, or run \`session-mesh tomcat install --restart ${base}\`.`,
+    );
+  });
+  const ofApplications = [...new Set(own.map(({ name }) => name))].flatMap((name) =>
+    sharingChecks(
+      node,
+      rows.filter((row) => row.name === name),
+    ),
+  );
+  return [...ofTomcats, ...ofApplications];
+}
+
+/** The rows are those of one application. */
+function sharingChecks(node: string, rows: readonly ApplicationRow[]): Check[] {
+  const states = applicationsText(rows);
+  const local = rows.flatMap(({ name, node: its, localAttributes = [] }) => {
+    if (its !== node || localAttributes.length === 0) return [];
+    const names = localAttributes.map((each) => `"${each.name}"`).join(", ");
+    return warning(
+      `${name} keeps ${names} on this machine, so a restart loses that. Make it Serializable if users need it.`,
+    );
+  });
+  if (rows.some(hasEnded)) return [warning(`${states} Read Tomcat's log there.`), ...local];
+  if (rows.some((row) => row.node !== node && row.state === "serving"))
+    return [{ result: "ok", text: states }, ...local];
+  const remedy = "Deploy it on another, and run `session-mesh doctor` there.";
+  return [warning(`${states} It is shared with no other machine. ${remedy}`), ...local];
+}
+
+function healthCheck(base: string, facts: readonly Facts[]): Check {
+  const { checkIntervalMs, checkedAgoMs } =
+    facts.find((it) => it.checkIntervalMs) ?? facts[0] ?? {};
+  const tomcat = `The Tomcat in ${base}`;
+  if (checkIntervalMs === undefined) {
+    const seen =
+      checkedAgoMs === undefined
+        ? "has had no health check since it started"
+        : `gets no regular health checks; the last came ${duration(checkedAgoMs)} ago`;
+    return warning(
+      `${tomcat} ${seen}. Unless its proxy knows all Tomcats, a restart fails requests. See docs/guides/TOMCAT.md#your-proxy`,
+    );
+  }
+  const seconds = Math.round(checkIntervalMs / 100) / 10;
+  const pace = `${tomcat} gets a health check every ${seconds} s`;
+  const noticeMs = Math.max(...facts.map((each) => each.noticeMs ?? 0));
+  if (checkIntervalMs * FAILURES <= noticeMs) return { result: "ok", text: `${pace}.` };
+  const neededMs = (Math.round(seconds * FAILURES) + MARGIN_SECONDS) * 1_000;
+  return warning(
+    `${pace}, but waits only ${duration(noticeMs)} for them before a stop. Set noticeMs="${neededMs}". See docs/guides/TOMCAT.md#slow-health-checks`,
+  );
+}

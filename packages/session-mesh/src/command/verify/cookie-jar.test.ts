@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { CookieJar } from "./cookie-jar.js";
+
+const PAGE = new URL("http://shop.test/shop/cart");
+const ID = "0123456789abcdef";
+
+test.each([
+  ["JSESSIONID=A.one", "JSESSIONID=B.one", true],
+  ["JSESSIONID=A.one", "JSESSIONID=A.two.example", false],
+  ["JSESSIONID=one~A", "JSESSIONID=two~A", false],
+  ["JSESSIONID=A; Path=/shop", "JSESSIONID=B; Path=/shopping", false],
+  ["JSESSIONID=A.one", "JSESSIONID=A~one~.two", false],
+  [`JSESSIONID=a~${ID}${ID}.web.one`, `JSESSIONID=b~${ID}${ID}~web~one~.web.two`, false],
+  [`JSESSIONID=${ID}${ID}A~one~.two`, `JSESSIONID=${ID}${ID}B~one~.two`, true],
+  ["SESSION=A", "SESSION=A; Max-Age=0", true],
+  ["sid=v1.A", "sid=v1.B", true],
+  [`connect.sid=s%3A${ID}.signed`, `connect.sid=s%3A${ID}.anew`, false],
+  ["session=A|session-0abcdef=1", "session-0abcdef=2", false],
+  ["ROUTEID=1|session-route=1", "ROUTEID=2|session-route=2", false],
+  ["session=eyJ1|session.sig=1", "session=eyJ2|session.sig=2", false],
+])("after %s, %s loses the session: %s", (first, second, isLost) => {
+  const jar = new CookieJar([], undefined);
+  expect(jar.keep(PAGE, first.split("|"))).toBe(false);
+  expect(jar.keep(PAGE, second.split("|"))).toBe(isLost);
+});
+
+test("a cookie of any name is the session's if it is named", () => {
+  const jar = new CookieJar([{ name: "shop", value: "1" }], "shop");
+  expect(jar.keep(PAGE, ["shop=%32; Path=/"])).toBe(true);
+  expect(jar.headerFor(PAGE)).toBe("shop=%32");
+});
