@@ -75,7 +75,7 @@ function calmHeadline(members: ClusterReport["members"], rows: readonly Applicat
       ? "1 node runs alone, so its sessions have no second copy."
       : `${counted(alive.length, "node")} run and are connected.`;
   if (rows.some(hasEnded)) return [applicationsText(rows), nodes, ...notes].join(" ");
-  const warnings = applicationWarnings(rows);
+  const warnings = alive.length === 1 ? [] : applicationWarnings(rows);
   if (warnings.length > 0) return [...warnings, applicationsText(rows), nodes, ...notes].join(" ");
   if (rows.length > 0) notes.push(applicationsText(rows));
   else if (members.some(({ report }) => report?.applications)) {

@@ -4,6 +4,9 @@ import type { SystemdServer } from "./machines-systemd.js";
 
 const outcome = (code: number, output: RegExp) => ({ code, output: expect.stringMatching(output) });
 
+/** Until Tomcat has reported to a sidecar that just started, a warning comes before this. */
+const CONNECTED = /2 nodes run and are connected/;
+
 /** Restarts that fail on `two`, and their remedies. The cluster is well before and after. */
 export async function expectFailedRestartsMended(one: SystemdServer, two: SystemdServer) {
   await two.run("session-mesh status --wait 120; chmod 600 /etc/session-mesh/secret");
@@ -20,7 +23,7 @@ export async function expectFailedRestartsMended(one: SystemdServer, two: System
   expect(await two.try("session-mesh doctor")).toEqual(
     outcome(1, /session-mesh refill[^]*session-mesh.service has failed/),
   );
-  expect(await two.try("session-mesh refill")).toEqual(outcome(0, /^No problem found: 2 nodes/m));
+  expect(await two.try("session-mesh refill")).toEqual(outcome(0, CONNECTED));
   expect(await two.try("session-mesh doctor")).toEqual(outcome(0, /as the user session-mesh/));
 }
 
@@ -43,7 +46,5 @@ export async function expectLeaveToLast(one: SystemdServer, two: SystemdServer) 
   expect((await two.try("systemctl start session-mesh")).code).not.toBe(0);
   expect(await one.try("session-mesh status")).toEqual(outcome(0, /^1 node runs alone/));
   await two.run("session-mesh join < join-token");
-  expect(await one.try("session-mesh status --wait 60")).toEqual(
-    outcome(0, /^No problem found: 2/),
-  );
+  expect(await one.try("session-mesh status --wait 60")).toEqual(outcome(0, CONNECTED));
 }
