@@ -7,7 +7,8 @@ import { LongestFirst } from "./test/kit/longest-first.js";
 import { TIERS, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
-const leftOut = namesTests ? [] : tiersLeftOut(process.env["SESSION_MESH_TESTS"]);
+const wanted = process.env["SESSION_MESH_TESTS"];
+const leftOut = namesTests ? [] : tiersLeftOut(wanted);
 
 /** These run in virtual time, and give the same answer whatever the machine is doing. */
 const SEEDED = "{packages/{core,sim}/src,test/*/simulation}/**/*.test.ts";
@@ -36,7 +37,8 @@ export default defineConfig({
   test: {
     exclude: ["**/node_modules/**", ...leftOut.map(({ files }) => files)],
     sequence: { sequencer: LongestFirst },
-    setupFiles: ["test/kit/property-seed.ts"],
+    setupFiles: ["test/kit/properties.ts"],
+    provide: { isSample: !namesTests && !wanted },
     // A line for each file shows the progress, and where the time goes.
     reporters: ["default", gapsReporter, earlyReporter, tiersReporter(leftOut)],
     slowTestThreshold: 30_000,

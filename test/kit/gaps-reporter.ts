@@ -8,7 +8,6 @@ const ERROR_LENGTH_MAX = 1_000;
 /** The only skips that `npm run test:all` accepts, by "file > test". */
 const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
   { test: /^test\/\w+\/cluster\/scenarios\//, reason: "the table exempts this door" },
-  { test: /swarm\.test\.ts > the first seeds/, reason: "the run of all seeds includes them" },
 ];
 
 export const gapsReporter: Reporter = {

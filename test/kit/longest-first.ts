@@ -3,7 +3,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** In a fresh clone, Vitest takes a file's size for its duration. */
 const LONG =
-  /\/(other-canaries|year|apps|swarm|situations|deploy-systemd|debian|tomcat\d+)(\.installed)?\.test\.ts$/;
+  /\/(canaries|year|apps|swarm|situations|deploy-systemd|debian|tomcat\d+)(\.installed)?\.test\.ts$/;
 
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

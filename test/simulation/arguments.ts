@@ -33,13 +33,6 @@ export type Command =
       readonly seeds: number;
     }
   | { readonly kind: "canaries" }
-  | {
-      readonly kind: "mutants";
-      /** How many to draw, or where they are: a part of a path, with a line or without. */
-      readonly which: number | string;
-      readonly from: number;
-      readonly seeds: number;
-    }
   | { readonly kind: "membership"; readonly sizes: readonly number[] }
   | { readonly kind: "year"; readonly days: number; readonly seed: number }
   | { readonly kind: "help" };
@@ -59,8 +52,6 @@ export const USAGE = `npm run sim -- [what]
   --scenario NAME     plays the scenarios whose names hold NAME, with their traces
   --canary NAME       builds a deliberate defect in: with --seed shows it, else hunts it
   --canary all        hunts all of them, and prints the table
-  --mutants N         draws N small mistakes in the core, and hunts each with --seeds (300) --from S (1)
-  --mutants FILE:LINE hunts all mistakes that this line could hold
   --compare COMMIT    gives that core and this one the same inputs, with --seeds (20) --from S (1)
   --membership N,N    measures membership alone, in clusters of so many nodes
   --year              plays a year of a shop, with --days (365) --seed S (1), and checks that it levels off
@@ -107,16 +98,6 @@ export function parseCommand(words: readonly string[]): Command {
       seeds: integer("seeds", seeds ?? "20"),
     };
   }
-  if (values.mutants !== undefined) {
-    refuse(values, "mutants", ["seeds", "from"]);
-    const which = /^\d+$/.test(values.mutants) ? Number(values.mutants) : values.mutants;
-    return {
-      kind: "mutants",
-      which,
-      from: integer("from", from ?? "1"),
-      seeds: integer("seeds", seeds ?? "300"),
-    };
-  }
   const isApps = values.apps === true;
   const override = overrideOf(values.override, values.nodes);
   if (scenario !== undefined) {
@@ -153,7 +134,6 @@ const OPTIONS = {
   scenario: { type: "string" },
   canary: { type: "string" },
   compare: { type: "string" },
-  mutants: { type: "string" },
   membership: { type: "string" },
   nodes: { type: "string" },
   override: { type: "string" },

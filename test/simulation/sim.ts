@@ -1,13 +1,12 @@
 /**
  * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
- * mutants, measures membership.
+ * measures membership.
  */
 import { UsageError, USAGE, type Command, parseCommand } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";
 import { replayApps } from "./run-apps.js";
 import { huntAll, isInApps } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
-import { huntMutants } from "./run-mutants.js";
 import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
 import { runYear } from "./run-year.js";
@@ -28,8 +27,6 @@ async function execute(command: Command): Promise<boolean> {
     }
     case "canaries":
       return huntAll();
-    case "mutants":
-      return huntMutants(command);
     case "membership":
       return measureMembership(command.sizes);
     case "year":

@@ -3,11 +3,10 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { APPS_ENTRY, bundleSimulation } from "../../simulation/bundle.js";
 import { failureText } from "../../simulation/failure-text.js";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 import { Pool } from "../../simulation/pool.js";
 import { tallyApps } from "../../simulation/run-apps.js";
 
-const SEEDS = Array.from({ length: IS_FULL_RUN ? 120 : 18 }, (_, i) => ({ seed: i + 1 }));
+const SEEDS = Array.from({ length: 120 }, (_, i) => ({ seed: i + 1 }));
 const TIMEOUT_MS = 1_800_000;
 
 /** The counts of `npm run sim -- --apps --seeds 120`. Explain a rise in the commit that records it. */

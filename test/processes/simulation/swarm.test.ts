@@ -7,7 +7,6 @@ import { CANARIES } from "../../simulation/canaries/list.js";
 import { isExpectedFailure } from "../../simulation/expected-failures.js";
 import { failureText } from "../../simulation/failure-text.js";
 import { neverHappened, SOMETIMES } from "../../simulation/paths.js";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 import { Pool } from "../../simulation/pool.js";
 import { traceExcerptOf } from "../../simulation/trace-excerpt.js";
 import { Tally } from "../../simulation/tally.js";
@@ -54,11 +53,7 @@ function meanShare(
   return counts.reduce((sum, [part, all]) => sum + part / all, 0) / counts.length;
 }
 
-test.skipIf(IS_FULL_RUN)("the first seeds break no promise", { timeout: TIMEOUT_MS }, async () => {
-  await run(SAMPLE_SEEDS.slice(0, 30));
-});
-
-test.runIf(IS_FULL_RUN)(
+test(
   "no seed breaks a promise, every fault and path happens, and the checkers excuse little",
   { timeout: TIMEOUT_MS },
   async () => {

@@ -18,8 +18,6 @@ test("the simulator's flags select a seed, a scenario or a canary", () => {
   expect(ask("--canary no-audit")).toMatchObject({ kind: "seeds", canary: "no-audit" });
   expect(ask("--canary all")).toEqual({ kind: "canaries" });
   expect(ask("--membership 20,100")).toEqual({ kind: "membership", sizes: [20, 100] });
-  expect(ask("--mutants 20")).toEqual({ kind: "mutants", which: 20, from: 1, seeds: 300 });
-  expect(ask("--mutants hlc.ts:20 --seeds 5")).toMatchObject({ which: "hlc.ts:20", seeds: 5 });
 });
 
 test.each([

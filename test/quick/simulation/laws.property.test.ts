@@ -5,7 +5,6 @@
 import { scenario, type Scenario } from "@session-mesh/sim";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 
 const NODES = ["n1", "n2", "n3", "n4"];
 const node = fc.constantFrom(...NODES);
@@ -76,7 +75,7 @@ test("M9: a destroy wins over any concurrent operation, in any order of arrival"
       mesh.expectEverywhere("s", { user: "ada", ...marks });
     }
   });
-  fc.assert(property, { numRuns: IS_FULL_RUN ? 150 : 25 });
+  fc.assert(property, { numRuns: 150 });
 }, 120_000);
 
 test("M10: the later touch counts, and the later idle time, whichever nodes saw them", () => {
@@ -115,7 +114,7 @@ test("M10: the later touch counts, and the later idle time, whichever nodes saw 
       expect(read.expiresAtMs).toBeLessThanOrEqual(touchedAtMs + idleMs + quantumMs);
     }
   });
-  fc.assert(property, { numRuns: IS_FULL_RUN ? 150 : 25 });
+  fc.assert(property, { numRuns: 150 });
 }, 120_000);
 
 test("M13: each new session lives, and late writes to the old one die with it", () => {
@@ -141,7 +140,7 @@ test("M13: each new session lives, and late writes to the old one die with it", 
     if (isOver) mesh.expectEverywhere("s", "destroyed");
     for (const [fresh, value] of expected) mesh.expectEverywhere(fresh, value as never);
   });
-  fc.assert(property, { numRuns: IS_FULL_RUN ? 150 : 25 });
+  fc.assert(property, { numRuns: 150 });
 }, 120_000);
 
 /** The true time; all clocks show it. */

@@ -5,7 +5,6 @@
 import { type Scenario, scenario } from "@session-mesh/sim";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 
 const NODES = ["n1", "n2", "n3"] as const;
 const IDLE_MS = 60_000;
@@ -106,7 +105,7 @@ test(
         name.mesh.settle({ within: "90s" });
         expect(name.shown().filter((each) => name.former.has(each))).toEqual([]);
       }),
-      { numRuns: IS_FULL_RUN ? 300 : 30 },
+      { numRuns: 300 },
     );
   },
 );

@@ -3,9 +3,11 @@ import { ADAPTERS_MUTANTS } from "./adapters.js";
 import { CORE_MUTANTS } from "./core.js";
 import { DEPLOY_MUTANTS } from "./deploy.js";
 import type { Mutant } from "./mutant.js";
+import { PROMISE_MUTANTS } from "./promises.js";
 import { SIDECAR_MUTANTS } from "./sidecar.js";
 
 export const MUTANTS: readonly Mutant[] = [
+  ...PROMISE_MUTANTS,
   ...CORE_MUTANTS,
   ...ADAPTERS_MUTANTS,
   ...SIDECAR_MUTANTS,

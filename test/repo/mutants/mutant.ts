@@ -11,6 +11,11 @@ export interface Mutant extends Edit {
   readonly tests: readonly string[];
 }
 
+export interface Verdict {
+  readonly status: "killed" | "SURVIVED" | "UNPROVEN";
+  readonly detail: string;
+}
+
 /** Why a mutant no longer fits the checkout, if it does not. */
 export function whyOutdated({ file, find, tests }: Mutant): string | undefined {
   const missing = [file, ...tests].find((path) => !existsSync(join(ROOT, path)));

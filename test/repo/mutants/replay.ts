@@ -1,4 +1,5 @@
 /** `npm run mutants [-- WORDS...]`: replays the saved defects whose name or file has one of the words. */
+import { JavaRunner } from "./java-runner.js";
 import { MUTANTS } from "./list.js";
 import { whyOutdated } from "./mutant.js";
 import { MutantRunner } from "./runner.js";
@@ -12,14 +13,19 @@ if (mutants.length === 0) {
   process.exit(2);
 }
 
-const runner = new MutantRunner();
+const [vitest, java] = [new MutantRunner(), new JavaRunner()];
 let killed = 0;
 // Outdated mutants come first, because they are known without running a test.
 for (const mutant of new Set([...mutants.filter(whyOutdated), ...mutants])) {
-  const { status, detail } = await runner.judge(mutant);
+  const problem = whyOutdated(mutant);
+  const runner = mutant.file.endsWith(".java") ? java : vitest;
+  const { status, detail } = problem
+    ? { status: "OUTDATED", detail: problem }
+    : await runner.judge(mutant);
   if (status === "killed") killed += 1;
   console.info(`${status.padEnd(8)}  ${mutant.name}\n          ${detail}`);
 }
-await runner.close();
+await vitest.close();
+java.close();
 console.info(`${killed} of ${mutants.length} mutants killed`);
 process.exitCode = killed === mutants.length ? 0 : 1;

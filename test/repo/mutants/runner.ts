@@ -7,15 +7,10 @@ import { createVitest, type Vitest } from "vitest/node";
 import config from "../../../vitest.config.js";
 import { patched } from "../../simulation/canaries/patch.js";
 import { ROOT } from "../../kit/sources.js";
-import { type Mutant, whyOutdated } from "./mutant.js";
+import type { Mutant, Verdict } from "./mutant.js";
 
 /** How often a file is run when its first failure has nothing to do with the defect. */
 const ATTEMPTS_MAX = 3;
-
-export interface Verdict {
-  readonly status: "killed" | "SURVIVED" | "OUTDATED" | "UNPROVEN";
-  readonly detail: string;
-}
 
 /** One Vitest for all mutants, so that unchanged files are compiled once. */
 export class MutantRunner {
@@ -24,8 +19,6 @@ export class MutantRunner {
 
   /** A mutant is killed by a test that fails with it twice, and passes without it. */
   async judge(mutant: Mutant): Promise<Verdict> {
-    const problem = whyOutdated(mutant);
-    if (problem) return { status: "OUTDATED", detail: problem };
     for (const file of mutant.tests) {
       const verdict = await this.#judgeBy(file, mutant);
       if (verdict) return verdict;
@@ -84,7 +77,7 @@ export class MutantRunner {
         test: {
           testTimeout: 60_000,
           execArgv: ["--no-warnings"],
-          setupFiles: ["test/kit/patience.ts"],
+          setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts"],
         },
         plugins: [{ name: "mutant", enforce: "pre", transform }],
       },

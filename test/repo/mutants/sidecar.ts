@@ -199,7 +199,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
   {
-    name: "a lock is granted before the data that it guards arrives",
+    name: "P15: a lock is granted before the data that it guards arrives",
     file: "packages/core/src/deciders.ts",
     find: "this.#hasAll(message.seen)",
     replace: "true",

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { compareBuilds } from "../../../simulation/comparison/compare.js";
-import { IS_FULL_RUN } from "../../../simulation/full-run.js";
 
 const SAME = { commit: undefined, from: 1, seeds: 1 };
 
@@ -8,7 +7,7 @@ test("the comparison finds no difference between two copies of core", async () =
   expect(await compareBuilds(SAME)).toBeUndefined();
 });
 
-test.runIf(IS_FULL_RUN).each([
+test.each([
   ["events", "replica.ts", '"started", node, writer }', '"started", node, writer: 1 }'],
   ["timers", "replica.ts", "* 0.75", "* 0.76"],
   ["link", "messages.ts", "PROTOCOL_MAX = 1", "PROTOCOL_MAX = 2"],

@@ -107,7 +107,7 @@ const YARN_1 = ["npx", "yarn@1.22.22", "--cache-folder", ".yarn-cache"];
 const ROUTES: readonly (readonly [string, () => readonly string[]])[] = [
   ["npm, file", () => ["npm", "install", file, ...BESIDE]],
   ["npm, git", () => ["npm", "install", url, ...BESIDE]],
-  ["pnpm, file", () => ["npx", "pnpm@12.21.0", "add", file, ...BESIDE]],
+  ["pnpm, file", () => ["node", join(ROOT, "scripts/pnpm.js"), "add", file, ...BESIDE]],
   ["yarn 1, file", () => [...YARN_1, "add", `file:${file}`, ...BESIDE]],
   ["yarn 1, git", () => [...YARN_1, "add", url, ...BESIDE]],
   [

@@ -2,7 +2,6 @@
 import { createPrng } from "@session-mesh/core";
 import { FAULTS, runSeed, scenario, type Scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 
 const TIMEOUT_MS = 300_000;
 
@@ -29,7 +28,7 @@ function alone(seed: number, fault: string) {
   });
 }
 
-test.runIf(IS_FULL_RUN).each(FAULTS.map(({ name }) => name))(
+test.each(FAULTS.map(({ name }) => name))(
   "%s really happens, and breaks no promise",
   { timeout: TIMEOUT_MS },
   (fault) => {

@@ -6,7 +6,6 @@ import { bundleSimulation } from "../../simulation/bundle.js";
 import { CANARIES } from "../../simulation/canaries/list.js";
 import { Pool } from "../../simulation/pool.js";
 import { shrink, type ShrinkPort } from "../../simulation/shrink.js";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 
 /** Runs of this port fail where `isFailing` says so. */
 function portOf(isFailing: (options: SwarmOptions) => boolean, runsMax = 1_000): ShrinkPort {
@@ -64,7 +63,7 @@ async function firstFailure(pool: Pool): Promise<Report> {
   return expect.unreachable("the canary lived through 40 seeds");
 }
 
-test.runIf(IS_FULL_RUN)(
+test(
   "a canary's failure is found again in a smaller run",
   { timeout: 300_000 },
   async () => {

@@ -3,9 +3,8 @@ import { createPrng } from "@session-mesh/core";
 import * as healthy from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
-import { IS_FULL_RUN } from "../../simulation/full-run.js";
 
-const SEEDS = Array.from({ length: IS_FULL_RUN ? 12 : 2 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 12 }, (_, at) => at + 1);
 
 function start(seed: number, { scenario, ExclusiveCommands }: typeof healthy = healthy) {
   const random = createPrng(seed);
@@ -90,7 +89,7 @@ test("others take over the keys of a node that has crashed", () => {
   expect(commands.race(500)).toMatchObject({ failedCount: 0, doubleWins: [] });
 });
 
-test.runIf(IS_FULL_RUN).each([
+test.each([
   ["a new decider waits for no confirmation", "pair.confirmedRound < this.#round &&", "false &&"],
   ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
   ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
