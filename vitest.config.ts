@@ -17,6 +17,9 @@ const INSTALLED = "test/**/*.installed.test.ts";
 /** These run on the shipped time-outs, use every core, or write the packed files. */
 const ALONE = "test/**/*.alone.test.ts";
 
+/** `.ci/run` gives the seeded tests a low priority, so one of them can wait for a long time. */
+const STARVED_MS = 7_200_000;
+
 function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
   return {
     extends: true,
@@ -55,7 +58,13 @@ export default defineConfig({
       // Core and the simulator keep no state between runs, so these files share their loaded modules.
       {
         extends: true,
-        test: { name: "seeded", include: [SEEDED], isolate: false, testTimeout: 300_000 },
+        test: {
+          name: "seeded",
+          include: [SEEDED],
+          isolate: false,
+          testTimeout: STARVED_MS,
+          hookTimeout: STARVED_MS,
+        },
       },
       inRealTime({
         name: "real time",

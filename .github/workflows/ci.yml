@@ -9,7 +9,11 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [quick, processes, systems]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests use Debian's packages, network namespaces and systemd.
@@ -26,4 +30,16 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.tier }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm test

@@ -7,7 +7,6 @@ import { Pool } from "../../simulation/pool.js";
 import { tallyApps } from "../../simulation/run-apps.js";
 
 const SEEDS = Array.from({ length: 120 }, (_, i) => ({ seed: i + 1 }));
-const TIMEOUT_MS = 1_800_000;
 
 /** The counts of `npm run sim -- --apps --seeds 120`. Explain a rise in the commit that records it. */
 const RECORDED = JSON.parse(
@@ -17,35 +16,27 @@ const RECORDED = JSON.parse(
 /** Any change of the protocol's timing moves the counts a little. */
 const ceilingOf = (recorded = 0): number => recorded * 1.5 + 5;
 
-test(
-  "no user is harmed within the fault model, and no more than recorded outside it",
-  { timeout: TIMEOUT_MS },
-  async () => {
-    const { failures, counts } = await tallyApps(SEEDS);
-    expect(failures.map((result) => failureText(result, { isApps: true }))).toEqual([]);
-    const harms = Object.entries(counts).filter(([name]) => name.includes(": "));
-    expect(harms.filter(([name, count]) => count > ceilingOf(RECORDED[name]))).toEqual([]);
-    for (const checked of [
-      "reads after a logout",
-      "reads compared with all writes",
-      "reads of assigned values",
-      "requests with a full jar",
-      "stale responses",
-    ]) {
-      expect(counts[checked], checked).toBeGreaterThan(SEEDS.length);
-    }
-  },
-);
+test("no user is harmed within the fault model, and no more than recorded outside it", async () => {
+  const { failures, counts } = await tallyApps(SEEDS);
+  expect(failures.map((result) => failureText(result, { isApps: true }))).toEqual([]);
+  const harms = Object.entries(counts).filter(([name]) => name.includes(": "));
+  expect(harms.filter(([name, count]) => count > ceilingOf(RECORDED[name]))).toEqual([]);
+  for (const checked of [
+    "reads after a logout",
+    "reads compared with all writes",
+    "reads of assigned values",
+    "requests with a full jar",
+    "stale responses",
+  ]) {
+    expect(counts[checked], checked).toBeGreaterThan(SEEDS.length);
+  }
+});
 
-test(
-  "a run depends only on its seed, whatever ran before it",
-  { timeout: TIMEOUT_MS },
-  async () => {
-    using bundle = await bundleSimulation({ entry: APPS_ENTRY });
-    await using pool = new Pool(bundle, { threads: 1 });
-    const hashes: string[] = [];
-    for (const seed of [1, 2, 3, 5, 1, 2, 3, 5]) hashes.push((await pool.run({ seed })).hash);
-    expect(hashes.slice(4)).toEqual(hashes.slice(0, 4));
-    expect(new Set(hashes).size).toBe(4);
-  },
-);
+test("a run depends only on its seed, whatever ran before it", async () => {
+  using bundle = await bundleSimulation({ entry: APPS_ENTRY });
+  await using pool = new Pool(bundle, { threads: 1 });
+  const hashes: string[] = [];
+  for (const seed of [1, 2, 3, 5, 1, 2, 3, 5]) hashes.push((await pool.run({ seed })).hash);
+  expect(hashes.slice(4)).toEqual(hashes.slice(0, 4));
+  expect(new Set(hashes).size).toBe(4);
+});

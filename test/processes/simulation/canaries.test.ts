@@ -9,8 +9,6 @@ import {
 } from "../../simulation/canaries/catch.js";
 import { CANARIES } from "../../simulation/canaries/list.js";
 
-const TIMEOUT_MS = 600_000;
-
 const LIKELY_SEEDS = JSON.parse(
   readFileSync(new URL("../../simulation/canaries/likely-seeds.json", import.meta.url), "utf8"),
 ) as Record<string, number>;
@@ -20,13 +18,13 @@ describe("canaries", () => {
   beforeAll(async () => {
     healthy = await startHealthyPools();
     return () => healthy[Symbol.asyncDispose]();
-  }, TIMEOUT_MS);
+  });
 
   const lines: string[] = [];
   afterAll(() => console.info(lines.join("\n")));
 
   for (const canary of CANARIES) {
-    test(`${canary.name} is caught: ${canary.says}`, { timeout: TIMEOUT_MS }, async () => {
+    test(`${canary.name} is caught: ${canary.says}`, async () => {
       // The seed that caught it last usually still does, which saves the search.
       const likelySeed = LIKELY_SEEDS[canary.name] ?? 1;
       const caught = await catchCanary(canary, { healthy, threads: 1, likelySeed });

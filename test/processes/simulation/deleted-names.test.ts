@@ -101,5 +101,4 @@ test.each(Array.from({ length: 6 }, (_, i) => i + 1))(
     expect(fields?.has("forgot")).toBe(true);
     for (const node of names) bytesOn(mesh, node);
   },
-  120_000,
 );

@@ -2,9 +2,7 @@
 import { runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
-const TIMEOUT_MS = 120_000;
-
-test("the same seed gives the same trace, another seed another", { timeout: TIMEOUT_MS }, () => {
+test("the same seed gives the same trace, another seed another", () => {
   const hashes = new Set<string>();
   for (let seed = 1; seed <= 8; seed++) {
     const [first, second] = [runSeed(seed), runSeed(seed)];
@@ -15,7 +13,7 @@ test("the same seed gives the same trace, another seed another", { timeout: TIME
   expect(hashes.size).toBe(8);
 });
 
-test("reading the trace, or recording the run, changes nothing", { timeout: TIMEOUT_MS }, () => {
+test("reading the trace, or recording the run, changes nothing", () => {
   const lines: string[] = [];
   let happenings = 0;
   const log = (line: string): void => void lines.push(line);

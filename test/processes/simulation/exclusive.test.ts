@@ -93,7 +93,7 @@ test.each([
   ["a new decider waits for no confirmation", "pair.confirmedRound < this.#round &&", "false &&"],
   ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
   ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
-])("the check fails if %s", { timeout: 120_000 }, async (name, find, replace) => {
+])("the check fails if %s", async (name, find, replace) => {
   const edits = [{ file: "packages/core/src/deciders.ts", find, replace }];
   using bundle = await bundleSimulation({ canary: { name, edits } });
   const simulation = (await import(bundle.url)) as Simulation;

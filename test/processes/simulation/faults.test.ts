@@ -3,8 +3,6 @@ import { createPrng } from "@session-mesh/core";
 import { FAULTS, runSeed, scenario, type Scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
 
-const TIMEOUT_MS = 300_000;
-
 /** How many seeds a fault that is drawn alone may need to happen. */
 const SEEDS_MAX = 15;
 
@@ -30,7 +28,7 @@ function alone(seed: number, fault: string) {
 
 test.each(FAULTS.map(({ name }) => name))(
   "%s really happens, and breaks no promise",
-  { timeout: TIMEOUT_MS },
+
   (fault) => {
     let happened = 0;
     for (let seed = 1; seed <= SEEDS_MAX && happened === 0; seed++) {

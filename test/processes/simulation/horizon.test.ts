@@ -178,7 +178,6 @@ test.each([1, 2, 3, 4, 5, 6])(
       for (const session of sessions) mesh.expectEverywhere(session, { n: 1 });
     }
   },
-  120_000,
 );
 
 const inferred = (mesh: Scenario): string[] =>

@@ -63,29 +63,25 @@ async function firstFailure(pool: Pool): Promise<Report> {
   return expect.unreachable("the canary lived through 40 seeds");
 }
 
-test(
-  "a canary's failure is found again in a smaller run",
-  { timeout: 300_000 },
-  async () => {
-    const canary = CANARIES.find(({ name }) => name === "no-pull");
-    using bundle = await bundleSimulation({ canary });
-    await using pool = new Pool(bundle);
-    const report = await firstFailure(pool);
-    const { seed } = report;
-    let runs = 0;
-    const smaller = await shrink(
-      { report },
-      {
-        optionsOf: (override) => overridden(drawOptions(seed), override),
-        run: (override) => {
-          runs += 1;
-          return pool.run({ seed, override });
-        },
-        isOver: () => runs >= 12,
+test("a canary's failure is found again in a smaller run", async () => {
+  const canary = CANARIES.find(({ name }) => name === "no-pull");
+  using bundle = await bundleSimulation({ canary });
+  await using pool = new Pool(bundle);
+  const report = await firstFailure(pool);
+  const { seed } = report;
+  let runs = 0;
+  const smaller = await shrink(
+    { report },
+    {
+      optionsOf: (override) => overridden(drawOptions(seed), override),
+      run: (override) => {
+        runs += 1;
+        return pool.run({ seed, override });
       },
-    );
-    const again = await pool.run({ seed, override: smaller.override });
-    expect(again.failure).toEqual(smaller.report.failure);
-    expect(Object.keys(smaller.override)).not.toEqual([]);
-  },
-);
+      isOver: () => runs >= 12,
+    },
+  );
+  const again = await pool.run({ seed, override: smaller.override });
+  expect(again.failure).toEqual(smaller.report.failure);
+  expect(Object.keys(smaller.override)).not.toEqual([]);
+});

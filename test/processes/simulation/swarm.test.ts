@@ -22,8 +22,6 @@ const RECORDED = JSON.parse(
 /** One busy run can use an excuse hundreds of times, so it is the runs that are counted. */
 const ceilingOf = (recorded = 0): number => recorded * 1.5 + 5;
 
-const TIMEOUT_MS = 3_600_000;
-
 /** Runs seeds to the first that fails. */
 async function run(seeds: readonly number[]): Promise<{ tally: Tally; reports: Report[] }> {
   using bundle = await bundleSimulation();
@@ -53,37 +51,33 @@ function meanShare(
   return counts.reduce((sum, [part, all]) => sum + part / all, 0) / counts.length;
 }
 
-test(
-  "no seed breaks a promise, every fault and path happens, and the checkers excuse little",
-  { timeout: TIMEOUT_MS },
-  async () => {
-    const { tally, reports } = await run(SAMPLE_SEEDS);
-    const { totals, seeds } = tally;
-    expect(neverHappened(totals)).toEqual([]);
-    expect(totals["ledger.acknowledged"]).toBeGreaterThan(seeds * 30);
-    for (const looked of ["modelled", "copies", "acks", "repairs", "waits"]) {
-      expect(totals[`check.${looked}`], looked).toBeGreaterThan(seeds / 4);
-    }
-    const degraded = meanShare(reports, ({ ledger }) => [ledger.degraded, ledger.acknowledged]);
-    expect(degraded).toBeLessThan(1 / 2);
-    const used = Object.keys(EXCUSES).map((excuse) => {
-      return [excuse, reports.filter(({ checks }) => checks[`excused ${excuse}`]).length] as const;
-    });
-    const counts = JSON.stringify(Object.fromEntries(used));
-    expect(
-      used.filter(([excuse, count]) => count > ceilingOf(RECORDED[excuse])),
-      counts,
-    ).toEqual([]);
-    const sumOf = (kind: string): number =>
-      Object.keys(EXCUSES)
-        .filter((excuse) => excuse.startsWith(kind))
-        .reduce((sum, excuse) => sum + (totals[`check.excused ${excuse}`] ?? 0), 0);
-    expect(sumOf("older read")).toBeLessThan((totals["check.whole"] ?? 0) / 20);
-    expect(sumOf("acknowledged")).toBeLessThan((totals["check.acks"] ?? 0) / 20);
-    expect(sumOf("absent")).toBeLessThan((totals["event.pull-finished outcome=absent"] ?? 0) / 5);
-    expect(sumOf("readiness")).toBeLessThan(totals["check.readiness"] ?? 0);
-  },
-);
+test("no seed breaks a promise, every fault and path happens, and the checkers excuse little", async () => {
+  const { tally, reports } = await run(SAMPLE_SEEDS);
+  const { totals, seeds } = tally;
+  expect(neverHappened(totals)).toEqual([]);
+  expect(totals["ledger.acknowledged"]).toBeGreaterThan(seeds * 30);
+  for (const looked of ["modelled", "copies", "acks", "repairs", "waits"]) {
+    expect(totals[`check.${looked}`], looked).toBeGreaterThan(seeds / 4);
+  }
+  const degraded = meanShare(reports, ({ ledger }) => [ledger.degraded, ledger.acknowledged]);
+  expect(degraded).toBeLessThan(1 / 2);
+  const used = Object.keys(EXCUSES).map((excuse) => {
+    return [excuse, reports.filter(({ checks }) => checks[`excused ${excuse}`]).length] as const;
+  });
+  const counts = JSON.stringify(Object.fromEntries(used));
+  expect(
+    used.filter(([excuse, count]) => count > ceilingOf(RECORDED[excuse])),
+    counts,
+  ).toEqual([]);
+  const sumOf = (kind: string): number =>
+    Object.keys(EXCUSES)
+      .filter((excuse) => excuse.startsWith(kind))
+      .reduce((sum, excuse) => sum + (totals[`check.excused ${excuse}`] ?? 0), 0);
+  expect(sumOf("older read")).toBeLessThan((totals["check.whole"] ?? 0) / 20);
+  expect(sumOf("acknowledged")).toBeLessThan((totals["check.acks"] ?? 0) / 20);
+  expect(sumOf("absent")).toBeLessThan((totals["event.pull-finished outcome=absent"] ?? 0) / 5);
+  expect(sumOf("readiness")).toBeLessThan(totals["check.readiness"] ?? 0);
+});
 
 test("every excuse has a canary", () => {
   const names = CANARIES.map(({ name }) => name);

@@ -3,10 +3,9 @@ import { playYear } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
 
-const TIMEOUT = { timeout: 600_000 };
 const YEAR = { days: 90, seed: 1 };
 
-test("a quarter of a year levels off, refuses no login, and follows the formula", TIMEOUT, () => {
+test("a quarter of a year levels off, refuses no login, and follows the formula", () => {
   expect(playYear(YEAR).loginCount).toBeGreaterThan(1_800);
 });
 
@@ -39,7 +38,7 @@ test.each([
     replace: "true",
     failure: /the oldest session stays small/,
   },
-])("the year fails if $name", TIMEOUT, async ({ name, file, find, replace, failure }) => {
+])("the year fails if $name", async ({ name, file, find, replace, failure }) => {
   const edits = [{ file: `packages/core/src/${file}`, find, replace }];
   using bundle = await bundleSimulation({ canary: { name, edits } });
   const simulation = (await import(bundle.url)) as Simulation;

@@ -6,7 +6,7 @@ import type { Upstream } from "../../../apps/demo/src/upstream.js";
 import { Browser, until } from "../../kit/index.js";
 import { type AppNode, joinedTo, startAppNodes } from "./app-nodes.js";
 
-const OPTIONS = { mesh: { ackDeadlineMs: 5_000 }, readinessDelayMs: 1_000 };
+const OPTIONS = { readinessDelayMs: 1_000 };
 const USERS = 12;
 const THINK_MS = 50;
 const SLOW_MACHINE_MS = 180_000;

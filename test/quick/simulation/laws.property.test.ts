@@ -76,7 +76,7 @@ test("M9: a destroy wins over any concurrent operation, in any order of arrival"
     }
   });
   fc.assert(property, { numRuns: 150 });
-}, 120_000);
+});
 
 test("M10: the later touch counts, and the later idle time, whichever nodes saw them", () => {
   const idles = ["10m", "12m", "15m"] as const;
@@ -115,7 +115,7 @@ test("M10: the later touch counts, and the later idle time, whichever nodes saw 
     }
   });
   fc.assert(property, { numRuns: 150 });
-}, 120_000);
+});
 
 test("M13: each new session lives, and late writes to the old one die with it", () => {
   const requests = fc.oneof(...["regenerate", "write", "write", "logout"].map(on));
@@ -141,7 +141,7 @@ test("M13: each new session lives, and late writes to the old one die with it", 
     for (const [fresh, value] of expected) mesh.expectEverywhere(fresh, value as never);
   });
   fc.assert(property, { numRuns: 150 });
-}, 120_000);
+});
 
 /** The true time; all clocks show it. */
 function wallMs(mesh: Scenario): number {

@@ -93,19 +93,15 @@ class OneName {
   }
 }
 
-test(
-  "P4: a reused id shows nothing of its expired session under random operations",
-  { timeout: 60_000 },
-  () => {
-    fc.assert(
-      fc.property(steps, fc.nat(1_000), (script, seed) => {
-        const name = new OneName(seed);
-        script.forEach((step, i) => name.take(step, i));
-        name.mend();
-        name.mesh.settle({ within: "90s" });
-        expect(name.shown().filter((each) => name.former.has(each))).toEqual([]);
-      }),
-      { numRuns: 300 },
-    );
-  },
-);
+test("P4: a reused id shows nothing of its expired session under random operations", () => {
+  fc.assert(
+    fc.property(steps, fc.nat(1_000), (script, seed) => {
+      const name = new OneName(seed);
+      script.forEach((step, i) => name.take(step, i));
+      name.mend();
+      name.mesh.settle({ within: "90s" });
+      expect(name.shown().filter((each) => name.former.has(each))).toEqual([]);
+    }),
+    { numRuns: 300 },
+  );
+});

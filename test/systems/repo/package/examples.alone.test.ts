@@ -242,7 +242,7 @@ async function startPm2(
   };
 }
 
-// SvelteKit needs Node 22.17; `npm run test:all` has a later one.
+// SvelteKit needs Node 22.17; `.ci/run` has a later one.
 describe.skipIf(major * 100 + minor < 2217)("the examples", () => {
   beforeAll(async () => {
     const packed = await pack(scratch.path);

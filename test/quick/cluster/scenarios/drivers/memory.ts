@@ -15,7 +15,7 @@ export function memoryMachines(
     async start(node) {
       const storage = disks.get(node) ?? createMemoryStorage();
       disks.set(node, storage);
-      const options = { node, idleMs: IDLE_MS, ackDeadlineMs: 10_000 };
+      const options = { node, idleMs: IDLE_MS };
       await serve(await cluster.add(row.hasStorage ? { ...options, storage } : options));
     },
     stop: async (node) => (await meshOf(node).close()).confirmed,
