@@ -4,7 +4,8 @@ import { parseCLI } from "vitest/node";
 import { earlyReporter } from "./test/kit/early-reporter.js";
 import { gapsReporter } from "./test/kit/gaps-reporter.js";
 import { LongestFirst } from "./test/kit/longest-first.js";
-import { TIERS, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
+import { sources } from "./test/kit/sources.js";
+import { QUICK, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const wanted = process.env["SESSION_MESH_TESTS"];
@@ -16,6 +17,10 @@ const SEEDED = "{packages/{core,sim}/src,test/*/simulation}/**/*.test.ts";
 const INSTALLED = "test/**/*.installed.test.ts";
 /** These run on the shipped time-outs, use every core, or write the packed files. */
 const ALONE = "test/**/*.alone.test.ts";
+/** A file that replaces a module cannot share its modules with others. */
+const MOCKING = sources(".test.ts")
+  .filter(({ text }) => /\bvi\.(mock|doMock)\(/.test(text))
+  .map(({ path }) => path);
 
 /** `.ci/run` gives the seeded tests a low priority, so one of them can wait for a long time. */
 const STARVED_MS = 7_200_000;
@@ -40,7 +45,10 @@ export default defineConfig({
   test: {
     exclude: ["**/node_modules/**", ...leftOut.map(({ files }) => files)],
     sequence: { sequencer: LongestFirst },
-    setupFiles: ["test/kit/properties.ts"],
+    setupFiles: ["test/kit/properties.ts", "test/kit/after-each.ts"],
+    tags: [
+      { name: "unsampled", description: "counts what its inputs cover, so it needs them all" },
+    ],
     provide: { isSample: !namesTests && !wanted },
     // A line for each file shows the progress, and where the time goes.
     reporters: ["default", gapsReporter, earlyReporter, tiersReporter(leftOut)],
@@ -66,9 +74,16 @@ export default defineConfig({
           hookTimeout: STARVED_MS,
         },
       },
+      // Loading the library takes longer than most quick tests, so these files share it too.
+      inRealTime({
+        name: "quick",
+        include: [QUICK],
+        exclude: [SEEDED, ALONE, ...MOCKING],
+        isolate: false,
+      }),
       inRealTime({
         name: "real time",
-        include: TIERS.map(({ files }) => files),
+        include: ["test/{processes,systems}/**/*.test.ts", ...MOCKING],
         exclude: [SEEDED, INSTALLED, ALONE],
       }),
       inRealTime({

@@ -1,6 +1,6 @@
 /** Closes what a test opened. */
 import type { SpawnOptions } from "node:child_process";
-import { afterEach } from "vitest";
+import type { TestContext } from "vitest";
 import { takeChildOutput } from "./children.js";
 import { scratchDirectory } from "./folders.js";
 import { Program } from "./program.js";
@@ -26,7 +26,7 @@ export function runNode(args: readonly string[], options?: SpawnOptions): Progra
   return program;
 }
 
-afterEach(async ({ task }) => {
+export async function closeAll({ task }: TestContext): Promise<void> {
   const output = takeChildOutput();
   if (task.result?.state === "fail") process.stderr.write(output);
   const errors: unknown[] = [];
@@ -38,4 +38,4 @@ afterEach(async ({ task }) => {
     }
   }
   if (errors.length > 0) throw errors[0];
-});
+}

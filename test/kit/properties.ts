@@ -1,5 +1,5 @@
 /** Gives the property tests the same seed on every run. Plain `npm test` tries only their first inputs. */
-import { inject, vi } from "vitest";
+import { inject, TestRunner, vi } from "vitest";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -15,6 +15,8 @@ vi.mock("fast-check", async (original) => {
   fc.configureGlobal({ seed: FUZZ_SEED });
   if (!inject("isSample")) return fc;
   const assert = (...[property, parameters]: Parameters<typeof fc.assert>) => {
+    if (TestRunner.getCurrentTest()?.tags?.includes("unsampled"))
+      return fc.assert(property, parameters);
     const all = parameters?.numRuns ?? DEFAULT_RUNS;
     const numRuns = Math.min(all, Math.max(RUNS_MIN, Math.ceil(all * SAMPLED_SHARE)));
     return fc.assert(property, { ...parameters, numRuns });

@@ -8,10 +8,12 @@ export interface Tier {
   readonly content: string;
 }
 
-export const TIERS: readonly Tier[] = [
+export const QUICK = "{{packages,apps}/*/src,test/quick}/**/*.test.ts";
+
+const TIERS: readonly Tier[] = [
   {
     name: "quick",
-    files: "{{packages,apps}/*/src,test/quick}/**/*.test.ts",
+    files: QUICK,
     command: "npm test",
     content: "units, a sample of the simulation, and one cluster through a deploy",
   },

@@ -42,7 +42,7 @@ test("large values of every header are well-formed", () => {
   }
 });
 
-test("msgpackr decodes all bytes that the scan accepts", () => {
+test("msgpackr decodes all bytes that the scan accepts", { tags: "unsampled" }, () => {
   const counts = { wellFormed: 0, refused: 0 };
   const byte = fc.oneof(fc.nat(255), fc.constantFrom(0x91, 0x92, 0x81, 0xa1, 0xc4, 0xcd, 0xc0, 1));
   const property = fc.property(fc.array(byte, { maxLength: 12 }), (codes) => {

@@ -59,23 +59,27 @@ describe("hostile bytes", () => {
     fc.assert(property, { numRuns: 200 });
   });
 
-  test("changed bytes in a frame are an error, or what a peer could have sent", () => {
-    const change = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }));
-    const changes = fc.array(change, { minLength: 1, maxLength: 4 });
-    const verdicts = new Map<string, number>();
-    const property = fc.property(MESSAGE, changes, (message, flips) => {
-      const frame = Uint8Array.from(encodeMessage(message));
-      for (const [at, flip] of flips) {
-        const index = at % frame.length;
-        frame[index] = (frame[index] as number) ^ flip;
-      }
-      const verdict = verdictOn(frame);
-      verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
-    });
-    fc.assert(property, { numRuns: 2_000 });
-    expect(verdicts.get("error")).toBeGreaterThan(100);
-    expect(verdicts.get("message")).toBeGreaterThan(100);
-  });
+  test(
+    "changed bytes in a frame are an error, or what a peer could have sent",
+    { tags: "unsampled" },
+    () => {
+      const change = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }));
+      const changes = fc.array(change, { minLength: 1, maxLength: 4 });
+      const verdicts = new Map<string, number>();
+      const property = fc.property(MESSAGE, changes, (message, flips) => {
+        const frame = Uint8Array.from(encodeMessage(message));
+        for (const [at, flip] of flips) {
+          const index = at % frame.length;
+          frame[index] = (frame[index] as number) ^ flip;
+        }
+        const verdict = verdictOn(frame);
+        verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
+      });
+      fc.assert(property, { numRuns: 2_000 });
+      expect(verdicts.get("error")).toBeGreaterThan(100);
+      expect(verdicts.get("message")).toBeGreaterThan(100);
+    },
+  );
 
   test.each([
     ["array of 2^32 - 1", [0xdd, 0xff, 0xff, 0xff, 0xff]],

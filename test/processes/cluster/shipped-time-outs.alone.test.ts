@@ -30,7 +30,7 @@ async function adapter(): Promise<Server[]> {
 }
 
 async function store(): Promise<Server[]> {
-  const app = join(ROOT, "test/quick/session-mesh/express-session/one-line.cjs");
+  const app = join(ROOT, "test/processes/session-mesh/express-session/one-line.cjs");
   const user = new Browser();
   const ports = [await freePort(), await freePort()];
   const SESSION_MESH_SEEDS = ports.map((port) => `127.0.0.1:${port}`).join();

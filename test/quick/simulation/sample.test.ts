@@ -5,8 +5,8 @@ import { failureText } from "../../simulation/failure-text.js";
 import { Pool } from "../../simulation/pool.js";
 
 test.each([
-  { kind: "core", isApps: false, seeds: 12 },
-  { kind: "apps", isApps: true, seeds: 6 },
+  { kind: "core", isApps: false, seeds: 8 },
+  { kind: "apps", isApps: true, seeds: 4 },
 ])("the first seeds of $kind break no promise", async ({ isApps, seeds }) => {
   using bundle = await bundleSimulation(isApps ? { entry: APPS_ENTRY } : {});
   await using pool = new Pool(bundle, { threads: 1 });

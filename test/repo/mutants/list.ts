@@ -2,6 +2,7 @@
 import { ADAPTERS_MUTANTS } from "./adapters.js";
 import { CORE_MUTANTS } from "./core.js";
 import { DEPLOY_MUTANTS } from "./deploy.js";
+import { JAVA_MUTANTS } from "./java.js";
 import type { Mutant } from "./mutant.js";
 import { PROMISE_MUTANTS } from "./promises.js";
 import { SIDECAR_MUTANTS } from "./sidecar.js";
@@ -12,4 +13,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...ADAPTERS_MUTANTS,
   ...SIDECAR_MUTANTS,
   ...DEPLOY_MUTANTS,
+  ...JAVA_MUTANTS,
 ];

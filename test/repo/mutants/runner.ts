@@ -77,7 +77,8 @@ export class MutantRunner {
         test: {
           testTimeout: 60_000,
           execArgv: ["--no-warnings"],
-          setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts"],
+          setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts", "test/kit/after-each.ts"],
+          strictTags: false,
         },
         plugins: [{ name: "mutant", enforce: "pre", transform }],
       },

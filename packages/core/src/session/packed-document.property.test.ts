@@ -31,7 +31,7 @@ const piece = fc.oneof(
     }),
 );
 
-test("unpacking returns any input unchanged", () => {
+test("unpacking returns any input unchanged", { tags: "unsampled" }, () => {
   let smaller = 0;
   const property = fc.property(fc.array(piece, { maxLength: 40, size: "max" }), (pieces) => {
     const update = Uint8Array.from(pieces.flatMap((each) => [...each]));
@@ -92,45 +92,49 @@ function throughRecord(document: PackedDocument): PackedDocument {
   return PackedDocument.read(reader);
 }
 
-test("P1: dropping overwritten deltas gives the same document as applying them all", () => {
-  const keys = ["/a", "/b", "/a/b", "/é", "/", "a", "", "/l~@x", "/n~-b", "/a~?"];
-  const values = [1, -300, 0.5, 0.1, "", "u".repeat(200), true, null, Uint8Array.of(117), [1]];
-  const commit = fc.record({
-    writer: fc.constantFrom(11, 11, 11, 11, 2 ** 52),
-    // Mostly the clock rises. It can also stand still, go back, or be invalid.
-    step: fc.constantFrom(0, 0, 0, 0, 0, -2, -9, 0.5),
-    payloads: fc.array(fc.constantFrom<unknown>(...values, undefined), { minLength: 3 }),
-    isRecorded: fc.boolean(),
-  });
-  const names = fc.array(fc.constantFrom(...keys, "/a", "/b"), { minLength: 1, maxLength: 3 });
-  let droppedCount = 0;
-  const property = fc.property(fc.array(fc.tuple(names, fc.array(commit))), (runs) => {
-    const [expected, actual] = [SessionDocument.create(), SessionDocument.create()];
-    const indexes = new Map<number, number>();
-    let packed = new PackedDocument();
-    let hlc = 454_990_233_600_001 as Hlc;
-    for (const [written, commits] of runs) {
-      for (const { writer, step, payloads, isRecorded } of commits) {
-        hlc = (hlc + 2) as Hlc;
-        const entries = written.map((key, i) =>
-          payloads[i] === undefined ? [key, hlc + step] : [key, hlc + step, payloads[i]],
-        );
-        const index = indexes.get(writer) ?? 0;
-        indexes.set(writer, index + entries.length);
-        const delta = encodeAppended({ writer: writer as WriterId, index, entries });
-        expect(expected.apply(delta, 1).verdict).toBe("applied");
-        packed.append(delta, true);
-        if (isRecorded) packed = throughRecord(packed);
-        droppedCount += 1;
+test(
+  "P1: dropping overwritten deltas gives the same document as applying them all",
+  { tags: "unsampled" },
+  () => {
+    const keys = ["/a", "/b", "/a/b", "/é", "/", "a", "", "/l~@x", "/n~-b", "/a~?"];
+    const values = [1, -300, 0.5, 0.1, "", "u".repeat(200), true, null, Uint8Array.of(117), [1]];
+    const commit = fc.record({
+      writer: fc.constantFrom(11, 11, 11, 11, 2 ** 52),
+      // Mostly the clock rises. It can also stand still, go back, or be invalid.
+      step: fc.constantFrom(0, 0, 0, 0, 0, -2, -9, 0.5),
+      payloads: fc.array(fc.constantFrom<unknown>(...values, undefined), { minLength: 3 }),
+      isRecorded: fc.boolean(),
+    });
+    const names = fc.array(fc.constantFrom(...keys, "/a", "/b"), { minLength: 1, maxLength: 3 });
+    let droppedCount = 0;
+    const property = fc.property(fc.array(fc.tuple(names, fc.array(commit))), (runs) => {
+      const [expected, actual] = [SessionDocument.create(), SessionDocument.create()];
+      const indexes = new Map<number, number>();
+      let packed = new PackedDocument();
+      let hlc = 454_990_233_600_001 as Hlc;
+      for (const [written, commits] of runs) {
+        for (const { writer, step, payloads, isRecorded } of commits) {
+          hlc = (hlc + 2) as Hlc;
+          const entries = written.map((key, i) =>
+            payloads[i] === undefined ? [key, hlc + step] : [key, hlc + step, payloads[i]],
+          );
+          const index = indexes.get(writer) ?? 0;
+          indexes.set(writer, index + entries.length);
+          const delta = encodeAppended({ writer: writer as WriterId, index, entries });
+          expect(expected.apply(delta, 1).verdict).toBe("applied");
+          packed.append(delta, true);
+          if (isRecorded) packed = throughRecord(packed);
+          droppedCount += 1;
+        }
       }
-    }
-    droppedCount -= packed.deltaCount;
-    for (const delta of packed.unpack().deltas) actual.apply(delta, 1);
-    expect(actual.encode().join()).toBe(expected.encode().join());
-  });
-  fc.assert(property, { numRuns: 500 });
-  expect(droppedCount).toBeGreaterThan(300);
-});
+      droppedCount -= packed.deltaCount;
+      for (const delta of packed.unpack().deltas) actual.apply(delta, 1);
+      expect(actual.encode().join()).toBe(expected.encode().join());
+    });
+    fc.assert(property, { numRuns: 500 });
+    expect(droppedCount).toBeGreaterThan(300);
+  },
+);
 
 test("a peer keeps a session packed and small while the same attributes are overwritten", () => {
   const [writer, peer, id] = [new TableNode(11), new TableNode(22), sessionId(1)];

@@ -114,21 +114,25 @@ function entriesAt(key: string, depth: number): fc.Arbitrary<unknown[][]> {
   );
 }
 
-test("both paths agree on any entries, also on those that no request would write", () => {
-  const counts = { packed: 0, opened: 0 };
-  const parts = [entriesAt("/a", 3), entriesAt("/x~1y", 1), entriesAt("/\0whole", 0)];
-  const owners = fc.infiniteStream(fc.constantFrom(4, 5, 5, 5, 5));
-  const property = fc.property(fc.tuple(...parts), owners, DICE, (drawn, writers, dice) => {
-    const raws = drawn.flat();
-    if (raws.length === 0) return;
-    const entries = raws.map((raw, index) => ({ writer: writers.next().value, index, raw }));
-    const whole = encodeDocument(entries, [4, raws.length, 5, raws.length]);
-    counts[expectSame(whole, 2, dice) ? "packed" : "opened"] += 1;
-    expectSame(encodeAppended({ writer: WRITER, index: 0, entries: raws }), 1, dice);
-  });
-  fc.assert(property, { numRuns: 3_000 });
-  expect(Math.min(counts.packed, counts.opened)).toBeGreaterThan(300);
-});
+test(
+  "both paths agree on any entries, also on those that no request would write",
+  { tags: "unsampled" },
+  () => {
+    const counts = { packed: 0, opened: 0 };
+    const parts = [entriesAt("/a", 3), entriesAt("/x~1y", 1), entriesAt("/\0whole", 0)];
+    const owners = fc.infiniteStream(fc.constantFrom(4, 5, 5, 5, 5));
+    const property = fc.property(fc.tuple(...parts), owners, DICE, (drawn, writers, dice) => {
+      const raws = drawn.flat();
+      if (raws.length === 0) return;
+      const entries = raws.map((raw, index) => ({ writer: writers.next().value, index, raw }));
+      const whole = encodeDocument(entries, [4, raws.length, 5, raws.length]);
+      counts[expectSame(whole, 2, dice) ? "packed" : "opened"] += 1;
+      expectSame(encodeAppended({ writer: WRITER, index: 0, entries: raws }), 1, dice);
+    });
+    fc.assert(property, { numRuns: 3_000 });
+    expect(Math.min(counts.packed, counts.opened)).toBeGreaterThan(300);
+  },
+);
 
 /** A node that keeps no idle session open, and has packed session 0. */
 function nodeWithPacked(value: Live): TestNode {

@@ -4,9 +4,9 @@ import { sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { passOf } from "../../../../apps/visualizer/src/room/pass.js";
-import { startAdmin } from "../admin/reader.js";
+import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 import { startNode, whenOver } from "../../../kit/index.js";
-import { enterRoom } from "./room-visitor.js";
+import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
 
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
 const SESSION = sessionIdOf("ada");

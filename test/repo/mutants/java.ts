@@ -1,0 +1,57 @@
+/** Saved defects in Tomcat's session manager. */
+import type { Mutant } from "./mutant.js";
+
+const MAIN = "packages/tomcat/src/main/java/sessionmesh/tomcat/internal";
+const TEST = MAIN.replace("main", "test");
+
+export const JAVA_MUTANTS: readonly Mutant[] = [
+  {
+    name: "a stale read is not marked",
+    file: `${MAIN}/session/SessionSync.java`,
+    find: "if (isRequest && loaded.isStale) exchange.markStale();",
+    replace: "",
+    tests: [`${TEST}/session/SessionSyncTest.java`],
+  },
+  {
+    name: "a new id escapes a logout",
+    file: `${MAIN}/session/SessionSync.java`,
+    find: "if (hasEndedUnderFormerId()) return;",
+    replace: "",
+    tests: [`${TEST}/session/SessionSyncTest.java`],
+  },
+  {
+    name: "a logout of a stand-in spares its original",
+    file: `${MAIN}/session/SessionSync.java`,
+    find: "if (life.cameAs != null) destroy(life.cameAs, false);",
+    replace: "",
+    tests: [`${TEST}/session/SessionSyncTest.java`],
+  },
+  {
+    name: "a lost session is restored in part",
+    file: `${MAIN}/session/SessionSync.java`,
+    find: "copy.content.all().forEach(change.set::putIfAbsent);",
+    replace: "",
+    tests: [`${TEST}/session/SessionSyncTest.java`],
+  },
+  {
+    name: "a lease ignores version cookies",
+    file: `${MAIN}/sidecar/Leases.java`,
+    find: "holds(lease) && isCovered &&",
+    replace: "holds(lease) &&",
+    tests: [`${TEST}/sidecar/LeasesTest.java`],
+  },
+  {
+    name: "leases outlive their connection",
+    file: `${MAIN}/sidecar/Leases.java`,
+    find: "Arrays.fill(live, 0);",
+    replace: "",
+    tests: [`${TEST}/sidecar/LeasesTest.java`],
+  },
+  {
+    name: "an overtaken list of ended leases is believed",
+    file: `${MAIN}/sidecar/Leases.java`,
+    find: "state = state == State.ASKED ? State.WATCHING : State.IDLE;",
+    replace: "state = State.WATCHING;",
+    tests: [`${TEST}/sidecar/LeasesTest.java`],
+  },
+];
