@@ -19,7 +19,10 @@ test.each(CANARIES)("the patch of $name applies to the current source", (canary)
 test("every promise has a canary or a saved defect", () => {
   const page = readFileSync(new URL("docs/reference/PROMISES.md", ROOT), "utf8");
   const promises = page.match(/(?<=^### )P\d+/gm) ?? [];
-  const names = [...CANARIES.flatMap(({ checkers }) => checkers), ...MUTANTS.map(({ name }) => name)];
+  const names = [
+    ...CANARIES.flatMap(({ checkers }) => checkers),
+    ...MUTANTS.map(({ name }) => name),
+  ];
   const guarded = names.map((name) => /^P\d+/.exec(name)?.[0]);
   expect(promises).toContain("P15");
   expect(promises.filter((promise) => !guarded.includes(promise))).toEqual([]);

@@ -16,7 +16,10 @@ async function startPage(section: string, language: "js" | "ts"): Promise<string
     .join("\n")
     .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`)
     .replace(/createMesh\(\{.*\}\)/, "createMesh({})");
-  const path = join(ROOT, `test/quick/session-mesh/express/libraries-${process.pid}.m${language}`);
+  const path = join(
+    ROOT,
+    `test/processes/session-mesh/express/libraries-${process.pid}.m${language}`,
+  );
   writeFileSync(path, code);
   whenOver(() => rmSync(path));
   const config = `${path}.json`;
