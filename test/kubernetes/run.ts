@@ -49,12 +49,15 @@ async function play(folder: Folder, live: Installation, staging: Installation): 
   }
 
   await sleep(DNS_CACHE_MS);
-  const tally = await live.underUsers(() => staging.create(1), staging.url);
+  const tally = await live.underUsers(async () => {
+    await staging.create(1);
+    // Before the users visit it: a new node marks its answers to unknown ids as stale.
+    await Promise.all([live.status(), staging.status()]);
+    report("status", true, "no problem in either namespace");
+  }, staging.url);
   const isReused = [...staging.addresses].some((address) => live.addresses.has(address));
   const name = `another namespace, at ${isReused ? "a reused" : "a new"} address, knows no user`;
   report(name, tally.failed === 0 && tally.lost === tally.users, tally);
-  await Promise.all([live.status(), staging.status()]);
-  report("status", true, "no problem in either namespace");
 }
 
 function report(name: string, isRight: boolean, detail: Tally | string): void {
