@@ -102,7 +102,7 @@ export function printResults(results: readonly Result[]): void {
       peer: peer === null ? "" : round(peer),
       unit,
       peerName,
-      ratio: `${round(ratio)}x`,
+      ratio: Number.isFinite(ratio) ? `${round(ratio)}x` : "",
       target,
       met,
       "processor µs": cpuMicros ? `${round(cpuMicros.ours)} / ${round(cpuMicros.peer)}` : "",
