@@ -38,13 +38,13 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   const standing = await askStanding(app);
   refuseImpossible(app, standing, flags);
   requireRoom(dirname(app.war), war.bytes.length + war.unpackedBytes);
-  const page = await choosePage(app, standing, flags);
 
   // A run that was killed has left the last good release there.
-  const isWell = !isError(page.before?.status) && !standing.findings?.includes("other-files");
-  const isResumed = layout.war.isKept() && !isWell;
+  const isResumed = layout.war.isKept() && !(await servesItsWar(app, standing, flags));
   const lastGood = isResumed ? layout.war.old : app.current;
   const trial = await tryCheck({ ...app, current: lastGood }, war, flags, signal);
+  // The page may create a session, which the check must not count.
+  const page = await choosePage(app, standing, flags);
   // A new parallel version stops nothing.
   const stopsApp = flags.restart === true || app.current === app.war;
   const turnsUsersAway = flags.restart === true || app.facts?.checkIntervalMs !== undefined;
@@ -83,6 +83,11 @@ async function choosePage(app: Application, { state }: Standing, flags: Flags): 
   const isServed = state === "serving" || hasOtherVersion || (state === "unknown" && app.current);
   const before = isServed ? await askPage(app, path, OLD_PAGE_MS) : undefined;
   return { path, isNamed: flags.path !== undefined, before };
+}
+
+async function servesItsWar(app: Application, standing: Standing, flags: Flags): Promise<boolean> {
+  if (standing.findings?.includes("other-files")) return false;
+  return !isError((await choosePage(app, standing, flags)).before?.status);
 }
 
 /** Undefined if the release could not be checked. */
