@@ -25,6 +25,9 @@ final class FakeMesh {
   boolean hasIdKey = true;
   List<String> last = Collections.emptyList();
 
+  /** An older sidecar takes the idle time of every save. */
+  boolean isOlder;
+
   static final class Stored {
     final Map<String, String> fields = new TreeMap<>();
     long idleMs;
@@ -92,7 +95,7 @@ final class FakeMesh {
 
     Stored stored = sessions.computeIfAbsent(key, any -> new Stored());
     change.forEach((field, value) -> stored.fields.compute(field, (any, old) -> value));
-    stored.idleMs = Long.parseLong(last.get(2));
+    if (isOlder || !last.contains("NOTOUCH")) stored.idleMs = Long.parseLong(last.get(2));
     if (!change.isEmpty()) stored.revision++;
     String status = change.isEmpty() ? "unchanged" : "committed";
     String version = key + ":" + stored.revision;
