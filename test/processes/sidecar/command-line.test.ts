@@ -64,6 +64,18 @@ test("doctor checks a running sidecar that only variables configure", async () =
   }
 }, 60_000);
 
+test("doctor does not tell a sidecar without `listen.port` to free its own port", async () => {
+  const variables = {
+    CONTROL_DIR: tempFolder(),
+    REDIS_LISTEN: `127.0.0.1:${await freePort()}`,
+    WARM_UP_MS: "0",
+  };
+  await start("sidecar", "serve", variables).untilPrinted(/"redis"/);
+  expect(await run("sidecar", "doctor", variables)).toMatch(/^0 .*perhaps by this sidecar/s);
+  const elsewhere = { ...variables, CONTROL_DIR: tempFolder() };
+  expect(await run("sidecar", "doctor", elsewhere)).toMatch(/^1 .*SM_SETUP_PORT_TAKEN/s);
+}, 60_000);
+
 test("doctor does not pass where no variable configures a node", async () => {
   const variables = { ADMIN_TOKEN: "5d1e7b3f9a0c2e4d", ZONE: "" };
   expect(await run("library", "doctor", variables)).toMatch(/^78 .*SM_CLI_CONFIG_REQUIRED/);

@@ -4,7 +4,7 @@
 import { accessSync, constants, existsSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Check, Patient } from "session-mesh/command";
-import { beginLine, errorMessage, hostPort } from "session-mesh/internal";
+import { beginLine, errorMessage, findLocalNodes, hostPort } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { ConfigError } from "../config/config-error.js";
 import { loadConfig } from "../config/load.js";
@@ -168,7 +168,14 @@ async function portChecks(config: Config, isRunning: boolean): Promise<Check[]> 
       if (!("port" in address) || address.port === 0) continue;
       const place = hostPort(address.host, address.port);
       const reason = await listenProblem(address.host, address.port);
-      if (isRunning && reason === "EADDRINUSE" && !isPortOfOtherUser(address.port)) continue;
+      const mayBeOwn = reason === "EADDRINUSE" && !isPortOfOtherUser(address.port);
+      if (mayBeOwn && isRunning) continue;
+      // A node is recognized by its port for peers, which by default differs at each start.
+      if (mayBeOwn && config.listen.port === 0 && (await runsSidecar())) {
+        const text = `${place} is taken, perhaps by this sidecar. Set \`listen.port\` to have it checked while it runs.`;
+        checks.push({ result: "warning", text });
+        continue;
+      }
       checks.push(
         reason === undefined
           ? ok(`The port of \`${name}\`, ${place}, is free.`)
@@ -177,4 +184,9 @@ async function portChecks(config: Config, isRunning: boolean): Promise<Check[]> 
     }
   }
   return checks;
+}
+
+async function runsSidecar(): Promise<boolean> {
+  const { nodes } = await findLocalNodes();
+  return nodes.some(({ report }) => report.applications);
 }
