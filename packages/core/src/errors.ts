@@ -50,7 +50,16 @@ export function withValues(
   text: string,
   values: Readonly<Record<string, string | number>>,
 ): string {
-  return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
+  return text.replace(/\{(\w+)\}/g, (_, name: string) => withoutSecrets(String(values[name])));
+}
+
+/** Also that of an app's own secret in the same env file. `CSRF_TOKEN=*` is a pattern of keys. */
+const SECRET_ASSIGNMENT =
+  /((?:SECRET|PASS|TOKEN|_KEY|_AUTH|_URL|_secret|_pass)\w{0,32}\s*=)(?!…|\*(?:,|"|$)).*/s;
+
+/** Cuts a text off where it has run on into the line that sets a secret. */
+export function withoutSecrets(text: string): string {
+  return text.replace(SECRET_ASSIGNMENT, "$1…");
 }
 
 /** Escapes what could end a line or steer a terminal. JSON keeps its meaning. */

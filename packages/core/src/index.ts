@@ -41,6 +41,7 @@ export {
   messageOf,
   plainText,
   type MessageValues,
+  withoutSecrets,
   withValues,
 } from "./errors.js";
 export type { Event, EventBody, Law, MemberState, RefusalCode } from "./events.js";

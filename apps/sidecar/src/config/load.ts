@@ -37,6 +37,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const variables = new Variables(sources.environment);
   const texts = settingsIn(variables);
   const warnings = variables.unread().map((name) => logLine("SM_UNKNOWN_VARIABLE", { name }));
+  warnings.push(...variables.warnings);
   const warn = (line: string): void => void warnings.push(line);
   const tree = sources.file === undefined ? {} : readConfigFile(sources.file, warn);
   const origins = new Map<string, string>();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CONFIG_KEYS } from "./keys.js";
 import { loadConfig, settingsIn } from "./load.js";
-import { Variables } from "session-mesh/internal";
+import { errorMessage, Variables } from "session-mesh/internal";
 
 const SECRET = "5d1e7b3f9a0c2e4d6b8f1a3c5e7d9b0f";
 const WITHOUT_SECRET = /^(?!.*5d1e).*SM_/s;
@@ -41,14 +41,43 @@ test("a name that consists of quotes stays as it is written", () => {
   expect(config).toMatchObject({ cluster: '""', node: "''" });
 });
 
-test.each(["SESSION_MESH_SECRET=", "\rSESSION_MESH_ID_KEY=", " DB_PASSWORD = "])(
-  "a variable that runs on into %j is refused without its value",
-  (next) => {
-    for (const { variable } of CONFIG_KEYS.filter(({ isSecret }) => !isSecret)) {
-      expect(() => load({ [variable]: `a:1${next}${SECRET}` }), variable).toThrow(WITHOUT_SECRET);
-    }
-  },
-);
+function complaintsAbout(environment: Record<string, string>): string {
+  try {
+    return load(environment).warnings.join("\n");
+  } catch (error) {
+    return String(error);
+  }
+}
+
+test.each([
+  "SESSION_MESH_SECRET=",
+  "SESSION_MESH_SECRET=old,",
+  "\rSESSION_MESH_ID_KEY=",
+  " SESSION_MESH_SECRET: ",
+  " DB_PASSWORD = ",
+  " SECRET_KEY_BASE=",
+  " REDISCLI_AUTH=",
+  " db_password=",
+  " DATABASE_URL=postgres://me:",
+])("a variable that runs on into %j is reported without its value", (next) => {
+  for (const { variable } of CONFIG_KEYS.filter(({ isSecret }) => !isSecret)) {
+    const complaints = complaintsAbout({ [variable]: `a:1${next}${SECRET}` });
+    expect(complaints, variable).toMatch(WITHOUT_SECRET);
+  }
+});
+
+test("a node that could run with such a variable still starts, and finds its sessions", () => {
+  const text = `aDB_PASSWORD=${SECRET}`;
+  const names = ["ZONE", "CLUSTER", "STORAGE_DATA_DIR", "KEYS_CACHE"];
+  const environment = Object.fromEntries(names.map((name) => [`SESSION_MESH_${name}`, text]));
+  expect(load({ ...environment, SESSION_MESH_ID_KEY: SECRET }).config).toMatchObject({
+    zone: text,
+    cluster: text,
+    storage: { dataDir: text },
+    keys: { cache: [text] },
+  });
+  expect(errorMessage("SM_STORAGE_UNKNOWN", { place: text })).toMatch(WITHOUT_SECRET);
+});
 
 test.each([
   `a:1${SECRET}`,

@@ -1,6 +1,6 @@
 /** `session-mesh doctor`: checks a node's options, storage and paths to its peers, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
-import { decodeFrame, type Millis } from "@session-mesh/core";
+import { decodeFrame, type Millis, withoutSecrets } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
@@ -93,7 +93,8 @@ async function checkStorage({ storage, cluster, idKey }: CheckedOptions): Promis
   }
 }
 
-function outcomeOf(checks: readonly Check[]): Outcome {
+function outcomeOf(found: readonly Check[]): Outcome {
+  const checks = found.map((check) => ({ ...check, text: withoutSecrets(check.text) }));
   const failed = checks.filter(({ result }) => result === "failed").length;
   const warnings = checks.filter(({ result }) => result === "warning").length;
   const calm = warnings > 0 ? `${counted(warnings, "warning")}.` : "No check failed.";

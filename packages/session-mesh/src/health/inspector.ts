@@ -11,6 +11,7 @@ import {
   readSnapshot,
   SIGNAL_LENGTH_MAX,
   sizeOfView,
+  withoutSecrets,
 } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import type { SessionRecords } from "../sessions/session-records.js";
@@ -112,7 +113,7 @@ export class Inspector {
   /** This node's own view. */
   report(): NodeReport {
     return reportOf(this.#mesh, {
-      cluster: this.#cluster,
+      cluster: withoutSecrets(this.#cluster),
       uptimeMs: Math.round(performance.now() - this.#startedAtMs),
       sessions: this.liveCount(),
       applications: this.applications?.list() ?? null,

@@ -362,6 +362,10 @@ export const LOG_LINES = {
       "{peer} has writes that this process does not remember making, as after a return to a snapshot with memory. It goes on as a new writer. Sessions that may have lost list elements or increments: {sessions}.",
     remedy: "Take snapshots without memory, or restart the process before it serves again.",
   },
+  SM_VARIABLE_RUNS_ON: {
+    problem: "{variable} seems to contain the line that sets a secret, which then has no effect.",
+    remedy: "Add the missing line end or quote, but keep a value on which stored sessions depend.",
+  },
   SM_VARIABLE_CUT: {
     problem: "Node has cut {variable} short at a # in {file}.",
     remedy:

@@ -45,7 +45,8 @@ export function optionsOfProcess(defaults: MeshOptions): MeshOptions {
   for (const line of mendVariables(process)) warn(defaults, line);
   const app = process.env["pm_id"] === undefined ? undefined : appOf("");
   const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker(), app };
-  const { options, unread } = optionsFrom({ ...machine, storageIn }, defaults);
+  const { options, unread, warnings } = optionsFrom({ ...machine, storageIn }, defaults);
+  for (const line of warnings) warn(defaults, line);
   for (const variable of unread) warn(defaults, logLine("SM_VARIABLE_NOT_READ", { variable }));
   // A deployment that lacks its variables would otherwise split its users without a word.
   const isPlaced = options.seeds?.length || options.transport || machine.isWorker;

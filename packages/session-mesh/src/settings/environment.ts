@@ -28,7 +28,7 @@ export interface Machine {
 export function optionsFrom(
   machine: Machine,
   defaults: MeshOptions,
-): { readonly options: MeshOptions; readonly unread: readonly string[] } {
+): { options: MeshOptions; unread: string[]; warnings: string[] } {
   const read = new Variables(machine.variables);
   const limits = Object.keys(DEFAULT_LIMITS).map((name) => [name, read.value(`limits.${name}`)]);
   const given = over(defaults, {
@@ -55,7 +55,8 @@ export function optionsFrom(
   read.flag("drain.awaitSuccessor");
   const isPlaced = given.transport !== undefined || "server" in (given.listen ?? {});
   const options = isPlaced ? given : placed(keptApart(given, machine), read, machine);
-  return { options, unread: read.unread().filter((name) => !OF_SIDECAR.test(name)) };
+  const unread = read.unread().filter((name) => !OF_SIDECAR.test(name));
+  return { options, unread, warnings: [...read.warnings] };
 }
 
 /** Workers share their variables, but not a directory. PM2 gives each a number that it keeps. */

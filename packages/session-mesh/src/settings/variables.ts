@@ -1,5 +1,7 @@
 /** The one reader of the `SESSION_MESH_…` variables, for the library, the command and the sidecar. */
 import { readFileSync } from "node:fs";
+import { withoutSecrets } from "@session-mesh/core";
+import { logLine } from "../messages/log-lines.js";
 import { meshError } from "../messages/mesh-error.js";
 import { isComment } from "./false-secrets.js";
 
@@ -12,8 +14,26 @@ const OF_COMMAND = ["config", "controlDir"].map(variableOf);
 
 const SECRET_NAME = /(SECRETS?|PASSWORD|TOKEN|_KEY)$/;
 
-/** Also that of an app's own secret in the same file. `CSRF_TOKEN=*` is a pattern of keys. */
-const SECRET_ASSIGNMENT = /(SECRETS?|PASSWORD|TOKEN|_KEY)\s*(=|: )(?!\*(,|"|$))/;
+/** The line of a secret in YAML, which joins the value above it if it is indented too far. */
+const SECRET_IN_YAML = /(SECRETS?|PASSWORD|TOKEN|_KEY)\s*: /;
+
+/**
+ * Any text works for these, so a cluster may have run with a wrong one, and stored sessions under it.
+ * `node` and `admin.url` are left out, because every peer prints them.
+ */
+const FREE_TEXT = new Set([
+  "zone",
+  "cluster",
+  "controlDir",
+  "peersFile",
+  "storage.dataDir",
+  "redis.user",
+  "admin.hosts",
+  "admin.origins",
+  "keys.localKeys",
+  "keys.exclusive",
+  "keys.cache",
+]);
 
 /** Removes surrounding blanks and quotes from a value. `docker run --env-file` keeps the quotes. */
 export function bare(text: string): string {
@@ -54,6 +74,8 @@ function isServiceLink(name: string, value: string): boolean {
 
 /** Reads variables by the keys of the sidecar's configuration. */
 export class Variables {
+  /** At most one for each variable that was read. */
+  readonly warnings: Set<string> = new Set();
   readonly #all = new Map<string, string>();
   readonly #asked = new Set(OF_COMMAND);
 
@@ -66,13 +88,19 @@ export class Variables {
 
   /**
    * The value with its quotes and blanks, even if it is empty. One that has swallowed the line of a
-   * secret is refused here, because any later message or log line may quote it.
+   * secret is refused here unless it works, because a later message may quote any part of it.
    */
   written(key: string): string | undefined {
     const variable = variableOf(key);
     this.#asked.add(variable);
     const value = this.#all.get(variable);
-    if (SECRET_NAME.test(variable) || !SECRET_ASSIGNMENT.test(value ?? "")) return value;
+    if (value === undefined || SECRET_NAME.test(variable)) return value;
+    const shown = withoutSecrets(value);
+    if (!SECRET_IN_YAML.test(shown)) {
+      if (shown === value) return value;
+      this.warnings.add(logLine("SM_VARIABLE_RUNS_ON", { variable }));
+      if (FREE_TEXT.has(key)) return value;
+    }
     throw invalid(key, "contains the line that sets a secret, so a line end or a quote is missing");
   }
 

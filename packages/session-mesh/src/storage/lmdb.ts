@@ -11,7 +11,12 @@ import { constants, existsSync, readFileSync, statSync } from "node:fs";
 import { access, mkdir, realpath, stat } from "node:fs/promises";
 import { dirname, join, resolve as absolute } from "node:path";
 import { Worker } from "node:worker_threads";
-import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
+import {
+  type SessionId,
+  type StorageBatch,
+  type StoredRecord,
+  withoutSecrets,
+} from "@session-mesh/core";
 import { type Database, open, type RootDatabase } from "lmdb";
 import { logLine } from "../messages/log-lines.js";
 import { meshError, MeshError } from "../messages/mesh-error.js";
@@ -53,7 +58,7 @@ export function createLmdbStorage({ dataDir }: LmdbStorageOptions): SessionStora
   }
   warnOfOldLmdb();
   return {
-    place: dataDir,
+    place: withoutSecrets(dataDir),
     open: () => openDirectory(dataDir),
     read: () => readDirectory(dataDir),
     check: () => checkDirectory(dataDir),
