@@ -4,6 +4,7 @@
  */
 import { once } from "node:events";
 import { get } from "node:http";
+import http2 from "node:http2";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import compression from "compression";
@@ -52,6 +53,20 @@ const REFUSED = {
   "early hints": (_req, res) => (res.writeEarlyHints({ link: "</a>; rel=preload" }), res.end()),
   compression: compressed((res) => res.redirect("/home")),
   "an error after writeHead": (req, res, next) => (res.writeHead(200), req.session.save(next)),
+  "an error after the head of an error": (req, res, next) => {
+    res.writeHead(401);
+    req.session.save(next);
+  },
+  "a change after writeHead": (req, res, next) => {
+    delete req.session.rows;
+    res.writeHead(302, { Location: "/home" });
+    Object.assign(req.session, { rows: LARGE }).save(next);
+  },
+  "changes before and after writeHead": (req, res, next) => {
+    req.session.rows = "few";
+    res.writeHead(200);
+    Object.assign(req.session, { rows: LARGE }).save(next);
+  },
   "a save that is not awaited": (req, res) => (req.session.save(() => {}), res.end()),
 };
 
@@ -146,6 +161,19 @@ for (const door of ["store", "slow"]) {
     stream.write("2");
   });
   check("a stream flows during a save, and its end waits", text === "200 12" && isSaved, text);
+}
+
+{
+  const server = http2.createServer((req, res) =>
+    DOORS.store(Object.assign(req, { res }), res, () => {
+      res.writeHead(200);
+      Object.assign(req.session, { rows: LARGE }).save(() => {});
+    }),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const stream = http2.connect(`http://127.0.0.1:${server.address().port}`).request();
+  await once(stream.resume(), "close").catch(() => {});
+  check("HTTP/2 aborts with an error", stream.rstCode > 0, stream.rstCode);
 }
 
 console.log(`${rightCount} right`);

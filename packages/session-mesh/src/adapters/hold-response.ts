@@ -11,8 +11,10 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { errorText } from "../messages/mesh-error.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
+import { emptyAnswer } from "./empty-answer.js";
 import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
+import { gateResponse } from "./socket-gate.js";
 
 /** The parts of a {@link SessionHost} that each framework's adapter provides. */
 export interface FrameworkHost extends Pick<
@@ -35,6 +37,7 @@ export function serveSession(
 ): undefined | Promise<void> {
   if (adapter.starting) return adapter.starting.then(() => serveSession(adapter, host));
   const { req, res } = host;
+  let isGated = false;
   const { session, loading } = Session.load(adapter, {
     cookies: requestCookies(req.headers.cookie, adapter.settings.name),
     isSecure: () =>
@@ -51,6 +54,7 @@ export function serveSession(
     fields: () => new NodeFields(res),
     markStale: () => markStale(res),
     answerTo: host.answerTo,
+    onCallFailed: () => void (isGated ||= answerIfAborted(res)),
   });
   const gates = {
     beforeHead: () => Session.beforeHead(session),
@@ -59,6 +63,15 @@ export function serveSession(
   if (loading !== undefined) return loading.then(() => holdResponse(res, gates));
   holdResponse(res, gates);
   return undefined;
+}
+
+/** Express aborts a response on an error after `writeHead`. If nothing has left, this sends a 500. */
+function answerIfAborted(res: ServerResponse): boolean {
+  if (!res.headersSent || res.writableEnded) return false;
+  return gateResponse(res, {
+    waitFor: () => undefined,
+    substitute: (isAborted) => (isAborted ? emptyAnswer(res, 500) : undefined),
+  });
 }
 
 /** On a WebSocket upgrade, the app may pass `{}` as the response. */
@@ -304,13 +317,17 @@ function postponeClose(res: ServerResponse): (() => void) | undefined {
   if (!socket || isHttp2(res)) return undefined;
   const { destroy } = socket;
   let isOwed = false;
-  socket.destroy = (error) => {
-    if (error || res.destroyed || !socket.writable) return destroy.call(socket, error);
+  let isAllowed = false;
+  const postpone: typeof destroy = (error) => {
+    if (isAllowed || error || res.destroyed || !socket.writable) return destroy.call(socket, error);
     isOwed = true;
     return socket;
   };
+  socket.destroy = postpone;
   return () => {
-    socket.destroy = destroy;
+    isAllowed = true;
+    // A gate may have wrapped the method since.
+    if (socket.destroy === postpone) socket.destroy = destroy;
     if (isOwed) setImmediate(() => socket.destroy());
   };
 }

@@ -93,6 +93,8 @@ export interface SessionHost {
   markStale(): void;
   /** Reports a failed write, and returns the response for the client. */
   answerTo(failure: SessionFailure): SubstituteAnswer;
+  /** Called before the handler hears that its `save` or a similar call has failed. */
+  onCallFailed?(): void;
 }
 
 /** Send the handler's response with these cookies, or replace it. */
@@ -627,11 +629,9 @@ export class Session {
   }
 
   #answer<T>(work: Promise<T>, callback: Callback | undefined): this | Promise<T> {
-    if (callback === undefined) {
-      // Not awaiting a save is common: the response's own commit meets the same error and reports it.
-      work.catch(() => {});
-      return work;
-    }
+    // Not awaiting a save is common: the response's own commit meets the same error and reports it.
+    work.catch(() => this.#host.onCallFailed?.());
+    if (callback === undefined) return work;
     work.then(
       () => process.nextTick(callback),
       (error: unknown) => process.nextTick(callback, error),

@@ -228,11 +228,13 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override all(callback: (error: unknown, sessions?: (T & { id: string })[]) => void): void;
   override all(callback?: Answer<(T & { id: string })[]>): Promise<T[]> | undefined {
     return this.#answer(async () => {
-      if (this.#migration) this.#warnOnce("all", logLine("SM_STORE_ALL_MIGRATING", {}));
+      const old = await this.#migration?.all();
+      if (this.#migration && !old) this.#warnOnce("all", logLine("SM_STORE_ALL_MIGRATING", {}));
       const all: (T & { id: string })[] = [];
+      for (const [name, data] of old ?? []) all.push({ ...(data as T), id: handleOfName(name) });
       await this.#forEach((name) => {
         const found = this.#sessions.peek(name);
-        if (!found) return;
+        if (!found || old?.has(name)) return;
         const data = toSessionData(found.value, found.expiresAtMs - this.#mesh.nowMs());
         all.push({ ...(data as unknown as T), id: handleOfName(name) });
       });
@@ -512,7 +514,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       const rawId = this.#rawIdOf(sid);
       return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
     });
-    for (const name of ids.flatMap((id) => nameInHandle(id) ?? [])) {
+    const names = ids.flatMap((id) => nameInHandle(id) ?? []);
+    for (const name of names) {
       const found = this.#sessions.peek(name);
       const isForeign = found && !isOfStore(found.value, this.#settings.prefix);
       if (!isForeign) endings.push(this.#sessions.destroyNamed(name));
@@ -521,7 +524,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#sessions.context.runtime.sendNow();
     const keys = sids.filter((sid) => this.#keys.includes(sid));
     await Promise.all([...endings, ...keys.map((key) => this.#keys.destroy(key))]);
-    await this.#migration?.destroy(ended);
+    await this.#migration?.destroy(ended, names);
   }
 
   /** Calls `visit` with the name of every live session of this store that this node holds. */

@@ -59,6 +59,8 @@ export class Migration {
   readonly #adoptUntilMs: Millis;
   /** The ids of the sessions that this server has copied to the old store. The mesh has none. */
   readonly #copied = new RecentMap<SessionId, string>(COPIES_MAX);
+  /** The sessions at the time of the latest list, with their ids if the old store gave them. */
+  #listed = new Map<SessionId, string | undefined>();
   #announced: Promise<void> | undefined;
   #oldDecided: { readonly atMs: Promise<Millis>; readonly readAtMs: Millis } | undefined;
   #failure: { readonly reason: string; readonly atMs: Millis } | undefined;
@@ -142,8 +144,32 @@ export class Migration {
   }
 
   /** Call it once the mesh has ended these sessions, so that a concurrent write finds that out. */
-  async destroy(sids: readonly string[]): Promise<void> {
-    await Promise.all(sids.map((sid) => this.#old.destroy(sid)));
+  async destroy(sids: readonly string[], names: readonly SessionId[]): Promise<void> {
+    // Another server may have made the list that a name is from.
+    if (names.some((name) => !this.#listed.has(name))) await this.all();
+    const listed = names.flatMap((name) => this.#listed.get(name) ?? []);
+    await Promise.all([...sids, ...listed].map((sid) => this.#old.destroy(sid)));
+  }
+
+  /** The sessions that `get` would take from the old store, or undefined if that cannot list them. */
+  async all(): Promise<Map<SessionId, SessionData> | undefined> {
+    const [entries, oldDecidedAtMs] = await Promise.all([this.#old.all(), this.#oldDecidedAtMs()]);
+    this.#listed = new Map(this.#mesh.sessions.names().map((name) => [name, undefined]));
+    if (!entries) return undefined;
+    const nowMs = this.#mesh.nowMs();
+    const all = new Map<SessionId, SessionData>();
+    for (const [sid, { data, endsAtMs }] of entries) {
+      const rawId = rawIdOf(sid, this.#settings);
+      if (rawId === undefined) continue;
+      const name = this.#mesh.sessions.nameOf(rawId);
+      this.#listed.set(name, sid);
+      const here = this.#open(sid);
+      const isServed = this.#isOldDeciding
+        ? here.status !== "destroyed"
+        : nowMs < Math.min(this.#adoptUntilMs, endsAtMs) && !isCurrent(here, oldDecidedAtMs);
+      if (isServed) all.set(name, data);
+    }
+    return all;
   }
 
   async #getOld<T>(sid: string): Promise<T | null> {

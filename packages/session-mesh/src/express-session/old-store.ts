@@ -7,6 +7,9 @@ import { expiryOf } from "./stored-session.js";
 /** Redis clients queue commands for as long as their server is away. */
 const ANSWER_MS: Millis = 2_000;
 
+/** Listing reads the whole store. */
+const LIST_MS: Millis = 60_000;
+
 /** koa-session keeps a session this much longer than its cookie. */
 export const KOA_GRACE_MS: Millis = 10_000;
 
@@ -54,7 +57,23 @@ export class OldStore {
     const found = await (this.#isOfKoa
       ? this.#askKoa<SessionData | null>("get", sid, undefined, { rolling: false })
       : call<SessionData | null>((done) => this.#store.get(sid, done)));
-    if (!found) return undefined;
+    return found ? this.#toSession(found) : undefined;
+  }
+
+  /** Every session with its id, or undefined if the store cannot tell. */
+  async all(): Promise<(readonly [string, OldSession])[] | undefined> {
+    const store = this.#store as Store;
+    if (!("createSession" in store) || !store.all) return undefined;
+    const listed = (await call<object | null>((done) => store.all?.(done), LIST_MS)) ?? [];
+    // connect-redis gives a list and adds `id`. Other stores give an object, or no ids at all.
+    const entries: [string, SessionData][] = Array.isArray(listed)
+      ? listed.map((data) => [data?.id, data])
+      : Object.entries(listed);
+    if (entries.some(([sid]) => typeof sid !== "string")) return undefined;
+    return entries.map(([sid, data]) => [sid, this.#toSession(data)]);
+  }
+
+  #toSession(found: SessionData): OldSession {
     if (this.#isOfKoa) {
       const [data, endsAtMs] = withoutEnd(found, KOA_ENDS_AT);
       return { data, endsAtMs };
@@ -116,13 +135,13 @@ function settle<T>(answer: Promise<T>, done: Done<T>): void {
   );
 }
 
-function call<T>(work: (done: Done<T>) => void): Promise<T | undefined> {
+function call<T>(work: (done: Done<T>) => void, waitMs = ANSWER_MS): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const fail = (cause: unknown): void => {
       const reason = cause instanceof Error ? cause.message : String(cause);
       reject(new Error(errorText("SM_OLD_STORE", { reason }), { cause }));
     };
-    const timer = setTimeout(fail, ANSWER_MS, `no answer within ${ANSWER_MS} ms`).unref();
+    const timer = setTimeout(fail, waitMs, `no answer within ${waitMs} ms`).unref();
     work((error, result) => {
       clearTimeout(timer);
       // express-session takes this code to mean that there is no such session.

@@ -6,8 +6,8 @@
  * object leads to the response.
  */
 import { type ServerResponse, STATUS_CODES } from "node:http";
-import { RETRY_AFTER } from "../messages/mesh-error.js";
-import { gateResponse } from "./socket-gate.js";
+import { emptyAnswer, headersOf, type Refusal } from "../adapters/empty-answer.js";
+import { gateResponse } from "../adapters/socket-gate.js";
 import { MeshStoreError } from "./store-options.js";
 
 /** The parts of Express' request that are needed. */
@@ -16,16 +16,6 @@ export interface GuardedRequest {
   readonly httpVersionMajor?: number;
   readonly res?: ServerResponse | undefined;
 }
-
-/** These describe the page that the application meant to send, or its connection. */
-const PAGE_HEADERS = [
-  /^content-(?!security)/,
-  /^(location|refresh|set-cookie|x-accel-.*|x-sendfile)$/,
-  /^(.*cache-control|surrogate-control|date|etag|expires|last-modified|retry-after)$/,
-  /^(connection|keep-alive|trailer|transfer-encoding)$/,
-];
-
-type Refusal = 500 | 503;
 
 const guards = new WeakMap<ServerResponse, ResponseGuard>();
 
@@ -94,8 +84,10 @@ class ResponseGuard {
     this.#res = res;
     this.#isGated = gateResponse(res, {
       waitFor: (isHead) => this.saving && this.#waitFor(isHead),
-      substitute: () =>
-        this.#refusal && !this.#isErrorPage ? emptyAnswer(res, this.#refusal) : undefined,
+      substitute: (isAborted) =>
+        this.#refusal && (isAborted || !this.#isErrorPage)
+          ? emptyAnswer(res, this.#refusal)
+          : undefined,
     });
   }
 
@@ -133,7 +125,8 @@ class ResponseGuard {
     }
     if (!this.#isGated && res.headersSent && !this.#isErrorPage && !res.writableEnded) {
       res.flushHeaders();
-      res.destroy();
+      // Without an error, HTTP/2 tells the client that the stream has ended well.
+      res.destroy(this.#req.httpVersionMajor === 2 ? new Error(STATUS_CODES[refusal]) : undefined);
     }
   }
 
@@ -175,23 +168,4 @@ class ResponseGuard {
       }
     };
   }
-}
-
-function headersOf(refusal: Refusal): Record<string, string> {
-  // Express closes the connection when the error reaches it after the response.
-  return { ...(refusal === 503 && RETRY_AFTER), "Cache-Control": "no-store", Connection: "close" };
-}
-
-/** A browser shows a body whatever the status is, and the application's would welcome the user. */
-function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
-  // For the access log.
-  res.statusCode = refusal;
-  const kept = Object.entries(res.getHeaders()).filter(
-    ([name]) => !PAGE_HEADERS.some((pattern) => pattern.test(name)),
-  );
-  const own = { ...headersOf(refusal), Date: new Date().toUTCString(), "Content-Length": 0 };
-  const lines = [...kept, ...Object.entries(own)].flatMap(([name, values]) =>
-    [values].flat().map((value) => `${name}: ${value}\r\n`),
-  );
-  return `HTTP/1.1 ${refusal} ${STATUS_CODES[refusal]}\r\n${lines.join("")}\r\n`;
 }

@@ -251,8 +251,8 @@ export const LOG_LINES = {
     remedy: "Pass `req.sessionID` or an `id` from `all()`, or use `mesh.sessions.revoke`.",
   },
   SM_STORE_ALL_MIGRATING: {
-    problem: "During a migration, `store.all()` lacks the sessions that only the old store has.",
-    remedy: "To log a user out, also pass the ids from the old store's `all()` to `destroy`.",
+    problem: "The old store lists no ids, so `store.all()` lacks the sessions that only it has.",
+    remedy: "To log a user out, also look the ids up in the old store, and pass them to `destroy`.",
   },
   SM_MANY_VALUES: {
     problem: 'A request wrote {count} values in attribute "{name}", which is slow on every node.',

@@ -12,8 +12,11 @@ import { Socket } from "node:net";
 interface Rules {
   /** Undefined if the bytes need not wait. It never rejects. */
   waitFor(isHead: boolean): Promise<void> | undefined;
-  /** The whole response to send instead, if the application's must not arrive. */
-  substitute(): string | undefined;
+  /**
+   * The whole response to send instead, if the application's must not arrive. `isAborted` says that
+   * the connection is being closed before the response has ended.
+   */
+  substitute(isAborted: boolean): string | undefined;
 }
 
 type Chunk = string | Buffer;
@@ -77,13 +80,17 @@ class SocketGate {
       this.#state = "flowing";
     }
     this.#held = () => {
-      const substitute = this.#rules.substitute();
+      const substitute = this.#substitute();
       if (substitute === undefined) send();
       else this.#refuse(isHead ? substitute : undefined, done);
     };
     const waiting = this.#isClosing ? undefined : this.#rules.waitFor(isHead);
     if (waiting) void waiting.then(() => this.#release());
     else this.#release();
+  }
+
+  #substitute(): string | undefined {
+    return this.#rules.substitute(this.#isClosing && !this.#res.writableEnded);
   }
 
   #release(): void {
@@ -111,7 +118,7 @@ class SocketGate {
    */
   #flush(): void {
     this.#isClosing = true;
-    if (this.#res.headersSent && this.#rules.substitute() !== undefined) this.#res.flushHeaders();
+    if (this.#res.headersSent && this.#substitute() !== undefined) this.#res.flushHeaders();
     this.#release();
     while (this.#socket.writableCorked > 0) this.#socket.uncork();
   }
