@@ -16,4 +16,7 @@ app.get("/", (req, res) => {
   req.session.counter("views").increment();
   res.send(`${req.session.views} views, answered by ${mesh.node}\n`);
 });
-drainOnSignal(mesh, app.listen(3000));
+const server = app.listen(3000);
+// Longer than the proxy keeps an idle connection, or Node may close one under a request.
+server.keepAliveTimeout = 75_000;
+drainOnSignal(mesh, server);

@@ -38,7 +38,9 @@ class User {
     const headers = { cookie: kept.map(({ pair }) => pair).join("; ") };
     const options = { agent: this.#agent, headers, signal: AbortSignal.timeout(20_000) };
     const response = await new Promise((resolve, reject) => {
-      get(target, options, resolve).on("error", reject);
+      const request = get(target, options, resolve).on("error", ({ code }) => {
+        reject(new Error(`${code} on a ${request.reusedSocket ? "kept" : "new"} connection`));
+      });
     });
     for (const line of response.headers["set-cookie"] ?? []) {
       const endMs = Date.now() + 1_000 * (/max-age=(\d+)/i.exec(line)?.[1] ?? Infinity);

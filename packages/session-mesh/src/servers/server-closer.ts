@@ -15,6 +15,9 @@ const POLL_MS: Millis = 25;
 /** How long a connection that has just been opened may take to send its request. */
 const FIRST_REQUEST_MS: Millis = 500;
 
+/** How long connections that keep arriving may delay the closing of the port. */
+const CATCH_UP_MS: Millis = 1_000;
+
 /** A server of Node, of HTTP/1 or 2. */
 export type AnyServer = Server | Http2Server | Http2SecureServer;
 
@@ -27,10 +30,13 @@ export class ServerCloser {
   /** Connections of HTTP/2. */
   readonly #sessions = new Set<Http2Session>();
   #isAnnounced = false;
+  /** Counts connections and requests. */
+  #arrivals = 0;
 
   constructor(server: AnyServer) {
     this.#server = server as AnyServer & Partial<Server>;
     this.#server.prependListener("request", this.#onRequest);
+    this.#server.on("connection", this.#onConnection);
     this.#server.on("session", this.#onSession);
   }
 
@@ -47,19 +53,17 @@ export class ServerCloser {
    */
   async close(deadlineMs: Millis): Promise<void> {
     this.announce();
-    const startedAtMs = performance.now();
-    // The kernel resets connections that wait to be accepted; right after polling there are fewest.
-    await new Promise((resolve) => {
-      setImmediate(resolve);
-    });
+    const endsAtMs = performance.now() + deadlineMs;
+    await this.#catchUp(Math.min(CATCH_UP_MS, deadlineMs));
+    const silentAtMs = performance.now() + FIRST_REQUEST_MS;
     if (this.#server.listening) this.#server.close();
     for (;;) {
       this.#server.closeIdleConnections?.();
       this.#closeSessions();
       if ((await this.#connectionCount()) === 0) return;
-      const waitedMs = performance.now() - startedAtMs;
-      const isSilent = this.#active.size === 0 && waitedMs >= FIRST_REQUEST_MS;
-      if (isSilent || waitedMs >= deadlineMs) {
+      const nowMs = performance.now();
+      const isSilent = this.#active.size === 0 && nowMs >= silentAtMs;
+      if (isSilent || nowMs >= endsAtMs) {
         this.#server.closeAllConnections?.();
         for (const session of this.#sessions) session.destroy();
         return;
@@ -67,13 +71,30 @@ export class ServerCloser {
       await new Promise((resolve) => {
         setTimeout(resolve, POLL_MS);
       });
+      await this.#catchUp(0);
     }
   }
 
   /** Stops watching. */
   release(): void {
     this.#server.off("request", this.#onRequest);
+    this.#server.off("connection", this.#onConnection);
     this.#server.off("session", this.#onSession);
+  }
+
+  /**
+   * Takes in what waits in the kernel, which closing would reset. Node runs timers before it reads,
+   * and accepts only one connection in each turn of its event loop.
+   */
+  async #catchUp(limitMs: Millis): Promise<void> {
+    const endsAtMs = performance.now() + limitMs;
+    let before: number;
+    do {
+      before = this.#arrivals;
+      await new Promise((resolve) => {
+        setImmediate(resolve);
+      });
+    } while (this.#arrivals > before && performance.now() < endsAtMs);
   }
 
   /** Tells HTTP/2's clients to open no more streams; each connection ends with its last response. */
@@ -81,12 +102,17 @@ export class ServerCloser {
     for (const session of this.#sessions) if (!session.closed) session.close();
   }
 
+  readonly #onConnection = (): void => {
+    this.#arrivals += 1;
+  };
+
   readonly #onSession = (session: Http2Session): void => {
     this.#sessions.add(session);
     session.once("close", () => this.#sessions.delete(session));
   };
 
   readonly #onRequest = (_request: IncomingMessage, response: ServerResponse): void => {
+    this.#arrivals += 1;
     this.#active.add(response);
     response.once("close", () => this.#active.delete(response));
     if (this.#isAnnounced) endConnectionWith(response);
