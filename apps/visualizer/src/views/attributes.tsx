@@ -22,7 +22,7 @@ const STATUS: Readonly<Record<CopyLook["status"], string>> = {
   absent: "not here",
   expired: "expired",
   destroyed: "logged out",
-  unreachable: "down",
+  unreachable: "out of reach",
   hidden: "values are hidden",
   unseen: "values not seen",
   unknown: "unknown",

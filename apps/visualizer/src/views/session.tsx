@@ -111,8 +111,8 @@ function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): 
   if ([...nodes.values()].some(isUnheard)) return "unknown on some nodes";
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
   if (running.some((node) => !isCopyKnown(node, copies.get(node.name)))) return "not compared";
-  if (running.every(({ name }) => copies.get(name) === undefined)) return "on no running node";
-  return running.length === nodes.size ? "same everywhere" : "same on the running nodes";
+  if (running.every(({ name }) => copies.get(name) === undefined)) return "on no node in reach";
+  return running.length === nodes.size ? "same everywhere" : "same on the nodes in reach";
 }
 
 /** Which nodes stand side by side; each has the colour of its copy, shown or not. */
