@@ -26,11 +26,11 @@ const afterwards =
   (response, isDeployed, request) =>
     (isDeployed ? handler : well)(response, isDeployed, request);
 const guarded =
-  (isKept: boolean): Handler =>
+  (isKept: boolean, refuse: Handler = (it) => it.writeHead(401).end()): Handler =>
   (response, isDeployed, request) =>
     request.headers.cookie === "sid=secret" && (isKept || !isDeployed)
       ? well(response, isDeployed, request)
-      : response.writeHead(401).end();
+      : refuse(response, isDeployed, request);
 const forgetful: Handler = (response) =>
   response.setHeader("set-cookie", `sid=secret${randomUUID()}`).end();
 
@@ -89,16 +89,30 @@ test("verify exits with 1 for whatever a user would notice", async () => {
 test("verify exits with 2 for what it has not seen", async () => {
   await Promise.all([
     expectVerdict(/^2 .* 0 failed, sessions not tested/, (response) => response.end()),
+    expectVerdict(/^2 .* sessions not tested/, (it) =>
+      it.setHeader("set-cookie", "PHPSESSID=secret").end(),
+    ),
     expectVerdict(/^2 [^]*The login was not tested/, well, LOGIN),
     expectVerdict(/^2 [^]*exit code 3/, well, [], deploy("process.exit(3)")),
     expectVerdict(/^2 [^]*could not start \(ENOENT/, well, [], ["./missing"]),
   ]);
 });
 
+test("verify judges a login whose form changes each visitor's id, as Tomcat's does", async () => {
+  await Promise.all([
+    expectVerdict(
+      /^0 .*\n.*judged by the logged-in user's text\./,
+      guarded(true, forgetful),
+      LOGIN,
+    ),
+    expectVerdict(/^1 .* 0 failed, 1 session lost/, guarded(false, forgetful), LOGIN),
+  ]);
+});
+
 test("verify runs no command if the site or its input is wrong from the start", async () => {
   const ran = await Promise.all([
     expectVerdict(/^2 [^]*status 404/, (response) => response.writeHead(404).end()),
-    expectVerdict(/^2 [^]*replaced the session's id/, forgetful),
+    expectVerdict(/^2 [^]*replaced the session's id[^]*login form/, forgetful),
     expectVerdict(/^2 [^]*still valid/, (response) => response.end("Log in"), LOGIN),
     expectVerdict(/^78 .*SM_CLI_VERIFY_TEXT/, well, LOGIN.slice(0, 2)),
     expectVerdict(/^78 .*ENOENT/, well, ["--cookie-file", "sid=secret", "--expect", "a"]),

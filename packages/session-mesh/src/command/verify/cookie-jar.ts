@@ -8,6 +8,9 @@ const COOKIES_MAX = 180;
 const SESSION_NAME = /sess|sid$/i;
 const OTHER_NAME = /route|sticky|affinity|[cx]srf|\.sig$/i;
 
+/** By default these servers start an empty session under an unknown id, so it outlasts a loss. */
+const ADOPTED_NAME = /PHPSESSID|ASP\.NET_SessionId/;
+
 /** A longer value holds the session itself, and may change with each response. */
 const ID_LENGTH_MAX = 160;
 const JSON_IN_BASE64 = /^(eyJ|\.eJ)/;
@@ -80,7 +83,7 @@ export class CookieJar {
   #isSession({ name, value }: Cookie): boolean {
     if (value === "") return false;
     if (this.#sessionName !== undefined) return name === this.#sessionName;
-    if (!SESSION_NAME.test(name) || OTHER_NAME.test(name)) return false;
+    if (!SESSION_NAME.test(name) || OTHER_NAME.test(name) || ADOPTED_NAME.test(name)) return false;
     if (value.length > ID_LENGTH_MAX || JSON_IN_BASE64.test(value)) return false;
     return !this.#cookies.some((other) => isVersionCookieName(name, other.name));
   }

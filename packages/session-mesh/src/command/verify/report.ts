@@ -42,6 +42,10 @@ export class Report {
     return this.#incidents.length > 0;
   }
 
+  get hasLoss(): boolean {
+    return this.#counts.lost > 0;
+  }
+
   add(harm: Harm): void {
     const now = new Date();
     this.#counts[harm.kind] += 1;

@@ -16,6 +16,8 @@ const REDIRECTS_MAX = 5;
 /** The rest of a larger page is not read. */
 const BODY_BYTES_MAX = 8 * 2 ** 20;
 
+const UNKNOWN_AUTHORITY = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/;
+
 const HEADERS = {
   accept: "text/html,*/*;q=0.8",
   "accept-encoding": "identity",
@@ -100,6 +102,9 @@ async function get(url: URL, cookie: string, abandon: AbortSignal): Promise<Answ
   } catch (error) {
     const { code = "broken connection" } = error as NodeJS.ErrnoException;
     const reason = timeout.aborted ? `within ${ANSWER_MS / 1_000} s` : `(${code})`;
-    return { status: 0, failure: `no complete answer ${reason}` };
+    const remedy = UNKNOWN_AUTHORITY.test(code)
+      ? "; to trust its certificate, set NODE_EXTRA_CA_CERTS"
+      : "";
+    return { status: 0, failure: `no complete answer ${reason}${remedy}` };
   }
 }

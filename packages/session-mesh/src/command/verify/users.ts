@@ -25,18 +25,26 @@ export class Visitor implements User {
   readonly signs: Set<string> = new Set();
   readonly #text: string | undefined;
   readonly #usualPaths = new Set<string>();
+  readonly #mayGetLoginForm: boolean;
+  #hasPassingIds = false;
 
-  constructor(jar: CookieJar, text: string | undefined) {
+  constructor(jar: CookieJar, text: string | undefined, mayGetLoginForm: boolean) {
     this.jar = jar;
     this.#text = text;
+    this.#mayGetLoginForm = mayGetLoginForm;
   }
 
   judge(page: Page, isBefore: boolean): Harm[] {
     const { status } = page;
+    // Tomcat changes the id each time that it shows a login form.
+    if (isBefore && page.hasNewSession && this.#mayGetLoginForm) {
+      this.#hasPassingIds = true;
+      this.signs.clear();
+    }
     // Within the first visit, a login may change the id.
     const isLost = page.hasNewSession && this.signs.size > 0;
-    if (isBefore) {
-      this.#usualPaths.add(pathOf(page));
+    if (isBefore) this.#usualPaths.add(pathOf(page));
+    if (isBefore && !this.#hasPassingIds) {
       for (const name of this.jar.sessionsAt(page.url).keys()) this.signs.add(`the cookie ${name}`);
     }
     const reason = this.#failureOf(page);

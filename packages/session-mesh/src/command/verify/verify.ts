@@ -24,11 +24,13 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 
 const DOUBTS = {
   broken: "The site fails from the start, so no deploy was tested and no command was run.",
+  passingIds:
+    "Either its servers do not share sessions, or this page changes a cookie on purpose. For a login form, pass --cookie-file. If only one of the cookies is the session's, name it with --session-cookie.",
   early: "Interrupted during the first visits, so no deploy was tested and no command was run.",
   interrupted: "Interrupted, so a part of the deploy was not seen. The command may still run.",
   abandoned: "Some requests had no answer yet when the run was interrupted.",
   noSession:
-    "Sessions were not tested: the page shows no sign of one. Choose a page that starts a session, name its cookie with --session-cookie, or pass --cookie-file.",
+    "Sessions were not tested: the page sets no cookie that would show a loss. Choose a page that starts a session, name its cookie with --session-cookie, or pass --cookie-file. PHP and ASP.NET need --cookie-file.",
   publicText:
     "The login was not tested: the page has the expected text without the cookie too. Expect a text that only this user is shown.",
 };
@@ -93,6 +95,7 @@ class Run {
       await Promise.all(users.map((user) => this.#visit(user)));
       this.report.signs = [...new Set(users.flatMap(({ signs }) => [...signs]))];
     }
+    if (this.report.hasLoss) return { hasBegun: false, doubts: [DOUBTS.broken, DOUBTS.passingIds] };
     if (this.report.hasHarm) return { hasBegun: false, doubts: [DOUBTS.broken] };
     if (signal.aborted) return { hasBegun: false, doubts: [DOUBTS.early] };
     if (this.report.signs.length === 0) this.#doubts.add(DOUBTS.noSession);
@@ -111,7 +114,7 @@ class Run {
     const { expect, sessionCookie } = this.#options;
     const jarOf = (cookies: Cookie[]): CookieJar => new CookieJar(cookies, sessionCookie);
     const visitors = (length: number, text?: string): User[] =>
-      Array.from({ length }, () => new Visitor(jarOf([]), text));
+      Array.from({ length }, () => new Visitor(jarOf([]), text, this.report.isLoginTested));
     if (!login || !expect) return visitors(USERS, expect);
     const page = await this.#site.visit(jarOf([]));
     if (!page) return [];
