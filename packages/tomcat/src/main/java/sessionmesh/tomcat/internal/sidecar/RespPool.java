@@ -176,7 +176,7 @@ final class RespPool implements Commands {
       patience.onGone();
       each.close();
     }
-    RespConnection fresh = new RespConnection(address, timeouts);
+    RespConnection fresh = connect(queuedAtNanos);
     if (password == null || password.isEmpty()) return fresh;
     try {
       send(fresh, Arrays.asList(bytes("AUTH"), bytes(password)), false, queuedAtNanos);
@@ -184,6 +184,18 @@ final class RespPool implements Commands {
     } catch (IOException error) {
       fresh.close();
       throw error;
+    }
+  }
+
+  /** On a busy machine, connecting can time out while the sidecar answers other calls. */
+  private RespConnection connect(long queuedAtNanos) throws IOException {
+    long fromNanos = clock.nanos();
+    while (true) {
+      try {
+        return new RespConnection(address, timeouts);
+      } catch (SocketTimeoutException error) {
+        if (!patience.isAnswering() || patience.leftMs(queuedAtNanos, fromNanos) == 0) throw error;
+      }
     }
   }
 

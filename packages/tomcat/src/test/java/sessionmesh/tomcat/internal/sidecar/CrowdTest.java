@@ -110,6 +110,20 @@ class CrowdTest {
     assertEquals(4, count.get());
   }
 
+  @Test
+  void aConnectionThatIsAcceptedLateFailsNoCall() throws Exception {
+    server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
+    pool = new RespPool(address, "", new Timeouts(50, 30_000, 30_000));
+    List<Future<String>> calls = new ArrayList<>();
+    while (calls.size() < 8) {
+      calls.add(threads.submit(() -> call("CROWD")));
+      Thread.sleep(100);
+    }
+    accept(command -> ":1");
+    for (Future<String> each : calls) assertEquals("1", each.get());
+  }
+
   private List<Future<String>> crowd() {
     List<Future<String>> calls = new ArrayList<>();
     while (calls.size() < THREADS) calls.add(threads.submit(() -> call("CROWD")));
@@ -130,6 +144,10 @@ class CrowdTest {
     server = new ServerSocket(0, 2 * THREADS, InetAddress.getLoopbackAddress());
     InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
     pool = new RespPool(address, "", new Timeouts(30_000, TIMEOUT_MS, 0));
+    accept(answer);
+  }
+
+  private void accept(Answer answer) {
     threads.submit(
         () -> {
           while (true) {
