@@ -88,6 +88,9 @@ final class Misfits {
       for (Class<?> each = shape.type; each != null && !isJdk(each); each = each.getSuperclass()) {
         for (Field field : each.getDeclaredFields()) checkField(value, field, variables, place);
       }
+      Class<?> actual = value.getClass();
+      if (actual != shape.type && !isJdk(actual) && !isContainer(value))
+        check(value, shape.narrowedTo(actual), place);
     } catch (IllegalAccessException | RuntimeException | LinkageError error) {
       // Its module is closed, or a generic type names a class that is missing.
     }

@@ -8,6 +8,7 @@ import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -55,6 +56,20 @@ final class Shape {
     List<Shape> arguments = new ArrayList<>();
     for (Type each : generic.getActualTypeArguments()) arguments.add(of(each, variables));
     return new Shape((Class<?>) generic.getRawType(), arguments);
+  }
+
+  /** What it demands of a subclass that passes its variables on to this type. */
+  Shape narrowedTo(Class<?> subclass) {
+    List<Shape> own = new ArrayList<>();
+    for (Type each : subclass.getTypeParameters()) own.add(of(each, Collections.emptyMap()));
+    Map<Type, Shape> passed = new Shape(subclass, own).variables();
+    Map<Shape, Shape> demanded = new IdentityHashMap<>();
+    Type[] names = type.getTypeParameters();
+    for (int at = 0; at < arguments.size(); at++) {
+      demanded.put(passed.get(names[at]), arguments.get(at));
+    }
+    own.replaceAll(each -> demanded.getOrDefault(each, each));
+    return new Shape(subclass, own);
   }
 
   /** What the variables of its class and of all supertypes stand for. */

@@ -29,6 +29,8 @@ class GenericTypesTest {
       "import java.util.*; import java.io.*;"
           + "class Base implements Serializable { static List seven() { return new ArrayList(Arrays.asList(7)); } }"
           + "class Box<T> extends Base { List<T> all = seven(); }"
+          + "interface Page<T> {} class Slice<K, T> extends Box<T> implements Page<T> {}"
+          + "class Keys<K, T> extends Box<K> implements Page<T> {}"
           + "class Ring<T> extends Base { Ring<List<T>> next = (Ring) this; }"
           + "class Inner extends Base { List<#> ids = seven(); }"
           + "class Lazy extends AbstractList implements Serializable {"
@@ -47,6 +49,8 @@ class GenericTypesTest {
     {"hidden", "Base", "List<#> ids = seven(); List<#> lazy = new Lazy();"},
     {"hidden", "Base", "Box<#> box = new Box<>();"},
     {"hidden", "Base", "Object inner = new Inner();"},
+    {"hidden", "Base", "Page<#> page = new Slice<>();"},
+    {"read", "Base", "Page<#> page = new Keys<>();"},
     {"hidden", "Box<#>", ""},
     {"hidden", "ArrayList<#>", "{ addAll(Base.seven()); }"},
     {"hidden", "Base", "List<String> alwaysWrong = seven();"},
