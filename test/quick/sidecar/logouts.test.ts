@@ -1,9 +1,10 @@
 /** P13: "log out everywhere" on nodes that read their disk, miss a machine, or are full. */
+import { createServer } from "node:net";
 import { createMemoryStorage, type Mesh, type MeshOptions, type SessionId } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
-import { whenOver } from "../../kit/index.js";
+import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
 import { startRedis } from "../../simulation/apps/doors/connections.js";
 
 const MINUTE_MS = 60_000;
@@ -161,6 +162,15 @@ describe("P13: logouts and lists agree with the status", () => {
     await cluster.heal();
     await cluster.clock.advance(5_000);
     await expectWhole(true);
+  });
+
+  test("when a node has just started, and its seed is silent", async () => {
+    const silent = createServer((socket) => socket.on("error", () => {}).resume());
+    whenOver(() => void silent.close());
+    const seeds = [`127.0.0.1:${await listenOnLoopback(silent)}`];
+    const mesh = await startNode({ seeds, userAttribute: "user" });
+    expect((await library(mesh).revoke("ada")).isConfirmed).toBe(false);
+    expect((await sidecar(mesh).revoke("ada")).isConfirmed).toBe(false);
   });
 
   test("when a crashed machine is forgotten", async () => {

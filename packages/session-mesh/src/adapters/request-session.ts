@@ -147,6 +147,8 @@ export class Session {
   #status: Status = "new";
   #cookie!: SessionCookie;
   #cookieRead!: CookieAttributes;
+  /** The idle time that this request has read or set. The baseline follows other requests too. */
+  #idleMs = 0;
   #hasWritten = false;
   /** Stored attributes with reserved names. */
   #hidden: SessionValue | undefined;
@@ -299,6 +301,17 @@ export class Session {
   #readCookie(): void {
     this.#cookie = cookieFromStored(this.#hidden?.cookie, this.#adapter.settings.cookie);
     this.#cookieRead = this.#cookie.attributes();
+    this.#idleMs = this.#baseline.lifetimes.idleMs;
+  }
+
+  /** Takes over another request's `maxAge` after a save, or the next write would undo it (M10). */
+  #followMaxAge(): void {
+    const stored = cookieFromStored(this.#hidden?.cookie, this.#adapter.settings.cookie);
+    const maxAge = stored.originalMaxAge;
+    if (maxAge === this.#cookie.originalMaxAge) return;
+    this.#cookie.maxAge = maxAge;
+    this.#cookieRead = { ...this.#cookieRead, maxAge };
+    this.#idleMs = this.#baseline.lifetimes.idleMs;
   }
 
   // From the handler to the response
@@ -332,8 +345,9 @@ export class Session {
     }
     const isForced = this.#status !== "stored" && this.#adapter.settings.saveUninitialized;
     if (!isForced && this.#isBlank()) return undefined;
-    const written = write(this.#baseline, this.#value(), this.#commitOptions(!isForced));
-    this.#noteCommit(written);
+    const options = this.#commitOptions(!isForced);
+    const written = write(this.#baseline, this.#value(), options);
+    this.#noteCommit(written, options);
     return written.acknowledged;
   }
 
@@ -371,12 +385,13 @@ export class Session {
       return this.#cookieRead.maxAge === null ? undefined : this.#adapter.mesh.limits.idleMs;
     checkCookieLife(this.#adapter.mesh, maxAge);
     const idleMs = Math.max(1, Math.round(maxAge));
-    return idleMs === this.#baseline.lifetimes.idleMs ? undefined : idleMs;
+    return idleMs === this.#idleMs ? undefined : idleMs;
   }
 
-  #noteCommit(outcome: Pick<CommitOutcome, "status" | "limit">): void {
+  #noteCommit(outcome: Pick<CommitOutcome, "status" | "limit">, { idleMs }: CommitOptions): void {
     if (outcome.status === "full") throw SessionWriteError.full(outcome.limit ?? "sessionsMax");
     if (outcome.status !== "committed") return;
+    if (idleMs !== undefined) this.#idleMs = this.#baseline.lifetimes.idleMs;
     this.#hasWritten = true;
     this.#status = "stored";
   }
@@ -424,11 +439,17 @@ export class Session {
   #isCookieDue(): boolean {
     if (this.#status === "new" || this.#status === "retired" || this.#baseline.isDestroyed)
       return false;
-    const incoming = this.#incoming;
-    if (!this.#hasIncomingId || incoming?.isStale || this.#adapter.settings.rolling) return true;
-    return (
-      this.#hasWritten && (this.#cookie.expires !== null || !this.#cookie.has(this.#cookieRead))
-    );
+    if (!this.#hasIncomingId) return true;
+    const isAlwaysDue = this.#incoming?.isStale || this.#adapter.settings.rolling;
+    if (!this.#cookie.has(this.#cookieRead)) return isAlwaysDue || this.#hasWritten;
+    const isRenewed = isAlwaysDue || (this.#hasWritten && this.#cookie.expires !== null);
+    return isRenewed && !this.#isCookieOutdated();
+  }
+
+  /** Another request has changed the idle time, and has sent the cookie that goes with it (M10). */
+  #isCookieOutdated(): boolean {
+    const copy = this.#adapter.mesh.records.get(this.#baseline.name, "envelope");
+    return copy.status === "held" && copy.idleMs !== this.#idleMs;
   }
 
   /** A response for shared caches stays cacheable if its request changed nothing. */
@@ -657,7 +678,8 @@ export class Session {
     const options = this.#commitOptions(false);
     const { result, value } = commit(this.#baseline, this.#value(), options, "rebase", known);
     this.#hidden = setAttributes(this, value);
-    this.#noteCommit(result);
+    this.#noteCommit(result, options);
+    if (result.status === "committed") this.#followMaxAge();
     return outcomeOf(this.#baseline.context, result, options);
   }
 

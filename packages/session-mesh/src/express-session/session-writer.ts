@@ -38,6 +38,8 @@ export interface Source {
   readonly cookie: CookieFields;
   /** Stored attributes whose names a session object cannot show, such as `save`. */
   readonly unseen: readonly string[];
+  /** The idle time that the last save was given. koa-session repeats it with each save. */
+  readonly maxAge?: Millis | null;
 }
 
 /** The result of a save. */
@@ -100,9 +102,10 @@ export class SessionWriter {
       stored === null ? unknownOrNone(handle.value) : withChanges(stored, changes),
       this.#settings.prefix,
     );
-    const isIdleNew = handle.isNew || maxAge !== null || changesLifetime(changes);
+    const isAgeNew = maxAge !== null && maxAge !== source.maxAge;
+    const isIdleNew = handle.isNew || isAgeNew || changesLifetime(changes);
     const { acknowledged } = this.#write(handle, isIdleNew ? lifeMs : undefined);
-    return { source: { ...source, cookie }, acknowledged };
+    return { source: { ...source, cookie, maxAge }, acknowledged };
   }
 
   /** Writes a session that express-session has generated. */

@@ -148,7 +148,9 @@ export class ProblemWatch {
     const { machines, remembered } = this;
     const [health, nowMs] = [this.#node.health(), this.#node.clock.wallMs()];
     const nodes = missingNodes({ health, machines: machines.all, remembered, nowMs });
-    if (!this.#findings.some(({ id }) => id === "seed-unreachable")) return nodes;
+    // A node that has just started reports no silent seed yet, but one may be serving.
+    const isAlone = [...health.members, ...machines.all].every(({ node }) => node === health.node);
+    if (!isAlone && !this.#findings.some(({ id }) => id === "seed-unreachable")) return nodes;
     const silent = health.seeds.filter(({ node, isEmpty }) => node === undefined && !isEmpty);
     return [...nodes, ...silent.map(({ address }) => address)];
   }
