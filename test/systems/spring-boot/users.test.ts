@@ -187,6 +187,14 @@ function differentialTests(): void {
     });
   }
 
+  test("a login by code that registers itself is listed at once, and counted", async () => {
+    for (const app of [plain, one]) {
+      const device = new Device("refusing");
+      expect(await device.ask(app, "/device/register", { name: "coded" })).toBe("[coded]");
+      expect(await new Device("refusing").logIn(app, "coded")).toBe("/login");
+    }
+  });
+
   test("MeshUsers ends plain sessions while the starter is switched off", async () => {
     const user = await logIn(plain, "plain");
     expect(await admin(plain, "logout?name=plain")).toBe("1 confirmed");
@@ -221,6 +229,21 @@ function ownerTests(): void {
       expect([await own.user(two), await other.user(two)]).toEqual(["careful", "/login"]);
     },
   );
+
+  test("ends a login that a remember-me cookie has made in the same request", async () => {
+    const device = new Device("remembering");
+    await device.logIn(one, "remembered");
+    await admin(one, "logout?name=remembered");
+    expect(await device.ask(one, "/device/leave", {})).toBe("ended");
+  });
+
+  test("finds a login that is kept in another attribute", async () => {
+    const device = new Device("keyed");
+    await device.logIn(one, "keyed");
+    expect(await device.user(two)).toBe("keyed");
+    expect(await admin(two, "logout?name=keyed")).toBe("1 confirmed");
+    expect(await device.user(one)).toBe("/login");
+  });
 
   test("is matched by expireNow in a chain that has no filter for expired sessions", async () => {
     const device = new Device("replacing");

@@ -3,7 +3,6 @@ package sessionmesh.boot;
 import org.springframework.context.ApplicationListener;
 import org.springframework.security.authentication.event.InteractiveAuthenticationSuccessEvent;
 import org.springframework.security.core.Authentication;
-import sessionmesh.tomcat.internal.session.MeshSession;
 
 /** Notes each login, because a filter chain without `maximumSessions` tells no registry of it. */
 final class LoginListener implements ApplicationListener<InteractiveAuthenticationSuccessEvent> {
@@ -15,12 +14,10 @@ final class LoginListener implements ApplicationListener<InteractiveAuthenticati
 
   @Override
   public void onApplicationEvent(InteractiveAuthenticationSuccessEvent event) {
-    MeshSession session = tomcat.manager() == null ? null : tomcat.manager().sessionOfRequest();
-    if (session == null) return;
-    SessionLogin login = new SessionLogin(session);
+    SessionLogin login = tomcat.manager() == null ? null : SessionLogin.ofRequest(tomcat.manager());
     Authentication user = event.getAuthentication();
     // A stateless chain authenticates only the request.
-    if (login.authentication() != event.getSource()) return;
+    if (login == null || !login.holds(user)) return;
     String name = SessionLogin.nameOf(user.getPrincipal());
     login.begin(name == null ? user.getName() : name, user.getPrincipal(), false);
   }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.catalina.Session;
@@ -53,8 +55,12 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     List<String> ids = new ArrayList<>(tomcat.manager().users().sessionsOf(name).ids());
     // Recent uses all count as now. Of those `maximumSessions` ends the first: the oldest login.
     Collections.reverse(ids);
-    for (String id : ids) {
-      SessionLogin login = SessionLogin.find(tomcat.manager(), id);
+    Set<SessionLogin> logins = new LinkedHashSet<>();
+    for (String id : ids) logins.add(SessionLogin.find(tomcat.manager(), id));
+    // A success handler asks before its login is saved.
+    SessionLogin own = SessionLogin.ofRequest(tomcat.manager());
+    if (own != null && own.isLimited() && own.countsFor(name)) logins.add(own);
+    for (SessionLogin login : logins) {
       if (login == null || !login.belongsTo(name)) continue;
       if (!login.countsFor(name) && isCounting()) continue;
       SessionInformation each = new Shared(login, name);
@@ -83,13 +89,18 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     Map<String, Object> byName = new LinkedHashMap<>();
     for (Session listed : manager.findSessions()) {
       SessionLogin login = SessionLogin.find(manager, listed.getIdInternal());
-      if (login == null) continue;
-      for (Object each : login.principals().filter(this::isIndexed).toList()) {
-        byName.putIfAbsent(SessionLogin.nameOf(each), each);
-      }
+      if (login != null) addPrincipals(login, byName);
     }
+    SessionLogin own = SessionLogin.ofRequest(manager);
+    if (own != null && own.isLimited()) addPrincipals(own, byName);
     all.addAll(byName.values());
     return all;
+  }
+
+  private void addPrincipals(SessionLogin login, Map<String, Object> byName) {
+    for (Object each : login.principals().filter(this::isIndexed).toList()) {
+      byName.putIfAbsent(SessionLogin.nameOf(each), each);
+    }
   }
 
   @Override
@@ -97,7 +108,10 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     SessionInformation local = super.getSessionInformation(id);
     if (local != null || tomcat.manager() == null) return local;
     SessionLogin login = SessionLogin.find(tomcat.manager(), id);
-    return login == null ? null : new Shared(login, "");
+    if (login == null) return null;
+    // A login by code often registers its session only if that is unknown.
+    boolean isOwn = login.equals(SessionLogin.ofRequest(tomcat.manager()));
+    return isOwn && !login.isKnown() ? null : new Shared(login, "");
   }
 
   @Override

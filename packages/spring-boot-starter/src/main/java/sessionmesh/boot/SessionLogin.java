@@ -1,5 +1,8 @@
 package sessionmesh.boot;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.security.core.AuthenticatedPrincipal;
 import org.springframework.security.core.Authentication;
@@ -21,6 +24,12 @@ record SessionLogin(MeshSession session) {
     return manager.peek(id) instanceof MeshSession found ? new SessionLogin(found) : null;
   }
 
+  /** Null if this thread's request has no session. */
+  static SessionLogin ofRequest(MeshManager manager) {
+    MeshSession own = manager.sessionOfRequest();
+    return own == null || !own.isValid() ? null : new SessionLogin(own);
+  }
+
   /** The name that an Authentication gives its principal; null if that is only `toString`. */
   static String nameOf(Object principal) {
     String name;
@@ -40,6 +49,14 @@ record SessionLogin(MeshSession session) {
     else if (session.user().isUnlimited()) write(PRINCIPAL, null);
   }
 
+  boolean isLimited() {
+    return session.user().isRegistered() && !session.user().isUnlimited();
+  }
+
+  boolean isKnown() {
+    return session.user().isIndexed() || isLimited() || isExpired();
+  }
+
   /** Whether it takes one of the places that `maximumSessions` gives a user. */
   boolean countsFor(String name) {
     if (!session.user().isRegistered()) return belongsTo(name);
@@ -55,7 +72,7 @@ record SessionLogin(MeshSession session) {
 
   /** The registered principal, and then the acting one. */
   Stream<Object> principals() {
-    Authentication current = authentication();
+    Authentication current = authenticationIn(Identity.SECURITY_CONTEXT);
     Authentication actor =
         Identity.sourceOf(current) instanceof Authentication source ? source : current;
     Object acting = actor == null ? null : actor.getPrincipal();
@@ -67,10 +84,18 @@ record SessionLogin(MeshSession session) {
     return Stream.concat(Stream.ofNullable(isSame ? null : kept), Stream.ofNullable(acting));
   }
 
-  Authentication authentication() {
-    return read(Identity.SECURITY_CONTEXT) instanceof SecurityContext context
-        ? context.getAuthentication()
-        : null;
+  /** Whether this is its Authentication. A repository may keep that in any attribute. */
+  @SuppressWarnings("PMD.CompareObjectsWithEquals") // reason: an equal one is of an earlier login
+  boolean holds(Object user) {
+    Authentication usual = authenticationIn(Identity.SECURITY_CONTEXT);
+    if (usual != null) return usual == user;
+    List<String> names = new ArrayList<>();
+    unlessEnded(() -> names.addAll(Collections.list(session.getAttributeNames())));
+    return names.stream().anyMatch(name -> authenticationIn(name) == user);
+  }
+
+  private Authentication authenticationIn(String attribute) {
+    return read(attribute) instanceof SecurityContext context ? context.getAuthentication() : null;
   }
 
   boolean isExpired() {

@@ -135,6 +135,23 @@ class Accounts {
     new Devices(everybody()).become(name, request, response);
   }
 
+  /** A login by code that registers itself, and shows the user's sessions. */
+  @PostMapping("/device/register")
+  String register(String name, HttpServletRequest request, HttpServletResponse response) {
+    new Devices(everybody()).become(name, request, response);
+    String id = request.getSession().getId();
+    if (registry.getObject().getSessionInformation(id) == null) {
+      registry.getObject().registerNewSession(id, everybody().loadUserByUsername(name));
+    }
+    return list(name, false);
+  }
+
+  @PostMapping("/device/leave")
+  String leave(HttpServletRequest request) {
+    users.logOut(request.getRemoteUser());
+    return request.getSession(false) == null ? "ended" : "alive";
+  }
+
   @GetMapping("/admin/logout")
   String logOut(String name) {
     MeshUsers.Logout logout = users.logOut(name);

@@ -59,7 +59,7 @@ class Chains {
         .csrf(csrf -> csrf.disable())
         .authorizeHttpRequests(
             all ->
-                all.requestMatchers("/device/become", "/error")
+                all.requestMatchers("/device/become", "/device/register", "/error")
                     .permitAll()
                     .anyRequest()
                     .authenticated())
@@ -131,6 +131,16 @@ class Chains {
                 login.successHandler(
                     (request, response, user) ->
                         new Devices(users).become("own-" + user.getName(), request, response)))
+        .build();
+  }
+
+  @Bean
+  @Order(0)
+  SecurityFilterChain keyed(HttpSecurity http) throws Exception {
+    var contexts = new HttpSessionSecurityContextRepository();
+    contexts.setSpringSecurityContextKey("STAFF");
+    return named("keyed", http)
+        .securityContext(context -> context.securityContextRepository(contexts))
         .build();
   }
 

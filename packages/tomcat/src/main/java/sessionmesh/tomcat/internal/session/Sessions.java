@@ -156,6 +156,8 @@ public final class Sessions {
     // The mesh does not know an id that the request has just changed.
     if (own != null && own.life.isUnsaved() && own.user.isIndexedAs(user)) own.logOut(true);
     else if (own != null) endIfGone(own);
+    // A cookie may have logged this request in. A login by password in it counts as a later one.
+    if (own != null && own.isValid() && own.user.isRememberedAs(user)) own.logOut(true);
     for (String id : ids) {
       MeshSession copy = held.get(id);
       if (copy != null) endIfGone(copy);

@@ -50,8 +50,7 @@ public final class Identity {
    */
   public static Identity of(
       Function<String, Object> attributes, String userAttribute, Principal container) {
-    Object context = attributes.apply(SECURITY_CONTEXT);
-    Object authentication = call(context, "core.context.SecurityContext", "getAuthentication");
+    Object authentication = authenticationIn(attributes);
     if (authentication != null) {
       Object source = sourceOf(authentication);
       return ofAuthentication(
@@ -62,6 +61,16 @@ public final class Identity {
       throw new IllegalArgumentException(userAttribute + " is a " + named.getClass().getName());
     }
     return new Identity(nameOf(named == null ? container : named), Collections.emptyList(), null);
+  }
+
+  static boolean isRemembered(Function<String, Object> attributes) {
+    String type = "authentication.RememberMeAuthenticationToken";
+    return call(authenticationIn(attributes), type, "getPrincipal") != null;
+  }
+
+  private static Object authenticationIn(Function<String, Object> attributes) {
+    Object context = attributes.apply(SECURITY_CONTEXT);
+    return call(context, "core.context.SecurityContext", "getAuthentication");
   }
 
   private static Identity ofAuthentication(Object authentication, Identity actor) {

@@ -91,6 +91,15 @@ public final class SessionUser {
     return login != null && !login.isLimited;
   }
 
+  public boolean isIndexed() {
+    return !storedEntry().names.isEmpty();
+  }
+
+  /** Whether a remember-me cookie has logged this user in. Hold no lock. */
+  public boolean isRememberedAs(String user) {
+    return user.equals(identity().user) && Identity.isRemembered(attributes);
+  }
+
   public boolean isIndexedAs(String user) {
     return storedEntry().names.contains(index.nameOf(user));
   }
@@ -153,7 +162,7 @@ public final class SessionUser {
   public boolean catchUp(boolean hasRequests, Consumer<Change> write) {
     Object[] login = storedLogin();
     if (Arrays.equals(login, checked) || unsaved.get() != null) return false;
-    boolean isIndexed = !storedEntry().names.isEmpty();
+    boolean isIndexed = isIndexed();
     // Requests under way can still see the previous user.
     if (hasRequests && isIndexed) return false;
     boolean isStored = index.sources.stream().anyMatch(field -> content.field(field) != null);
