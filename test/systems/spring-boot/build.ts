@@ -51,7 +51,8 @@ export const starter = (name: string): string =>
 
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
 async function repository(): Promise<string> {
-  const hash = createHash("sha256");
+  const manager = join(ROOT, "packages/tomcat/dist/jars/session-mesh-tomcat10.jar");
+  const hash = createHash("sha256").update(readFileSync(manager));
   for (const module of MODULES) {
     const sources = join(ROOT, module, "src/main");
     const files = readdirSync(sources, { recursive: true, encoding: "utf8" }).sort();
