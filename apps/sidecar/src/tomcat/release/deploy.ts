@@ -1,12 +1,13 @@
 /** `tomcat deploy`: every reason to refuse a release comes first, and then the rollout. */
 import { spawnSync } from "node:child_process";
 import { existsSync, openSync } from "node:fs";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { type Application, findApplication } from "./application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import { catchInterrupts } from "./interrupts.js";
+import type { KeptFile } from "./kept-file.js";
 import { layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
 import { requireRoom } from "./own-files.js";
@@ -62,11 +63,11 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   const tomcat = localTomcat(app);
   try {
     await new Rollout(tomcat, new ReleaseFiles(layout, war, isResumed), plan, say).run();
+    sayWayBack(app, keepPrevious(app, layout.war), flags);
   } finally {
     tomcat.close();
     layout.war.unstage();
   }
-  sayWayBack(app, app.current === app.war ? layout.war.previous : app.current, flags);
 }
 
 /** The lock belongs to the open directory, so it lasts exactly as long as this process. */
@@ -104,6 +105,20 @@ async function tryCheck(
   } catch (error) {
     if (!signal.aborted) say(whyUnchecked(error));
     return undefined;
+  }
+}
+
+/** Returns the replaced release. Tomcat may delete an older parallel version after the command. */
+function keepPrevious({ current }: Application, war: KeptFile): string | undefined {
+  if (current === war.path) return war.previous;
+  const isBeside = current?.endsWith(".war") && dirname(current) === dirname(war.path);
+  if (!current || !isBeside || !existsSync(current)) return current;
+  try {
+    war.succeed(basename(current));
+    return war.previous;
+  } catch (error) {
+    say(`No copy of ${current} was kept: ${(error as Error).message}`);
+    return current;
   }
 }
 

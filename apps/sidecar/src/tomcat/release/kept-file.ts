@@ -25,6 +25,10 @@ const inodeOf = (path: string): bigint | undefined =>
 const beside = (path: string, ending: string): string =>
   join(dirname(path), `.${basename(path)}.${ending}`);
 
+/** Parallel versions share one. */
+const previousOf = (path: string): string =>
+  beside(path.replace(/##[^/]*(?=\.war$)/, ""), "previous");
+
 /** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
 export class KeptFile {
   readonly path: string;
@@ -40,7 +44,7 @@ export class KeptFile {
   constructor(path: string, folder: string) {
     this.path = path;
     this.old = beside(path, "old");
-    this.previous = beside(path, "previous");
+    this.previous = previousOf(path);
     this.#file = join(folder, basename(path));
     this.#old = beside(this.#file, "old");
     this.#staged = beside(this.#file, "new");
@@ -92,8 +96,15 @@ export class KeptFile {
 
   /** Makes the old file the previous one. */
   retire(): void {
-    renameSync(this.#old, beside(this.#file, "previous"));
+    renameSync(this.#old, previousOf(this.#file));
     this.forget();
+  }
+
+  /** Makes the file of that name in the same folder the previous one, and leaves it in place. */
+  succeed(name: string): void {
+    this.forget();
+    linkSync(join(dirname(this.#file), name), this.#old);
+    this.retire();
   }
 
   /** Keeps the old file for good, unless an earlier one is kept. Returns where that is. */

@@ -23,9 +23,9 @@ export interface Layout {
 /** The WAR, the context file and the unpacked folders of one application. */
 export class ReleaseFiles {
   readonly war: KeptFile;
+  readonly isResumed: boolean;
   readonly #layout: Layout;
   readonly #release: War;
-  readonly #isResumed: boolean;
   readonly #isSameRelease: boolean;
   readonly #folders: UnpackedFolder[];
   #isPutBackDue = false;
@@ -36,7 +36,7 @@ export class ReleaseFiles {
     this.war = war;
     this.#layout = layout;
     this.#release = release;
-    this.#isResumed = isResumed;
+    this.isResumed = isResumed;
     const old = asUser(user, () => [...(isResumed ? [war.old] : []), war.path].flatMap(ifReadable));
     this.#isSameRelease = old[0]?.bytes.equals(release.bytes) === true;
     const setting = {
@@ -65,7 +65,7 @@ export class ReleaseFiles {
       this.#release.bytes,
       existsSync(war.path) ? accessOf(war.path) : { ...user, mode: 0o640 },
     );
-    if (this.#isResumed) return;
+    if (this.isResumed) return;
     // A killed run's release serves, so this is what that run would have done.
     if (war.isKept() && war.isChanged()) war.retire();
     war.keep();

@@ -217,10 +217,32 @@ test("the previous WAR outlasts a repeated deploy and a failed one", async () =>
   expect(readdirSync(dirname(war.path))).toEqual([".shop.war.previous", "shop", "shop.war"]);
 });
 
-test("a resumed deploy goes back to the last good release", async () => {
+test.each([
+  [200, "SM_RELEASE_ROLLED_BACK"],
+  [404, "SM_RELEASE_DOWN"],
+])("if the older parallel version answers %i after a rollback, it says %s", async (status, id) => {
+  const { tomcat, deploy } = machineWith(undefined);
+  vi.spyOn(tomcat, "page").mockResolvedValue({ status });
+  const page = { path: "/shop/", isNamed: false, before: { status: 200 } };
+  expect(await deploy("throws", { page })).toContain(id);
+});
+
+test("parallel versions keep one previous WAR, which outlasts its version", () => {
+  const { base } = machineWith(undefined);
+  for (const version of [1, 2]) {
+    const name = `shop##${version}.war`;
+    write(join(base, "webapps", name), name);
+    kept(join(base, `webapps/shop##${version + 1}.war`)).succeed(name);
+    rmSync(join(base, "webapps", name));
+  }
+  expect(readdirSync(join(base, "webapps"))).toEqual([".shop.war.previous"]);
+  expect(textOf(base, "webapps/.shop.war.previous")).toBe("shop##2.war");
+});
+
+test.each(["throws", "500"])("a resumed deploy of %s goes back to the good one", async (name) => {
   const { tomcat, deploy } = machineWith("good");
   await deploy("500", { rollback: false });
-  expect(await deploy("throws", { isResumed: true })).toContain("ROLLED_BACK");
+  expect(await deploy(name, { isResumed: true })).toContain("ROLLED_BACK");
   expect(tomcat.release).toBe("good");
 });
 

@@ -145,11 +145,13 @@ export class Rollout {
       this.#vacateAtStop(before);
       this.#say(this.#files.replace());
     }
+    // The errors of a release that never passed do not excuse those of the next.
+    const hasNoBaseline = this.#files.isResumed && !works(page.before);
     return this.#await({
       isNew: true,
       markBefore: before.mark,
       seconds: flags.wait ?? WAIT_SECONDS,
-      page,
+      page: hasNoBaseline ? { ...page, before: undefined } : page,
     });
   }
 
@@ -202,12 +204,17 @@ export class Rollout {
 
   /** A parallel version gets the new visitors until Tomcat has noticed that its WAR is gone. */
   async #awaitRemoval(): Promise<Verdict | undefined> {
+    const { page } = this.#plan;
     const untilMs = this.#tomcat.nowMs() + WAIT_SECONDS * 1_000;
     for (; ; await this.#tomcat.sleep(POLL_MS)) {
       const { state, reason } = await this.#tomcat.standing();
-      if (["missing", "failed", "unknown"].includes(state)) return undefined;
-      if (this.#tomcat.nowMs() > untilMs)
-        return fails(state === "silent" ? reason : "Tomcat has not removed it");
+      let verdict = fails(state === "silent" ? reason : "Tomcat has not removed it");
+      if (["missing", "failed", "unknown"].includes(state)) {
+        if (!works(page.before)) return undefined;
+        const answer = await this.#tomcat.page(page.path, untilMs - this.#tomcat.nowMs());
+        verdict = judgePage({ ...page, isNamed: false }, answer);
+      }
+      if (verdict.kind !== "fails" || this.#tomcat.nowMs() > untilMs) return verdict;
     }
   }
 

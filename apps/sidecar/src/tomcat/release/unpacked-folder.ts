@@ -1,5 +1,5 @@
 /** A folder that Tomcat deletes with each change of its WAR. Only Tomcat's user ever touches it. */
-import { existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { OwnFiles, pathIn, walk } from "./own-files.js";
@@ -68,7 +68,8 @@ export class UnpackedFolder {
       const path = pathIn(this.#path, name);
       if (stats.dev !== dev)
         throw this.#refusal(`Tomcat would empty the disk that is mounted at ${path}`);
-      if (!canChange(user, path)) throw this.#refusal(`it may not change ${path}`);
+      if (!canChange(user, path) && readdirSync(path).length > 0)
+        throw this.#refusal(`it may not change ${path}`);
     }
   }
 

@@ -19,6 +19,7 @@ import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.login.LoginSigner;
 import sessionmesh.tomcat.internal.login.SignOn;
 import sessionmesh.tomcat.internal.login.SignOns;
+import sessionmesh.tomcat.internal.release.Applications;
 import sessionmesh.tomcat.internal.release.LastStart;
 import sessionmesh.tomcat.internal.release.Reporter;
 import sessionmesh.tomcat.internal.report.Outcomes;
@@ -280,6 +281,13 @@ public final class MeshManager extends ManagerOptions {
 
   private void noteCount(int count) {
     if (count > getMaxActive()) setMaxActive(count);
+  }
+
+  /** With `undeployOldVersions`, Tomcat deletes an old version as soon as this is 0. */
+  @Override
+  public int getActiveSessions() {
+    int count = super.getActiveSessions();
+    return count == 0 && Applications.mustOutlastDeploy(getContext()) ? 1 : count;
   }
 
   /** Asks the sidecar whether it serves, without waiting for one that restarts. */

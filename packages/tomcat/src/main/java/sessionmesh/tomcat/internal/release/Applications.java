@@ -42,6 +42,14 @@ public final class Applications {
     return false;
   }
 
+  /** Whether Tomcat could delete this version while `tomcat deploy` still tests a later one. */
+  public static boolean mustOutlastDeploy(Context context) {
+    Container host = context == null ? null : context.getParent();
+    if (!(host instanceof Host) || !((Host) host).getUndeployOldVersions()) return false;
+    String tested = ordersOf(host).getProperty("context", "");
+    return tested.startsWith(context.getPath() + "##") && !tested.equals(context.getName());
+  }
+
   private static boolean isUnproven(Context context) {
     Properties orders = ordersOf(context.getParent());
     return context.getName().equals(orders.get("context"))

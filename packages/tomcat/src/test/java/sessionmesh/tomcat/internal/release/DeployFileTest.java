@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardHost;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +27,23 @@ class DeployFileTest {
   void ordersEndWhenTheCommandStopsWriting() throws IOException {
     assertEquals("go", written(0, "stop=wait", "", "stop=go").orders().get("stop"));
     assertTrue(written(60_000, "context=/shop").orders().isEmpty());
+  }
+
+  @Test
+  void anOldVersionStaysOnlyWhileALaterOneIsTested() throws IOException {
+    StandardHost host = new StandardHost();
+    host.setAppBase(webapps.toString());
+    host.setUndeployOldVersions(true);
+    StandardContext old = new StandardContext();
+    old.setName("/shop##1");
+    old.setPath("/shop");
+    old.setParent(host);
+    written(0, "context=/shop##2");
+    assertTrue(Applications.mustOutlastDeploy(old));
+    written(0, "context=/shopping##2");
+    assertFalse(Applications.mustOutlastDeploy(old));
+    written(60_000, "context=/shop##2");
+    assertFalse(Applications.mustOutlastDeploy(old));
   }
 
   @Test
