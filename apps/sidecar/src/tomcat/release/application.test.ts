@@ -1,5 +1,5 @@
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { zipSync } from "fflate";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,7 +8,9 @@ import { reviewTomcat } from "../install/review.js";
 import { findApplication, isRootsChoice } from "./application.js";
 import { layoutOf } from "./layout.js";
 import { warOf, write } from "./model-tomcat.suite.js";
+import { fileOfDoomedVersion } from "./release-files.js";
 import type { RunningTomcat } from "./running-tomcat.js";
+import { unpackAll } from "./war.js";
 
 const SERVER = `<Server portOffset="100"><Service><Connector port="8080"/>
   <Engine name="Catalina" defaultHost="localhost"><Host name="localhost"/></Engine></Service></Server>`;
@@ -66,6 +68,24 @@ test.each([
   expect(() => layoutOf(findApplication(tomcatWith(files), "shop.war"))).toThrow(
     `SM_RELEASE_${code}`,
   );
+});
+
+test.each([
+  ["true", "shop##2", "upload", true],
+  ["true", "shop##2", "WEB-INF/settings", true],
+  ["true", "shop##2", "", false],
+  ["true", "shop##1", "upload", false],
+  ["false", "shop##2", "upload", false],
+])("with undeployOldVersions=%s, %s dooms the file %j: %s", (flag, release, name, isDoomed) => {
+  const server = SERVER.replace("<Host", `<Host undeployOldVersions="${flag}"`);
+  const tomcat = tomcatWith({ "conf/server.xml": server });
+  const folder = join(tomcat.base, "webapps/shop##1");
+  write(`${folder}.war`, warOf("good"));
+  unpackAll(`${folder}.war`, folder);
+  if (name) write(join(folder, name), "by hand");
+  const app = findApplication(tomcat, `${release}.war`);
+  const doomed = fileOfDoomedVersion(app, { ...userInfo(), groups: [] });
+  expect(doomed).toBe(isDoomed ? join(folder, name) : undefined);
 });
 
 test("a launch script is skipped, but not the start of a WAR that is cut behind a jar", () => {

@@ -36,6 +36,8 @@ export interface Application {
   readonly isWatched: boolean;
   /** Whether the appBase holds a parallel version that Tomcat would prefer. */
   readonly hasLaterVersion: boolean;
+  /** Whether its Host has `undeployOldVersions`. */
+  readonly deletesOldVersions: boolean;
 }
 
 /** A Host. */
@@ -179,6 +181,7 @@ function describe(tomcat: RunningTomcat, place: Place, fileName: string): Applic
     current: [war, used, ...newest.flatMap((each) => [`${each}.war`, each])].find(existsSync),
     isWatched: !declared && place.autoDeploy,
     hasLaterVersion: newest.some((each) => each > unpacked),
+    deletesOldVersions: element?.attributes["undeployOldVersions"]?.toLowerCase() === "true",
   };
 }
 

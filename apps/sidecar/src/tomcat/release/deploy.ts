@@ -14,7 +14,7 @@ import { requireRoom } from "./own-files.js";
 import { isError, type Page, pathOfPage } from "./page.js";
 import { askPage, askStanding, type Standing } from "./probe.js";
 import { isLastMachine, refuseImpossible, refuseRisky } from "./refusals.js";
-import { ReleaseFiles } from "./release-files.js";
+import { fileOfDoomedVersion, ReleaseFiles } from "./release-files.js";
 import { Rollout, type RolloutFlags } from "./rollout.js";
 import { findRunningTomcat } from "./running-tomcat.js";
 import { askSpread } from "./spread.js";
@@ -39,6 +39,8 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   const standing = await askStanding(app);
   refuseImpossible(app, standing, flags);
   requireRoom(dirname(app.war), war.bytes.length + war.unpackedBytes);
+  const doomed = flags.force ? undefined : fileOfDoomedVersion(app, layout.user);
+  if (doomed) throw setupError("SM_RELEASE_OLD_VERSION", { file: JSON.stringify(doomed) });
 
   // A run that was killed has left the last good release there.
   const isResumed = layout.war.isKept() && !(await servesItsWar(app, standing, flags));

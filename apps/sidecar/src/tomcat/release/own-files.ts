@@ -68,7 +68,11 @@ export class OwnFiles {
     const entries = new Map(walk(this.#folder));
     const changed = [...entries]
       .filter(([name, stats]) => this.#known.get(name)?.version !== versionOf(stats))
-      .map(([name, stats]) => ({ name, stats, isOwn: this.#isOwn(name, stats) }));
+      .map(([name, stats]) => ({
+        name,
+        stats,
+        isOwn: isOwn(this.#folder, this.#wars, name, stats),
+      }));
     const due = changed.filter(({ isOwn }) => isOwn);
     if (due.length > 0) {
       const copy = (this.copy ??= this.#newCopy());
@@ -118,20 +122,26 @@ export class OwnFiles {
         transfer(this.copy, this.#folder, name, stats);
     }
   }
+}
 
-  #isOwn(name: string, stats: Stats): boolean {
-    if (name === TRACKER) return false;
-    if (stats.isDirectory())
-      return name !== dirname(TRACKER) && !this.#wars.some((war) => war.has(name));
-    // A socket or a pipe holds nothing.
-    if (!stats.isFile()) return stats.isSymbolicLink();
-    const alike = this.#wars
-      .map((war) => war.get(name))
-      .filter((file) => file?.size === stats.size);
-    if (alike.length === 0) return true;
-    const digest = unlessGone(() => digestOf(readFileSync(pathIn(this.#folder, name))));
-    return !alike.some((file) => file?.digest === digest);
+/** The path of an own file or link in the folder, if it has any. */
+export function firstOwnFile(folder: string, wars: readonly Contents[]): string | undefined {
+  for (const [name, stats] of walk(folder)) {
+    if (!stats.isDirectory() && isOwn(folder, wars, name, stats))
+      return String(pathIn(folder, name));
   }
+  return undefined;
+}
+
+function isOwn(folder: string, wars: readonly Contents[], name: string, stats: Stats): boolean {
+  if (name === TRACKER) return false;
+  if (stats.isDirectory()) return name !== dirname(TRACKER) && !wars.some((war) => war.has(name));
+  // A socket or a pipe holds nothing.
+  if (!stats.isFile()) return stats.isSymbolicLink();
+  const alike = wars.map((war) => war.get(name)).filter((file) => file?.size === stats.size);
+  if (alike.length === 0) return true;
+  const digest = unlessGone(() => digestOf(readFileSync(pathIn(folder, name))));
+  return !alike.some((file) => file?.digest === digest);
 }
 
 const versionOf = ({ ino, size, ctimeMs }: Stats): string => `${ino} ${size} ${ctimeMs}`;

@@ -3,7 +3,9 @@ import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
 import { SetupError } from "../../host/setup-error.js";
+import type { Application } from "./application.js";
 import type { KeptFile } from "./kept-file.js";
+import { firstOwnFile } from "./own-files.js";
 import { asUser, type User } from "./rights.js";
 import { UnpackedFolder } from "./unpacked-folder.js";
 import { type Contents, contentsOf, readWar, type War } from "./war.js";
@@ -143,6 +145,24 @@ export class ReleaseFiles {
   notes(): string[] {
     return this.#folders.flatMap((each) => each.notes());
   }
+}
+
+/**
+ * A file that only the older parallel version has. Tomcat deletes that version long after the
+ * command has ended, so no copy could hold its last upload.
+ */
+export function fileOfDoomedVersion(
+  { current, war, deletesOldVersions }: Pick<Application, "current" | "war" | "deletesOldVersions">,
+  user: User,
+): string | undefined {
+  if (!deletesOldVersions || current === undefined || current === war) return undefined;
+  const folder = current.replace(/\.war$/, "");
+  return asUser(user, () =>
+    firstOwnFile(
+      folder,
+      ifReadable(`${folder}.war`).map(({ contents }) => contents),
+    ),
+  );
 }
 
 /** Without the old WAR, every file of its folder counts as the application's own. */

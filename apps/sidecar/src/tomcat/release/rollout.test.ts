@@ -242,7 +242,7 @@ test("parallel versions keep one previous WAR, which outlasts its version", () =
 test.each(["throws", "500"])("a resumed deploy of %s goes back to the good one", async (name) => {
   const { tomcat, deploy } = machineWith("good");
   await deploy("500", { rollback: false });
-  expect(await deploy(name, { isResumed: true })).toContain("ROLLED_BACK");
+  expect(await deploy(name, { isResumed: true })).toMatch(/put them back.*ROLLED_BACK/s);
   expect(tomcat.release).toBe("good");
 });
 

@@ -115,6 +115,10 @@ export class Rollout {
     const old = await this.#rollBack(before).catch(failureOf);
     this.#nameCopies();
     if (old?.kind === "fails") throw setupError("SM_RELEASE_DOWN", { app, reason: old.text });
+    if (this.#files.isResumed)
+      this.#say(
+        "If the earlier, unfinished deploy has copied files to session-mesh-kept, put them back.",
+      );
     if (this.#files.lacksOwnFiles()) throw setupError("SM_RELEASE_FILES_MISSING", { app });
     throw setupError("SM_RELEASE_ROLLED_BACK", { app, reason });
   }

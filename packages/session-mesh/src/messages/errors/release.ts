@@ -81,6 +81,11 @@ export const RELEASE_ERRORS = {
       "Nothing was deployed, because {app} runs without the current jar, so Tomcat would delete what is uploaded during the deploy.",
     remedy: "Add `--restart`, or run `session-mesh tomcat install --restart` first.",
   },
+  SM_RELEASE_OLD_VERSION: {
+    problem:
+      "Nothing was deployed, because `undeployOldVersions` would delete {file}, which is in no WAR.",
+    remedy: "Move such files and links out of the older version's folder, or add `--force`.",
+  },
   SM_RELEASE_FILES_MISSING: {
     problem: "The old release of {app} is back, but without the files that are not in its WAR.",
     remedy: "Take them from the copy that is named above.",
