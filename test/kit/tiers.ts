@@ -45,7 +45,10 @@ export function tiersReporter(leftOut: readonly Tier[]): Reporter {
     ...leftOut,
     { command: "mvn verify", content: "the unit tests of the Java code" },
     { command: "npm run mutants", content: "plants each saved defect, and sees a test fail" },
-    { command: ".ci/run", content: "all of these; as root on Debian it installs what they need" },
+    {
+      command: ".ci/run",
+      content: "all tiers and Java; as root on Debian it installs what they need",
+    },
   ].map(({ command, content }) => `  ${command.padEnd(24)}${content}`);
   return {
     onTestRunEnd(): void {

@@ -1,5 +1,6 @@
 /** Runs all suites on one release of Tomcat. */
 import { describe } from "vitest";
+import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
 import { accessor } from "./accessor.suite.js";
 import { attributes } from "./attributes.suite.js";
@@ -30,6 +31,7 @@ export function describeTomcat(release: Release): void {
     sessions(started);
     attributes(started);
     if (release === "11") accessor(started);
-    failures(started);
+    // These start a Tomcat each, so only `npm run test:all` repeats them on the other releases.
+    if (release === "10" || IS_EXHAUSTIVE) failures(started);
   });
 }

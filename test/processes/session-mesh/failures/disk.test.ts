@@ -178,7 +178,7 @@ test("a node starts from its variables when any one read fails", async () => {
   const secretFile = join(newFolder(), "secret");
   writeFileSync(secretFile, "a secret that all nodes share, and no one else");
   vi.stubEnv("SESSION_MESH_SECRET_FILE", secretFile);
-  const problems = await failEachCall(/settings\/environment|cgroup-memory/, async () => {
+  const problems = await failEachCall(/settings\/variables|cgroup-memory/, async () => {
     // A process has one such node, also after it is closed.
     Reflect.deleteProperty(globalThis, Symbol.for("session-mesh.node-of-process"));
     await writeAndStop(await retryRefusal(() => meshFromEnv({ log: () => {} })));
@@ -256,9 +256,10 @@ test("the tests above made every function fail that a node imports from node:fs"
   const search = ["grep", "-l", "node:fs", "packages/session-mesh/src", "apps/sidecar/src"];
   const files = execFileSync("git", search, { encoding: "utf8" }).trim().split("\n");
   // The package has its version compiled in, commands are not part of a node, and the handover of a
-  // worker needs PM2.
-  const others = /(\.test|\/version|worker-handover)\.ts$|\/(command|setup|transfer)\//;
-  const ofNodes = files.filter((file) => !others.test(file));
+  // worker needs PM2. Only a machine that `init` has set up has an origin.
+  const others = /(\.test|\/version|worker-handover|daemon\/origin)\.ts$/;
+  const commands = /\/(command|cli|doctor|tomcat|transfer|machine|host)\//;
+  const ofNodes = files.filter((file) => !others.test(file) && !commands.test(file));
   const imported = ofNodes.flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/^import \{([^}]+)\} from "node:fs/gm)]
       .flatMap(([, names = ""]) => names.split(",").map((name) => name.trim()))
