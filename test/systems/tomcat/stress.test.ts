@@ -5,7 +5,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { createPrng, type Prng } from "@session-mesh/core";
 import type { Sidecar } from "../../kit/sidecars.js";
 import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
@@ -15,7 +14,7 @@ import { text } from "./differential/scenario.js";
 import { type Site, startDeltaSite, startTomcat } from "./differential/site.js";
 import { JAVA_21, missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
-const RUN_MS = 1_000 * Number(process.env["TOMCAT_STRESS_SECONDS"] ?? (IS_EXHAUSTIVE ? 60 : 30));
+const RUN_MS = 1_000 * Number(process.env["TOMCAT_STRESS_SECONDS"] ?? 60);
 const START_DEADLINE_MS = 600_000;
 const HANG_MS = 45_000;
 const USERS = 4;
