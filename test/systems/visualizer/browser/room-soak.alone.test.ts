@@ -1,11 +1,12 @@
 /**
- * A room in which people come and go: half a minute here, and as long as wanted by hand:
+ * A room in which people come and go: half a minute in `npm run test:all`, or longer by hand:
  *
  *   ROOM_SOAK_MINUTES=10 npx vitest run test/systems/visualizer/browser/room-soak.alone.test.ts
  *
  * It tells what was done and measured. `ROOM_SOAK_SEED` does the same again, as far as a browser lets it.
  */
 import { describe, expect, test } from "vitest";
+import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { hasChromium } from "./chromium.js";
 import { AT_FIRST, soakRoom, TABS_MAX } from "./room-soak.js";
 import { startVisit } from "./visit.js";
@@ -24,7 +25,10 @@ const FUNCTIONS_MORE_MAX = { page: 100, worker: 20 };
 /** For code that was compiled meanwhile, and in the page its past, which ends (history.ts). */
 const GROWTH_BYTES_MAX = { page: 10_000_000, worker: 4_000_000 };
 
-describe.skipIf(!hasChromium)("a room of many visitors", { timeout: TIMEOUT_MS }, () => {
+/** This adds only soak time to room.test.ts. */
+const isWanted = IS_EXHAUSTIVE || "ROOM_SOAK_MINUTES" in process.env;
+
+describe.runIf(hasChromium && isWanted)("a room of many visitors", { timeout: TIMEOUT_MS }, () => {
   test(`leaves no error, no leak and no divergence (seed ${seed})`, async () => {
     const { browser, url } = await startVisit();
     const context = await browser.newContext({ viewport: { width: 1_280, height: 900 } });
