@@ -173,6 +173,18 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status: "found" });
   });
 
+  test("P5: asks all again when a member leaves without a drain, and without answering", () => {
+    const node = trio();
+    const outcome = node.wait((ticket) => node.replica.pull(ticket, S, { thorough: true }));
+    node.pass(1);
+    node.hear("c", { type: "leave" });
+    node.lose("c");
+    answer(node, "b", copyAt(1));
+    expect(outcome()).toBeUndefined();
+    answer(node, "b", copyAt(2));
+    expect(outcome()).toMatchObject({ status: "found", isCertain: true });
+  });
+
   test("closes the link of a member that has left, even if its close was lost", () => {
     const node = trio({ suspectFloorMs: 60_000 });
     node.hear("b", { type: "members", members: [factOf("c", { state: "left" })] });

@@ -343,8 +343,9 @@ export class Pulls {
     const asked = answered.size + waitingFor.size;
     this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
     const waiters = [...pull.waiters, ...lateWaiters];
-    let told = waiters.length;
-    if (status === "absent") told = this.#mayBeHandedOver(pull) ? 0 : pull.waiters.length;
+    let told = status === "absent" ? pull.waiters.length : waiters.length;
+    const speaksForAll = status === "absent" || (options.thorough === true && isCertain);
+    if (speaksForAll && this.#mayBeHandedOver(pull)) told = 0;
     for (const waiter of waiters.slice(0, told)) waiter({ outcome, answered });
     if (told < waiters.length) this.#pullFor(waiters.slice(told), session, options);
     return undefined;
