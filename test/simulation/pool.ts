@@ -17,6 +17,8 @@ type Answer = { readonly report: Report } | { readonly error: string };
 /** How long one run may take before it counts as endless; the longest take a few seconds. */
 const RUN_MS_MAX = 180_000;
 
+const LOOK_MS = 250;
+
 /** The checker of runs that throw or do not end: the fault may be the simulator's own. */
 const RUNS = "the run comes to an end";
 
@@ -83,12 +85,29 @@ export class Pool implements AsyncDisposable {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
+  /**
+   * Rejects when a run has used up its time, by computing or with nothing to do. The clock would also
+   * count the minutes for which a run of low priority waits for the processor.
+   */
+  async #overrun(worker: Worker, signal: AbortSignal): Promise<never> {
+    const began = process.cpuUsage();
+    let idleMs = 0;
+    for (;;) {
+      const before = worker.performance.eventLoopUtilization();
+      await delay(LOOK_MS, undefined, { signal, ref: false });
+      if (worker.performance.eventLoopUtilization(before).idle > LOOK_MS / 2) idleMs += LOOK_MS;
+      const { user, system } = process.cpuUsage(began);
+      const busyMs = (user + system) / 1_000 / (this.#all.size - this.#idle.length);
+      if (Math.max(busyMs, idleMs) > this.#runMsMax) {
+        throw new Error(`it did not within ${this.#runMsMax / 1_000} s`);
+      }
+    }
+  }
+
   async #ask(worker: Worker, task: Task): Promise<Answer> {
     const over = new AbortController();
     const { signal } = over;
-    const late = delay(this.#runMsMax, undefined, { signal, ref: false }).then(() => {
-      throw new Error(`it did not within ${this.#runMsMax / 1_000} s`);
-    });
+    const late = this.#overrun(worker, signal);
     late.catch(() => {
       // Aborted: the answer came in time.
     });

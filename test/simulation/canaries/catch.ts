@@ -65,10 +65,9 @@ export async function catchCanary(
   });
   caught.sort((a, b) => a.seed - b.seed);
   const found = caught[0];
-  const isSound =
-    found === undefined || !(await healthy.of(canary).run({ seed: found.seed, override })).failure;
-  if (!isSound) others.push(`without the defect too: ${textOf(found)}`);
-  const first = isSound ? found : undefined;
+  const control = found && (await healthy.of(canary).run({ seed: found.seed, override }));
+  if (control?.failure) others.push(`without the defect: ${textOf(control)}`);
+  const first = control?.failure ? undefined : found;
   return { canary, seed: first?.seed, report: first, others };
 }
 

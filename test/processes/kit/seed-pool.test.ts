@@ -10,28 +10,36 @@ import { Pool } from "../../simulation/pool.js";
 const folder = mkdtempSync(join(tmpdir(), "session-mesh-pool-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A stand-in for a bundle whose seed 2 throws, and whose seed 3 never ends. */
+/** A stand-in for a bundle whose seed 2 throws, 3 and 8 never end, and 9 gets no processor for 3 s. */
 const file = join(folder, "runs.mjs");
 writeFileSync(
   file,
   `export function runSeed(seed) {
     if (seed === 2) throw new TypeError("no such thing");
-    if (seed === 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    while (seed === 3);
+    if (seed === 8) return new Promise(() => {});
+    if (seed === 9) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_000);
     return { seed };
   }`,
 );
 const bundle = { url: pathToFileURL(file).href };
 
 test("the pool reports every seed, even when other seeds fail", async () => {
-  await using pool = new Pool(bundle, { threads: 2, runMsMax: 5_000 });
+  await using pool = new Pool(bundle, { threads: 2, runMsMax: 2_000 });
   const reports: Report[] = [];
   const tasks = [1, 2, 3, 4, 5].map((seed) => ({ seed }));
   await pool.runAll(tasks, (report) => reports.push(report) > 0);
   const failures = new Map(reports.map(({ seed, failure }) => [seed, failure?.detail]));
   expect([...failures.keys()].sort()).toEqual([1, 2, 3, 4, 5]);
   expect(failures.get(2)).toContain("no such thing");
-  expect(failures.get(3)).toBe("it did not within 5 s");
+  expect(failures.get(3)).toBe("it did not within 2 s");
   expect([1, 4, 5].map((seed) => failures.get(seed))).toEqual([undefined, undefined, undefined]);
+});
+
+test("a run that waits for ever fails, and one that waits for the processor does not", async () => {
+  await using pool = new Pool(bundle, { threads: 1, runMsMax: 2_000 });
+  expect((await pool.run({ seed: 9 })).failure).toBeUndefined();
+  expect((await pool.run({ seed: 8 })).failure?.detail).toBe("it did not within 2 s");
 });
 
 test("the pool starts no more seeds once the caller stops it", async () => {
