@@ -63,7 +63,7 @@ export interface Handover {
 }
 
 /** A request with more version cookies than this is treated as if it had the `more` cookie. */
-const COOKIES_READ_MAX = 32;
+const COOKIES_READ_MAX = 64;
 
 /** The cookies that one request brought, and those that its response sets. */
 export class VersionCookies {
@@ -198,8 +198,11 @@ function parts(revisions: VersionVector, own: number): VersionVector[] {
 /** How many cookies one process may have with one client. */
 const SLOTS = 4;
 
-/** A request that brings this many version cookies gets no new one. */
-export const VERSION_COOKIES_MAX = 8;
+/**
+ * A request that brings this many version cookies gets no new one. They take up to 2 KB. A user has
+ * one from each process of the last minute, and rollouts can start twenty in that time.
+ */
+export const VERSION_COOKIES_MAX = 28;
 
 /** A response that went out longer ago than this is not expected to arrive any more. */
 const UNDER_WAY_MS_MAX: Millis = 60_000;

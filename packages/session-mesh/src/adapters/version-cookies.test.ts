@@ -134,8 +134,8 @@ describe("revisions that fit into no cookie", () => {
     expect(versionCookiesOf("sid=x; sid-0aaaaaa=1; id-more=1", slots()).hasSeenMore).toBe(false);
   });
 
-  test("P5: are assumed for a request with more than 32 version cookies, which are not all read", () => {
-    const cookies = Array.from({ length: 33 }, (_, i) => `sid-0${String(i).padStart(6, "0")}=x`);
+  test("P5: are assumed for a request with more than 64 version cookies, which are not all read", () => {
+    const cookies = Array.from({ length: 65 }, (_, i) => `sid-0${String(i).padStart(6, "0")}=x`);
     expect(versionCookiesOf(cookies.slice(1).join("; "), slots()).hasSeenMore).toBe(false);
     expect(versionCookiesOf(cookies.join("; "), slots()).hasSeenMore).toBe(true);
   });

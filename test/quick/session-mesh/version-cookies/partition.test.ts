@@ -1,4 +1,5 @@
 /** P5 and P9 across a cut: what is behind is marked, what is elsewhere is not lost. */
+import { VERSION_COOKIES_MAX } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { Browser, startApps, until } from "../../../kit/index.js";
 import { countOf, keysOf, routes } from "./routes.js";
@@ -82,9 +83,10 @@ test("P5: a response sets an overflow cookie when there is no room for another v
   const browser = new Browser();
   await browser.get(`${a.origin}/set/before`);
   await cluster.settle();
-  // The cookies of eight processes that have been replaced since.
+  // The cookies of processes that have been replaced since.
   for (const name of [...browser.cookies.keys()].slice(1)) browser.cookies.delete(name);
-  for (let i = 0; i < 8; i += 1) browser.cookies.set(`sm.sid-0aaaaa${i}`, "x");
+  for (let i = 0; i < VERSION_COOKIES_MAX; i += 1)
+    browser.cookies.set(`sm.sid-0aaaa${10 + i}`, "x");
   await cluster.cut(b.mesh);
   expect((await browser.get(`${a.origin}/set/behind`)).setCookies.join()).toContain(
     "sm.sid-more=1;",
