@@ -6,8 +6,11 @@ stage=$(mktemp -d)
 trap 'rm -r "$stage"' EXIT
 cp -r deploy/spring-boot deploy/tomcat "$stage"
 
-mvn -B -q -f test/kubernetes/boot package "-Dmesh.version=$version"
-cp test/kubernetes/boot/target/app.jar "$stage/spring-boot"
+# Maven never fetches a version twice, and would keep the jars of an earlier `npm run pack`.
+target=$PWD/test/kubernetes/boot/target
+rm -rf "$target/repository/example" "$target/app.jar"
+mvn -B -q -f test/kubernetes/boot package "-Dmesh.version=$version" "-Dmaven.repo.local=$target/repository"
+cp "$target/app.jar" "$stage/spring-boot"
 jar cf "$stage/tomcat/ROOT.war" -C test/kubernetes index.jsp
 
 docker build -f deploy/Dockerfile -t "registry.example.org/session-mesh:$version" .
