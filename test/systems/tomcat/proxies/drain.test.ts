@@ -1,7 +1,7 @@
 /** The bounds of holding requests during a deploy, and what a stop waits for. */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { until, whenOver } from "../../../kit/index.js";
@@ -69,6 +69,31 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     await stopped;
     expect((await closed)[0]).toBe(1_001);
     expect(machine.tomcat.log()).not.toContain("SEVERE");
+  });
+
+  test("in Kubernetes, ends kept connections while its port is still open", async () => {
+    const [machine] = await prepareMachines([release], { manager: 'noticeMs="600000"' });
+    vi.stubEnv("KUBERNETES_SERVICE_HOST", "127.0.0.1");
+    await machine.start().finally(() => vi.unstubAllEnvs());
+    const { url, child } = machine.tomcat;
+    const isKept = async (): Promise<boolean> => {
+      const response = await fetch(url + CART);
+      await response.text();
+      expect(response.status).toBe(200);
+      return response.headers.get("connection") !== "close";
+    };
+    expect(await isKept()).toBe(true);
+    child.kill("SIGTERM");
+    try {
+      await until("a response ends its connection", async () => !(await isKept()));
+      // Tomcat also ends a connection after its hundredth request.
+      expect([await isKept(), await isKept()]).toEqual([false, false]);
+      const socket = new WebSocket(`${url.replace("http", "ws")}/shop/echo`);
+      await once(socket, "open");
+      socket.terminate();
+    } finally {
+      child.kill("SIGKILL");
+    }
   });
 
   test("holds a request for holdMs at most, and warns of slow health checks", async () => {

@@ -26,6 +26,8 @@ final class Drain {
 
   private enum Phase {
     SERVING,
+    /** The ports are open, and each response ends its HTTP connection. */
+    SHEDDING,
     /** The ports are closed, and each kept connection gets one more response. */
     CLOSING,
     SHUT
@@ -55,6 +57,14 @@ final class Drain {
   void forget(Context context) {
     runningIn.remove(context);
     holding.onStopped();
+  }
+
+  void shedConnections() {
+    phase = Phase.SHEDDING;
+  }
+
+  boolean isShedding() {
+    return phase == Phase.SHEDDING;
   }
 
   boolean isClosing() {

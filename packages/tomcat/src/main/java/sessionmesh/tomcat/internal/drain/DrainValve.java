@@ -43,6 +43,7 @@ public final class DrainValve implements Valve {
         response.getCoyoteResponse().action(ActionCode.CLOSE_NOW, null);
         return;
       }
+      if (drain.isShedding()) endHttpConnection(request, response);
       Gap gap = tryApplication(request, response);
       if (gap != null) serveAfter(gap, request, response);
       if (drain.isClosing()) endAjpConnection(request, response);
@@ -77,12 +78,21 @@ public final class DrainValve implements Valve {
     }
   }
 
+  /** HTTP/2 forbids this header, and over AJP it would speak of the browser's connection. */
+  private static void endHttpConnection(Request request, Response response) {
+    if (isAjp(request) || !request.getProtocol().startsWith("HTTP/1")) return;
+    response.setHeader("Connection", "close");
+  }
+
+  private static boolean isAjp(Request request) {
+    return request.getConnector().getProtocolHandler() instanceof AbstractAjpProtocol;
+  }
+
   /**
    * Once its port is closed, Tomcat ends an HTTP connection after a response, but not one of AJP.
    */
   private static void endAjpConnection(Request request, Response response) throws IOException {
-    boolean isAjp = request.getConnector().getProtocolHandler() instanceof AbstractAjpProtocol;
-    if (!isAjp || request.isAsync()) return;
+    if (!isAjp(request) || request.isAsync()) return;
     response.flushBuffer();
     org.apache.coyote.Response sent = response.getCoyoteResponse();
     if (!sent.isCommitted()) return;

@@ -42,7 +42,7 @@ final class HealthChecks {
   private boolean hasWarned;
 
   /** A Service turns away from a pod because it is deleted, whatever its probes have asked. */
-  private final boolean isInKubernetes;
+  final boolean isInKubernetes;
 
   HealthChecks(Map<String, String> environment) {
     isInKubernetes = !environment.getOrDefault("KUBERNETES_SERVICE_HOST", "").isEmpty();

@@ -162,6 +162,8 @@ public final class ServerReadiness implements LifecycleListener {
   public void drainServer() {
     if (isStopping.getAndSet(true)) return;
     Waits waits = longestWaits();
+    // A Service steers only new connections. A kept one would be in use until the stop resets it.
+    if (checks.isInKubernetes) drain.shedConnections();
     checks.stopNoticedAt(waits.noticeMs).await();
     if (waits.drainMs > 0) drain.ofServer(engines, checks.hasBalancer(), waits.drainMs);
   }
