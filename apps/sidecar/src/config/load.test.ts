@@ -298,3 +298,19 @@ describe("P12: closed by default", () => {
     ]);
   });
 });
+
+test.each([
+  [{}, true],
+  [{ SESSION_MESH_LISTEN_PORT: "7946" }, false],
+  [{ SESSION_MESH_SEEDS: "127.0.0.1:7946" }, false],
+  [{ KUBERNETES_SERVICE_HOST: "" }, false],
+])("a pod with %j is warned that no other can find it: %s", (changed, isWarned) => {
+  const environment = {
+    KUBERNETES_SERVICE_HOST: "10.96.0.1",
+    SESSION_MESH_SEEDS: "app-mesh:7946",
+    SESSION_MESH_ID_KEY: "5d1e7b3f9a0c2e4d6b8f1a3c5e7d9b0f",
+    ...changed,
+  };
+  const { warnings } = loadConfig({ environment, flags: {} });
+  expect(warnings.join().includes("SM_POD_WITHOUT_PORT")).toBe(isWarned);
+});

@@ -10,7 +10,7 @@ import { ConfigError } from "./config-error.js";
 import { readConfigFile, type Tree } from "./config-file.js";
 import { reviewKeptValues } from "./kept-values.js";
 import { CONFIG_KEYS } from "./keys.js";
-import { checkPlacement } from "./placement.js";
+import { checkPlacement, hasUnknownPort } from "./placement.js";
 import { configSchema } from "./schema.js";
 import { readSecrets } from "./secrets.js";
 import { bare, hasDoubtfulPoint } from "./written-text.js";
@@ -63,6 +63,9 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   }
   const config = reviewKeptValues(readSecrets(parsed.data, texts.get("secret"), warn), warn);
   checkPlacement(config);
+  if (sources.environment["KUBERNETES_SERVICE_HOST"] && hasUnknownPort(config)) {
+    warn(logLine("SM_POD_WITHOUT_PORT", {}));
+  }
   return { config, warnings };
 }
 

@@ -1,4 +1,4 @@
-/** Refuses a configuration that would leave a port open to strangers. */
+/** Finds ports that a configuration would leave open to strangers, or hidden from peers. */
 import { errorMessage } from "session-mesh/internal";
 import type { DoorAddress } from "../protocols/door/door.js";
 import { isLoopbackAddress, isLoopbackHost } from "../runtime/loopback.js";
@@ -14,6 +14,11 @@ export function checkPlacement(config: Config): void {
     ...drainProblems(config),
   ];
   if (problems.length > 0) throw new ConfigError(problems);
+}
+
+/** Whether nodes on other machines with these same settings could never find each other. */
+export function hasUnknownPort({ listen, seeds }: Config): boolean {
+  return listen.port === 0 && !seeds.every(isLoopbackAddress);
 }
 
 /**

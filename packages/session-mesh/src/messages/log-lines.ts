@@ -340,6 +340,10 @@ export const LOG_LINES = {
     problem: "`{key}` ({where}) is read as {value}: its point is a decimal point.",
     remedy: "Write the number without separators.",
   },
+  SM_POD_WITHOUT_PORT: {
+    problem: "This sidecar listens on a random port, so other pods cannot find it through DNS.",
+    remedy: "Set SESSION_MESH_LISTEN_PORT to the port in the seeds.",
+  },
   SM_SETTING_AS_WRITTEN: {
     problem: "The value of `{key}` includes {what}, and is used as it is.",
     remedy: "Correct it only if no node, client or stored session depends on it yet.",
