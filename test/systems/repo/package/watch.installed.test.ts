@@ -55,6 +55,7 @@ async function deploy({ page, one, two }: Watched): Promise<void> {
   await lanes(page).toBe("gone, release 1.0 | serving, release 1.0");
   await one.startTomcat("2.0");
   await lanes(page).toBe("starting, release 2.0 | serving, release 1.0");
+  await photograph(page, "alone");
   await one.shop(USERS, two.server.address);
   await one.server.run("rm hold");
   await lanes(page).toBe("serving, release 2.0 | serving, release 1.0");
