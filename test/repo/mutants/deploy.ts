@@ -42,7 +42,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   {
     name: "Tomcat deletes a folder that still has its links",
     file: `${RELEASE}/unpacked-folder.ts`,
-    find: "own.detachLinks();",
+    find: "own.detach();",
     replace: "",
     tests: [`${RELEASE}/rollout.test.ts`],
   },

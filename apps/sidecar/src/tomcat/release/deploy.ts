@@ -11,7 +11,7 @@ import type { KeptFile } from "./kept-file.js";
 import { layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
 import { requireRoom } from "./own-files.js";
-import { isError, type Page, pathOfPage } from "./page.js";
+import { isError, type Page, pathOfPage, works } from "./page.js";
 import { askPage, askStanding, type Standing } from "./probe.js";
 import { isLastMachine, refuseImpossible, refuseRisky } from "./refusals.js";
 import { fileOfDoomedVersion, ReleaseFiles } from "./release-files.js";
@@ -43,7 +43,7 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   if (doomed) throw setupError("SM_RELEASE_OLD_VERSION", { file: JSON.stringify(doomed) });
 
   // A run that was killed has left the last good release there.
-  const isResumed = layout.war.isKept() && !(await servesItsWar(app, standing, flags));
+  const isResumed = layout.war.isKept() && !(await servesItsWar(app, layout.war, standing, flags));
   const lastGood = isResumed ? layout.war.old : app.current;
   const trial = await tryCheck({ ...app, current: lastGood }, war, flags, signal);
   // The page may create a session, which the check must not count.
@@ -88,9 +88,15 @@ async function choosePage(app: Application, { state }: Standing, flags: Flags): 
   return { path, isNamed: flags.path !== undefined, before };
 }
 
-async function servesItsWar(app: Application, standing: Standing, flags: Flags): Promise<boolean> {
+async function servesItsWar(
+  app: Application,
+  war: KeptFile,
+  standing: Standing,
+  flags: Flags,
+): Promise<boolean> {
   if (standing.findings?.includes("other-files")) return false;
-  return !isError((await choosePage(app, standing, flags)).before?.status);
+  const { before, isNamed } = await choosePage(app, standing, flags);
+  return war.hasWorked() && !isNamed ? works(before) : !isError(before?.status);
 }
 
 /** Undefined if the release could not be checked. */

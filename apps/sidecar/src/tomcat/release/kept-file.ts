@@ -39,6 +39,7 @@ export class KeptFile {
   readonly #file: string;
   readonly #old: string;
   readonly #staged: string;
+  readonly #worked: string;
 
   /** All writes go through `folder`, which is the result of `openFolder`. */
   constructor(path: string, folder: string) {
@@ -48,6 +49,7 @@ export class KeptFile {
     this.#file = join(folder, basename(path));
     this.#old = beside(this.#file, "old");
     this.#staged = beside(this.#file, "new");
+    this.#worked = beside(this.#file, "worked");
   }
 
   /** Whether there is a file to go back to. */
@@ -63,6 +65,15 @@ export class KeptFile {
   keep(): void {
     this.forget();
     if (existsSync(this.#file)) linkSync(this.#file, this.#old);
+  }
+
+  /** Notes that the kept release's front page works, which a later run could not find out. */
+  noteWorking(): void {
+    writeFileSync(this.#worked, "", { flag: "wx" });
+  }
+
+  hasWorked(): boolean {
+    return existsSync(this.#worked);
   }
 
   /** Writes the next content to the disk, where Tomcat does not see it yet. */
@@ -115,6 +126,7 @@ export class KeptFile {
   }
 
   forget(): void {
+    rmSync(this.#worked, { force: true });
     rmSync(this.#old, { force: true });
   }
 }

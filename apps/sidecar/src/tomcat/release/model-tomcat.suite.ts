@@ -11,7 +11,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { zipSync } from "fflate";
 import type { Step } from "./deploy-file.js";
 import type { Answer } from "./page.js";
@@ -39,9 +39,9 @@ export function write(file: string, content: string | Buffer): void {
   writeFileSync(file, content);
 }
 
-/** As Tomcat does, it follows links. */
+/** As Tomcat does, it follows links. As in the C locale, it finds only names in ASCII. */
 function deleteAll(path: string): void {
-  if (!existsSync(path)) return;
+  if (!existsSync(path) || /\P{ASCII}/u.test(basename(path))) return;
   if (statSync(path).isDirectory())
     for (const each of readdirSync(path)) deleteAll(join(path, each));
   (lstatSync(path).isDirectory() ? rmdirSync : unlinkSync)(path);

@@ -4,13 +4,17 @@
  */
 import {
   chmodSync,
+  closeSync,
   constants,
   copyFileSync,
+  fsyncSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
   readlinkSync,
+  rmdirSync,
   rmSync,
   type Stats,
   statfsSync,
@@ -63,7 +67,7 @@ export class OwnFiles {
     this.#newCopy = newCopy;
   }
 
-  /** Brings the copy up to date. */
+  /** Brings the copy up to date, and onto the disk. */
   save(): void {
     const entries = new Map(walk(this.#folder));
     const changed = [...entries]
@@ -82,6 +86,7 @@ export class OwnFiles {
       );
       for (const { name, stats } of due)
         unlessGone(() => transfer(this.#folder, copy, name, stats));
+      flushCopy(copy, due);
     }
     for (const { name, stats, isOwn } of changed) {
       this.#known.set(name, { version: versionOf(stats), isOwn });
@@ -89,10 +94,16 @@ export class OwnFiles {
     this.#entries = entries;
   }
 
-  /** Tomcat follows links when it deletes a folder. */
-  detachLinks(): void {
-    for (const [name, stats] of this.#entries) {
-      if (stats.isSymbolicLink()) unlinkSync(pathIn(this.#folder, name));
+  /**
+   * Removes the saved entries that Tomcat would delete wrongly. It follows links, and it leaves a name
+   * that its locale cannot spell, after which it does not unpack the new WAR.
+   */
+  detach(): void {
+    for (const [name, stats] of [...this.#entries].toReversed()) {
+      const path = pathIn(this.#folder, name);
+      const isForeign = this.#known.get(name)?.isOwn && /\P{ASCII}/u.test(name);
+      if (!stats.isSymbolicLink() && !isForeign) continue;
+      unlessGone(() => (stats.isDirectory() ? rmdirSync(path) : unlinkSync(path)));
     }
   }
 
@@ -121,6 +132,36 @@ export class OwnFiles {
       if (this.#known.get(name)?.isOwn && isWanted(name))
         transfer(this.copy, this.#folder, name, stats);
     }
+  }
+}
+
+/** Lays all that an earlier run has copied over the folder. */
+export function putCopyBack(copy: string, folder: string): void {
+  for (const [name, stats] of walk(copy)) transfer(copy, folder, name, stats);
+}
+
+/** Without this, a power cut could keep Tomcat's deletion and lose the copy. */
+function flushCopy(copy: string, added: readonly { name: string; stats: Stats }[]): void {
+  // The copy and the folder of all copies may be new too.
+  const folders = new Set([".", "..", "../.."]);
+  for (const { name, stats } of added) {
+    if (stats.isFile()) unlessGone(() => flush(pathIn(copy, name)));
+    for (let above = dirname(name); !folders.has(above); above = dirname(above)) folders.add(above);
+  }
+  for (const name of folders) unlessGone(() => flush(pathIn(copy, name)));
+}
+
+/** Skips what this user may not open, or this file system cannot flush. */
+export function flush(path: string | Buffer): void {
+  let file: number | undefined;
+  try {
+    file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    fsyncSync(file);
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (!["EACCES", "EPERM", "EINVAL"].includes(code)) throw error;
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }
 

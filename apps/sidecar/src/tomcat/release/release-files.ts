@@ -44,6 +44,7 @@ export class ReleaseFiles {
     const setting = {
       user,
       war: war.path,
+      resumedWar: isResumed ? war.old : undefined,
       oldContents: old.map(({ contents }) => contents),
       newContents: () => contentsOf(release),
       newCopy,
@@ -67,6 +68,7 @@ export class ReleaseFiles {
       this.#release.bytes,
       existsSync(war.path) ? accessOf(war.path) : { ...user, mode: 0o640 },
     );
+    for (const each of this.#folders) each.listCopies();
     if (this.isResumed) return;
     // A killed run's release serves, so this is what that run would have done.
     if (war.isKept() && war.isChanged()) war.retire();
@@ -126,6 +128,7 @@ export class ReleaseFiles {
   commit(): string[] {
     const { war, context, fileName } = this.#layout;
     context?.forget();
+    for (const each of this.#folders) each.unlistCopies();
     const lines = this.hasOwnFiles()
       ? ["The new release does not have the files of that copy."]
       : [];

@@ -242,8 +242,55 @@ test("parallel versions keep one previous WAR, which outlasts its version", () =
 test.each(["throws", "500"])("a resumed deploy of %s goes back to the good one", async (name) => {
   const { tomcat, deploy } = machineWith("good");
   await deploy("500", { rollback: false });
-  expect(await deploy(name, { isResumed: true })).toMatch(/put them back.*ROLLED_BACK/s);
+  expect(await deploy(name, { isResumed: true })).toContain("ROLLED_BACK");
   expect(tomcat.release).toBe("good");
+});
+
+test.each([false, true])(
+  "the files of unfinished deploys return (restart: %s)",
+  async (restart) => {
+    const { base, tomcat, deploy } = machineWith("good");
+    const { folder } = tomcat;
+    write(join(base, "outside/photo"), "photo");
+    symlinkSync("../../outside", join(folder, "media"));
+    tomcat.onLastRequest = () => {
+      write(join(folder, "WEB-INF/settings"), `of ${tomcat.release}`);
+      write(join(folder, `uploads/${tomcat.release}`), "");
+    };
+    await deploy("500", { restart, rollback: false });
+    await deploy("500 too", { restart, rollback: false, isResumed: true });
+    expect(await deploy("throws", { restart, isResumed: true })).toContain("ROLLED_BACK");
+    expect([tomcat.settings, textOf(folder, "media/photo")]).toEqual(["of good", "photo"]);
+    expect(readdirSync(join(folder, "uploads"))).toEqual(["500", "500 too", "good"]);
+    expect(readdirSync(dirname(folder))).toEqual(["shop", "shop.war"]);
+  },
+);
+
+test.each([false, true])(
+  "a success names an unfinished copy once (resumed: %s)",
+  async (isResumed) => {
+    const { tomcat, newCopy, deploy } = machineWith("good");
+    write(join(tomcat.folder, "upload"), "");
+    await deploy("500", { rollback: false });
+    const copy = newCopy.mock.results[0]?.value;
+    expect(await deploy("new", { isResumed })).toContain(copy);
+    expect(await deploy("third")).not.toContain(copy);
+  },
+);
+
+test.each([
+  ["good", /ROLLED_BACK/],
+  ["404 always", /no page was seen to work/],
+])("a resumed deploy compares a 404 with the front page of %s", async (old, output) => {
+  const { deploy } = machineWith(old);
+  await deploy("throws", { rollback: false });
+  expect(await deploy("404", { isResumed: true })).toMatch(output);
+});
+
+test("a release serves although Tomcat's locale cannot name an upload", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  write(join(tomcat.folder, "uploads/März/größe"), "");
+  expect(await deploy("new")).toMatch(SERVES);
 });
 
 test("a WAR with a name of its own keeps its first content for good", async () => {

@@ -84,7 +84,10 @@ export class Rollout {
   constructor(tomcat: Tomcat, files: ReleaseFiles, plan: Plan, say: (line: string) => void) {
     this.#tomcat = tomcat;
     this.#files = files;
-    this.#plan = plan;
+    // The errors of a release that never passed do not excuse those of the next.
+    const isUntrusted = files.isResumed && !works(plan.page.before);
+    const before = files.war.hasWorked() && !plan.page.isNamed ? { status: 200 } : undefined;
+    this.#plan = isUntrusted ? { ...plan, page: { ...plan.page, before } } : plan;
     this.#say = say;
   }
 
@@ -115,17 +118,13 @@ export class Rollout {
     const old = await this.#rollBack(before).catch(failureOf);
     this.#nameCopies();
     if (old?.kind === "fails") throw setupError("SM_RELEASE_DOWN", { app, reason: old.text });
-    if (this.#files.isResumed)
-      this.#say(
-        "If the earlier, unfinished deploy has copied files to session-mesh-kept, put them back.",
-      );
     if (this.#files.lacksOwnFiles()) throw setupError("SM_RELEASE_FILES_MISSING", { app });
     throw setupError("SM_RELEASE_ROLLED_BACK", { app, reason });
   }
 
   /** The last chance to refuse. */
   async #prepare(): Promise<Standing> {
-    const { app, flags, lastStartMs = 0 } = this.#plan;
+    const { app, page, flags, lastStartMs = 0 } = this.#plan;
     try {
       this.#files.copyOwnFiles();
     } finally {
@@ -138,6 +137,8 @@ export class Rollout {
       throw setupError("SM_RELEASE_UPLOADS", { app });
     this.#warnIfSlow("The last start took", lastStartMs);
     this.#files.stage();
+    const { war, isResumed } = this.#files;
+    if (war.isKept() && !isResumed && !page.isNamed && works(page.before)) war.noteWorking();
     this.#tomcat.withhold(before.mark);
     return before;
   }
@@ -149,13 +150,11 @@ export class Rollout {
       this.#vacateAtStop(before);
       this.#say(this.#files.replace());
     }
-    // The errors of a release that never passed do not excuse those of the next.
-    const hasNoBaseline = this.#files.isResumed && !works(page.before);
     return this.#await({
       isNew: true,
       markBefore: before.mark,
       seconds: flags.wait ?? WAIT_SECONDS,
-      page: hasNoBaseline ? { ...page, before: undefined } : page,
+      page,
     });
   }
 

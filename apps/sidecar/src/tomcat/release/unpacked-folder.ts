@@ -2,7 +2,8 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { OwnFiles, pathIn, walk } from "./own-files.js";
+import { readCopyList, writeCopyList } from "./copy-list.js";
+import { OwnFiles, pathIn, putCopyBack, walk } from "./own-files.js";
 import { asUser, canChange, type User } from "./rights.js";
 import { type Contents, isUnpackedFrom, trackedMsOf, unpackAll } from "./war.js";
 
@@ -10,6 +11,8 @@ interface Setting {
   readonly user: User;
   /** The path of the WAR. */
   readonly war: string;
+  /** The last good WAR, if an unfinished deploy has kept it. */
+  readonly resumedWar: string | undefined;
   readonly oldContents: readonly Contents[];
   newContents(): Contents;
   /** Makes an empty folder outside every appBase. */
@@ -23,6 +26,11 @@ export class UnpackedFolder {
   readonly #existed: boolean;
   readonly #oldTrackedMs: number | undefined;
   readonly #ofOld: OwnFiles;
+  /** The copies of unfinished deploys, and those of them that a rollback puts back. */
+  readonly #earlier: readonly string[];
+  readonly #owed: readonly string[];
+  /** Whether the folder has outlasted those deploys, so that it is newer than their copies. */
+  readonly #isIntact: boolean;
   #ofNew: OwnFiles | undefined;
   #isOldVacated = false;
   readonly #setAside: string[] = [];
@@ -33,11 +41,26 @@ export class UnpackedFolder {
     this.#existed = existsSync(path);
     this.#oldTrackedMs = trackedMsOf(path);
     this.#ofOld = new OwnFiles(path, setting.oldContents, setting.newCopy);
+    const { user, resumedWar } = setting;
+    this.#earlier = asUser(user, () => readCopyList(path));
+    this.#owed = resumedWar === undefined ? [] : this.#earlier;
+    this.#isIntact = resumedWar !== undefined && isUnpackedFrom(resumedWar, path);
   }
 
   /** Whether a rollback needs more than the old WAR. */
   hasOwnFiles(): boolean {
-    return this.#ofOld.copy !== undefined;
+    return this.#ofOld.copy !== undefined || this.#owed.length > 0;
+  }
+
+  /** Call it before the WAR changes. If this run does not end, the next one finds the copies. */
+  listCopies(): void {
+    const own = this.#ofOld.copy ?? [];
+    const copies = this.#isIntact ? [own, this.#owed] : [this.#owed, own];
+    asUser(this.#setting.user, () => writeCopyList(this.#path, copies.flat()));
+  }
+
+  unlistCopies(): void {
+    asUser(this.#setting.user, () => writeCopyList(this.#path, []));
   }
 
   /** Copies the own files while the old release serves. Throws if a deploy could lose any. */
@@ -85,7 +108,8 @@ export class UnpackedFolder {
           ? this.#ofOld
           : (this.#ofNew ??= new OwnFiles(this.#path, [newContents(), ...oldContents], newCopy));
         own.save();
-        own.detachLinks();
+        this.listCopies();
+        own.detach();
       } catch (error) {
         this.#moveAside((error as Error).message);
       }
@@ -110,21 +134,28 @@ export class UnpackedFolder {
   /** Call it when the old WAR is back, and its application has not started yet. */
   putBack(): void {
     const { user, war, oldContents } = this.#setting;
-    if (!this.#existed) return;
+    if (!this.#existed && !this.hasOwnFiles()) return;
     asUser(user, () => {
       if (oldContents.length > 0 && !isUnpackedFrom(war, this.#path)) {
         this.remove();
         unpackAll(war, this.#path);
       }
-      this.#ofOld.putBack();
+      // The files of the last good release come last, and so win over those of a failed one.
+      if (!this.#isIntact) this.#ofOld.putBack();
+      for (const copy of this.#owed.toReversed()) putCopyBack(copy, this.#path);
+      if (this.#isIntact) this.#ofOld.putBack();
       this.#ofNew?.addMissing();
     });
+    this.unlistCopies();
   }
 
   /** Lines that name each copy. */
   notes(): string[] {
     const [old, added] = [this.#ofOld.copy, this.#ofNew?.copy];
     return [
+      ...this.#earlier.map(
+        (copy) => `An unfinished deploy has copied files of ${this.#path} to ${copy}`,
+      ),
       ...(old
         ? [`${this.#path} has files that are not the WAR's. A copy of them is in ${old}`]
         : []),
