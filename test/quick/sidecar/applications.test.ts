@@ -71,6 +71,22 @@ test("status says first that an application runs on one machine, or in differing
   expect(await b.status()).toMatch(/^0 No problem found/);
 });
 
+test("status names the parallel version that a Tomcat gives to new visitors", async () => {
+  const [a, b] = await twoMachines();
+  const serve = async (version: string, base: string): Promise<void> => {
+    const name = `shop##${version}`;
+    await a.report(`/${name}`, "serving");
+    await a.redis.call("MESH.FACTS", `/${name}`, "catalinaBase", base, "fileName", name);
+  };
+  await serve("9", "/one");
+  await serve("10", "/two");
+  expect(await b.status()).not.toContain("new visitors");
+  await serve("10", "/one");
+  expect(await b.status()).toContain("/shop on a gives new visitors release 9, not 10.");
+  await a.report("/shop##9", "failed");
+  expect(await b.status()).not.toContain("new visitors");
+});
+
 test("applications that fare alike share a sentence", async () => {
   const [a, b] = await twoMachines();
   for (const name of ["/", "/docs", "/manager", "/shop"]) {

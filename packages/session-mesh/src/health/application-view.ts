@@ -145,6 +145,15 @@ function spoken(name: string): string {
   return name === "/" ? "The root application" : name;
 }
 
+/** A line for each parallel version that serves only the users that it has. */
+export function versionNotes(rows: readonly ApplicationRow[]): string[] {
+  return rows.flatMap(({ name, node, release, supersededBy }) =>
+    supersededBy
+      ? `${spoken(name)} on ${node} gives new visitors release ${supersededBy}, not ${release || "the unnamed one"}.`
+      : [],
+  );
+}
+
 /** A line for each application with attributes that do not reach the other machines. */
 export function attributeNotes(rows: readonly ApplicationRow[]): string[] {
   return rows.flatMap(({ name, node, localAttributes = [], unreadableAttributes = [] }) => {

@@ -28,6 +28,8 @@ export interface Application {
   readonly state: (typeof APPLICATION_STATES)[number];
   /** It is gone because it was undeployed. */
   readonly isRemoved?: true;
+  /** The release of the parallel version that gets the new visitors instead. */
+  readonly supersededBy?: string;
   /** When it entered that state, by its node's clock. */
   readonly sinceMs: Millis;
   /** Empty if the application does not know it, like `jar`. */
@@ -91,9 +93,25 @@ export class Applications {
       const { application } = entry;
       const silenceMs = silenceOf(entry);
       if (silenceMs >= FORGOTTEN_MS) return [];
+      const newest = this.#newestBeside(entry);
+      if (newest !== entry) return { ...application, supersededBy: newest.application.release };
       if (silenceMs < SILENCE_MS || hasEnded(application)) return application;
       return { ...application, state: "gone", sinceMs: Math.round(Date.now() - silenceMs) };
     });
+  }
+
+  /** Of the versions that serve in one Tomcat. It compares them as text, so 9 comes after 10. */
+  #newestBeside(entry: Entry): Entry {
+    const versions = [...this.#entries.values()].filter(
+      (each) =>
+        each.application.name === entry.application.name &&
+        each.application.state === "serving" &&
+        each.facts?.catalinaBase === entry.facts?.catalinaBase &&
+        silenceOf(each) < SILENCE_MS,
+    );
+    if (!versions.includes(entry)) return entry;
+    const nameOf = ({ facts }: Entry): string => facts?.fileName ?? "";
+    return versions.reduce((a, b) => (nameOf(b) > nameOf(a) ? b : a), entry);
   }
 }
 

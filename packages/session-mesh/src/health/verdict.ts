@@ -7,6 +7,7 @@ import {
   applicationsText,
   applicationWarnings,
   attributeNotes,
+  versionNotes,
 } from "./application-view.js";
 import { hasEnded } from "./applications.js";
 import type { ClusterReport } from "./cluster-view.js";
@@ -28,7 +29,7 @@ export interface Verdict {
   /** The headings, then a row for each node. A row may lack its last cells. */
   readonly table: readonly (readonly string[])[];
   readonly applications: readonly ApplicationRow[];
-  /** Which attributes stay local or cannot be read. */
+  /** Which version gets new visitors, and which attributes stay local or cannot be read. */
   readonly notes: readonly string[];
   /** Of each node that has answered. */
   readonly counts: readonly {
@@ -55,7 +56,7 @@ export function verdictOf(cluster: ClusterReport): Verdict {
       ...vanished.map(({ node, condition }) => [node, condition]),
     ],
     applications,
-    notes: attributeNotes(applications),
+    notes: [...versionNotes(applications), ...attributeNotes(applications)],
     counts: members.flatMap(({ report }) =>
       report
         ? { node: report.node, sessions: report.sessions, degradedWrites: report.degradedWrites }
