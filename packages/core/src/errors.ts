@@ -57,9 +57,12 @@ export function withValues(
 const SECRET_ASSIGNMENT =
   /((?:SECRET|PASS|TOKEN|_KEY|_AUTH|_URL|_secret|_pass)\w{0,32}\s*=)(?!…|\*(?:,|"|$)).*/s;
 
+/** YAML joins a line to the value above it if it is indented too far. `session.A_KEY:` is a path. */
+const SECRET_IN_YAML = /((?<![.\w])\w*(?:SECRETS?|PASSWORD|TOKEN|_KEY)\s*:) .*/s;
+
 /** Cuts a text off where it has run on into the line that sets a secret. */
 export function withoutSecrets(text: string): string {
-  return text.replace(SECRET_ASSIGNMENT, "$1…");
+  return text.replace(SECRET_ASSIGNMENT, "$1…").replace(SECRET_IN_YAML, "$1…");
 }
 
 /** Escapes what could end a line or steer a terminal. JSON keeps its meaning. */

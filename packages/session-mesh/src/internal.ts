@@ -7,7 +7,7 @@ export { ALIASES_MAX, fieldsOfLogin, type Login, loginIn } from "@session-mesh/c
 export { unconfirmedMembers } from "./node/control-handler.js";
 export { processMemory } from "./runtime/process-memory.js";
 export type { Users } from "./sessions/users.js";
-export { END_IDLE, renewalSlackMs } from "@session-mesh/core";
+export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
 export type { TomcatFacts } from "./health/tomcat-facts.js";
 export { type ApplicationRow, applicationRows } from "./health/application-view.js";

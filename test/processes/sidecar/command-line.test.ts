@@ -1,5 +1,5 @@
 /** Both binaries, as scripts and containers call them. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { bundled } from "../../kit/bundled.js";
@@ -91,3 +91,21 @@ test.each([
     expect(output).toMatch(/^78 (?!.*sesame).*SESSION_MESH_SEEDS/s);
   },
 );
+
+test("a name, a URL and a path that ran on into a secret work, and nothing prints it", async () => {
+  const variables = {
+    CONTROL_DIR: tempFolder(),
+    NODE: "a API_KEY: sesame",
+    ADMIN_PORT: `${await freePort()}`,
+    ADMIN_URL: "http://127.0.0.1:1/A_KEY=sesame",
+    REDIS_LISTEN: join(tempFolder(), "A_KEY=sesame"),
+    WARM_UP_MS: "0",
+  };
+  const sidecar = start("sidecar", "serve", variables);
+  await sidecar.untilPrinted(/"redis"/);
+  expect(existsSync(variables.REDIS_LISTEN)).toBe(true);
+  for (const line of ["status", "status --json", "sessions --json", "doctor"])
+    expect(await run("sidecar", line, variables)).toMatch(/^0 (?!.*sesame)/s);
+  await sidecar.stop();
+  expect(sidecar.output).toMatch(/^(?!.*sesame).*SM_VARIABLE_RUNS_ON/s);
+}, 60_000);

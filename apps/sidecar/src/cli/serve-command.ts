@@ -1,7 +1,7 @@
 /** `session-mesh serve`: reads the configuration, and starts the daemon with it. */
 import { existsSync } from "node:fs";
 import type { Given } from "session-mesh/command";
-import { logLine, Variables } from "session-mesh/internal";
+import { logLine, Variables, withoutSecrets } from "session-mesh/internal";
 import { configError } from "../config/config-error.js";
 import { CONFIG_KEYS } from "../config/keys.js";
 import { loadConfig, settingsIn } from "../config/load.js";
@@ -32,7 +32,10 @@ export async function serveCommand(given: Given<"serve">, log: Log): Promise<voi
   }
   if (config.runAs !== undefined) becomeUser(config.runAs);
   const places = await serve(config, log);
-  process.stdout.write(`${JSON.stringify(places)}\n`);
+  const shown = JSON.stringify(places, (_, value) =>
+    typeof value === "string" ? withoutSecrets(value) : value,
+  );
+  process.stdout.write(`${shown}\n`);
 }
 
 function flagsOf({ settings }: Given<"serve">): Record<string, string> {

@@ -66,11 +66,12 @@ test.each([
   }
 });
 
-test("a node that could run with such a variable still starts, and finds its sessions", () => {
-  const text = `aDB_PASSWORD=${SECRET}`;
-  const names = ["ZONE", "CLUSTER", "STORAGE_DATA_DIR", "KEYS_CACHE"];
+test.each(["aDB_PASSWORD=", "a API_KEY: "])("a node that ran with %j keeps its values", (start) => {
+  const text = start + SECRET;
+  const names = ["NODE", "ZONE", "CLUSTER", "STORAGE_DATA_DIR", "KEYS_CACHE"];
   const environment = Object.fromEntries(names.map((name) => [`SESSION_MESH_${name}`, text]));
   expect(load({ ...environment, SESSION_MESH_ID_KEY: SECRET }).config).toMatchObject({
+    node: text,
     zone: text,
     cluster: text,
     storage: { dataDir: text },

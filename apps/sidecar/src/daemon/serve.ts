@@ -12,6 +12,7 @@ import {
   logLine,
   packagedPage,
   processMemory,
+  withoutSecrets,
 } from "session-mesh/internal";
 import type { AdminConfig, Config } from "../config/config.js";
 import { falsePasswords } from "../config/secrets.js";
@@ -157,7 +158,7 @@ function failureLogger(mesh: Mesh, log: (line: string) => void): SocketDoor["onF
     if (failure instanceof MeshError && failure.code === "closed") return;
     const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
     const line = logLine("SM_COMMAND_FAILED", { command: commandName });
-    log(`[session-mesh] ${mesh.node}: ${line}\n${trace}`);
+    log(`[session-mesh] ${withoutSecrets(mesh.node)}: ${line}\n${trace}`);
   };
 }
 

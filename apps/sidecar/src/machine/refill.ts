@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { connect } from "node:net";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { runCommand } from "session-mesh/command";
-import { checkPaths, hostPort } from "session-mesh/internal";
+import { checkPaths, hostPort, withoutSecrets } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { loadConfig } from "../config/load.js";
 import { addressesToCheck, isSameAddress } from "../daemon/known-peers.js";
@@ -44,11 +44,13 @@ export async function refill(flags: { config?: string; alone?: boolean }): Promi
 function setAside(dataDir: string): void {
   const names = existsSync(dataDir) ? readdirSync(dataDir) : [];
   const files = names.filter((name) => name.startsWith("sessions."));
-  if (files.length === 0) return say(`${dataDir} holds no sessions.`);
+  if (files.length === 0) return say(`${withoutSecrets(dataDir)} holds no sessions.`);
   const aside = join(dataDir, `aside-${new Date().toISOString().replace(/[-:.]/g, "")}`);
   mkdirSync(aside, { mode: 0o700 });
   for (const name of files) renameSync(join(dataDir, name), join(aside, name));
-  say(`Moved the stored sessions to ${aside}. Delete that folder when the cluster is well.`);
+  say(
+    `Moved the stored sessions to ${join(withoutSecrets(dataDir), basename(aside))}. Delete that folder when the cluster is well.`,
+  );
 }
 
 async function hasPeer(config: Config): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** `session-mesh forget` and `leave`: take another machine, or this one, off the cluster's list. */
-import type { Millis } from "@session-mesh/core";
+import { type Millis, withoutSecrets } from "@session-mesh/core";
 import type { NodeReport } from "../health/node-report.js";
 import { drain } from "./drain.js";
 import { ask, type Target } from "./node-client.js";
@@ -9,7 +9,7 @@ import { CommandError, EXIT, type Outcome, unreachableError, usageError } from "
 export async function forget(target: Target, name: string): Promise<Outcome> {
   const path = `/forget?${new URLSearchParams({ name })}`;
   const json = await ask<object>(target, path, { method: "POST" });
-  const line = `Forgot ${name}: the cluster no longer expects it. If it returns, it joins as usual.`;
+  const line = `Forgot ${withoutSecrets(name)}: the cluster no longer expects it. If it returns, it joins as usual.`;
   return { code: EXIT.ok, json, lines: [line] };
 }
 

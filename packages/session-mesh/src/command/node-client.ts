@@ -4,6 +4,7 @@ import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import https from "node:https";
 import { pipeline, type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { withoutSecrets } from "@session-mesh/core";
 import type { NodeReport } from "../health/node-report.js";
 import {
   controlFolder,
@@ -31,8 +32,22 @@ export async function ask<Answer>(
   asking: Asking = {},
 ): Promise<Answer> {
   const body = await jsonOf(await download(target, path, asking));
-  if (typeof body === "object" && body && (!("url" in target) || body.node)) return body;
+  if (typeof body === "object" && body && (!("url" in target) || body.node))
+    return censored(body) as Answer;
   throw unreachableError("SM_CLI_NOT_ADMIN", { node: nameOf(target) });
+}
+
+/** A node's name or URL may have run on into a secret. A session's `value` stays as it is. */
+function censored(part: unknown): unknown {
+  if (typeof part === "string") return withoutSecrets(part);
+  if (Array.isArray(part)) return part.map(censored);
+  if (typeof part !== "object" || part === null) return part;
+  return Object.fromEntries(
+    Object.entries(part).map(([key, each]) => [
+      withoutSecrets(key),
+      key === "value" ? each : censored(each),
+    ]),
+  );
 }
 
 /** Sends one request and returns its response, if that has status 200. */
@@ -78,7 +93,9 @@ function jsonOf(response: IncomingMessage) {
 /** Without a name, any local node will do if all are in one cluster, unless `isExact` is set. */
 export async function localNode(name: string | undefined, isExact: boolean): Promise<Target> {
   const { nodes: all } = await localNodes();
-  const nodes = all.filter(({ report }) => name === undefined || report.node === name);
+  const nodes = all.filter(
+    ({ report }) => name === undefined || report.node === withoutSecrets(name),
+  );
   const [first] = nodes;
   const isMember = ({ report }: LocalNode): boolean =>
     first?.report.members.some(({ writer }) => writer === report.members[0]?.writer) === true;

@@ -14,7 +14,7 @@
  * stays, it means that the sessions are on this node's disk, or that there were none. A second
  * signal exits at once.
  */
-import type { Millis } from "@session-mesh/core";
+import { type Millis, withoutSecrets } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
@@ -103,7 +103,7 @@ export function drainOnSignal(
   const settled = settle(options);
   const closer = closerOf(server);
   const say = (line: string): void =>
-    settled.log(`[session-mesh] ${mesh?.node ?? "starting"}: ${line}`);
+    settled.log(`[session-mesh] ${withoutSecrets(mesh?.node ?? "starting")}: ${line}`);
   const exit = (code: number): void => {
     others.close();
     settled.exit(code);

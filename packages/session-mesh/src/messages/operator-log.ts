@@ -1,5 +1,5 @@
 /** Writes a node's log lines, as plain text. */
-import type { EventBody } from "@session-mesh/core";
+import { type EventBody, withoutSecrets } from "@session-mesh/core";
 import { logLine } from "./log-lines.js";
 
 /** Characters that end a line or steer a terminal. */
@@ -13,7 +13,7 @@ export class OperatorLog {
   #inferred = { ended: 0, unproven: 0 };
 
   constructor(node: string, write: (line: string) => void) {
-    this.#node = node;
+    this.#node = withoutSecrets(node);
     this.#write = write;
   }
 

@@ -2,7 +2,7 @@
 import crypto, { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";
-import type { NodeId, ReplicaConfig, WriterId } from "@session-mesh/core";
+import { type NodeId, type ReplicaConfig, withoutSecrets, type WriterId } from "@session-mesh/core";
 import { controlHandler } from "./control-handler.js";
 import { ControlSocket } from "./control-socket.js";
 import { Discovery } from "../transports/discovery.js";
@@ -92,7 +92,8 @@ async function assemble(
   const checked: CheckedOptions = storage ? { ...given, storage, durability: "disk" } : given;
   const { limits, seeds, durability, adminUrl } = checked;
   const node = (checked.node ?? createNodeName()) as NodeId;
-  const log = (line: string): void => checked.log(`[session-mesh] ${node}: ${line}`);
+  const log = (line: string): void =>
+    checked.log(`[session-mesh] ${withoutSecrets(node)}: ${line}`);
   const discovery = createDiscovery(checked, log);
   const signalling = new MeshSignalling(node);
   return new Mesh({

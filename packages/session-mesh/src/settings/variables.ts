@@ -14,20 +14,20 @@ const OF_COMMAND = ["config", "controlDir"].map(variableOf);
 
 const SECRET_NAME = /(SECRETS?|PASSWORD|TOKEN|_KEY)$/;
 
-/** The line of a secret in YAML, which joins the value above it if it is indented too far. */
-const SECRET_IN_YAML = /(SECRETS?|PASSWORD|TOKEN|_KEY)\s*: /;
-
-/**
- * Any text works for these, so a cluster may have run with a wrong one, and stored sessions under it.
- * `node` and `admin.url` are left out, because every peer prints them.
- */
+/** Any text works for these and for a file's name, so a node may have run with a wrong one. */
 const FREE_TEXT = new Set([
+  "node",
   "zone",
   "cluster",
   "controlDir",
-  "peersFile",
+  "config",
+  "runAs",
   "storage.dataDir",
+  "listen.tls.servername",
+  "redis.listen",
   "redis.user",
+  "memcached.listen",
+  "admin.url",
   "admin.hosts",
   "admin.origins",
   "keys.localKeys",
@@ -95,12 +95,9 @@ export class Variables {
     this.#asked.add(variable);
     const value = this.#all.get(variable);
     if (value === undefined || SECRET_NAME.test(variable)) return value;
-    const shown = withoutSecrets(value);
-    if (!SECRET_IN_YAML.test(shown)) {
-      if (shown === value) return value;
-      this.warnings.add(logLine("SM_VARIABLE_RUNS_ON", { variable }));
-      if (FREE_TEXT.has(key)) return value;
-    }
+    if (withoutSecrets(value) === value) return value;
+    this.warnings.add(logLine("SM_VARIABLE_RUNS_ON", { variable }));
+    if (FREE_TEXT.has(key) || key.endsWith("File")) return value;
     throw invalid(key, "contains the line that sets a secret, so a line end or a quote is missing");
   }
 

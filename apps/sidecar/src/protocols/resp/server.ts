@@ -5,7 +5,7 @@
  * wait.
  */
 import type { Socket } from "node:net";
-import { logLine } from "session-mesh/internal";
+import { logLine, withoutSecrets } from "session-mesh/internal";
 import {
   addressOf,
   clientOn,
@@ -77,7 +77,7 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     super(options);
     this.replyCache = new ReplyCache(options.keyspace);
     this.table = options.table;
-    this.node = options.node;
+    this.node = withoutSecrets(options.node);
     this.interpreter = new Interpreter(options.settings.scriptDeadlineMs);
     this.#log = options.log;
     const { exclusive } = this.keyspace;

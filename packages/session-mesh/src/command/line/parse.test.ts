@@ -28,6 +28,7 @@ test.each<[string, object]>([
   ["apache a --app /x b --application /y", { tomcats: ["a", "b"], app: ["/x", "/y"] }],
   ["serve --zone -a", { settings: [["zone", "-a"]] }],
   ["serve --zone=", { settings: [["zone", ""]] }],
+  ["tomcat deploy a.war --path --force", { path: "--force" }],
   ["grant help", { user: "help" }],
 ])("reads %s", (line, given) => {
   expect(read(line)).toMatchObject(given);

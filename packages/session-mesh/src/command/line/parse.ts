@@ -107,7 +107,8 @@ function takeValue(
   if (attached !== undefined) return readValue(flag, attached, command.example);
   const [next] = rest;
   if (flag.bare !== undefined && !isMeantAsDuration(next ?? "")) return flag.bare;
-  if (next === undefined || split(command, next).flag) {
+  // The sidecar's commands have always taken any word for a value, as getopt does.
+  if (next === undefined || (!command.needsSidecar && split(command, next).flag)) {
     throw invalid(command, `${flag.name} needs a value`);
   }
   rest.shift();
