@@ -3,6 +3,11 @@ import type { Canary } from "./patch.js";
 
 const CORE = "packages/core/src";
 
+const FULL_WITH_CUTOFFS = {
+  limits: { sessionsMax: 2 },
+  workload: { users: 6, revokeRate: 0.05 },
+};
+
 export const SESSION_CANARIES: readonly Canary[] = [
   {
     name: "early-oblivion",
@@ -30,6 +35,28 @@ export const SESSION_CANARIES: readonly Canary[] = [
         replace: "table.expiredIn(partition, Infinity)",
       },
     ],
+  },
+  {
+    name: "false-cutoffs",
+    says: "sessions with a login pass for cutoffs, and escape the limit",
+    checkers: ["P14"],
+    seedsMax: 60,
+    override: FULL_WITH_CUTOFFS,
+    edits: [
+      {
+        file: `${CORE}/session/session.ts`,
+        find: 'fields.has(CUTOFF) ? "cutoffs"',
+        replace: 'fields.size > 0 ? "cutoffs"',
+      },
+    ],
+  },
+  {
+    name: "counted-cutoffs",
+    says: "cutoffs take the room of sessions",
+    checkers: ["P14"],
+    seedsMax: 60,
+    override: FULL_WITH_CUTOFFS,
+    edits: [{ file: `${CORE}/budgets/capacity.ts`, find: " - cutoffs.count", replace: "" }],
   },
   {
     name: "untold-logout",

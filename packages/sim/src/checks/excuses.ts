@@ -15,6 +15,7 @@ export const EXCUSES = {
   "dropped: a node that was given up holds the session": "hasty-collection",
   "dropped: a full node could not reach a holder": "hasty-collection",
   "dropped: the write is on the disk of a node that left": "hasty-collection",
+  "full: only cutoffs take the node above sessionsMax": "false-cutoffs",
   "acknowledged: the session may have ended": "early-ack",
   "older read: no member has the write": "forgotten-readers",
   "older read: a full jar, and a holder was given up": "forgotten-readers",

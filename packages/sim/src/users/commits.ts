@@ -246,11 +246,16 @@ export class Commits {
     if (result.status !== "full" && !(isBirth && result.status === "committed")) return;
     const { sessions, cutoffCount = 0 } = run.replica.status();
     const { sessionsMax, sessionsBytesMax } = run.config.limits;
-    const count = sessions.hot + sessions.cold - cutoffCount;
+    const { counts, ledger } = this.#parts;
+    const held = sessions.hot + sessions.cold;
+    // A revoke stores one cutoff at most, whatever the node says.
+    const count = held - Math.min(cutoffCount, counts.revokes);
     if (result.status === "full") {
       const isReached = count >= sessionsMax || sessions.bytes >= sessionsBytesMax;
       if (!isReached) this.#fail("P14", run, `refused at ${JSON.stringify(sessions)}`);
-    } else if (count > sessionsMax) {
+    } else if (held > sessionsMax) {
+      const excuse = "full: only cutoffs take the node above sessionsMax";
+      if (ledger.excuses.use(excuse, count <= sessionsMax)) return;
       this.#fail("P14", run, `created at ${JSON.stringify(sessions)}`);
     }
   }
