@@ -228,6 +228,12 @@ export function failures(cluster: () => Cluster): void {
           expect.soft(page?.status, way).toBe(500);
           expect.soft(page?.text ?? "", way).not.toMatch(/^(completed|time is over|first|0123)/);
         }
+        // The value fits once, and is set a second time after the flush.
+        const late = await user.open(tomcat, `flush?name=y&value=${"y".repeat(1_100)}&ms=1`);
+        expect([late.status, await late.text().catch(() => "cut")]).toEqual([200, "cut"]);
+        expect((await new Browser().get(tomcat, "flush?name=y&value=1&ms=1")).text).toBe(
+          "first second",
+        );
         await tomcat.stop();
       }
       await sidecar.stop();

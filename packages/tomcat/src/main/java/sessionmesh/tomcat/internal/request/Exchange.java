@@ -294,7 +294,18 @@ public final class Exchange implements ActionHook {
     boolean isClose = code == ActionCode.CLOSE;
     if (isClose || code == ActionCode.COMMIT || code == ActionCode.CLIENT_FLUSH) open(isClose);
     if (isClose) uninstall();
+    if (isClose && failure != null) withholdLastChunk();
     next.action(code, parameter);
+  }
+
+  /**
+   * Keeps a page that began before its failure from ending as a success. Under AJP, which has no
+   * chunks, a proxy may answer an abort by running the request again.
+   */
+  private void withholdLastChunk() {
+    if (response.getStatus() >= 400 || !response.containsHeader("Transfer-Encoding")) return;
+    next.action(ActionCode.CLIENT_FLUSH, null);
+    next.action(ActionCode.CLOSE_NOW, null);
   }
 
   /** Other threads may use the request from now on, and the manager cannot tell whose they are. */
