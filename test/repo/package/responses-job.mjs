@@ -67,6 +67,12 @@ const REFUSED = {
     res.writeHead(200);
     Object.assign(req.session, { rows: LARGE }).save(next);
   },
+  "a change between writeHead and end": (req, res) => {
+    req.session.rows = "few";
+    res.writeHead(302, { Location: "/home" });
+    req.session.rows = LARGE;
+    res.end("welcome");
+  },
   "a save that is not awaited": (req, res) => (req.session.save(() => {}), res.end()),
 };
 
@@ -120,6 +126,12 @@ for (const door of Object.keys(DOORS)) {
   const throwing = (_req, res, next) => (res.send("done"), next(new Error("late")));
   const { text } = await visit(await serve(door, "few", throwing));
   check(`${door}, an error while the response waits`, text.startsWith("200 don"), text);
+  for (const expected of ["200 wel (cut)", "404 wel"]) {
+    const streaming = (req, res) =>
+      res.status(parseInt(expected)).write("wel", () => ((req.session.rows = LARGE), res.end()));
+    const late = await visit(await serve(door, "few", streaming));
+    check(`${door}, a change in a stream, ${expected}`, late.text === expected, late.text);
+  }
 }
 
 for (const door of ["store", "slow"]) {
@@ -164,16 +176,23 @@ for (const door of ["store", "slow"]) {
 }
 
 {
+  const late = (req, res) => res.write("wel", () => ((req.session.rows = "few"), res.end()));
+  const { text } = await visit(await serve("adapter", undefined, late));
+  check("a session that begins too late for its cookie spares the page", text === "200 wel", text);
+}
+
+for (const door of ["store", "adapter"]) {
   const server = http2.createServer((req, res) =>
-    DOORS.store(Object.assign(req, { res }), res, () => {
+    DOORS[door](Object.assign(req, { res }), res, () => {
+      req.session.rows = "few";
       res.writeHead(200);
-      Object.assign(req.session, { rows: LARGE }).save(() => {});
+      Object.assign(req.session, { rows: LARGE }).save(() => door === "store" || res.end());
     }),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const stream = http2.connect(`http://127.0.0.1:${server.address().port}`).request();
   await once(stream.resume(), "close").catch(() => {});
-  check("HTTP/2 aborts with an error", stream.rstCode > 0, stream.rstCode);
+  check(`${door}, HTTP/2 aborts with an error`, stream.rstCode > 0, stream.rstCode);
 }
 
 console.log(`${rightCount} right`);

@@ -30,3 +30,10 @@ export function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
   );
   return `HTTP/1.1 ${refusal} ${STATUS_CODES[refusal]}\r\n${lines.join("")}\r\n`;
 }
+
+/** For a response that has no gate, and so cannot be replaced. */
+export function abortResponse(res: ServerResponse, refusal: Refusal): void {
+  res.flushHeaders();
+  // Without an error, HTTP/2 tells the client that the stream has ended well.
+  res.destroy(res.req?.httpVersionMajor === 2 ? new Error(STATUS_CODES[refusal]) : undefined);
+}

@@ -373,3 +373,23 @@ test("a length that Node finds wrong after the hold breaks the response, not the
   });
   expect(await failed).toBe("ECONNRESET");
 });
+
+test("a response is held and looks sent even if its runtime ignores `_header`", async () => {
+  let looksSent = false;
+  const app = await start((res) => {
+    let head: string | null = null;
+    Object.defineProperty(res, "_header", {
+      get: () => head,
+      set(text: string | null) {
+        if (text?.startsWith("HTTP/")) head = text;
+      },
+    });
+    looksSent = res.writeHead(201).headersSent;
+    res.end("body");
+  });
+  const client = app.send(get("/held"));
+  await app.settle();
+  expect([looksSent, client.text()]).toEqual([true, ""]);
+  app.acknowledge();
+  expect(await client.until(/body/)).toMatch(/^HTTP\/1.1 201[^]*Set-Cookie: sid=1/);
+});

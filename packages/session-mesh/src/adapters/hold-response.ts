@@ -11,9 +11,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { errorText } from "../messages/mesh-error.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
-import { emptyAnswer } from "./empty-answer.js";
+import { abortResponse, emptyAnswer } from "./empty-answer.js";
 import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
-import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
+import type { SessionAdapter, SessionFailure, SubstituteAnswer } from "./session-adapter.js";
 import { gateResponse } from "./socket-gate.js";
 
 /** The parts of a {@link SessionHost} that each framework's adapter provides. */
@@ -74,6 +74,14 @@ function answerIfAborted(res: ServerResponse): boolean {
   });
 }
 
+/** Replaces a success whose late changes were not saved, or aborts it if a part has left. */
+function refuseEnd(res: ServerResponse, { status }: SessionFailure): void {
+  if (res.statusCode >= 400 || res.destroyed) return;
+  const refusal = status === 503 ? 503 : 500;
+  const rules = { waitFor: () => undefined, substitute: () => emptyAnswer(res, refusal) };
+  if (!gateResponse(res, rules)) abortResponse(res, refusal);
+}
+
 /** On a WebSocket upgrade, the app may pass `{}` as the response. */
 function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
   res.setHeader?.("Session-Mesh-Stale", "1");
@@ -84,7 +92,7 @@ const HELD_BYTES_MAX = 65_536;
 
 interface ResponseGates {
   beforeHead(): HeadVerdict | Promise<HeadVerdict>;
-  beforeEnd(): undefined | Promise<void>;
+  beforeEnd(): undefined | Promise<SessionFailure | void>;
 }
 
 type Method = "writeHead" | "write" | "flushHeaders" | "end";
@@ -120,6 +128,7 @@ class ResponseHold {
   #isSubstituted = false;
   #setCookies: readonly string[] = [];
   #answer: SubstituteAnswer | undefined;
+  #lateFailure: SessionFailure | void = undefined;
   #allowClose: (() => void) | undefined;
 
   constructor(res: ServerResponse, gates: ResponseGates, heldBytesMax: number) {
@@ -216,7 +225,7 @@ class ResponseHold {
   #askEnd(): void {
     if (this.#isSubstituted) return;
     const settled = this.#gates.beforeEnd();
-    if (settled !== undefined) this.#wait(settled);
+    if (settled) this.#wait(settled.then((failure) => void (this.#lateFailure = failure)));
   }
 
   #wait(settled: Promise<void>): void {
@@ -248,6 +257,7 @@ class ResponseHold {
     this.#appendCookies();
     let isFlowing = true;
     for (const { method, args } of calls) {
+      if (method === "end" && this.#lateFailure) refuseEnd(this.#res, this.#lateFailure);
       const result = this.#toBeneath(method, args);
       if (method === "write") isFlowing = result !== false;
     }
@@ -412,30 +422,32 @@ const ACCESSORS: readonly (readonly [keyof Shadow, PropertyDescriptor])[] = [
 const REVERSED: readonly (keyof Shadow)[] = ACCESSORS.map(([name]) => name).reverse();
 
 /**
- * Node's internal field behind `headersSent`, setHeader and writeHead. It is read-only for HTTP/2.
+ * Node's private field behind `headersSent`, setHeader and writeHead. Where it has no effect, as in
+ * HTTP/2, the response is held all the same, but a late setHeader works instead of throwing.
  */
 interface NodeHead {
-  _header: string | boolean | null;
+  _header?: unknown;
 }
 
 const PLACEHOLDER = "held by session-mesh";
 
 /** Whether this is a response of HTTP/2's compatibility API. */
 function isHttp2(res: ServerResponse): boolean {
-  return typeof (res as ServerResponse & NodeHead)._header === "boolean";
+  return "createPushResponse" in res;
 }
 
 /** Makes the response report its headers as sent, until {@link showHead} is called. */
 function showHeadSent(res: ServerResponse): void {
-  if (!isHttp2(res)) (res as ServerResponse & NodeHead)._header = PLACEHOLDER;
-  else Object.defineProperty(res, "headersSent", { configurable: true, value: true });
+  Reflect.set(res, "_header", PLACEHOLDER);
+  if (!res.headersSent)
+    Object.defineProperty(res, "headersSent", { configurable: true, value: true });
 }
 
 /** Makes the response report truthfully again whether its headers were sent. */
-function showHead(res: ServerResponse): void {
-  const head = res as ServerResponse & NodeHead;
-  if (isHttp2(res)) Reflect.deleteProperty(res, "headersSent");
-  else if (head._header === PLACEHOLDER) head._header = null;
+function showHead(res: ServerResponse & NodeHead): void {
+  if (res._header === PLACEHOLDER) res._header = null;
+  if (Object.getOwnPropertyDescriptor(res, "headersSent")?.writable === false)
+    Reflect.deleteProperty(res, "headersSent");
 }
 
 /** Makes the response report the state `shown`, until {@link unshadow} is called. */

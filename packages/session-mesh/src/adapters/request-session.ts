@@ -488,24 +488,30 @@ export class Session {
 
   /**
    * Commits what changed after the headers. Call it when such a response ends or its client leaves,
-   * and hold the end while the result is pending. Never throws or rejects.
+   * and hold the end while the result is pending. A failure as the result means that the response
+   * must not look like a success. Never throws or rejects.
    */
-  static beforeEnd(loaded: Session): undefined | Promise<void> {
+  static beforeEnd(loaded: Session): undefined | Promise<SessionFailure | void> {
     const session = loaded.#latest();
+    let failure: SessionFailure | undefined;
+    const fail = (error: unknown): void => {
+      session.#reportLate(error);
+      // express-session also completes a page that has begun a session too late for its cookie.
+      if (session.#status !== "new") failure = failureOf(error, true);
+    };
     try {
       const unsaved = session.#unsaved();
       if (unsaved) {
         session.#adapter.mesh.note("changed-after-headers", session.#baseline.id);
         session.#requireCookie();
-        session
-          .#track(session.#commitAndRebase(unsaved))
-          .catch((error) => session.#reportLate(error));
+        session.#track(session.#commitAndRebase(unsaved)).catch(fail);
       }
     } catch (error) {
-      session.#reportLate(error);
+      fail(error);
     }
     const running = session.#pending?.running;
-    return running?.size ? Promise.allSettled(running).then(() => {}) : undefined;
+    if (running?.size) return Promise.allSettled(running).then(() => failure);
+    return failure && Promise.resolve(failure);
   }
 
   /**

@@ -42,7 +42,7 @@ export interface SessionFailure {
   readonly status: 500 | 503;
   /** Names the cause and the remedy. Meant for logs: it may name attributes of the session. */
   readonly error: Error;
-  /** Whether the response's headers were already sent, so that the client cannot be told. */
+  /** Whether the response's headers were already sent, so that no answer can be chosen. */
   readonly isTooLate: boolean;
 }
 

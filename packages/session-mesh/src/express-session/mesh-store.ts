@@ -25,8 +25,10 @@ import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
+import { watchResponses } from "./open-responses.js";
 import {
   clearMark,
+  isWrapped,
   isWrappedVisitor,
   MarkedData,
   markOf,
@@ -35,7 +37,13 @@ import {
   type WrappedSession,
 } from "./read-marks.js";
 import { ReusableKeys } from "./reusable-keys.js";
-import { afterSave, type GuardedRequest, guardResponse, refuseResponse } from "./response-guard.js";
+import {
+  afterSave,
+  type GuardedRequest,
+  guardResponse,
+  guardWrapped,
+  refuseResponse,
+} from "./response-guard.js";
 import {
   keepsCookie,
   type Saved,
@@ -107,6 +115,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#settings = storeSettings(options, (name, type) =>
       this.#warnOnce("json", logLine("SM_STORED_AS_JSON", { name, type })),
     );
+    watchResponses();
     this.#starting = whenStarted(mesh, "MeshStore", (started) => this.#attach(started));
   }
 
@@ -167,7 +176,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#generated.stored(sid);
     return answer(() => {
       const { req } = session as { req?: GuardedRequest };
-      return guardResponse(req, () => this.#starting?.then(save) ?? save());
+      const work = () => this.#starting?.then(save) ?? save();
+      return isWrapped(given) ? guardWrapped(given.data, work) : guardResponse(req, work);
     }, last);
   }
 

@@ -88,7 +88,7 @@ export function isWrappedVisitor(session: object): boolean {
   return isWrapped(session) && !("id_token" in session.data);
 }
 
-function isWrapped(session: object): session is WrappedSession {
+export function isWrapped(session: object): session is WrappedSession {
   const { header, data } = session as Partial<WrappedSession>;
   // A session of express-session may have attributes with these names.
   return header !== undefined && typeof data === "object" && data !== null && !("save" in session);

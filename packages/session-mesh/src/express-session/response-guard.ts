@@ -6,8 +6,9 @@
  * object leads to the response.
  */
 import { type ServerResponse, STATUS_CODES } from "node:http";
-import { emptyAnswer, headersOf, type Refusal } from "../adapters/empty-answer.js";
+import { abortResponse, emptyAnswer, headersOf, type Refusal } from "../adapters/empty-answer.js";
 import { gateResponse } from "../adapters/socket-gate.js";
+import { answeredRequestOf } from "./open-responses.js";
 import { MeshStoreError } from "./store-options.js";
 
 /** The parts of Express' request that are needed. */
@@ -32,6 +33,16 @@ export function guardResponse(
     return saving;
   } catch (error) {
     refuseResponse(req, error);
+    throw error;
+  }
+}
+
+/** The same for express-openid-connect, which itself waits for the save of its `data`. */
+export async function guardWrapped(data: object, save: () => void | Promise<void>): Promise<void> {
+  try {
+    await save();
+  } catch (error) {
+    refuseResponse(answeredRequestOf(data) ?? {}, error);
     throw error;
   }
 }
@@ -124,9 +135,7 @@ class ResponseGuard {
       else this.#watchHead();
     }
     if (!this.#isGated && res.headersSent && !this.#isErrorPage && !res.writableEnded) {
-      res.flushHeaders();
-      // Without an error, HTTP/2 tells the client that the stream has ended well.
-      res.destroy(this.#req.httpVersionMajor === 2 ? new Error(STATUS_CODES[refusal]) : undefined);
+      abortResponse(res, refusal);
     }
   }
 

@@ -8,5 +8,5 @@ test("a failed save is answered by neither silence nor success, and a slow one s
   const job = new Program(process.execPath, [join(ROOT, "test/repo/package/responses-job.mjs")]);
   whenOver(() => job.stop());
   await job.exited;
-  expect(job.output).toBe("58 right\n");
+  expect(job.output).toBe("69 right\n");
 });

@@ -3,7 +3,8 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
-import express from "express";
+import compression from "compression";
+import express, { type RequestHandler } from "express";
 import { MeshStore } from "session-mesh/express-session";
 import { expect, test } from "vitest";
 import { Browser, listen, SECRET, startCluster } from "../../../kit/index.js";
@@ -130,4 +131,30 @@ test("data that was not read under an id replaces its session", async () => {
   await set("two", await get("one"));
   await set("one", { c: 1 });
   expect([await get("one"), await get("two")]).toEqual([{ c: 1 }, { a: 1 }]);
+});
+
+test.each<[string, RequestHandler]>([
+  ["a page", (_, res) => void res.send("welcome")],
+  ["writeHead", (_, res) => void res.writeHead(302, { Location: "/home" }).end("welcome")],
+  ["compression", (req, res) => compression()(req, res, () => res.send("welcome"))],
+])("a failed save is answered with 500, and spares other responses: %s", async (_, answer) => {
+  const { issuer } = await startProvider();
+  const cluster = await startCluster({ nodes: 1 });
+  const session = { store: new MeshStore(cluster.nodes[0]), name: "login" };
+  const options = { issuerBaseURL: issuer, baseURL: "http://shop.test", clientID: "shop" };
+  const app = express().use(auth({ ...options, secret: SECRET, session, authRequired: false }));
+  const events = new EventEmitter();
+  app.get("/stream", (_req, res) => {
+    res.write("whole");
+    events.once("end", () => res.end());
+  });
+  app.get("/", (req, res, next) => {
+    Reflect.get(req, "login").rows = "x".repeat(1_100_000);
+    return answer(req, res, next);
+  });
+  const origin = await cluster.serve(app);
+  const stream = await fetch(`${origin}/stream`);
+  const { status, text } = await new Browser().get(`${origin}/`);
+  events.emit("end");
+  expect([status, text.includes("welcome"), await stream.text()]).toEqual([500, false, "whole"]);
 });
