@@ -28,3 +28,14 @@ test.each([
   expect(revocations.index.sessionsOf(ADA)).toHaveLength(1);
   expect(destroyed).toEqual([]);
 });
+
+test("P13: a login's cutoffs are looked for under each name, up to the day of a fast clock", () => {
+  const revocations = new Revocations({
+    limits: DEFAULT_LIMITS,
+    wallMs: () => 10 * DAY_MS - 1,
+    cutoffIdOf: (user, day) => `${user.slice(0, 3)}${day}` as SessionId,
+  });
+  const login = { user: ADA, aliases: ["sid" as UserName], sinceMs: 8 * DAY_MS };
+  const holders = [...revocations.holdersOf(login, 30 * DAY_MS)];
+  expect(holders.join(" ")).toBe("ada8 sid8 ada9 sid9 ada10 sid10");
+});

@@ -35,6 +35,15 @@ describe("P13: revoking on connected nodes", () => {
     expect(heard.flat()[0]?.user).not.toContain("ada");
   });
 
+  test("is degraded if a peer is too slow to confirm, although none is missing", async () => {
+    const cluster = await startCluster({ nodes: 2, mesh: WITH_USERS });
+    const [a, b] = cluster.nodes;
+    cluster.stall(b);
+    const revoking = a.sessions.revoke({ user: "ada", deadlineMs: 20 });
+    await cluster.clock.advance(50);
+    expect(await revoking).toMatchObject({ acks: 0, degraded: true });
+  });
+
   test("keeps a later login, even in the same millisecond", async () => {
     const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
     const { nodes } = cluster;

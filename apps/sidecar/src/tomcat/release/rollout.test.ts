@@ -163,6 +163,22 @@ test("a WAR that Tomcat has not noticed does not count as serving", async () => 
   expect(readFileSync(tomcat.war)).toEqual(warOf("old"));
 });
 
+test("a release that has started but is not ready does not count as serving", async () => {
+  const { tomcat, deploy } = machineWith("old");
+  const standing = tomcat.standing.bind(tomcat);
+  tomcat.standing = async () => ({
+    ...(await standing()),
+    ...(tomcat.release === "new" && { status: 503 }),
+  });
+  expect(await deploy("new")).toContain("ROLLED_BACK");
+});
+
+test("a short --wait leaves a slow old release the time to come back", async () => {
+  const { deploy } = machineWith("old");
+  await deploy("slow");
+  expect(await deploy("throws", { wait: 10 })).toContain("ROLLED_BACK");
+});
+
 test("a deploy is not called undone if the old page fails afterwards", async () => {
   const { tomcat, deploy } = machineWith("old");
   tomcat.onLastRequest = () => void vi.spyOn(tomcat, "page").mockResolvedValue({ status: 500 });

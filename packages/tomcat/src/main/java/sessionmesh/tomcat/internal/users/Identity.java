@@ -33,7 +33,7 @@ public final class Identity {
   /** The user who acts as this one through Spring's SwitchUserFilter, or else this one. */
   public final Identity actor;
 
-  private Identity(String user, List<String> aliases, Identity actor) {
+  Identity(String user, List<String> aliases, Identity actor) {
     this.user = user == null || user.isEmpty() ? null : user;
     this.aliases = aliases;
     this.actor = actor == null || actor.user == null ? this : actor;

@@ -22,6 +22,11 @@ final class FakeMesh {
   final Deque<String> answers = new ArrayDeque<>();
 
   final Map<String, Stored> sessions = new HashMap<>();
+
+  /** The names that were logged out after the first login. */
+  final List<String> revoked = new ArrayList<>();
+
+  int nowMs = 1;
   boolean hasIdKey = true;
   List<String> last = Collections.emptyList();
 
@@ -36,7 +41,7 @@ final class FakeMesh {
 
   Object answer(List<String> words) {
     String name = words.get(0);
-    if ("MESH.LOGINTIME".equals(name)) return 1;
+    if ("MESH.LOGINTIME".equals(name)) return loginTime(words);
     if ("MESH.IDKEY".equals(name)) {
       if (!hasIdKey) throw ScriptedSidecar.refusal("ERR unknown");
       return asList("AAAA", 0);
@@ -53,6 +58,12 @@ final class FakeMesh {
   /** The word that stands `offset` places after `word` in the last command; "0" without it. */
   String after(String word, int offset) {
     return last.contains(word) ? last.get(last.indexOf(word) + offset) : "0";
+  }
+
+  private int loginTime(List<String> words) {
+    String[] option = words.get(words.size() - 1).split("=");
+    boolean isKept = option.length == 2 && Collections.disjoint(words, revoked);
+    return isKept ? Integer.parseInt(option[1]) : nowMs;
   }
 
   private Object load(String key) {

@@ -21,6 +21,7 @@ import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
+import sessionmesh.tomcat.internal.users.Logins;
 
 /** Plays the rows of session-sync.csv, which explains its columns. */
 class SessionSyncTest {
@@ -96,6 +97,9 @@ class SessionSyncTest {
           break;
         case "flush":
           server.sendHeaders();
+          break;
+        case "leave":
+          Exchange.current().save(true);
           break;
         case "end":
           end();
@@ -175,6 +179,26 @@ class SessionSyncTest {
         session.sync.noteReplaced(client.read(words[1], false).version);
         break;
       default:
+        useLogin(words);
+    }
+  }
+
+  private void useLogin(String... words) {
+    switch (words[0]) {
+      case "login":
+        useSession("user", words[1].split(",")[0]);
+        session.user.register(Logins.identityOf(words[1]), words.length > 2);
+        break;
+      case "provider":
+        session.user.link(Logins.identityOf(words[1]));
+        break;
+      case "later":
+        mesh.nowMs++;
+        break;
+      case "revoked":
+        mesh.revoked.add(Logins.hashOf(server.services.users, words[1]));
+        break;
+      default:
         throw new IllegalArgumentException(words[0]);
     }
   }
@@ -246,6 +270,12 @@ class SessionSyncTest {
         return server.held.leaving().contains(session);
       case "spoiled":
         return session.sync.isSpoiled();
+      case "done":
+        return Exchange.current().visit(session).isDone;
+      case "registered":
+        return session.user.isRegistered();
+      case "countsForAnn":
+        return session.user.isRegisteredAs("ann") && !session.user.isUnlimited();
       case "current":
         return session.sync.has(client.read("s1", false).version);
       case "used":
@@ -277,6 +307,10 @@ class SessionSyncTest {
         return mesh.sessions.get(session.getIdInternal()).idleMs / 1000;
       case "formerIds":
         return mesh.sessions.get(session.getIdInternal()).fields.get("f").replace(' ', ',');
+      case "index":
+        return Logins.describe(
+            server.services.users,
+            mesh.sessions.get(session.getIdInternal()).fields.get("mesh:user"));
       case "storedUser":
         other.held.get("s1").refresh(null, client);
         return other.held.get("s1").getPrincipal().getName();
