@@ -228,9 +228,15 @@ export function failures(cluster: () => Cluster): void {
           expect.soft(page?.status, way).toBe(500);
           expect.soft(page?.text ?? "", way).not.toMatch(/^(completed|time is over|first|0123)/);
         }
-        // The value fits once, and is set a second time after the flush.
-        const late = await user.open(tomcat, `flush?name=y&value=${"y".repeat(1_100)}&ms=1`);
-        expect([late.status, await late.text().catch(() => "cut")]).toEqual([200, "cut"]);
+        for (const way of WAYS_TO_ANSWER.filter((each) => /^(flush|async)/.test(each))) {
+          const visitor = new Browser();
+          await visitor.get(tomcat, "set?name=x&value=1");
+          // `flush` sets its value before the flush, and a second time after it.
+          const value = "y".repeat(way === "flush?" ? 1_100 : 3_000);
+          const late = await visitor.open(tomcat, `${way}&flushed&name=y&value=${value}&ms=1`);
+          const text = await late.text().catch((error: Error) => error.message);
+          expect.soft([late.status, text], way).toEqual([200, "terminated"]);
+        }
         expect((await new Browser().get(tomcat, "flush?name=y&value=1&ms=1")).text).toBe(
           "first second",
         );

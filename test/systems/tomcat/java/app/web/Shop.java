@@ -148,6 +148,7 @@ public final class Shop extends HttpServlet {
         response.getWriter().print(object(request.getSession(), name, value));
         return;
       case "/async":
+        if (request.getParameter("flushed") != null) response.flushBuffer();
         async(request, name, value);
         return;
       default:
