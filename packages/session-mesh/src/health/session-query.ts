@@ -3,8 +3,8 @@ import type { IncomingMessage } from "node:http";
 import { unescape } from "node:querystring";
 import { errorMessage } from "../messages/errors.js";
 
-/** How many cookies of one header are tried. */
-const COOKIES_MAX = 32;
+/** How many cookies of one header are tried. Up to 28 of them are version cookies. */
+const COOKIES_MAX = 64;
 
 /** A shorter part of a header is a setting such as "dark", which could match an unrelated key. */
 const ID_LENGTH_MIN = 16;
