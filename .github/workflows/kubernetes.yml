@@ -23,6 +23,6 @@ jobs:
         with:
           cluster_name: mesh
       - run: npm run pack -- --only library,maven,deb
-      - run: sh test/kubernetes/images.sh
+      - run: sh test/systems/kubernetes/images.sh
       - run: kind load docker-image --name mesh $(docker images 'registry.example.org/*' --format '{{.Repository}}:{{.Tag}}')
       - run: npm run test:kubernetes -- --context kind-mesh

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { MUTANTS } from "../../repo/mutants/list.js";
+import { MUTANTS } from "../../kit/mutants/list.js";
 import { CANARIES } from "../../simulation/canaries/list.js";
 import { type Canary, patched } from "../../simulation/canaries/patch.js";
 

@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { difference } from "@session-mesh/sim";
 import { bundled } from "../../kit/bundled.js";
 import { until } from "../../kit/until.js";
-import { Chance } from "../../cluster/blackbox/chance.js";
-import { Crowd } from "../../cluster/blackbox/crowd.js";
-import { Judge } from "../../cluster/blackbox/judge.js";
+import { Chance } from "../../kit/blackbox/chance.js";
+import { Crowd } from "../../kit/blackbox/crowd.js";
+import { Judge } from "../../kit/blackbox/judge.js";
 import {
   IDLE_MS,
   MachineNodes,

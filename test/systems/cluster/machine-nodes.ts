@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
 import { nextMessage, startChild, stopChild } from "../../kit/children.js";
-import { ask, type Place } from "../../cluster/blackbox/browser.js";
-import type { Server } from "../../cluster/blackbox/crowd.js";
+import { ask, type Place } from "../../kit/blackbox/browser.js";
+import type { Server } from "../../kit/blackbox/crowd.js";
 import type { Machine } from "./namespaces.js";
 
 /** Everything that a node holds, in plain data. */
@@ -57,7 +57,7 @@ export class MachineNodes {
       claimedAcks,
       mesh: { ...mesh, listen, secret: SECRET },
     };
-    const child = await this.run(machine, "../../cluster/blackbox/app.js", options);
+    const child = await this.run(machine, "../../kit/blackbox/app.js", options);
     const seed = mesh.advertise ?? `ws://${machine.address}:${MESH_PORT}`;
     return new MachineNode(machine, child, seed, { socketPath });
   }

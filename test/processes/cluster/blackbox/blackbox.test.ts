@@ -4,10 +4,10 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, type TestContext, vi } from "vitest";
-import type { AppServer, ClusterOptions } from "../../../cluster/blackbox/cluster.js";
-import { Course, runRandom } from "../../../cluster/blackbox/course.js";
-import { inParallel } from "../../../cluster/blackbox/in-parallel.js";
-import type { Visitor } from "../../../cluster/blackbox/visitor.js";
+import type { AppServer, ClusterOptions } from "../../../kit/blackbox/cluster.js";
+import { Course, runRandom } from "../../../kit/blackbox/course.js";
+import { inParallel } from "../../../kit/blackbox/in-parallel.js";
+import type { Visitor } from "../../../kit/blackbox/visitor.js";
 
 // The tests mostly wait for readiness and timeouts, so two of them overlap.
 vi.setConfig({ testTimeout: 240_000, maxConcurrency: 2 });

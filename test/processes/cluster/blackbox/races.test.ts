@@ -5,8 +5,8 @@
 import { describe, expect, test } from "vitest";
 import { Browser, until } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
-import { Cluster, type ClusterOptions } from "../../../cluster/blackbox/cluster.js";
-import { inParallel } from "../../../cluster/blackbox/in-parallel.js";
+import { Cluster, type ClusterOptions } from "../../../kit/blackbox/cluster.js";
+import { inParallel } from "../../../kit/blackbox/in-parallel.js";
 
 const BUSY_MACHINE_MS = 60_000;
 const LINK_DELAY_MS = 2;

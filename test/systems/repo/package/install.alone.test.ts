@@ -72,7 +72,7 @@ async function installed(name: string, install: readonly string[]): Promise<stri
   writeFileSync(join(cwd, ".yarnrc.yml"), "nodeLinker: node-modules\nenableTelemetry: false\n");
   const [command = "", ...words] = install;
   await run(command, words, { cwd, env: { ...process.env, CI: "", npm_config_yes: "true" } });
-  cpSync(join(ROOT, "test/repo/package/main-job.mjs"), join(cwd, "main-job.mjs"));
+  cpSync(join(ROOT, "test/kit/packed/main-job.mjs"), join(cwd, "main-job.mjs"));
   return cwd;
 }
 

@@ -7,11 +7,11 @@ trap 'rm -r "$stage"' EXIT
 cp -r deploy/spring-boot deploy/tomcat "$stage"
 
 # Maven never fetches a version twice, and would keep the jars of an earlier `npm run pack`.
-target=$PWD/test/kubernetes/boot/target
+target=$PWD/test/systems/kubernetes/boot/target
 rm -rf "$target/repository/example" "$target/app.jar"
-mvn -B -q -f test/kubernetes/boot package "-Dmesh.version=$version" "-Dmaven.repo.local=$target/repository"
+mvn -B -q -f test/systems/kubernetes/boot package "-Dmesh.version=$version" "-Dmaven.repo.local=$target/repository"
 cp "$target/app.jar" "$stage/spring-boot"
-jar cf "$stage/tomcat/ROOT.war" -C test/kubernetes index.jsp
+jar cf "$stage/tomcat/ROOT.war" -C test/systems/kubernetes index.jsp
 
 docker build -f deploy/Dockerfile -t "registry.example.org/session-mesh:$version" .
 docker build -f deploy/app/Dockerfile -t registry.example.org/app:1 .

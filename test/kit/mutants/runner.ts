@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createVitest, type Vitest } from "vitest/node";
 import config from "../../../vitest.config.js";
 import { patched } from "../../simulation/canaries/patch.js";
-import { ROOT } from "../../kit/sources.js";
+import { ROOT } from "../sources.js";
 import type { Mutant, Verdict } from "./mutant.js";
 
 /** How often a file is run when its first failure has nothing to do with the defect. */

@@ -6,7 +6,7 @@ import { type Cluster, type Folder, FOLDERS, Installation, type Tally } from "./
 const USAGE = `Usage: npm run test:kubernetes -- --context NAME [--registry HOST] [FOLDER...]
 
   --context NAME   a context of kubectl, such as kind-mesh. The current one is never assumed
-  --registry HOST  where the images of test/kubernetes/images.sh are; default: registry.example.org
+  --registry HOST  where the images of test/systems/kubernetes/images.sh are; default: registry.example.org
   FOLDER           some of ${Object.keys(FOLDERS).join(", ")}; default: all
 
 It works only in namespaces that it creates, and deletes them at the end.`;

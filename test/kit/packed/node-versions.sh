@@ -35,7 +35,7 @@ for version in $versions; do
     cd "$folder/app-$version"
     echo '{ "name": "app", "version": "1.0.0", "type": "module" }' >package.json
     npm install --silent --no-audit --no-fund ../*.tgz express@5 express-session@1 compression@1 yjs@13
-    cp "$OLDPWD"/test/repo/package/*-job.mjs .
+    cp "$OLDPWD"/test/kit/packed/*-job.mjs .
     check "main job" "1 2 function" node main-job.mjs
     check "failed saves" "69 right" node responses-job.mjs
     check "sidecar" "+OK \$5 hello :1 0" node sidecar-job.mjs

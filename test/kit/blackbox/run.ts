@@ -1,7 +1,7 @@
 /**
  * The black-box test from the command line:
  *
- *   node --import tsx test/cluster/blackbox/run.ts --seed 7 --nodes 3 --seconds 60 --storage --store
+ *   node --import tsx test/kit/blackbox/run.ts --seed 7 --nodes 3 --seconds 60 --storage --store
  *
  * `--runs 10` goes on with the next seeds; `--project` names another checkout, to test its build.
  */

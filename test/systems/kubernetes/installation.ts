@@ -69,7 +69,7 @@ export class Installation {
   async create(replicas: number): Promise<void> {
     await this.#kubectl(["create", "namespace", this.namespace]);
     this.#isCreated = true;
-    const folder = join(import.meta.dirname, "../../deploy/kubernetes", this.#folder);
+    const folder = join(import.meta.dirname, "../../../deploy/kubernetes", this.#folder);
     const manifests = (await this.#kubectl(["kustomize", folder]))
       .replaceAll("registry.example.org", this.#cluster.registry)
       .replace("replicas: 3", `replicas: ${replicas}`)

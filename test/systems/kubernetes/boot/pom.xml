@@ -19,7 +19,7 @@
     <!-- `npm run pack` writes this folder. -->
     <repository>
       <id>session-mesh</id>
-      <url>file://${project.basedir}/../../../session-mesh-${mesh.version}-maven</url>
+      <url>file://${project.basedir}/../../../../session-mesh-${mesh.version}-maven</url>
     </repository>
   </repositories>
 

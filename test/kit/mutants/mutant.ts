@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../../simulation/canaries/patch.js";
-import { ROOT } from "../../kit/sources.js";
+import { ROOT } from "../sources.js";
 
 export interface Mutant extends Edit {
   /** What goes wrong with the defect. */
@@ -19,8 +19,8 @@ export interface Verdict {
 /** Why a mutant no longer fits the checkout, if it does not. */
 export function whyOutdated({ file, find, tests }: Mutant): string | undefined {
   const missing = [file, ...tests].find((path) => !existsSync(join(ROOT, path)));
-  if (missing) return `${missing} does not exist. Update the path in test/repo/mutants.`;
+  if (missing) return `${missing} does not exist. Update the path in test/kit/mutants.`;
   const count = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
   if (count === 1) return undefined;
-  return `\`${find}\` occurs ${count} times in ${file}, not once. Update it in test/repo/mutants.`;
+  return `\`${find}\` occurs ${count} times in ${file}, not once. Update it in test/kit/mutants.`;
 }
