@@ -38,17 +38,13 @@ export { MeshError, type MeshErrorCode } from "./messages/mesh-error.js";
 export type { Problem, ProblemId } from "./messages/finding.js";
 export type { ListenOptions, MeshOptions } from "./settings/options.js";
 export type { Readiness } from "./health/readiness.js";
+export type { AckResult, CommitOutcome } from "./sessions/acks.js";
+export type { CommitOptions, DestroyOptions } from "./sessions/baseline.js";
+export type { LoadResult, OpenResult, SessionHandle } from "./sessions/session-handle.js";
 export type {
-  AckResult,
-  CommitOptions,
-  CommitOutcome,
-  DestroyOptions,
   LoadOptions,
-  LoadResult,
-  OpenResult,
   RevokeOptions,
   RevokeResult,
-  SessionHandle,
   Sessions,
   Staleness,
   UserSession,

@@ -118,7 +118,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     "adapter",
     {
-      file: `${LIBRARY}/sessions/sessions.ts`,
+      file: `${LIBRARY}/sessions/baseline.ts`,
       find: "isUnknown ? UNKNOWN : ",
       replace: "",
     },
@@ -173,7 +173,7 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("expired-served", "the library hands out a session that has expired", EXPIRED, "adapter", {
-    file: `${LIBRARY}/sessions/sessions.ts`,
+    file: `${LIBRARY}/sessions/baseline.ts`,
     find: 'copy.lifetime !== "live"',
     replace: "false",
   }),
@@ -183,7 +183,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     { door: "adapter", users: { revokeRate: 0.05 } },
     {
-      file: `${LIBRARY}/sessions/sessions.ts`,
+      file: `${LIBRARY}/sessions/baseline.ts`,
       find: "users?.isCutOff(name, value, copy.createdAtMs) === true",
       replace: "false",
     },

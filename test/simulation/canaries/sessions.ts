@@ -156,7 +156,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
         replace: "nextHlc();",
       },
       {
-        file: `${CORE}/session/session.ts`,
+        file: `${CORE}/session/document.ts`,
         find: `    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);\n`,
         replace: "",
       },
@@ -182,7 +182,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/session/session.ts`,
+        file: `${CORE}/session/document.ts`,
         find: "        if (entry.index < known) continue;\n",
         replace:
           '        if (entry.index < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',

@@ -40,7 +40,8 @@ import {
 import { hasLifeAfter, hasLives, shownSince } from "../session/lives.js";
 import { NO_FIELDS, NO_STAMP, replaced } from "../session/named-fields.js";
 import { PackedBase, type PackedRead } from "../session/packed-read.js";
-import { type Session, SessionDocument } from "../session/session.js";
+import { SessionDocument } from "../session/document.js";
+import type { Session } from "../session/session.js";
 import { type Base, readSnapshot, type Snapshot, type View } from "../session/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { IdReuse } from "./id-reuse.js";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { declareCounter, diff, differenceOf, resetCounter } from "./diff.js";
 import { baseAfter, keepBase } from "./advance.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import type { Snapshot } from "./view.js";
 
 const LIMITS = { bytesMax: 1_000_000 };

@@ -16,7 +16,7 @@ import {
 import { PackedDocument } from "./packed-document.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "./model/requests.suite.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
 
 const payload = fc.oneof(

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { declareCounter, diff, type Operation, resetCounter } from "./diff.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { atomic, UnsupportedValueError } from "./values.js";
 
 const LIMITS = { bytesMax: 10_000 };

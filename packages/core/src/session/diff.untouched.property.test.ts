@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Hlc, HLC_ZERO, type WriterId } from "../ids.js";
 import { declareCounter, diff, resetCounter } from "./diff.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { type JsonObject, setOwn } from "./values.js";
 import type { Snapshot } from "./view.js";
 

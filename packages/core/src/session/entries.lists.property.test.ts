@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { diff } from "./diff.js";
 import { checkLaw } from "./model/mesh.suite.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 

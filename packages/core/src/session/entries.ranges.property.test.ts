@@ -6,7 +6,7 @@ import { encodeAppended, encodeUints } from "./codec.js";
 import { diff } from "./diff.js";
 import { rangesSlotId, slotIdOf, slotKey, SlotRanges } from "./keys.js";
 import { checkLaw } from "./model/mesh.suite.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 

@@ -6,7 +6,7 @@ import { ByteWriter, RecordReader } from "./bytes.js";
 import { encodeAppended } from "./codec.js";
 import { PackedDocument } from "./packed-document.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 
 /** Bytes as they stand in updates, and such as look like parts of entries. */
 const piece = fc.oneof(

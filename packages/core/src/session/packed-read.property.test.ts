@@ -9,7 +9,7 @@ import { rangesSlotId, slotIdOf, SlotRanges } from "./keys.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import { PackedBase, PackedRead } from "./packed-read.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { atomic, rangesPayload } from "./values.js";
 import type { Snapshot } from "./view.js";
 

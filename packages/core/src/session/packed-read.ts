@@ -12,7 +12,8 @@ import type { Hlc, Stamp, WriterId } from "../ids.js";
 import { parseUpdate, type StoredEntry, type UpdateFormat } from "./codec.js";
 import { type CounterParts, counterView, pathOf, sortBy } from "./entries.js";
 import { type Path, rankOf, type SlotRanges, type Step } from "./keys.js";
-import { type Session, SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
+import type { Session } from "./session.js";
 import {
   type CounterIntents,
   equalScalars,

@@ -8,7 +8,8 @@ import { createEnvelope } from "./envelope.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import { NO_STAMP } from "./named-fields.js";
-import { Session, type SessionDocument } from "./session.js";
+import type { SessionDocument } from "./document.js";
+import { Session } from "./session.js";
 
 const envelope = createEnvelope({ nowMs: 0, idleMs: 1, absoluteMs: 1, stamp: NO_STAMP });
 const digester = new SessionDigester([7, 9]);

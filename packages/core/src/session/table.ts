@@ -61,14 +61,8 @@ import { replaced } from "./named-fields.js";
 import { PackedRead } from "./packed-read.js";
 import { RecentReads, RecentUses } from "./recent-uses.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
-import {
-  type Applied,
-  type LocalChange,
-  OUTCOMES,
-  proofIn,
-  Session,
-  SessionDocument,
-} from "./session.js";
+import { type Applied, OUTCOMES, SessionDocument } from "./document.js";
+import { type LocalChange, proofIn, Session } from "./session.js";
 import { Tombstones } from "./tombstones.js";
 import { EMPTY_VECTOR, versionOf } from "./version-vector.js";
 import type { View } from "./view.js";

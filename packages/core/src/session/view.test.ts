@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { diff } from "./diff.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { readSnapshot, sizeOfView, type View } from "./view.js";
 
 const name = fc.constantFrom(..."abcdefghijkl", "2", "10", "");

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { declareCounter, diff, differenceOf, type Operation } from "./diff.js";
 import { baseAfter } from "./advance.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { atomic } from "./values.js";
 import type { Snapshot } from "./view.js";
 import type { MergeRules } from "./wholes.js";

@@ -1,6 +1,6 @@
 /** The methods that Fastify's plugins, such as Passport's and flash, expect of `request.session`. */
 import { setOwn } from "../sessions/counter-handle.js";
-import type { AckResult } from "../sessions/sessions.js";
+import type { AckResult } from "../sessions/acks.js";
 import { type Callback, Session } from "./request-session.js";
 
 /** The type of a declared attribute, and `unknown` for any other. */

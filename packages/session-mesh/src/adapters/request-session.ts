@@ -17,16 +17,18 @@ import {
   type AckResult,
   awaitAcks,
   awaitShared,
+  type CommitOutcome,
+  outcomeOf,
+} from "../sessions/acks.js";
+import {
   type Baseline,
   blank,
   changesSince,
   commit,
   type CommitOptions,
-  type CommitOutcome,
   type Copy,
   load,
   open,
-  outcomeOf,
   type Reading,
   reset,
   revisionsOf,
@@ -37,7 +39,7 @@ import {
   touch,
   unsharedOf,
   write,
-} from "../sessions/sessions.js";
+} from "../sessions/baseline.js";
 import {
   isForSharedCaches,
   type RequestCookies,

@@ -14,13 +14,9 @@ import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import { logLine } from "../messages/log-lines.js";
 import { checkCookieLife } from "../adapters/long-cookies.js";
 import { ID_LENGTH, STORE_PREFIX } from "../sessions/session-ids.js";
-import {
-  open,
-  type LoadResult,
-  type SessionHandle,
-  type Sessions,
-  withHandle,
-} from "../sessions/sessions.js";
+import { open } from "../sessions/baseline.js";
+import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";
+import type { Sessions } from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";

@@ -16,7 +16,7 @@ import type { SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
 import { finding } from "../messages/finding.js";
 import { RecentMap } from "../sessions/recent-map.js";
-import type { LoadResult, SessionHandle } from "../sessions/sessions.js";
+import type { LoadResult, SessionHandle } from "../sessions/session-handle.js";
 import { plainBytesIn, withBuffers } from "./byte-forms.js";
 import { leftMsOf, OldStore } from "./old-store.js";
 import type { ReusableKeys } from "./reusable-keys.js";

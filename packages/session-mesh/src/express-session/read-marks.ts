@@ -1,5 +1,5 @@
 /** Recognizes which read an object came from, also after a library has copied or wrapped it. */
-import type { SessionHandle } from "../sessions/sessions.js";
+import type { SessionHandle } from "../sessions/session-handle.js";
 
 const READ_MARK = "\0read";
 

@@ -9,7 +9,8 @@
 import { createHash } from "node:crypto";
 import { atomic, type Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
-import type { LoadResult, Sessions } from "../sessions/sessions.js";
+import type { LoadResult } from "../sessions/session-handle.js";
+import type { Sessions } from "../sessions/sessions.js";
 import { fullError, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,

@@ -34,7 +34,7 @@ import { shownSince as shownSinceOf } from "@session-mesh/core";
 import { Decisions } from "../exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
-import type { AckResult } from "./sessions.js";
+import type { AckResult } from "./acks.js";
 import type { PeerFrames } from "../runtime/peer-frames.js";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
 

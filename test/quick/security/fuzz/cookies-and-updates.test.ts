@@ -7,7 +7,7 @@
 import { createPrng, type Prng } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { inspectUpdate } from "../../../../packages/core/src/session/codec.js";
-import { SessionDocument } from "../../../../packages/core/src/session/session.js";
+import { SessionDocument } from "../../../../packages/core/src/session/document.js";
 import { requestCookies } from "../../../../packages/session-mesh/src/adapters/cookie-headers.js";
 import {
   decodeRevisions,

@@ -2,7 +2,7 @@
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test, vi } from "vitest";
 import { PackedRead } from "../../../../packages/core/src/session/packed-read.js";
-import { SessionDocument } from "../../../../packages/core/src/session/session.js";
+import { SessionDocument } from "../../../../packages/core/src/session/document.js";
 import { Browser, dataOf, serveApp, startNode, whenOver } from "../../../kit/index.js";
 import { serve } from "../express-session/store.suite.js";
 

@@ -10,7 +10,7 @@ import * as fc from "fast-check";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { VersionVector } from "../../messages.js";
 import { declareCounter, diff, resetCounter } from "../diff.js";
-import { SessionDocument } from "../session.js";
+import { SessionDocument } from "../document.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "../version-vector.js";
 import type { Base, Snapshot, UpdateContext } from "../view.js";
 import { type Fact, ModelView, type Tree } from "./laws.suite.js";

@@ -5,7 +5,7 @@ import { UnsupportedValueError } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { opened, startCluster, startNode } from "../../../../test/kit/index.js";
 import type { Mesh } from "../node/mesh.js";
-import type { SessionHandle } from "./sessions.js";
+import type { SessionHandle } from "./session-handle.js";
 import { createMemoryNetwork } from "../transports/memory.js";
 
 let mesh: Mesh;

@@ -8,7 +8,7 @@ import type { Hlc, WriterId } from "../ids.js";
 import { diff } from "./diff.js";
 import { checkLaw } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS, type Live } from "./model/requests.suite.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 /** The model cannot follow moves, or tell equal elements apart. */

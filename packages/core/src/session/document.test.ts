@@ -8,7 +8,7 @@ import type { Hlc, WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import { declareCounter, diff, resetCounter } from "./diff.js";
 import type { Merge } from "./entries.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { atomic, type JsonObject } from "./values.js";
 import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
 import type { Snapshot } from "./view.js";

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { diff } from "./diff.js";
-import { SessionDocument } from "./session.js";
+import { SessionDocument } from "./document.js";
 import { readSnapshot } from "./view.js";
 
 const BYTES_MAX = 2_000;
