@@ -10,12 +10,12 @@ import { live } from "./sources/live.js";
 import type { LiveAddress } from "./sources/live-address.js";
 import { readRecording, type Recording } from "./sources/recording.js";
 import { replay } from "./sources/replay.js";
-import { simulated } from "./sources/simulated.js";
-import { suiteRecording } from "./sources/suite.js";
+import { simulated } from "./simulation/simulated-source.js";
+import { suiteRecording } from "./simulation/suite-replay.js";
 import type { SuiteRun } from "./sources/suite-address.js";
 import { type Play, Player } from "./player.js";
 import { planOf, type Story } from "./stories/story.js";
-import { themeOfPage } from "./views/theme.js";
+import { themeOfPage } from "./theme.js";
 
 export class Launcher {
   readonly #show: (player: Player) => void;
@@ -71,7 +71,7 @@ export class Launcher {
   /** Joins a room, with this tab as a node. */
   async enter(room: Room): Promise<void> {
     // Load the WebRTC code only when the visitor enters a room.
-    const { enterRoom } = await import("./sources/room.js");
+    const { enterRoom } = await import("./room/room-source.js");
     this.open({ source: enterRoom(room) });
   }
 

@@ -15,7 +15,7 @@ import "./style/session.css";
 import "./style/timeline.css";
 import "./style/violation.css";
 import { Launcher } from "./launcher.js";
-import { followTheme } from "./views/theme.js";
+import { followTheme } from "./theme.js";
 
 const root = document.getElementById("app") as HTMLElement;
 let count = 0;

@@ -7,7 +7,7 @@ import type { Picture } from "./model/picture.js";
 import type { DatedAction } from "./simulation/plan.js";
 import type { Batch, Action, Source } from "./sources/source.js";
 import type { Story } from "./stories/story.js";
-import type { Theme } from "./views/colours.js";
+import type { Theme } from "./theme.js";
 
 /** The shortest interval between text updates. Faster ones are unreadable and slow the page. */
 const TELL_MS = 120;

@@ -49,6 +49,16 @@ describe("architecture", () => {
     const text = 'import type { Mesh } from "../node/mesh.js";';
     expect(rules.libraryLayers([{ path, text }])).toHaveLength(1);
   });
+  test("invariant 2: a folder of the visualizer imports only those below it", () => {
+    expect(rules.visualizerLayers(code)).toEqual([]);
+    const check = (file: string, target: string): string[] =>
+      rules.visualizerLayers([
+        { path: `apps/visualizer/src/${file}`, text: `import "${target}";` },
+      ]);
+    expect(check("sources/bad.ts", "../room/pass.js")).toHaveLength(1);
+    expect(check("launcher.ts", "./views/top-bar.js")).toHaveLength(1);
+    expect(check("views/run-page/bad.tsx", "../live-page/members.js")).toHaveLength(1);
+  });
   test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
     expect(rules.ownedModules(code)).toEqual([]);
   });

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { Player } from "../player.js";
 import type { Launcher } from "../launcher.js";
-import { setTheme } from "./theme.js";
+import { setTheme } from "../theme.js";
 
 const KINDS = {
   simulated: "App servers share their users' sessions, so a deploy or a crash logs no user out.",

@@ -58,11 +58,17 @@ const SIDECAR_LAYERS = `
   runtime keyspace protocols/reply protocols/door protocols/lua protocols/resp protocols/memcached
   host config daemon machine transfer tomcat/install tomcat/release tomcat doctor cli main`;
 
+/** The folders and files of the visualizer, from the bottom up. */
+const VISUALIZER_LAYERS = `
+  build theme model sources simulation room stories first-visit player launcher
+  views/parts views/panels/violation views/panels/mesh views/panels/matrix views/panels/timeline
+  views/panels/session views/shortcuts views/top-bar views/live-page views/run-page app main`;
+
 /** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
 function layers(files: readonly Source[], root: string, order: string): Findings {
   const names = order.trim().split(/\s+/);
   const layerOf = (path: string): number =>
-    names.findIndex((name) => path === `${root}${name}.ts` || path.startsWith(`${root}${name}/`));
+    names.findIndex((name) => `${path.replace(/\.tsx?$/, "")}/`.startsWith(`${root}${name}/`));
   return files.flatMap((file) => {
     if (!file.path.startsWith(root) || isTest(file.path)) return [];
     const layer = layerOf(file.path);
@@ -81,6 +87,19 @@ export function coreLayers(files: readonly Source[]): Findings {
 /** Invariant 2: a folder of the library imports only the folders below it. */
 export function libraryLayers(files: readonly Source[]): Findings {
   return layers(files, "packages/session-mesh/src/", LIBRARY_LAYERS);
+}
+
+/** Invariant 2: a folder of the visualizer imports only those below it, and no page the other. */
+export function visualizerLayers(files: readonly Source[]): Findings {
+  const root = "apps/visualizer/src/";
+  const crossings = files
+    .filter(({ path }) => path.startsWith(`${root}views/run-page/`))
+    .flatMap((file) =>
+      importsOf(file)
+        .filter((target) => target.includes("/live-page/"))
+        .map((target) => `${file.path}: imports ${target}, which belongs to the other page`),
+    );
+  return [...layers(files, root, VISUALIZER_LAYERS), ...crossings];
 }
 
 const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [

@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { Painter } from "../../../../apps/visualizer/src/model/painter.js";
 import { live } from "../../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../../apps/visualizer/src/sources/live-address.js";
-import { agreementOf } from "../../../../apps/visualizer/src/views/agreement.js";
+import { agreementOf } from "../../../../apps/visualizer/src/views/live-page/agreement.js";
 import { CuttableNetwork, startNode, untilLinked, whenOver } from "../../../kit/index.js";
 import { ask, startAdmin } from "./reader.js";
 

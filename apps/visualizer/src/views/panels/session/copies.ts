@@ -1,0 +1,92 @@
+/**
+ * Loads a session's values on each node at the shown moment. Values are cached by fingerprint, and
+ * other past values come from the source, if it can replay.
+ */
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { SessionPicture } from "../../../model/picture.js";
+import type { CopyLook } from "../../../sources/source.js";
+import type { Player } from "../../../player.js";
+
+/** How many values are remembered; the oldest goes first. */
+const SEEN_MAX = 500;
+
+/** Longer than the pauses while the time slider is dragged. */
+const REST_MS = 120;
+
+export function useCopies(
+  player: Player,
+  session: SessionPicture | undefined,
+): readonly CopyLook[] {
+  const [copies, show] = useState<readonly CopyLook[]>([]);
+  const seen = useRef(new Map<string, CopyLook>());
+  const id = session?.id;
+  const told = session ? [...session.copies].map(([node, copy]) => `${node}=${copy}`).join() : "";
+  // A process that starts or ends changes what can be seen without any write.
+  const states = [...player.picture.nodes.values()].map(({ state }) => state).join();
+
+  useEffect(() => {
+    if (!id || !session) return show([]);
+    if (player.isPast) {
+      const known = remembered(session, seen.current);
+      show(known);
+      if (known.every(({ status }) => status !== "unseen")) return;
+      return soonOnce(async () => {
+        const { nowMs } = player.picture;
+        for (const copy of (await player.source.lookBack?.(id, nowMs)) ?? []) {
+          if (copy.fingerprint) seen.current.set(copy.fingerprint, copy);
+        }
+        return () => show(remembered(session, seen.current));
+      });
+    }
+    let isCurrent = true;
+    void player.source.look(id).then((looked) => {
+      if (!isCurrent) return;
+      // Empty if values are hidden. Fingerprints are still known.
+      const isTold = looked.length > 0;
+      show(
+        isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
+      );
+      for (const copy of looked) {
+        const fingerprint = session.copies.get(copy.node);
+        if (fingerprint && copy.status === "found") seen.current.set(fingerprint, copy);
+      }
+      for (const key of seen.current.keys()) {
+        if (seen.current.size <= SEEN_MAX) break;
+        seen.current.delete(key);
+      }
+    });
+    return () => {
+      isCurrent = false;
+    };
+  }, [player, id, told, states, player.isPast]);
+  return copies;
+}
+
+/**
+ * Runs a task once the visitor pauses, and calls `then` unless cancelled. Returns the cancel
+ * function.
+ */
+function soonOnce(work: () => Promise<() => void>): () => void {
+  let isCurrent = true;
+  const timer = setTimeout(() => {
+    void work().then((then) => isCurrent && then());
+  }, REST_MS);
+  return () => {
+    isCurrent = false;
+    clearTimeout(timer);
+  };
+}
+
+/** A logout is visible even if values are hidden. */
+function orOver(copy: CopyLook, { copies }: SessionPicture): CopyLook {
+  const isOver = copy.status === "hidden" && copies.get(copy.node) === "destroyed";
+  return isOver ? { ...copy, status: "destroyed" } : copy;
+}
+
+function remembered(session: SessionPicture, seen: ReadonlyMap<string, CopyLook>): CopyLook[] {
+  return [...session.copies].map(([node, copy]) => {
+    if (copy === undefined) return { node, status: "absent" };
+    if (copy === "destroyed") return { node, status: "destroyed" };
+    return { status: "unseen", ...seen.get(copy), node };
+  });
+}

@@ -1,0 +1,206 @@
+/** Shows and edits one session on several nodes, side by side. */
+import {
+  isCopyKnown,
+  isUnheard,
+  type Picture,
+  type SessionPicture,
+} from "../../../model/picture.js";
+import type { CopyLook } from "../../../sources/source.js";
+import type { Player } from "../../../player.js";
+import { Attributes, type Write } from "./attributes.js";
+import { colouredSides, coloursOf, nodeColours } from "../../parts/colours.js";
+import { ClockedWrites } from "../../parts/node-clock.js";
+import { userOf } from "../mesh/request-path.js";
+import type { Selection } from "./selection.js";
+import { spanText } from "../../parts/time.js";
+import { SessionEdit } from "./session-edit.js";
+import { SessionHistory } from "./session-history.js";
+import { shortName } from "../../parts/short-name.js";
+import { SideWritesList, useSideWrites } from "./side-writes.js";
+import { revisionsText, writersOf } from "../../parts/writers.js";
+
+interface Properties {
+  readonly player: Player;
+  readonly selection: Selection;
+  /** Only the values, and the buttons that the current idea needs. */
+  readonly isPlain?: boolean;
+  readonly children?: preact.ComponentChildren;
+}
+
+/** The panel of the selected session. */
+export function Session({
+  player,
+  selection,
+  isPlain = false,
+  children,
+}: Properties): preact.JSX.Element {
+  const { session, copies, nodes, show } = selection;
+  const canWrite = player.source.actions.has("write") && (!isPlain || player.idea === "cut");
+  const sideWrites = useSideWrites(player, session, copies);
+  const sides = colouredSides(player.picture, player.theme);
+  const colours =
+    sides.length > 1 ? nodeColours(sides) : coloursOf(session, player.picture.nodes, player.theme);
+  const columns = nodes.map((node) => columnOf(node, selection, player.picture));
+  const write: Write | undefined =
+    session && canWrite
+      ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
+      : undefined;
+  return (
+    <section class="panel session" aria-labelledby="session-title">
+      <header>
+        <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
+        <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
+          {session && verdictOn(session, player.picture)}
+        </p>
+        {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
+      </header>
+      <div class="scroll">
+        <table class="copies" style={{ "--columns": columns.length }}>
+          <thead>
+            <tr>
+              <td />
+              {columns.map(({ node }) => (
+                <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
+                  {shortName(node, player.picture.nodes)}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <Attributes sideWrites={sideWrites} columns={columns} write={write} />
+          {session && columns.every(({ value }) => value === undefined) && (
+            <Fingerprints session={session} columns={columns} />
+          )}
+          {session && !isPlain && (
+            <Keeping columns={columns} session={session} picture={player.picture} />
+          )}
+          {session && canWrite && (
+            <tfoot>
+              <tr>
+                <td />
+                {columns.map((copy, index) => (
+                  <td key={copy.node}>
+                    <SessionEdit player={player} session={session.id} copy={copy} turn={index} />
+                  </td>
+                ))}
+              </tr>
+            </tfoot>
+          )}
+        </table>
+      </div>
+      <SideWritesList writes={sideWrites} />
+      {children}
+      {player.hasWrongClock && <ClockedWrites player={player} />}
+      {session && !isPlain && <SessionHistory player={player} session={session} />}
+    </section>
+  );
+}
+
+function columnOf(node: string, { session, copies }: Selection, { nodes }: Picture): CopyLook {
+  const shown = nodes.get(node);
+  if (shown && isUnheard(shown)) return { node, status: "unknown" };
+  if (shown?.state === "down") return { node, status: "unreachable" };
+  if (shown && !isCopyKnown(shown, session?.copies.get(node))) return { node, status: "unknown" };
+  if (shown?.known === "none") {
+    return { node, status: session?.copies.get(node) === "destroyed" ? "absent" : "hidden" };
+  }
+  return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
+}
+
+function titleOf(player: Player, session: SessionPicture | undefined, isPlain: boolean): string {
+  if (!session) return "No session yet";
+  return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
+}
+
+function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): string {
+  if (isDiverged) return "diverged";
+  if ([...nodes.values()].some(isUnheard)) return "unknown on some nodes";
+  const running = [...nodes.values()].filter(({ state }) => state !== "down");
+  if (running.some((node) => !isCopyKnown(node, copies.get(node.name)))) return "not compared";
+  if (running.every(({ name }) => copies.get(name) === undefined)) return "on no node in reach";
+  return running.length === nodes.size ? "same everywhere" : "same on the nodes in reach";
+}
+
+/** Which nodes stand side by side; each has the colour of its copy, shown or not. */
+function Columns(properties: {
+  readonly player: Player;
+  readonly nodes: readonly string[];
+  readonly colours: ReadonlyMap<string, string | undefined>;
+  readonly show: Selection["show"];
+}): preact.JSX.Element {
+  const { player, nodes, colours, show } = properties;
+  const toggle = (node: string): void => {
+    const kept = nodes.includes(node) ? nodes.filter((other) => other !== node) : [...nodes, node];
+    if (kept.length > 0)
+      show([...player.picture.nodes.keys()].filter((each) => kept.includes(each)));
+  };
+  return (
+    <div class="chips" role="group" aria-label="Nodes side by side">
+      {[...player.picture.nodes.keys()].map((node) => (
+        <button
+          type="button"
+          key={node}
+          class="chip"
+          aria-pressed={nodes.includes(node)}
+          style={{ "--copy": colours.get(node) ?? "transparent" }}
+          onClick={() => toggle(node)}
+        >
+          {shortName(node, player.picture.nodes)}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** Shows fingerprints if values are hidden. */
+function Fingerprints(properties: {
+  readonly session: SessionPicture;
+  readonly columns: readonly CopyLook[];
+}): preact.JSX.Element {
+  const { session, columns } = properties;
+  const isHeld = ({ status }: CopyLook): boolean =>
+    status === "found" || status === "hidden" || status === "unseen";
+  return (
+    <tbody class="detail">
+      <tr data-differs={session.isDiverged}>
+        <th scope="row">hash</th>
+        {columns.map((copy) => (
+          <td key={copy.node} class="fingerprint">
+            {(isHeld(copy) && session.copies.get(copy.node)) ||
+              (copy.status === "unknown" ? "unknown" : "nothing")}
+          </td>
+        ))}
+      </tr>
+    </tbody>
+  );
+}
+
+/** A copy's metadata: the number of writes by each node, and the expiry. */
+function Keeping(properties: {
+  readonly columns: readonly CopyLook[];
+  readonly session: SessionPicture;
+  readonly picture: Picture;
+}): preact.JSX.Element | null {
+  const { columns, session } = properties;
+  const { nowMs, nodes } = properties.picture;
+  const writers = writersOf(session, nodes);
+  // A recording does not hold them.
+  if (columns.every(({ revisions }) => revisions === undefined)) return null;
+  return (
+    <tbody class="keeping">
+      <tr class="detail">
+        <th scope="row">writes</th>
+        {columns.map(({ node, revisions = [] }) => (
+          <td key={node}>{revisionsText(revisions, writers)}</td>
+        ))}
+      </tr>
+      <tr>
+        <th scope="row">expires</th>
+        {columns.map(({ node, expiresAtMs }) => (
+          <td key={node}>
+            {expiresAtMs === undefined ? "–" : `in ${spanText(expiresAtMs - nowMs)}`}
+          </td>
+        ))}
+      </tr>
+    </tbody>
+  );
+}

@@ -1,0 +1,66 @@
+/** The page of a simulation, a recording or a room. It shows one idea, or with the details all panels. */
+import { useRef } from "preact/hooks";
+import type { Launcher } from "../../launcher.js";
+import type { Player } from "../../player.js";
+import { type Chapter, chapterOf } from "../parts/chapter.js";
+import { Headline } from "./headline.js";
+import { BuildNote, Ideas } from "./ideas.js";
+import { Matrix } from "../panels/matrix/matrix.js";
+import { MeshPanel } from "../panels/mesh/mesh-panel.js";
+import { RequestControls, RequestSteps, useRequest } from "../panels/mesh/request-path.js";
+import type { Selection } from "../panels/session/selection.js";
+import { Session } from "../panels/session/session.js";
+import { TimeBar } from "../panels/timeline/time-bar.js";
+import { Timeline } from "../panels/timeline/timeline.js";
+import { hasDetails } from "../top-bar.js";
+import { Violation } from "../panels/violation/violation.js";
+
+interface Properties {
+  readonly player: Player;
+  readonly launcher: Launcher;
+  readonly selection: Selection;
+}
+
+export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
+  const { picture, story, source } = player;
+  const { session, nodes } = selection;
+  const chapter = useRef<Chapter>("whole");
+  chapter.current = chapterOf(picture, session, chapter.current);
+  const request = useRequest(player, session);
+  // A shared run, a recording and a room have no single idea.
+  const isPlain = (story ?? player.idea) !== undefined && !hasDetails();
+  const idea = isPlain ? player.idea : undefined;
+  const isAboutCuts = story ? !story.followsRequests : idea === "cut";
+  const followsRequests = source.kind === "simulated" && !isAboutCuts;
+  const isInviting =
+    chapter.current === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
+  const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
+  return (
+    <>
+      {source.kind === "simulated" && <Ideas player={player} launcher={launcher} />}
+      <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
+        {followsRequests && !story && session && request && (
+          <RequestControls player={player} session={session} server={request.server} idea={idea} />
+        )}
+      </Headline>
+      <main data-kind={source.kind} data-story={story?.id} data-plain={isPlain}>
+        <BuildNote player={player} />
+        <Violation player={player} />
+        <MeshPanel
+          player={player}
+          inviteAround={isInviting ? first : undefined}
+          path={followsRequests ? { request } : undefined}
+          isPlain={isPlain}
+        />
+        <Session player={player} selection={selection} isPlain={isPlain}>
+          {followsRequests && <RequestSteps request={request} />}
+        </Session>
+        {!isPlain && <Matrix player={player} session={selection.id} open={selection.open} />}
+        {!isPlain && <Timeline player={player} hasPlots />}
+      </main>
+      {(!idea || player.isPast || !player.isPlaying) && (
+        <TimeBar player={player} isPlain={isPlain} />
+      )}
+    </>
+  );
+}
