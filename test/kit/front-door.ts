@@ -7,7 +7,8 @@ import {
   DEFAULT_REDIS_SETTINGS,
   type RedisSettings,
 } from "../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import { type Connection, RedisServer } from "../../apps/sidecar/src/protocols/resp/server.js";
+import type { Connection } from "../../apps/sidecar/src/protocols/resp/connection.js";
+import { RedisServer } from "../../apps/sidecar/src/protocols/resp/server.js";
 import { untilLinked } from "./links.js";
 
 /** An open front door. */

@@ -26,7 +26,8 @@ import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Filling } from "./replication/lifecycle.js";
 import type { Membership } from "./members/membership.js";
 import type { DecideMessage, DecidedMessage, StandingMessage, VersionVector } from "./messages.js";
-import type { Follower, Pusher } from "./replication/replication.js";
+import type { Follower } from "./replication/follower.js";
+import type { Pusher } from "./replication/pusher.js";
 import { EMPTY_VECTOR, versionOf } from "./session/version-vector.js";
 
 /** The ranks of deciders. A node with a low standing still decides if it reaches no higher one. */

@@ -89,7 +89,7 @@ export type { Opened, Reader, Staleness } from "./reads/open.js";
 export type { Restored } from "./disk/persister.js";
 export type { Unshared, WantedRevisions } from "./reads/reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
-export type { WantedAcks } from "./replication/replication.js";
+export type { WantedAcks } from "./replication/acks.js";
 export {
   fieldsOfLogin,
   isMarked,

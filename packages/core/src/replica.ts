@@ -87,9 +87,12 @@ import {
   type MergeVerdict,
   ReplicatedSessions,
 } from "./replication/replicated-sessions.js";
-import { Acks, Follower, Pusher, type WantedAcks } from "./replication/replication.js";
+import { Acks, type WantedAcks } from "./replication/acks.js";
+import { Follower } from "./replication/follower.js";
+import { Pusher } from "./replication/pusher.js";
 import type { CapacityLimit } from "./budgets/capacity.js";
-import { isExpected, type Member } from "./members/roster.js";
+import { isExpected } from "./members/facts.js";
+import type { Member } from "./members/roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { DiskQueue, type StorageStatus } from "./disk/disk-queue.js";

@@ -151,7 +151,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "the body of an HTTP request runs as Redis commands",
-    file: "apps/sidecar/src/protocols/resp/server.ts",
+    file: "apps/sidecar/src/protocols/resp/connection.ts",
     find: "isBrowser(args[0])",
     replace: "false",
     tests: ["test/systems/sidecar/beside-redis.test.ts"],

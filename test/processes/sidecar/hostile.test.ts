@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { command } from "../../../apps/sidecar/src/protocols/resp/command.js";
 import { bulk, OK } from "../../../apps/sidecar/src/protocols/reply.js";
-import type { Connection } from "../../../apps/sidecar/src/protocols/resp/server.js";
+import type { Connection } from "../../../apps/sidecar/src/protocols/resp/connection.js";
 import { type FrontDoor, openDoor } from "../../kit/front-door.js";
 import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
 

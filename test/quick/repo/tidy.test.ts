@@ -222,7 +222,7 @@ describe("the repository's rules", () => {
     expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
   });
   test("report an import from a higher module", () => {
-    const text = 'import { x } from "../replication/replication.js";\n';
+    const text = 'import { x } from "../replication/pusher.js";\n';
     expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
   });
   test("report yjs outside the session", () => {

@@ -199,7 +199,7 @@ export const APP_CANARIES: readonly Canary[] = [
     OLDER,
     { door: "store", acks: 1, network: { latencyMs: 20 }, nemesis: { only: ["pause"] } },
     {
-      file: `${CORE}/replication/replication.ts`,
+      file: `${CORE}/replication/pusher.ts`,
       find: "    stream.isLate = false;\n",
       replace: "",
     },

@@ -24,7 +24,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 80,
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/follower.ts`,
         find: "    const seq = mergedSeqOf(following);\n",
         replace: "    const seq = following.receivedSeq;\n",
       },
@@ -47,7 +47,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/follower.ts`,
         find: " && this.#diskQueue.isDurable(unacked[0].point)",
         replace: "",
       },
@@ -137,7 +137,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/pusher.ts`,
         find: "this.#leaveToAudit(peer, sentSeq, floorSeq);",
         replace: "",
       },
@@ -205,7 +205,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 200,
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/pusher.ts`,
         find: "member !== undefined && this.#membership.isLeaving(member)",
         replace: "false",
       },
@@ -219,7 +219,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     override: { nodes: 4, workers: 2, workload: { acks: 1 } },
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/pusher.ts`,
         find: "isApart: this.#membership.isApart(stream.peer)",
         replace: "isApart: true",
       },
@@ -237,7 +237,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/pusher.ts`,
         find: "      wholes.set(session, this.log.headSeq);\n",
         replace: `      wholes.set(session, this.log.headSeq);
       if (bytes + itemBytes(item) >= this.#context.limits.syncChunkBytesMax) continue;
@@ -376,7 +376,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 100,
     edits: [
       {
-        file: `${CORE}/replication/replication.ts`,
+        file: `${CORE}/replication/pusher.ts`,
         find: "stream.inFlightBytes < pushWindowBytesMax",
         replace: "pushWindowBytesMax > 0",
       },

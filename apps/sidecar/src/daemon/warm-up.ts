@@ -13,7 +13,8 @@ import { createMemoryNetwork, createMesh, type Mesh } from "session-mesh";
 import { Keyspace } from "../keyspace/keyspace.js";
 import { createCommandTable } from "../protocols/resp/commands/table.js";
 import { DEFAULT_REDIS_SETTINGS } from "../protocols/resp/redis-settings.js";
-import { Connection, RedisServer } from "../protocols/resp/server.js";
+import { Connection } from "../protocols/resp/connection.js";
+import { RedisServer } from "../protocols/resp/server.js";
 
 /** More sessions than this make the first real ones no faster. */
 export const WARM_UP_SESSIONS = 2_000;

@@ -10,7 +10,7 @@ import type { History } from "../members/history.js";
 import type { Millis } from "../ids.js";
 import { type Membership, silentForMsMax, TICK_MS } from "../members/membership.js";
 import type { Audits } from "../replication/repair/audits.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import type { Member } from "../members/roster.js";
 
 /** What one member may have missed, in the cluster's time. */

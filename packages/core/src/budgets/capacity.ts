@@ -15,7 +15,7 @@ import type { Context } from "../context.js";
 import { hlcToMillis, type Millis, PARTITION_COUNT, type SessionId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import { expiresAtMs, lifetimeAt } from "../session/expiry.js";
 import { isDeleted } from "../session/generations.js";
 import type { Session } from "../session/session.js";

@@ -35,7 +35,7 @@ import {
 } from "../messages.js";
 import type { Audits } from "../replication/repair/audits.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import { envelopeOfBirth } from "../session/envelope.js";
 import { isPinned, TOMBSTONE_BYTES } from "../session/tombstones.js";
 import type { DiskQueue } from "../disk/disk-queue.js";

@@ -1,7 +1,7 @@
 /** Copies a running node's sessions and logouts out as stored records, and merges such records. */
 import type { Context, StoredRecord } from "../context.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import { expiresAtMs } from "../session/expiry.js";
 import { isDeleted } from "../session/generations.js";
 import type { DiskQueue } from "./disk-queue.js";

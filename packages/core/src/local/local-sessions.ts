@@ -20,7 +20,7 @@ import {
 import type { Membership } from "../members/membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "../messages.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import { Capacity, type CapacityLimit } from "../budgets/capacity.js";
 import { fieldsToForget } from "../session/deleted-names.js";
 import type { Operation } from "../session/diff.js";

@@ -9,7 +9,7 @@ import { type Context, createPrng } from "../context.js";
 import type { NodeId, WriterId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { Pusher } from "../replication/replication.js";
+import type { Pusher } from "../replication/pusher.js";
 import { authorIn, writerIn } from "../session/lives.js";
 
 interface Parts {

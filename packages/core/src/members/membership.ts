@@ -39,14 +39,9 @@ import {
   type RefuseMessage,
 } from "../messages.js";
 import { Dialer, type SeedStatus } from "./dialer.js";
-import {
-  Dissemination,
-  isExpected,
-  isRemembered,
-  type Member,
-  Roster,
-  supersedes,
-} from "./roster.js";
+import { Dissemination } from "./dissemination.js";
+import { isExpected, isRemembered, supersedes } from "./facts.js";
+import { type Member, Roster } from "./roster.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { WallClock } from "./wall-clock.js";

@@ -26,7 +26,7 @@ import { Outboxes } from "../replication/repair/outbox.js";
 import { Retention } from "../replication/repair/retention.js";
 import { Replica } from "../replica.js";
 import { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import { Pusher } from "../replication/replication.js";
+import { Pusher } from "../replication/pusher.js";
 import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";

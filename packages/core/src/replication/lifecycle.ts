@@ -11,7 +11,8 @@ import type { Audits } from "./repair/audits.js";
 import type { Copies } from "./repair/in-step.js";
 import type { Retention } from "./repair/retention.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
-import type { Follower, Pusher } from "./replication.js";
+import type { Follower } from "./follower.js";
+import type { Pusher } from "./pusher.js";
 import type { Member } from "../members/roster.js";
 
 /** How much a starting node has of the cluster's sessions. */

@@ -8,7 +8,7 @@ import {
   type SessionId,
 } from "@session-mesh/core";
 import type { SessionRecords } from "../sessions/session-records.js";
-import type { MeshSignalling } from "../webrtc/mesh-signalling.js";
+import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import { PeerQuestions } from "./peer-questions.js";
 
 /** So many names fit into a URL, and their digests into a signal. */

@@ -16,7 +16,7 @@ import {
 import { errorMessage } from "../messages/errors.js";
 import type { SessionRecords } from "../sessions/session-records.js";
 import type { Sessions } from "../sessions/sessions.js";
-import type { MeshSignalling } from "../webrtc/mesh-signalling.js";
+import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import type { Users } from "../sessions/users.js";
 import { type Applications, fitted } from "./applications.js";
 import { CopyComparer } from "./copy-comparer.js";

@@ -10,7 +10,7 @@
  * name them.
  */
 import { type MemberStatus, type Millis, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
-import type { Signalling } from "../webrtc/signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 
 /** Leaves space for a signal's topic and envelope. */
 const LIST_LENGTH_MAX = SIGNAL_LENGTH_MAX - 128;

@@ -1,6 +1,6 @@
 /** What nodes tell their peers about themselves: why they are slow, and their limits. */
 import type { Limits, MemberStatus } from "@session-mesh/core";
-import type { Signalling } from "../webrtc/signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 
 /** Every node holds all sessions, so for these limits the smallest node decides for the cluster. */
 const CAPACITIES = ["sessionsBytesMax", "sessionsMax"] as const;

@@ -1,6 +1,6 @@
 /** Questions to other members, sent as signals. Older versions ignore them. */
 import type { Millis } from "@session-mesh/core";
-import type { Signalling } from "../webrtc/signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 
 const ANSWER_DEADLINE_MS: Millis = 1_000;
 const OPEN_QUESTIONS_MAX = 4_096;

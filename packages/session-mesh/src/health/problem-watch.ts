@@ -1,7 +1,7 @@
 /** Keeps a node's list of problems current, and logs when each begins and ends. */
 import type { DialFailure, EventBody, Millis, ReplicaHealth } from "@session-mesh/core";
 import type { Clock } from "../runtime/timers.js";
-import type { Signalling } from "../webrtc/signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 import {
   beginLine,
   byCause,

@@ -23,7 +23,7 @@ import { openDevelopmentStorage } from "./development-storage.js";
 import { type Clock, systemClock } from "../runtime/timers.js";
 import { createCredentials } from "../transports/handshake.js";
 import { SEAL_BYTES } from "../transports/link-crypto.js";
-import { MeshSignalling } from "../webrtc/mesh-signalling.js";
+import { MeshSignalling } from "../transports/mesh-signalling.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import type { Transport } from "../transports/transport.js";
 import { composeTransports } from "../transports/two-transports.js";

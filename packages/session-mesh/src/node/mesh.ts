@@ -35,7 +35,7 @@ import { PeerFrames } from "../runtime/peer-frames.js";
 import { DialBack, isCheckFrame } from "../transports/dial-back.js";
 import { Links, type LinksObserver } from "../transports/links.js";
 import type { Credentials } from "../transports/handshake.js";
-import type { MeshSignalling } from "../webrtc/mesh-signalling.js";
+import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import type { Transport } from "../transports/transport.js";
 import { Users } from "../sessions/users.js";
 import { logLine } from "../messages/log-lines.js";

@@ -7,7 +7,8 @@
  */
 import type { Millis } from "@session-mesh/core";
 import { after } from "../runtime/timers.js";
-import { parseSignal, type Signalling } from "../webrtc/signalling.js";
+import { parseSignal } from "../webrtc/signal.js";
+import type { Signalling } from "../transports/signalling.js";
 
 /** How long a node may take to answer an offer. */
 const ANSWER_MS: Millis = 10_000;

@@ -31,7 +31,7 @@ import type {
   WantedAcks,
 } from "@session-mesh/core";
 import { shownSince as shownSinceOf } from "@session-mesh/core";
-import { Decisions } from "../exclusive/decisions.js";
+import { Decisions } from "./decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./acks.js";

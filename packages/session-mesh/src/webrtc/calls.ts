@@ -10,7 +10,8 @@
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../runtime/timers.js";
-import { parseSignal, type Signal, type Signalling } from "./signalling.js";
+import { parseSignal, type Signal } from "./signal.js";
+import type { Signalling } from "../transports/signalling.js";
 import { type IceServer, SimplePeer } from "./simple-peer.js";
 
 /** How long a call may take: both ends look for candidates, then try the pairs of them. */

@@ -1,6 +1,6 @@
 /** The option `webRtc` of `createMesh`: links over WebRTC beside those over WebSockets. */
 import type { Transport } from "../transports/transport.js";
-import type { Signalling } from "./signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js";
 
 /** Creates a node's WebRTC transport from its signalling. */

@@ -2,7 +2,7 @@
  * Watching a node that cannot be reached: the other end of `createObservers`, in browsers and in Node.
  */
 import { toBytes } from "../transports/bytes.js";
-import type { Signalling } from "./signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js";
 
 /** The largest frame that a node sends to an observer. */

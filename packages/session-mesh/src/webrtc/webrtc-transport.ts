@@ -6,7 +6,7 @@ import { soon } from "../runtime/timers.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "../transports/transport.js";
 import { Calls } from "./calls.js";
 import { adoptChannel } from "./channel-connection.js";
-import type { Signalling } from "./signalling.js";
+import type { Signalling } from "../transports/signalling.js";
 import type { IceServer, SimplePeer } from "./simple-peer.js";
 
 const SCHEME = "webrtc://";

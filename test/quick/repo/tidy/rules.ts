@@ -40,8 +40,10 @@ const CORE_LAYERS = `
   errors ids config events messages message-pack wire context
   disk/stored-records disk/disk-queue
   session
-  members/wall-clock members/roster members/dialer members/membership members
-  replication/replicated-sessions replication/repair replication/replication replication
+  members/wall-clock members/facts members/peer-clocks members/namesakes members/roster-sums
+  members/untold-facts members/roster members/dissemination members/dialer members/membership members
+  replication/replicated-sessions replication/repair replication/change-log replication/stream
+  replication/pusher replication/follower replication/acks replication
   disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
   budgets/inference budgets/absences budgets
   local/id-reuse local/renewals local/local-sessions local
@@ -50,7 +52,7 @@ const CORE_LAYERS = `
 
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `
-  messages values runtime servers transports webrtc exclusive sessions storage health settings
+  messages values runtime servers transports webrtc sessions storage health settings
   node deploy adapters express-session observe command browser testing records internal index`;
 
 /** The folders of the sidecar, from the bottom up. */

@@ -10,7 +10,7 @@ import { inSlices, type Steps, takeOver } from "../../runtime/slices.js";
 import { type Command, type CommandContext, refusalOf } from "./command.js";
 import { keyIdsOf } from "./command-keys.js";
 import { type Deferred, error, type Outcome, refusal, type Reply } from "../reply.js";
-import type { Connection } from "./server.js";
+import type { Connection } from "./connection.js";
 
 const NO_COMMAND = error("ERR Please specify at least one argument for this redis lib call");
 const UNKNOWN = error("ERR Unknown Redis command called from script");

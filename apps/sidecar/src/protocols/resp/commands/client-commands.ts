@@ -1,7 +1,7 @@
 /** CLIENT: names and lists connections. */
 import { type Command, command, type CommandFlag, container } from "../command.js";
 import { bulkOrNull, error, integer, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { BAD_NAME, isName } from "./connection-commands.js";
 
 const PLAIN: readonly CommandFlag[] = ["noscript", "loading", "stale"];

@@ -17,7 +17,7 @@ import {
   simple,
   SYNTAX_ERROR,
 } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 
 type Entry = Command<Connection>;
 

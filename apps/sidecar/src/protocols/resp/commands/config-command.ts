@@ -6,7 +6,7 @@
 import { type Command, command, type CommandFlag, container } from "../command.js";
 import { matchesGlob } from "../../../runtime/glob.js";
 import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
-import type { Connection, RedisServer } from "../server.js";
+import type { Connection, RedisDoor } from "../connection.js";
 
 const FLAGS: readonly CommandFlag[] = ["admin", "noscript", "loading", "stale"];
 
@@ -53,9 +53,9 @@ const TUNING: Readonly<Record<string, string>> = {
 };
 
 /** The values that clients have given to those settings, for each port. They are not stored. */
-const tuned = new WeakMap<RedisServer, Map<string, string>>();
+const tuned = new WeakMap<RedisDoor, Map<string, string>>();
 
-function parameters(door: RedisServer): Map<string, string> {
+function parameters(door: RedisDoor): Map<string, string> {
   const { settings } = door;
   return new Map([
     ...Object.entries(TUNING),

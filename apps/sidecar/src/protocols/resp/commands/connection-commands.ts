@@ -14,7 +14,7 @@ import {
   type Reply,
   simple,
 } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 
 /** The version of Redis whose replies are given. */
 export const REDIS_VERSION = "7.0.15";

@@ -7,7 +7,7 @@
 import { inSlices, type Steps } from "../../../runtime/slices.js";
 import { type Command, command } from "../command.js";
 import { array, bulk, type Reply } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { REDIS_VERSION } from "./connection-commands.js";
 
 /** INFO and TIME. */

@@ -22,7 +22,7 @@ import {
   SYNTAX_ERROR,
   ZERO,
 } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { parseInteger } from "./numbers.js";
 
 type Args = readonly Buffer[];

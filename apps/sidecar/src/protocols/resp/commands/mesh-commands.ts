@@ -37,7 +37,7 @@ import {
   type Reply,
   SYNTAX_ERROR,
 } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { parseInteger, parseNatural } from "./numbers.js";
 
 const TTL_MS_MAX = 10 ** 13;

@@ -13,7 +13,7 @@ import {
   ZERO,
 } from "../../reply.js";
 import { ScriptRun } from "../script-run.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { parseInteger } from "./numbers.js";
 
 type Args = readonly Buffer[];

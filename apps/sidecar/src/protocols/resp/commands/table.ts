@@ -1,6 +1,6 @@
 /** The table of all commands. */
 import { type Command, CommandTable } from "../command.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { clientCommands } from "./client-commands.js";
 import { commandCommands } from "./command-command.js";
 import { configCommands } from "./config-command.js";

@@ -1,7 +1,7 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 import { type Command, command, type CommandFlag } from "../command.js";
 import { error, OK, type Outcome, type Reply } from "../../reply.js";
-import type { Connection } from "../server.js";
+import type { Connection } from "../connection.js";
 import { Transaction } from "../transaction.js";
 
 type Args = readonly Buffer[];

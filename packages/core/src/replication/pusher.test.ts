@@ -13,7 +13,7 @@ import {
   TestNode,
   writerOf,
 } from "../model/node.suite.js";
-import { ChangeLog } from "./replication.js";
+import { ChangeLog } from "./change-log.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
 
 const awaitAcks = (node: TestNode, seq: number, acks: number | "all", deadlineMs?: number) =>

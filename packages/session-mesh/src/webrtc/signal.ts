@@ -1,19 +1,6 @@
-/**
- * How two ends without a connection exchange a WebRTC offer and its answer. Anything that carries
- * texts will do: a mesh uses its links, and the tabs of one browser have a channel of their own.
- */
+/** A WebRTC offer or its answer, as the text that signalling carries. */
 import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";
 import type { Description } from "./simple-peer.js";
-
-/** Carries texts of up to 16,384 characters between ends that know each other by name. */
-export interface Signalling {
-  /** The name by which other ends address this one. */
-  readonly name: string;
-  /** Sends once, without a guarantee. Returns false if the signal cannot arrive. */
-  send(to: string, signal: string): boolean;
-  /** Listens for signals. Returns a function that stops listening. */
-  listen(received: (from: string, signal: string) => void): () => void;
-}
 
 const CALL_LENGTH_MAX = 32;
 

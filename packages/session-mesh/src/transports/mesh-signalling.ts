@@ -1,7 +1,7 @@
 /** Signalling over the links that a node already has, from the time when its replica runs. */
 import type { NodeId } from "@session-mesh/core";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
-import type { Signalling } from "../webrtc/signalling.js";
+import type { Signalling } from "./signalling.js";
 
 type Received = (from: string, signal: string) => void;
 

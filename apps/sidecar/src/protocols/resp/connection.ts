@@ -1,0 +1,413 @@
+/**
+ * A client of the Redis port: bytes become commands, and replies leave in their order.
+ *
+ * A connection stops reading while its client does not read its replies, or while too many of them
+ * wait.
+ */
+import type { Socket } from "node:net";
+import { addressOf, clientOn, type DoorCounts, type SocketDoor } from "../door/door.js";
+import type { Keyspace } from "../../keyspace/keyspace.js";
+import { isLoopbackHost } from "../../runtime/loopback.js";
+import type { Interpreter } from "../lua/interpreter.js";
+import type { ScriptCache } from "../lua/script-cache.js";
+import { nextTurn, sliceEndMs } from "../../runtime/slices.js";
+import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
+import {
+  type Command,
+  type CommandTable,
+  frameLimitsOf,
+  refusalOf,
+  refusalOfName,
+} from "./command.js";
+import type { Call, Caller } from "./forwarding.js";
+import type { RedisSettings } from "./redis-settings.js";
+import type { ReplyCache } from "./reply-cache.js";
+import type { ReplyEncoder } from "./reply-encoder.js";
+import { ReplyQueue } from "./reply-queue.js";
+import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
+import { type Route, routeOf, runRouted } from "./routing.js";
+import type { Transaction } from "./transaction.js";
+
+/** How much is encoded before it is written to the socket. */
+const FLUSH_BYTES = 256 * 1024;
+
+/** How much is read from a client while one of its commands waits for the peers. */
+const READ_AHEAD_BYTES_MAX = 256 * 1024;
+
+/** The most that one read of a socket returns. */
+const READ_BYTES = 64 * 1024;
+
+const NOT_AUTHENTICATED = error("NOAUTH Authentication required.");
+const BROKEN = error("ERR internal error, see the log of session-mesh");
+
+/** How many pipelined commands have their keys fetched while one waits for the peers. */
+const PREFETCHED_MAX = 64;
+
+/** What a connection and its commands use of `RedisServer`, which imports this module. */
+export interface RedisDoor extends SocketDoor<Connection, RedisSettings> {
+  readonly table: CommandTable<Connection>;
+  readonly node: string;
+  readonly startedAt: number;
+  readonly encoder: ReplyEncoder;
+  readonly replyCache: ReplyCache;
+  readonly scripts: ScriptCache;
+  readonly interpreter: Interpreter;
+  callOf(caller: Caller, args: readonly Buffer[]): Call | Reply;
+  noteNotExclusive(what: string, caller: Caller): void;
+  noteRefusal(reply: Reply, commandName: string, client: string): void;
+  recentCounts(): DoorCounts;
+  forgetCounts(): void;
+}
+
+/** One connection; it lives until its socket closes. */
+export class Connection {
+  db = 0;
+  name = "";
+  protocol: Protocol = 2;
+  user = "";
+  libraryName = "";
+  libraryVersion = "";
+  isNoEvict = false;
+  isNoTouch = false;
+  lastCommandName = "NULL";
+  lastCommandAt: number;
+  /** Exists from WATCH or MULTI on. */
+  transaction: Transaction | undefined;
+  readonly keyspace: Keyspace;
+  readonly connectedAt: number;
+  /** Since when a command is incomplete, in `performance.now()`; undefined when none is. */
+  unfinishedSince: number | undefined;
+  /** The value of `unfinishedSince` at the sweep that first found it late. */
+  lateSince: number | undefined;
+  readonly #socket: Socket;
+  readonly #decoder: CommandDecoder;
+  readonly #replies: ReplyQueue;
+  #isAuthenticated = false;
+  /** A command has not taken effect yet, so the next one must wait. */
+  #isBlocked = false;
+  #isClosing = false;
+  #hasEnded = false;
+  #isResumeDue = false;
+  /** How many of the next commands have had their keys prefetched. */
+  #prefetchedCount = 0;
+
+  constructor(
+    readonly clientId: number,
+    socket: Socket,
+    readonly door: RedisDoor,
+  ) {
+    this.#socket = socket;
+    this.keyspace = door.keyspace;
+    this.#decoder = new CommandDecoder(UNAUTHENTICATED);
+    this.#replies = this.#createReplies();
+    this.connectedAt = Date.now();
+    this.lastCommandAt = this.connectedAt;
+    this.isAuthenticated = door.settings.password === undefined;
+    if (!this.isWelcome) this.unfinishedSince = performance.now();
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    socket.on("drain", () => this.#resume());
+    socket.on("end", () => this.end());
+    socket.on("close", () => this.transaction?.end());
+  }
+
+  /** Computed on demand, because it takes a system call. */
+  get remote(): string {
+    return addressOf(this.#socket.remoteAddress, this.#socket.remotePort);
+  }
+
+  get local(): string {
+    return addressOf(this.#socket.localAddress, this.#socket.localPort);
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#isAuthenticated;
+  }
+
+  set isAuthenticated(value: boolean) {
+    this.#isAuthenticated = value;
+    this.#decoder.limits = value ? frameLimitsOf(this.door.settings) : UNAUTHENTICATED;
+  }
+
+  /**
+   * A client that needs no password may stay silent, since pools connect long before their first
+   * command.
+   */
+  get isWelcome(): boolean {
+    return this.#isAuthenticated;
+  }
+
+  get receivedBytes(): number {
+    return this.#decoder.heldBytes + this.#decoder.argumentBytes;
+  }
+
+  get backlogBytes(): number {
+    return this.#socket.writableLength + this.#replies.heldBytes;
+  }
+
+  /** Bytes in and out together. */
+  get heldBytes(): number {
+    return this.receivedBytes + this.backlogBytes + (this.transaction?.heldBytes ?? 0);
+  }
+
+  /**
+   * Whether the client is at `port` of this machine with no proxy in between. Linux then delivers what
+   * is written during the system call.
+   */
+  isDirectFrom(port: number): boolean {
+    const { remoteAddress = "", remotePort } = this.#socket;
+    const isLocal = process.platform === "linux" && isLoopbackHost(remoteAddress);
+    return isLocal && remotePort === port && !this.#hasEnded;
+  }
+
+  /** Writes a status line at once, outside the order of replies. */
+  push(text: string): void {
+    if (this.#socket.writable) this.#socket.write(`+${text}\r\n`);
+  }
+
+  /** How a log line names this client. */
+  get description(): string {
+    return [clientOn(this.#socket), this.name, this.libraryName].filter(Boolean).join(" ");
+  }
+
+  noteRefusal(reply: Reply, commandName: string): void {
+    if (reply.kind !== "error" || !this.#isAuthenticated) return;
+    this.door.noteRefusal(reply, commandName, this.description);
+  }
+
+  closeAfterReply(): void {
+    this.#isClosing = true;
+  }
+
+  /** Closes at once; replies that wait are lost. */
+  destroy(): void {
+    this.#isClosing = true;
+    this.#socket.destroy();
+  }
+
+  /** Closes once all received commands are answered. */
+  end(): void {
+    this.#hasEnded = true;
+    this.keyspace.sessions.leases.unwatch(this.clientId);
+    this.#endWhenAnswered();
+  }
+
+  #onData(chunk: Buffer): void {
+    this.#decoder.push(chunk);
+    const catchingUp = !this.#isBlocked && this.keyspace.mesh.records.catchUp();
+    if (catchingUp) this.#blockUntil(catchingUp);
+    if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
+    this.#run();
+    // Node would go on to read 2 MB in this turn, which can be 200,000 arguments.
+    if (chunk.length >= READ_BYTES) this.#letOthersGo();
+  }
+
+  /** Starts every command that is complete and may start, and sends what is ready. */
+  #run(): void {
+    let started = 0;
+    const endMs = sliceEndMs();
+    while (!this.#isBlocked && !this.#isClosing && this.#hasSpace()) {
+      const frame = this.#decoder.peek(this.door.table.cacheable);
+      if (frame === undefined || !this.#answerFromCache(frame)) {
+        const args = this.#decoder.next();
+        if (args === undefined) break;
+        if (args instanceof ProtocolError) {
+          this.#fail(args);
+          break;
+        }
+        this.#start(args, frame);
+        if (this.#decoder.heldBytes > 0 && performance.now() >= endMs) this.#letOthersGo();
+      }
+      started++;
+    }
+    this.#flush();
+    if (started > 0) this.lastCommandAt = Date.now();
+    this.#noteUnfinished(started > 0);
+    if (this.#hasEnded) this.#endWhenAnswered();
+  }
+
+  /** Continues a long pipeline in a later turn. */
+  #letOthersGo(): void {
+    if (!this.#isBlocked) this.#blockUntil(nextTurn());
+  }
+
+  #blockUntil(done: Promise<unknown>): void {
+    this.#isBlocked = true;
+    void done.then(() => this.#unblock());
+  }
+
+  #unblock(): void {
+    this.#isBlocked = false;
+    this.#resume();
+  }
+
+  #hasSpace(): boolean {
+    const { replyBacklogBytesMax, repliesWaitingMax } = this.door.settings;
+    if (this.door.encoder.pendingBytes > FLUSH_BYTES) this.#flush();
+    const hasSpace =
+      this.#socket.writableLength <= replyBacklogBytesMax &&
+      this.#replies.heldBytes <= replyBacklogBytesMax &&
+      this.#replies.length < repliesWaitingMax;
+    if (!hasSpace) this.#socket.pause();
+    return hasSpace;
+  }
+
+  #answerFromCache(frame: string): boolean {
+    if (!this.#isAuthenticated || this.#replies.length > 0 || this.transaction?.isOpen)
+      return false;
+    const cached = this.door.replyCache.find(frame, this);
+    if (!cached) return false;
+    this.#decoder.skip();
+    this.door.counts.commandCount++;
+    this.lastCommandName = cached.commandName;
+    this.door.encoder.repeat(cached.text);
+    return true;
+  }
+
+  #start(args: readonly Buffer[], frame: string | undefined): void {
+    const { counts, table } = this.door;
+    counts.commandCount++;
+    if (this.#prefetchedCount > 0) this.#prefetchedCount--;
+    const found = table.lookUp(args);
+    if ("kind" in found) {
+      if (isBrowser(args[0])) return this.#refuse();
+      return this.#reject(args, found);
+    }
+    this.lastCommandName = found.name;
+    const refusal =
+      this.#isAuthenticated || found.flags.includes("no_auth")
+        ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
+        : NOT_AUTHENTICATED;
+    if (refusal) return this.#reject(args, refusal);
+    const queued = this.transaction?.queue({
+      command: found,
+      args,
+      run: this.#call.bind(this, found),
+    });
+    if (queued) this.#replies.add(queued, this.protocol);
+    else {
+      const route = routeOf(this, found, args);
+      const outcome = this.#call(found, args, route);
+      this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
+      if (this.#isBlocked) this.#prefetch();
+      else if (frame !== undefined && found.isCacheable && !route) {
+        this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
+      }
+    }
+  }
+
+  /** A refused command fails the open transaction, and a refused EXEC ends it. */
+  #reject(args: readonly Buffer[], refusal: Reply): void {
+    const isExec = args[0]?.toString("latin1", 0, 5).toLowerCase() === "exec";
+    if (isExec && refusal.kind === "error") {
+      this.transaction?.end();
+      const reason = refusal.text.replace(/^ERR /, "");
+      const reply = error(`EXECABORT Transaction discarded because of: ${reason}`);
+      return this.#replies.add(reply, this.protocol);
+    }
+    this.transaction?.abort();
+    this.#replies.add(refusal, this.protocol);
+  }
+
+  /** Lets a pipeline of misses cost one exchange with the peers instead of one each. */
+  #prefetch(): void {
+    if (this.#prefetchedCount > 0) return;
+    const upcoming = this.#decoder.upcoming(PREFETCHED_MAX);
+    this.#prefetchedCount = upcoming.length;
+    for (const { name, firstArgument } of upcoming) {
+      const isKey = this.door.table.find(name)?.firstKey === 1 && !refusalOfName(firstArgument);
+      if (isKey) this.keyspace.prefetch(this.db, firstArgument);
+    }
+  }
+
+  #call(found: Command<Connection>, args: readonly Buffer[], route?: Route): Outcome {
+    // Commands other than MESH.* wait for reserved keys within the keyspace.
+    const isOfSession = found.firstKey === 1 && found.name.startsWith("mesh.");
+    const released = isOfSession && this.keyspace.released(this, args[1] as Buffer);
+    if (released) return released.then(() => this.#call(found, args));
+    try {
+      if (!route) return found.run(args, this);
+      const run = (given: readonly Buffer[]): Outcome => found.run(given, this);
+      return runRouted(this, { command: found, args, run }, route);
+    } catch (failure) {
+      return this.#broken(failure, found.name);
+    }
+  }
+
+  #createReplies(): ReplyQueue {
+    return new ReplyQueue({
+      encoder: this.door.encoder,
+      onReady: () => this.#resumeSoon(),
+      onEffect: () => this.#unblock(),
+      onError: (reply, commandName) => {
+        this.door.counts.errorReplyCount++;
+        this.noteRefusal(reply, commandName || this.lastCommandName);
+      },
+      onFailure: (failure, commandName) => this.#broken(failure, commandName),
+    });
+  }
+
+  /** Acknowledgements arrive in batches, so their replies share one write. */
+  #resumeSoon(): void {
+    if (this.#isResumeDue) return;
+    this.#isResumeDue = true;
+    process.nextTick(() => {
+      this.#isResumeDue = false;
+      this.#resume();
+    });
+  }
+
+  #broken(failure: unknown, commandName: string): Reply {
+    this.door.onFailure(failure, commandName);
+    return BROKEN;
+  }
+
+  #refuse(): void {
+    this.door.counts.closedByBound.frame++;
+    this.destroy();
+  }
+
+  #fail(failed: ProtocolError): void {
+    this.door.counts.closedByBound.frame++;
+    const text = `ERR ${failed.text}`;
+    if (this.#isAuthenticated && /invalid (multi)?bulk length/.test(text)) {
+      const reason = `${text}; see \`redis.bulkBytesMax\` and \`redis.argumentsMax\``;
+      this.door.refused.note({ name: "", client: clientOn(this.#socket), reason });
+    }
+    this.#replies.add(error(text), this.protocol);
+    this.#isClosing = true;
+  }
+
+  #resume(): void {
+    if (this.#socket.destroyed) return;
+    this.#replies.release();
+    if (this.#socket.isPaused() && !this.#isBlocked) this.#socket.resume();
+    this.#run();
+  }
+
+  #flush(): void {
+    const socket = this.#socket;
+    this.door.encoder.sendTo(socket);
+    if (this.#isClosing && this.#replies.length === 0) socket.destroySoon();
+  }
+
+  /** A command that is incomplete because we do not read is not the client's fault. */
+  #noteUnfinished(hasStarted: boolean): void {
+    const isOurs = this.#isBlocked || this.#isClosing || this.#socket.isPaused();
+    if (isOurs || (!this.#decoder.isUnfinished && this.isWelcome)) this.unfinishedSince = undefined;
+    else if (this.isWelcome && (hasStarted || this.unfinishedSince === undefined)) {
+      this.unfinishedSince = performance.now();
+    }
+  }
+
+  #endWhenAnswered(): void {
+    if (this.#isBlocked || this.#replies.length > 0 || this.#socket.isPaused()) return;
+    // Once both directions are empty, no shutdown has to precede the close.
+    if (this.#socket.readableEnded && this.#socket.writableLength === 0) this.#socket.destroy();
+    else this.#socket.destroySoon();
+  }
+}
+
+/** A web page can post a form to this port, whose lines would run as commands. */
+function isBrowser(commandName: Buffer | undefined): boolean {
+  return commandName !== undefined && /^(post|host:)$/i.test(commandName.toString("latin1", 0, 6));
+}

@@ -1,0 +1,65 @@
+/** Sends changed facts to the peers that do not have them. */
+import type { Context } from "../context.js";
+import type { LinkId, NodeId } from "../ids.js";
+import type { MemberFact, Message } from "../messages.js";
+import type { Roster } from "./roster.js";
+import type { News } from "./untold-facts.js";
+
+/** How often the whole roster goes to one random peer, in case it missed a change. */
+const FULL_EXCHANGE_TICKS = 120;
+
+/** A peer that has just said hello. */
+interface Newcomer {
+  readonly node: NodeId;
+  /** What was known of the former process with its name. */
+  readonly outdated: readonly MemberFact[];
+  /** The sums from its hello; undefined if its version has none. */
+  readonly sums: readonly number[] | undefined;
+}
+
+export class Dissemination {
+  readonly #context: Context;
+  readonly #roster: Roster;
+  #ticks = 0;
+
+  constructor(context: Context, roster: Roster) {
+    this.#context = context;
+    this.#roster = roster;
+  }
+
+  tick(): void {
+    this.#spread(this.#roster.untold.take());
+    this.#ticks += 1;
+    if (this.#ticks % FULL_EXCHANGE_TICKS !== 0) return;
+    const trusted = this.#roster.trusted();
+    const link = trusted.length === 0 ? undefined : this.#context.random.gossip.pick(trusted).link;
+    if (link !== undefined)
+      this.#context.send(link, { type: "members", members: this.#roster.facts() });
+  }
+
+  /**
+   * Sends a newcomer the facts that it lacks, and announces it to all peers before it gets any
+   * session. Its copies may lack a write that is on its way here. The writer then knows of the
+   * newcomer by the time this node acknowledges, and gives its user a version cookie (P5).
+   */
+  greet(link: LinkId, { node, outdated, sums }: Newcomer): void {
+    const lacking = sums ? this.#roster.factsUnlike(sums) : this.#roster.facts();
+    // Sent even if empty: the first such message tells a node that its roster is complete.
+    this.#context.send(link, { type: "members", members: [...outdated, ...lacking] });
+    this.#roster.untold.heardAll(link);
+    this.#spread(this.#roster.untold.take(node));
+  }
+
+  #spread(news: News): void {
+    if (news.facts.length === 0) return;
+    const lackingAll: LinkId[] = [];
+    for (const { link } of this.#roster.members()) {
+      if (link === undefined) continue;
+      const members = news.for(link);
+      if (members === news.facts) lackingAll.push(link);
+      else if (members.length > 0) this.#context.send(link, { type: "members", members });
+    }
+    const message: Message = { type: "members", members: news.facts };
+    for (const link of lackingAll) this.#context.send(link, message);
+  }
+}

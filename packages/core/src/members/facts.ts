@@ -1,0 +1,31 @@
+/**
+ * How facts about a member are ordered, as in SWIM (Das, Gupta & Motivala 2002, section 4.2). A
+ * higher incarnation wins, and within one incarnation the graver state, so only a member itself can
+ * refute a doubt.
+ */
+import type { MemberState } from "../events.js";
+import type { MemberFact } from "../messages.js";
+
+const GRAVITY: Readonly<Record<MemberState, number>> = {
+  alive: 0,
+  suspect: 1,
+  down: 2,
+  gone: 3,
+  left: 4,
+};
+
+export function supersedes(fact: MemberFact, known: MemberFact): boolean {
+  if (fact.incarnation !== known.incarnation) return fact.incarnation > known.incarnation;
+  return GRAVITY[fact.state] > GRAVITY[known.state];
+}
+
+/** Whether a member may hold sessions, now or when it returns. */
+export const isExpected = ({ state }: MemberFact): boolean => state !== "left" && state !== "gone";
+
+/** A member that is known only from a disk has incarnation 0, so any live fact supersedes it. */
+export const isRemembered = ({ incarnation }: MemberFact): boolean => incarnation === 0;
+
+export function isSame(a: MemberFact, b: MemberFact): boolean {
+  if (a.incarnation !== b.incarnation || a.state !== b.state) return false;
+  return a.draining === b.draining && a.writer === b.writer && a.address === b.address;
+}

@@ -1,0 +1,60 @@
+/**
+ * Notices two live processes with one name: a process that was replaced says hello again.
+ *
+ * A replaced process at another address may be running beyond a partition, with sessions of its
+ * own. It counts as a missing member for `goneAfterMs`.
+ */
+import { setNewest } from "../config.js";
+import type { Millis, NodeId, WriterId } from "../ids.js";
+import type { MemberFact } from "../messages.js";
+import { isExpected } from "./facts.js";
+
+/** How many earlier processes of a name are remembered. */
+const FORMER_MAX = 8;
+
+/** How many processes that lost their name are remembered. The oldest are dropped. */
+const DISPLACED_MAX = 256;
+
+interface Greeted {
+  writer: WriterId;
+  former: readonly WriterId[];
+}
+
+export class Namesakes {
+  readonly #greeted = new Map<NodeId, Greeted>();
+  /** When each displaced process lost its name. */
+  readonly #displaced = new Map<WriterId, Millis>();
+
+  /** Process `writer` said hello as `node`. Returns whether it had been replaced before. */
+  greeted(node: NodeId, writer: WriterId): boolean {
+    const known = this.#greeted.get(node);
+    if (!known) this.#greeted.set(node, { writer, former: [] });
+    if (!known || known.writer === writer) return false;
+    const isBack = known.former.includes(writer);
+    known.former = [known.writer, ...known.former].slice(0, FORMER_MAX);
+    known.writer = writer;
+    return isBack;
+  }
+
+  /** A member's fact changed, perhaps to another process. */
+  replaced(before: MemberFact, after: MemberFact, nowMs: Millis): void {
+    this.#displaced.delete(after.writer);
+    // If the new process has the same address, the old process has ended.
+    const isOver = !isExpected(before) || before.address === after.address;
+    if (isOver || before.writer === after.writer) return;
+    setNewest(this.#displaced, before.writer, nowMs, DISPLACED_MAX);
+  }
+
+  /** Processes that lost their name after `sinceMs`, under names that no member has. */
+  displaced(sinceMs: Millis): NodeId[] {
+    if (this.#displaced.size === 0) return [];
+    for (const [writer, atMs] of this.#displaced) {
+      if (atMs < sinceMs) this.#displaced.delete(writer);
+    }
+    return [...this.#displaced.keys()].map((writer) => `process ${writer}` as NodeId);
+  }
+
+  forget(node: NodeId): void {
+    this.#greeted.delete(node);
+  }
+}

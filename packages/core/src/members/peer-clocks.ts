@@ -1,0 +1,142 @@
+/** The wall clocks of the peers, and the cluster's time that follows from them. */
+import { assert } from "../errors.js";
+import type { Millis, NodeId } from "../ids.js";
+
+/**
+ * Estimates how far a peer's clock leads this node's monotonic clock.
+ *
+ * A heartbeat that a partition held back makes the clock seem slow by its delay, and expired sessions
+ * would return. So the estimate is the higher of the latest reading and that of the beat before.
+ */
+export class ClockReadings {
+  /** Readings that arrive within this time are a backlog, and count as one beat. */
+  readonly #beatMs: Millis;
+  #beatAtMs: Millis = Number.NEGATIVE_INFINITY;
+  #wallMs: Millis = Number.NEGATIVE_INFINITY;
+  #leadMs: Millis = Number.NEGATIVE_INFINITY;
+  #formerLeadMs: Millis = Number.NEGATIVE_INFINITY;
+
+  constructor(heartbeatIntervalMs: Millis) {
+    this.#beatMs = heartbeatIntervalMs / 2;
+  }
+
+  /** The peer has told its time. Returns the new estimate. */
+  add(wallMs: Millis, nowMs: Millis): Millis {
+    if (nowMs - this.#beatAtMs >= this.#beatMs) {
+      this.#beatAtMs = nowMs;
+      this.#formerLeadMs = this.#leadMs;
+    }
+    this.#leadMs = wallMs - nowMs;
+    // A link delivers in order, so an earlier time than the last one means that the clock was set
+    // back.
+    if (wallMs < this.#wallMs) this.#formerLeadMs = this.#leadMs;
+    this.#wallMs = wallMs;
+    return Math.max(this.#leadMs, this.#formerLeadMs);
+  }
+}
+
+/**
+ * The cluster's time: the median of the clocks of this node and its trusted peers (P4).
+ *
+ * With an even number of clocks there are two middle ones, and their mean could be wrong for every
+ * node. So the middle clock on the side of one *guide* is used. The guide is the elder of two
+ * nodes, or the node with the lowest name among more. A node whose clock has leapt is the guide
+ * only if all clocks have leapt.
+ *
+ * Each clock is stored as its lead over the monotonic clock, so setting the local wall clock does
+ * not move the median. Network delay is ignored, since it is far below the margin.
+ */
+export class PeerClocks {
+  readonly #self: NodeId;
+  readonly #leadMs = new Map<NodeId, Millis>();
+  readonly #sortedMs: Millis[] = [];
+  readonly #elders = new Set<NodeId>();
+  readonly #leapt = new Set<NodeId>();
+  /** The peer that is the guide; undefined if this node is. */
+  #guide: NodeId | undefined;
+
+  constructor(self: NodeId) {
+    this.#self = self;
+  }
+
+  /** Records how far a peer's clock leads. Undefined removes the peer. */
+  put(peer: NodeId, leadMs: Millis | undefined, isElder: boolean): void {
+    const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
+    this.#place(peer, leadMs);
+    assert(this.#sortedMs.length === this.#leadMs.size, "the sorted clocks differ from the peers'");
+    if (isOther || this.#elders.has(peer) !== isElder) {
+      if (isElder) this.#elders.add(peer);
+      else this.#elders.delete(peer);
+      this.#guide = this.#findGuide();
+    }
+  }
+
+  get hasAnyLeapt(): boolean {
+    return this.#leapt.size > 0;
+  }
+
+  /** Records whether the clock of a peer or of this node has leapt. */
+  setLeapt(node: NodeId, hasLeapt: boolean): void {
+    if (this.#leapt.has(node) === hasLeapt) return;
+    if (hasLeapt) this.#leapt.add(node);
+    else this.#leapt.delete(node);
+    this.#guide = this.#findGuide();
+  }
+
+  #findGuide(): NodeId | undefined {
+    const all = [this.#self, ...this.#leadMs.keys()];
+    const steady = all.filter((node) => !this.#leapt.has(node));
+    const nodes = steady.length > 0 ? steady : all;
+    const guide =
+      all.length === 2 && nodes.length === 2
+        ? nodes.find((node) => this.#elders.has(node))
+        : nodes.reduce((lowest, node) => (node < lowest ? node : lowest));
+    return guide === this.#self ? undefined : guide;
+  }
+
+  #place(peer: NodeId, leadMs: Millis | undefined): void {
+    const beforeMs = this.#leadMs.get(peer);
+    if (beforeMs === leadMs) return;
+    if (beforeMs !== undefined) this.#sortedMs.splice(this.#countBelow(beforeMs), 1);
+    if (leadMs === undefined) {
+      this.#leadMs.delete(peer);
+      return;
+    }
+    this.#leadMs.set(peer, leadMs);
+    this.#sortedMs.splice(this.#countBelow(leadMs), 0, leadMs);
+  }
+
+  /** How far the median of all clocks is ahead of this node's. */
+  offsetMs(ownLeadMs: Millis): Millis {
+    const count = this.#sortedMs.length;
+    const lowMs = this.#leadAt(count >> 1, ownLeadMs) - ownLeadMs;
+    const highMs = this.#leadAt((count + 1) >> 1, ownLeadMs) - ownLeadMs;
+    if (lowMs === highMs) return Math.round(lowMs) + 0;
+    const guideLeadMs = this.#guide && this.#leadMs.get(this.#guide);
+    return Math.round((guideLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
+  }
+
+  /** How far this node's clock is ahead of the slowest one, or 0. */
+  aheadMs(ownLeadMs: Millis): Millis {
+    return Math.max(0, ownLeadMs - (this.#sortedMs[0] ?? ownLeadMs));
+  }
+
+  /** The clock at `index` among all, with this node's clock in its place. */
+  #leadAt(index: number, ownLeadMs: Millis): Millis {
+    const sorted = this.#sortedMs;
+    const belowMs = index > 0 ? (sorted[index - 1] as Millis) : ownLeadMs;
+    const aboveMs = index < sorted.length ? (sorted[index] as Millis) : Infinity;
+    return Math.min(Math.max(belowMs, ownLeadMs), aboveMs);
+  }
+
+  #countBelow(leadMs: Millis): number {
+    let from = 0;
+    let to = this.#sortedMs.length;
+    while (from < to) {
+      const middle = (from + to) >> 1;
+      if ((this.#sortedMs[middle] as Millis) < leadMs) from = middle + 1;
+      else to = middle;
+    }
+    return from;
+  }
+}

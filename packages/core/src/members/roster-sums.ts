@@ -1,0 +1,88 @@
+/**
+ * Sums of hashes over the facts, by part of the roster, so that two nodes can compare rosters in
+ * their hellos. The hash is part of the protocol. A part looks equal by mistake once in 2^32 times,
+ * which the next full exchange repairs.
+ */
+import type { MemberFact } from "../messages.js";
+
+/** The most parts that a roster is divided into. Their number is always a power of two. */
+export const PARTS_MAX = 128;
+
+/**
+ * A roster is divided so that each part has about this many members, up to {@link PARTS_MAX} parts.
+ */
+const MEMBERS_PER_PART = 8;
+
+export class RosterSums {
+  readonly #sums = new Uint32Array(PARTS_MAX);
+
+  replace(before: MemberFact | undefined, after: MemberFact | undefined): void {
+    if (before && before.state !== "gone") this.#add(before, -1);
+    if (after && after.state !== "gone") this.#add(after, 1);
+  }
+
+  /** The sums for this number of parts, or undefined if it does not divide `PARTS_MAX`. */
+  inParts(parts: number): readonly number[] | undefined {
+    if (parts < 1 || PARTS_MAX % parts !== 0) return undefined;
+    const folded = new Uint32Array(parts);
+    for (let i = 0; i < PARTS_MAX; i++) {
+      const part = i % parts;
+      folded[part] = (folded[part] as number) + (this.#sums[i] as number);
+    }
+    return [...folded];
+  }
+
+  /** The facts in the parts where a peer's sums differ; all if it divides the roster differently. */
+  unlike(sums: readonly number[], facts: () => MemberFact[]): MemberFact[] {
+    const own = this.inParts(sums.length);
+    if (!own) return facts();
+    if (own.every((sum, part) => sum === sums[part])) return [];
+    const isUnlike = (part: number): boolean => own[part] !== sums[part];
+    return facts().filter((fact) => isUnlike(partOf(fact) % sums.length));
+  }
+
+  #add(fact: MemberFact, sign: 1 | -1): void {
+    const { part, hash } = hashOf(fact);
+    this.#sums[part] = (this.#sums[part] as number) + sign * hash;
+  }
+}
+
+/** The number of parts for a roster of this size. */
+export function partsFor(members: number): number {
+  let parts = 1;
+  while (parts < PARTS_MAX && parts * MEMBERS_PER_PART < members) parts *= 2;
+  return parts;
+}
+
+/** A fact's part among {@link PARTS_MAX}. It depends only on the node's name. */
+export const partOf = ({ node }: MemberFact): number => scramble(hashText(0, node)) % PARTS_MAX;
+
+function hashOf(fact: MemberFact): { part: number; hash: number } {
+  const { node, incarnation, state, draining, writer, address } = fact;
+  const name = hashText(0, node);
+  let hash = hashText(hashNumber(name, incarnation), state);
+  hash = hashNumber(hashWord(hash, Number(draining)), writer);
+  hash = hashText(hash, address);
+  return { part: scramble(name) % PARTS_MAX, hash: scramble(hash) };
+}
+
+function hashText(from: number, text: string): number {
+  let hash = from;
+  for (let i = 0; i < text.length; i++) hash = hashWord(hash, text.charCodeAt(i));
+  return hashWord(hash, text.length);
+}
+
+/** An integer from 0 to 2^53, in two words. */
+function hashNumber(hash: number, value: number): number {
+  return hashWord(hashWord(hash, value | 0), Math.floor(value / 0x1_0000_0000) | 0);
+}
+
+function hashWord(hash: number, word: number): number {
+  const mixed = Math.imul(hash ^ word, 0xcc9e2d51);
+  return Math.imul(mixed ^ (mixed >>> 15), 0x1b873593);
+}
+
+function scramble(hash: number): number {
+  const mixed = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  return (mixed ^ (mixed >>> 13)) >>> 0;
+}

@@ -1,0 +1,177 @@
+/** Acknowledges the changes of peers, once they are merged without a gap and are durable. */
+import { setNewest } from "../config.js";
+import type { Context } from "../context.js";
+import { assert } from "../errors.js";
+import type { Millis, NodeId, SessionId, WriterId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type { PushMessage, VersionVector } from "../messages.js";
+import { EMPTY_VECTOR, withVersion } from "../session/version-vector.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
+import { PROCESSES_PER_MEMBER_MAX } from "./pusher.js";
+
+/** This node's position in one peer's changes, on the current link. */
+interface Following {
+  readonly peer: NodeId;
+  readonly writer: WriterId;
+  /** The last change that arrived in order. */
+  receivedSeq: number;
+  /** Sessions that are being fetched whole, oldest first, each with the last change before it. */
+  readonly gaps: Map<SessionId, number>;
+  /**
+   * Merged changes that wait for the disk: the last one for each point of the {@link DiskQueue}.
+   */
+  readonly unacked: { seq: number; readonly point: number }[];
+  /** The last number sent in an `ack` or `integrated`. */
+  reportedSeq: number;
+  /** False once an item had to be dropped. Acknowledgements are cumulative and would cover it. */
+  mayAck: boolean;
+}
+
+/** The last change before the first gap. A node that joins under load always has some gap. */
+function mergedSeqOf({ gaps, receivedSeq }: Following): number {
+  return gaps.size === 0 ? receivedSeq : (gaps.values().next().value as number);
+}
+
+export class Follower {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #diskQueue: DiskQueue;
+  readonly #followings = new Map<NodeId, Following>();
+  /** The last acknowledged change of each process. Outlives links. */
+  readonly #ackedSeqs = new Map<WriterId, number>();
+  #heartbeatAtMs: Millis;
+
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#diskQueue = diskQueue;
+    this.#heartbeatAtMs = context.elapsedMs();
+  }
+
+  /** Whether a push continues the peer's changes without skipping any. */
+  isNext(peer: NodeId, push: PushMessage): boolean {
+    return push.fromSeqExclusive <= (this.#followings.get(peer)?.receivedSeq ?? -1);
+  }
+
+  /** Whether the peer's changes up to `seq` are merged, on disk or not. */
+  hasMerged(peer: NodeId, seq: number): boolean {
+    const following = this.#followings.get(peer);
+    return following !== undefined && mergedSeqOf(following) >= seq;
+  }
+
+  /** The last change of each linked peer that has arrived. An earlier one may still be a gap. */
+  received(): VersionVector {
+    let vector = EMPTY_VECTOR;
+    for (const { writer, receivedSeq } of this.#followings.values()) {
+      vector = withVersion(vector, writer, receivedSeq);
+    }
+    return vector;
+  }
+
+  /** Asks a peer to send everything again that this node has not acknowledged. */
+  askToResume(peer: NodeId): void {
+    const following = this.#followings.get(peer);
+    if (!following) return;
+    following.receivedSeq = this.#ackedSeqs.get(following.writer) ?? 0;
+    following.gaps.clear();
+    following.unacked.length = 0;
+    this.#membership.send(peer, { type: "resume", haveSeq: following.receivedSeq });
+  }
+
+  /** Returns whether the gap is new, so that the session must be fetched. */
+  addGap(peer: NodeId, session: SessionId): boolean {
+    this.#context.emit({ type: "gap-found", session, peer });
+    const following = this.#followings.get(peer);
+    if (!following || following.gaps.has(session)) return false;
+    following.gaps.set(session, following.receivedSeq);
+    return true;
+  }
+
+  /** The session arrived, or the peer no longer has it. */
+  gapFilled(peer: NodeId, session: SessionId): void {
+    const following = this.#followings.get(peer);
+    if (following?.gaps.delete(session)) this.acknowledgeWhenSafe(peer, following.receivedSeq);
+  }
+
+  /** Acknowledges the changes up to `toSeq` as soon as gaps and the disk allow. */
+  acknowledgeWhenSafe(peer: NodeId, toSeq: number): void {
+    const following = this.#followings.get(peer);
+    if (!following) return;
+    following.receivedSeq = Math.max(following.receivedSeq, toSeq);
+    const { gaps, unacked, reportedSeq } = following;
+    const seq = mergedSeqOf(following);
+    const last = unacked.at(-1);
+    if (gaps.size > 0 && seq <= (last?.seq ?? reportedSeq)) return;
+    const point = this.#diskQueue.ackPoint;
+    if (last?.point === point) last.seq = seq;
+    else unacked.push({ seq, point });
+    this.#sendAck(following);
+  }
+
+  sendDueAcks(): void {
+    for (const following of this.#followings.values()) this.#sendAck(following);
+  }
+
+  stopAcknowledging(peer: NodeId): void {
+    const following = this.#followings.get(peer);
+    if (following) following.mayAck = false;
+  }
+
+  peerUp(peer: NodeId, writer: WriterId): void {
+    const haveSeq = this.#ackedSeqs.get(writer) ?? 0;
+    this.#followings.set(peer, {
+      peer,
+      writer,
+      receivedSeq: haveSeq,
+      gaps: new Map(),
+      unacked: [],
+      reportedSeq: haveSeq,
+      mayAck: true,
+    });
+    this.#membership.send(peer, { type: "resume", haveSeq });
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#followings.delete(peer);
+  }
+
+  tick(): void {
+    this.sendDueAcks();
+    const nowMs = this.#context.elapsedMs();
+    if (nowMs - this.#heartbeatAtMs < this.#context.limits.heartbeatIntervalMs) return;
+    this.#heartbeatAtMs = nowMs;
+    this.sendHeartbeats({ isFilled: false });
+  }
+
+  /** A heartbeat carries this node's clock and repeats its last acknowledgement. */
+  sendHeartbeats({ isFilled }: { isFilled: boolean }): void {
+    const wallMs = this.#context.wallMs();
+    const { doubts } = this.#membership;
+    for (const peer of this.#membership.roster.linked()) {
+      const following = this.#followings.get(peer);
+      const haveSeq = (following && this.#ackedSeqs.get(following.writer)) ?? 0;
+      this.#membership.send(peer, { type: "heartbeat", wallMs, haveSeq, isFilled, doubts });
+    }
+  }
+
+  #sendAck(following: Following): void {
+    const { peer, writer, unacked, mayAck } = following;
+    if (!mayAck) unacked.splice(0, unacked.length - 1);
+    let seq: number | undefined;
+    while (mayAck && unacked[0] && this.#diskQueue.isDurable(unacked[0].point)) {
+      seq = unacked.shift()?.seq;
+    }
+    if (seq !== undefined) {
+      assert(seq <= following.receivedSeq, "a change is acknowledged before it arrived", peer);
+      following.reportedSeq = seq;
+      const sizeMax = this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX;
+      setNewest(this.#ackedSeqs, writer, seq, sizeMax);
+      return this.#membership.send(peer, { type: "ack", seq });
+    }
+    // If the changes cannot be acknowledged soon, `integrated` at least frees the peer's window.
+    const mergedSeq = unacked.at(-1)?.seq ?? 0;
+    if (mergedSeq <= following.reportedSeq || (mayAck && !this.#diskQueue.isStuck)) return;
+    following.reportedSeq = mergedSeq;
+    this.#membership.send(peer, { type: "integrated", seq: mergedSeq });
+  }
+}

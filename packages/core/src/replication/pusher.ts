@@ -1,0 +1,413 @@
+/**
+ * Replication: every node pushes its own changes to every peer, and the peers acknowledge them.
+ *
+ *   B ──resume(have)───────────▶ A    A's stream to B starts where B left off
+ *   B ◀─push(from, to, items)─── A    in order, within a window of unacknowledged bytes
+ *   B ──ack(to)────────────────▶ A    everything up to there is merged, and stored if need be
+ *
+ * Nothing is relayed. If a node dies halfway through a push, audits repair the rest.
+ *
+ * `Pusher` sends from the `ChangeLog`, the peer's `Follower` acknowledges, and `Acks` holds responses
+ * until enough peers have done so (P1).
+ */
+import { setNewest } from "../config.js";
+import type { Context } from "../context.js";
+import { assert } from "../errors.js";
+import type { Millis, NodeId, SessionId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import { type Item, itemBytes, type PushMessage } from "../messages.js";
+import type { Audits } from "./repair/audits.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
+import { ChangeLog, RECENT_CHANGES } from "./change-log.js";
+import {
+  type Acker,
+  assertOrder,
+  createStream,
+  freeWindow,
+  isAcked,
+  type Skipped,
+  type Stream,
+} from "./stream.js";
+
+/**
+ * Whole sessions are sent instead of changes only from this many changes on, in all and per
+ * session.
+ */
+const CHANGES_MIN = 16;
+const CHANGES_PER_SESSION_MIN = 4;
+
+/** A peer that takes longer than this to merge a change is reported as behind. */
+const BEHIND_AFTER_MS: Millis = 5_000;
+
+/** Per-process records outlive links. This many are kept for each of `membersMax`. */
+export const PROCESSES_PER_MEMBER_MAX = 4;
+
+/** How many positions in the log have a timestamp. Beyond that, the older half is thinned out. */
+const LOG_TIMES_MAX = 1_024;
+
+/** Sends this process's changes to every peer. */
+export class Pusher {
+  readonly log: ChangeLog;
+  /** The last change that was sent to any peer. */
+  sentSeqMax = 0;
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #audits: Audits;
+  readonly #streams = new Map<NodeId, Stream>();
+  /** Live members that have no link or sent no `resume` yet. A logout must wait for them too. */
+  readonly #pending = new Map<NodeId, Stream>();
+  #isPendingStale = false;
+  /** Outlives links, because a peer that reconnects resumes beyond what was skipped. */
+  readonly #skipped = new Map<NodeId, Skipped>();
+  /** For each peer, a change that it is expected to merge soon. */
+  readonly #lagMarks = new Map<NodeId, { seq: number; atMs: Millis; isBehind: boolean }>();
+  /** When each link ended, and how far its peer had merged. */
+  readonly #lost = new Map<NodeId, { mergedSeq: number; atMs: Millis }>();
+  /** The head of the log and the time, for each tick at which the log had grown. */
+  #logTimes: { readonly seq: number; readonly atMs: Millis }[] = [];
+  /** Peers that keep pace share one push, which is encoded once. */
+  #lastPush: PushMessage | undefined;
+  #lastPushHeadSeq = 0;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    audits: Audits,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#audits = audits;
+    this.log = new ChangeLog(context.limits);
+  }
+
+  /**
+   * Adds a local change and returns its number. On an idle link, the changes of one turn leave
+   * together at its end. Otherwise they gather until an ack, `pushDelayMs` or a full batch.
+   */
+  push(item: Item): number {
+    const { pushBatchBytesMax, pushDelayMs } = this.#context.limits;
+    const seq = this.log.append(item);
+    for (const stream of this.#streams.values()) {
+      const delayMs = stream.inFlight.length === 0 ? 0 : pushDelayMs;
+      if (this.log.bytesAfter(stream.sentSeq) >= pushBatchBytesMax) {
+        this.flush(stream.peer);
+      } else if (delayMs < stream.flushDelayMs) {
+        stream.flushDelayMs = delayMs;
+        this.#context.schedule({ kind: "push-flush", peer: stream.peer }, delayMs);
+      }
+    }
+    if (seq % RECENT_CHANGES === 0) this.#dropAcknowledgedDeltas();
+    return seq;
+  }
+
+  /** Drops the deltas that every member has. A new node is better served with whole sessions. */
+  #dropAcknowledgedDeltas(): void {
+    let seq = this.log.headSeq - RECENT_CHANGES;
+    for (const member of this.#membership.roster.expectedNodes()) {
+      seq = Math.min(seq, this.#streams.get(member)?.ackedSeq ?? 0);
+    }
+    this.log.dropDeltas(seq);
+  }
+
+  fireFlush(peer: NodeId): void {
+    const stream = this.#streams.get(peer);
+    if (stream) stream.flushDelayMs = Number.POSITIVE_INFINITY;
+    this.flush(peer);
+  }
+
+  flushAll(): void {
+    for (const peer of this.#streams.keys()) this.flush(peer);
+  }
+
+  /** Sends what fits into the peer's window. */
+  flush(peer: NodeId): void {
+    const stream = this.#streams.get(peer);
+    if (!stream) return;
+    const { log } = this;
+    const { pushWindowBytesMax } = this.#context.limits;
+    while (stream.sentSeq < log.headSeq && stream.inFlightBytes < pushWindowBytesMax) {
+      const isBehind = log.bytesAfter(stream.sentSeq) > pushWindowBytesMax;
+      if (isBehind && log.headSeq >= stream.weighAgainAtSeq) {
+        this.#preferCopiesIfSmaller(stream, Math.max(stream.sentSeq, log.floorSeq));
+      }
+      const batch = this.#nextBatch(stream);
+      assert(batch.toSeqInclusive > stream.sentSeq, "a batch made no progress", peer);
+      let bytes = 0;
+      for (const item of batch.items) bytes += itemBytes(item);
+      this.#sessions.send(peer, batch);
+      stream.sentSeq = batch.toSeqInclusive;
+      this.sentSeqMax = Math.max(this.sentSeqMax, stream.sentSeq);
+      stream.inFlight.push({ toSeq: batch.toSeqInclusive, bytes });
+      stream.inFlightBytes += bytes;
+    }
+    assert(stream.sentSeq <= log.headSeq, "a change was sent before it was made", peer);
+    assertOrder(stream);
+  }
+
+  /** Returns whether the acknowledgement is new. */
+  onAck(peer: NodeId, seq: number): boolean {
+    const stream = this.#streams.get(peer);
+    if (!stream || seq > stream.sentSeq || seq <= stream.ackedSeq) return false;
+    stream.isLate = false;
+    stream.ackedSeq = seq;
+    freeWindow(stream, seq);
+    assertOrder(stream);
+    return true;
+  }
+
+  /** The peer has merged the changes but does not acknowledge them, because its disk is behind. */
+  onIntegrated(peer: NodeId, seq: number): void {
+    const stream = this.#streams.get(peer);
+    if (stream && freeWindow(stream, seq)) this.flush(peer);
+  }
+
+  onResume(peer: NodeId, fromSeq: number): void {
+    const { headSeq, deltaFloorSeq } = this.log;
+    const floorSeq = this.log.floorFor(fromSeq);
+    const stream = createStream(peer, fromSeq);
+    this.#pending.delete(peer);
+    this.#streams.set(peer, stream);
+    if (fromSeq < headSeq) {
+      this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
+      const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
+      const method = fromSeq < floorSeq ? "audit" : fromSeq < deltasFromSeq ? "states" : "deltas";
+      this.#context.emit({ type: "catch-up-started", peer, fromSeq, toSeq: headSeq, rung: method });
+    }
+    this.flush(peer);
+  }
+
+  peerUp(peer: NodeId): void {
+    this.#noteLost(peer);
+    this.#streams.delete(peer);
+    this.#pending.set(peer, createStream(peer, -1));
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#noteLost(peer);
+    this.#streams.delete(peer);
+    this.#pending.delete(peer);
+  }
+
+  /** Only sets a flag. The update visits every member, so it is deferred until a response waits. */
+  trustChanged(): void {
+    this.#isPendingStale = true;
+  }
+
+  streamTo(peer: NodeId): Readonly<Stream> | undefined {
+    return this.#streams.get(peer);
+  }
+
+  hasAcked(peer: NodeId, seq: number): boolean {
+    const stream = this.#streams.get(peer);
+    return stream !== undefined && isAcked(stream, this.#skipped.get(peer), seq);
+  }
+
+  /** Whether every linked peer has a change, or was told to fetch it by an audit. */
+  isDelivered(seq: number): boolean {
+    for (const { ackedSeq } of this.#streams.values()) if (ackedSeq < seq) return false;
+    return true;
+  }
+
+  /** The peers that a response may wait for. */
+  ackers(): Acker[] {
+    if (this.#isPendingStale) this.#updatePending();
+    const ackers = new Array<Acker>(this.#streams.size + this.#pending.size);
+    let count = 0;
+    for (const stream of this.#streams.values()) ackers[count++] = this.#ackerOf(stream);
+    for (const stream of this.#pending.values()) ackers[count++] = this.#ackerOf(stream);
+    return ackers;
+  }
+
+  /** The deadline for a change has passed. */
+  markLate(seq: number): void {
+    for (const stream of [...this.#streams.values(), ...this.#pending.values()]) {
+      const { skipped, isTrusted } = this.#ackerOf(stream);
+      if (!isTrusted || isAcked(stream, skipped, seq)) continue;
+      // A peer that has acknowledged all it was sent owes no answer.
+      stream.isLate = stream.ackedSeq < 0 || stream.ackedSeq < stream.sentSeq;
+    }
+  }
+
+  isBehind(peer: NodeId): boolean {
+    return this.#lagMarks.get(peer)?.isBehind === true;
+  }
+
+  /** The age of the oldest local change that a peer has not merged, counted from the next tick. */
+  lagMs(peer: NodeId): Millis {
+    const mergedSeq = this.mergedSeq(peer);
+    const times = this.#logTimes;
+    if (mergedSeq >= (times.at(-1)?.seq ?? 0)) return 0;
+    const oldest = times.find(({ seq }) => seq > mergedSeq);
+    return oldest ? Math.round(this.#context.elapsedMs() - oldest.atMs) : 0;
+  }
+
+  /** The sessions of the changes that a peer has not merged, as far as the log has them. */
+  *unmerged(peer: NodeId): Iterable<SessionId> {
+    const { log } = this;
+    for (let seq = Math.max(this.mergedSeq(peer), log.floorSeq) + 1; seq <= log.headSeq; seq++) {
+      yield log.sessionAt(seq) as SessionId;
+    }
+  }
+
+  lostAtMs(peer: NodeId): Millis | undefined {
+    return this.#lost.get(peer)?.atMs;
+  }
+
+  mergedSeq(peer: NodeId): number {
+    return (this.#streams.get(peer) ?? this.#lost.get(peer))?.mergedSeq ?? 0;
+  }
+
+  #noteLost(peer: NodeId): void {
+    const lost = { mergedSeq: this.mergedSeq(peer), atMs: this.#context.elapsedMs() };
+    setNewest(this.#lost, peer, lost, this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX);
+  }
+
+  #noteLogTime(atMs: Millis): void {
+    const times = this.#logTimes;
+    if (this.log.headSeq === (times.at(-1)?.seq ?? 0)) return;
+    if (times.push({ seq: this.log.headSeq, atMs }) <= LOG_TIMES_MAX) return;
+    // Keep the entries for the members' positions, so that their lag stays right in a long
+    // partition.
+    const needed = new Set<number>();
+    for (const { fact } of this.#membership.roster.members()) {
+      const mergedSeq = this.mergedSeq(fact.node);
+      needed.add(times.findIndex(({ seq }) => seq > mergedSeq));
+    }
+    this.#logTimes = times.filter((_, i) => i % 2 === 0 || i > LOG_TIMES_MAX / 2 || needed.has(i));
+  }
+
+  /** Reports peers that are linked but merge nothing. Their users see old sessions. */
+  tick(): void {
+    // The cached push may hold changes of a session that has been dropped since.
+    this.#lastPush = undefined;
+    const nowMs = this.#context.elapsedMs();
+    this.#noteLogTime(nowMs);
+    const { roster } = this.#membership;
+    const { headSeq } = this.log;
+    for (const peer of this.#lagMarks.keys())
+      if (!roster.isLinked(peer)) this.#lagMarks.delete(peer);
+    for (const peer of roster.linked()) {
+      const mark = this.#lagMarks.get(peer);
+      const mergedSeq = this.#streams.get(peer)?.mergedSeq;
+      const changes = headSeq - (mergedSeq ?? 0);
+      if (!mark || (mergedSeq ?? -1) >= mark.seq) {
+        this.#lagMarks.set(peer, { seq: headSeq, atMs: nowMs, isBehind: false });
+        if (mark?.isBehind)
+          this.#context.emit({ type: "peer-behind", peer, isBehind: false, changes });
+      } else if (!mark.isBehind && nowMs - mark.atMs > BEHIND_AFTER_MS) {
+        mark.isBehind = true;
+        this.#context.emit({ type: "peer-behind", peer, isBehind: true, changes });
+      }
+    }
+  }
+
+  /** The further a peer is behind, the coarser the batch: changes, whole sessions, or an audit. */
+  #nextBatch(stream: Stream): PushMessage {
+    const { peer, sentSeq } = stream;
+    const floorSeq = this.log.floorFor(sentSeq);
+    if (sentSeq < floorSeq) {
+      this.#leaveToAudit(peer, sentSeq, floorSeq);
+      return { type: "push", fromSeqExclusive: sentSeq, toSeqInclusive: floorSeq, items: [] };
+    }
+    const wholesToSeq = Math.max(stream.wholesToSeq, this.log.deltaFloorSeq);
+    if (sentSeq < wholesToSeq) return this.#batchOfSessions(stream, wholesToSeq);
+    if (stream.wholes.size > 0) stream.wholes.clear();
+    return this.#batchOfChanges(sentSeq);
+  }
+
+  #batchOfChanges(fromSeqExclusive: number): PushMessage {
+    const { headSeq } = this.log;
+    const last = this.#lastPush;
+    if (this.#lastPushHeadSeq === headSeq && last?.fromSeqExclusive === fromSeqExclusive)
+      return last;
+    const items: Item[] = [];
+    let bytes = 0;
+    let seq = fromSeqExclusive;
+    while (seq < headSeq && bytes < this.#context.limits.pushBatchBytesMax) {
+      seq += 1;
+      const item = this.log.itemAt(seq);
+      assert(item !== undefined, "a change lost its delta above the floor", seq);
+      // The session may have expired, and another one may have its id by now.
+      if (!this.#sessions.table.isCurrent(seq, item)) continue;
+      items.push(item);
+      bytes += itemBytes(item);
+    }
+    this.#lastPushHeadSeq = headSeq;
+    this.#lastPush = { type: "push", fromSeqExclusive, toSeqInclusive: seq, items };
+    return this.#lastPush;
+  }
+
+  #batchOfSessions({ sentSeq, wholes }: Stream, toSeq: number): PushMessage {
+    const items: Item[] = [];
+    let bytes = 0;
+    let seq = sentSeq;
+    while (seq < toSeq && bytes < this.#context.limits.syncChunkBytesMax) {
+      seq += 1;
+      const session = this.log.sessionAt(seq);
+      if (session === undefined || (wholes.get(session) ?? 0) >= seq) continue;
+      const item = this.#sessions.wholeItem(session);
+      if (!item) continue;
+      wholes.set(session, this.log.headSeq);
+      items.push(item);
+      bytes += itemBytes(item);
+    }
+    return { type: "push", fromSeqExclusive: sentSeq, toSeqInclusive: seq, items };
+  }
+
+  /** A peer has one skipped span, so changes between two spans count as skipped too. */
+  #leaveToAudit(peer: NodeId, fromSeq: number, toSeqInclusive: number): void {
+    const fromSeqExclusive = Math.min(
+      fromSeq,
+      this.#skipped.get(peer)?.fromSeqExclusive ?? fromSeq,
+    );
+    const sizeMax = this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX;
+    setNewest(this.#skipped, peer, { fromSeqExclusive, toSeqInclusive }, sizeMax);
+    this.#audits.request(peer, { thorough: true });
+  }
+
+  /**
+   * Many changes to few sessions take more bytes than a copy of each. The check is linear in the
+   * changes, so it is repeated only when their number has doubled.
+   */
+  #preferCopiesIfSmaller(stream: Stream, fromSeq: number): void {
+    const { headSeq, deltaFloorSeq } = this.log;
+    const count = headSeq - fromSeq;
+    stream.weighAgainAtSeq = headSeq + count;
+    if (count < CHANGES_MIN) return;
+    let savedBytes = this.log.bytesAfter(Math.max(fromSeq, deltaFloorSeq));
+    const sessions = new Set<SessionId>();
+    for (let seq = fromSeq + 1; seq <= headSeq; seq++) {
+      const session = this.log.sessionAt(seq);
+      if (session === undefined || sessions.has(session)) continue;
+      sessions.add(session);
+      savedBytes -= this.#sessions.table.get(session)?.takenBytes ?? 0;
+      if (savedBytes < 0 || sessions.size * CHANGES_PER_SESSION_MIN > count) return;
+    }
+    stream.wholesToSeq = headSeq;
+  }
+
+  #ackerOf(stream: Stream): Acker {
+    const member = this.#membership.roster.get(stream.peer);
+    return {
+      stream,
+      skipped: this.#skipped.get(stream.peer),
+      isTrusted: member?.fact.state === "alive",
+      isLeaving: member !== undefined && this.#membership.isLeaving(member),
+      isApart: this.#membership.isApart(stream.peer),
+    };
+  }
+
+  #updatePending(): void {
+    const { roster } = this.#membership;
+    this.#isPendingStale = false;
+    for (const peer of this.#pending.keys()) {
+      if (roster.get(peer)?.fact.state !== "alive") this.#pending.delete(peer);
+    }
+    for (const peer of roster.unlinked()) {
+      if (!this.#pending.has(peer)) this.#pending.set(peer, createStream(peer, -1));
+    }
+  }
+}

@@ -1,0 +1,91 @@
+/** One peer's position in the change log. */
+import { assert } from "../errors.js";
+import type { Bytes, Millis, NodeId, SessionId } from "../ids.js";
+
+/** `sentSeq ≥ mergedSeq ≥ ackedSeq`. */
+export interface Stream {
+  readonly peer: NodeId;
+  sentSeq: number;
+  /** The peer has merged everything up to here, which frees the window. */
+  mergedSeq: number;
+  /** The peer has acknowledged everything up to here. It is -1 before the peer's `resume`. */
+  ackedSeq: number;
+  /** The peer missed a deadline and has acknowledged nothing since. */
+  isLate: boolean;
+  readonly inFlight: { readonly toSeq: number; readonly bytes: Bytes }[];
+  inFlightBytes: Bytes;
+  /** The shortest delay of a flush that is scheduled. */
+  flushDelayMs: Millis;
+  /** Changes up to this one are sent as whole sessions. */
+  wholesToSeq: number;
+  /** The sessions that were sent whole, each with the last change that its copy included. */
+  readonly wholes: Map<SessionId, number>;
+  /**
+   * When the log reaches this number, check again whether whole sessions are smaller than changes.
+   */
+  weighAgainAtSeq: number;
+}
+
+/** Changes that fell out of the log before a peer had them. No acknowledgement covers them (P1). */
+export interface Skipped {
+  readonly fromSeqExclusive: number;
+  readonly toSeqInclusive: number;
+}
+
+/** What a wait for acknowledgements needs to know about a peer. */
+export interface Acker {
+  readonly stream: Readonly<Stream>;
+  readonly skipped: Skipped | undefined;
+  /** Not suspected, and linked or about to be. */
+  readonly isTrusted: boolean;
+  /** The peer is draining, or another process has taken its name, so its copy will not last. */
+  readonly isLeaving: boolean;
+  /** It is linked and in another zone, so its copy survives the loss of this node's machine. */
+  readonly isApart: boolean;
+}
+
+export function createStream(peer: NodeId, haveSeq: number): Stream {
+  return {
+    peer,
+    sentSeq: haveSeq,
+    mergedSeq: haveSeq,
+    ackedSeq: haveSeq,
+    isLate: false,
+    inFlight: [],
+    inFlightBytes: 0,
+    flushDelayMs: Number.POSITIVE_INFINITY,
+    wholesToSeq: 0,
+    wholes: new Map(),
+    weighAgainAtSeq: 0,
+  };
+}
+
+export function assertOrder({
+  peer,
+  sentSeq,
+  mergedSeq,
+  ackedSeq,
+  inFlight,
+  inFlightBytes,
+}: Stream): void {
+  assert(sentSeq >= mergedSeq, "a peer has merged more than it was sent", peer);
+  assert(mergedSeq >= ackedSeq, "a peer has acknowledged more than it has merged", peer);
+  assert((inFlight.at(-1)?.toSeq ?? mergedSeq) === sentSeq, "a push is missing in flight", peer);
+  assert(inFlight.length > 0 || inFlightBytes === 0, "an empty window holds bytes", peer);
+}
+
+/** Returns whether `seq` moved the stream on. */
+export function freeWindow(stream: Stream, seq: number): boolean {
+  if (seq > stream.sentSeq || seq <= stream.mergedSeq) return false;
+  stream.mergedSeq = seq;
+  while (stream.inFlight[0] && stream.inFlight[0].toSeq <= seq) {
+    stream.inFlightBytes -= stream.inFlight[0].bytes;
+    stream.inFlight.shift();
+  }
+  return true;
+}
+
+export function isAcked(stream: Stream, skipped: Skipped | undefined, seq: number): boolean {
+  if (seq > stream.ackedSeq) return false;
+  return !skipped || seq <= skipped.fromSeqExclusive || seq > skipped.toSeqInclusive;
+}
