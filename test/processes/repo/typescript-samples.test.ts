@@ -8,9 +8,7 @@ import { whenOver } from "../../kit/index.js";
 import { blocksOf } from "../../kit/manual.js";
 import { ROOT, sources } from "../../kit/sources.js";
 
-// EXPORTS.md is generated, and holds declarations.
-const pages = sources(".md").filter(({ path }) => !path.endsWith("/EXPORTS.md"));
-const samples = pages.flatMap(({ text }) => blocksOf(text, "(?:tsx?|typescript)"));
+const samples = sources(".md").flatMap(({ text }) => blocksOf(text, "(?:tsx?|typescript)"));
 const fileNameOf = (sample: string): string | undefined => /^\/\/ (\S+)\n/.exec(sample)?.[1];
 
 /** What tsc says of these modules under `strict`, against the library's built declarations. */

@@ -1,7 +1,8 @@
-/** docs/reference/EXPORTS.md is what the source says. `npm run api` writes it again. */
+/** The published API changes only on purpose. `npm run api` writes its snapshot again. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { type Export, findExports, pageOf } from "./api/exports-page.js";
+import { type Export, findExports, snapshotOf } from "./api/exports.js";
 import { ROOT } from "../../kit/sources.js";
 
 let all: Export[] = [];
@@ -22,6 +23,12 @@ test("every export has a doc comment and a signature", () => {
   expect(lacking.map(({ subpath, name }) => `${subpath}: ${name}`)).toEqual([]);
 });
 
-test("EXPORTS.md is current; if not, run `npm run api`", async () => {
-  await expect(pageOf(all)).toMatchFileSnapshot(join(ROOT, "docs/reference/EXPORTS.md"));
+test("the exports are those of the snapshot; after adding one, run `npm run api`", async () => {
+  await expect(snapshotOf(all)).toMatchFileSnapshot("api/exports.txt");
+});
+
+test("API.md names every subpath", () => {
+  const page = readFileSync(join(ROOT, "docs/reference/API.md"), "utf8");
+  const subpaths = new Set(all.map(({ subpath }) => subpath));
+  expect([...subpaths].filter((subpath) => !page.includes(`\`${subpath}\``))).toEqual([]);
 });

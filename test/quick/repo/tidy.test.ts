@@ -8,6 +8,7 @@ import { MUTANTS } from "../../kit/mutants/list.js";
 import { whyOutdated } from "../../kit/mutants/mutant.js";
 import { kitCopies } from "./tidy/kit-copies.js";
 import * as rules from "./tidy/rules.js";
+import { anchorOf } from "../../kit/manual.js";
 import { ROOT, sources } from "../../kit/sources.js";
 
 // The examples follow the conventions of their frameworks.
@@ -138,12 +139,7 @@ describe("documents", () => {
 
   test("link only to headings that exist", () => {
     const anchors = (text: string): string[] =>
-      [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
-        heading
-          .toLowerCase()
-          .replace(/[^\p{L}\p{N} _-]/gu, "")
-          .replaceAll(" ", "-"),
-      );
+      [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => anchorOf(heading));
     const broken = sources(".md").flatMap(({ path, text }) =>
       [...text.matchAll(/\]\((?!https?:)([^)#\s]*)#([^)\s]+)\)/g)]
         .filter(([, file = "", anchor = ""]) => {
@@ -182,10 +178,11 @@ describe("documents", () => {
     expect(missing).toEqual([]);
   });
 
-  test("are all linked from the README", () => {
-    const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-    const pages = sources(".md").filter(({ path }) => path.startsWith("docs/"));
-    expect(pages.map(({ path }) => path).filter((path) => !readme.includes(path))).toEqual([]);
+  test("are all linked from the index", () => {
+    const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
+    const pages = sources(".md").flatMap(({ path }) => /^docs\/(.+\/.+)/.exec(path)?.[1] ?? []);
+    expect(pages.length).toBeGreaterThan(20);
+    expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
   });
 
   test("every command that documents print is an npm script", () => {

@@ -1,19 +1,11 @@
 /**
- * Makes docs/reference/EXPORTS.md from the library's source.
- *
- * TypeDoc does not run on TypeScript 7, and API Documenter writes a page for each member. So the
- * compiler of TypeScript 5 finds the exports, and prints their declarations.
+ * Lists the library's exports with their declarations. TypeScript 7 has no API for that, so this
+ * uses the compiler of TypeScript 5.
  */
 import { join } from "node:path";
 import ts from "typescript-5";
 import { ENTRY_POINTS } from "../../../../scripts/entry-points.js";
 import { ROOT } from "../../../kit/sources.js";
-
-const HEAD = `# Exports
-
-Every export of the package \`session-mesh\`, by subpath, with its signature. The [API reference](API.md) explains how they work together, and has the defaults of the options.
-
-\`npm run api\` generates this page from the source, so edit the doc comments there. Times are in milliseconds (\`Millis\`), and sizes in bytes (\`Bytes\`). P1 and M1 and the like name [promises and merge rules](PROMISES.md), and the [glossary](../guides/HOW-IT-WORKS.md#glossary) explains words such as *cut*, *stand-in* and *filled*.`;
 
 /** The words that fit on one line of a member's comment. */
 const COMMENT_LINE = /(.{1,90})(?: |$)/g;
@@ -104,28 +96,12 @@ function summaryOf(comment: string): string {
   return paragraph.replaceAll(/\s+/g, " ").replaceAll(/\{@link ([^}]+)\}/g, "`$1`");
 }
 
-/** The page, in Markdown. */
-export function pageOf(all: readonly Export[]): string {
-  const subpaths = [...new Set(all.map(({ subpath }) => subpath))];
-  const link = (subpath: string): string => `[\`${subpath}\`](#${subpath.replaceAll("/", "")})`;
-  const sections = subpaths.flatMap((subpath) => {
-    const exports = all.filter((each) => each.subpath === subpath);
-    const repeated = subpaths.flatMap((earlier) => {
-      const names = exports.flatMap(({ name, firstIn }) => (firstIn === earlier ? name : []));
-      const list = names.map((name) => `\`${name}\``).join(", ");
-      return names.length === 0
-        ? []
-        : `Also exported here, and described under ${link(earlier)}: ${list}.`;
-    });
-    const described = exports
-      .filter(({ firstIn }) => firstIn === undefined)
-      .flatMap(({ name, summary, signature }) => [
-        `### ${name}`,
-        summary,
-        `\`\`\`ts\n${signature}\n\`\`\``,
-      ]);
-    return [`## ${subpath}`, ...repeated, ...described];
-  });
-  const contents = subpaths.map((subpath) => `- ${link(subpath)}`).join("\n");
-  return `${[HEAD, contents, ...sections].join("\n\n")}\n`;
+/** The text of the snapshot. An export of several subpaths has its declaration under the first. */
+export function snapshotOf(all: readonly Export[]): string {
+  const entries = all.map(({ subpath, name, summary, signature, firstIn }) =>
+    firstIn === undefined
+      ? `${subpath}: ${name}\n\n${summary}\n\n${signature}\n`
+      : `${subpath}: ${name}, as in ${firstIn}\n`,
+  );
+  return entries.map((entry) => `== ${entry}`).join("\n");
 }
