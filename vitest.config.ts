@@ -30,8 +30,6 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
     extends: true,
     test: {
       setupFiles: ["test/kit/patience.ts", "test/kit/no-retry.ts"],
-      // A busy machine can starve a test that depends on the clock. The report shows each retry.
-      retry: process.env["SESSION_MESH_TEST_RETRIES"] === "1" ? 1 : 0,
       // After the simulations, which use every core.
       sequence: { groupOrder: 1 },
       ...test,

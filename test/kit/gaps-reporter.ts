@@ -41,7 +41,7 @@ function skipLine(test: TestCase): string {
 }
 
 function retryLines(test: TestCase): string[] {
-  const lines = [`Retried: ${nameOf(test)}`];
+  const lines = [`Retried: ${nameOf(test)} (${test.meta().retryReason})`];
   for (let each = test.result().errors?.[0]; each; each = each.cause) {
     lines.push((each.stack ?? each.message).slice(0, ERROR_LENGTH_MAX));
   }

@@ -1,6 +1,7 @@
 /** Ports of loopback. */
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server } from "node:net";
+import type { AddressInfo, Server } from "node:net";
+import { PortBlock } from "./port-block.js";
 
 /** Lets a server listen on a port that the system chooses, and returns that port. */
 export async function listenOnLoopback(server: Server): Promise<number> {
@@ -8,17 +9,16 @@ export async function listenOnLoopback(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** The system may choose a port again as soon as it is closed. */
-const handedOut = new Set<number>();
+let block: Promise<PortBlock> | undefined;
 
-/** A port on which nothing listens, and which no earlier call has returned. */
+/** A port on which nothing listens. It stays reserved until this process ends. */
 export async function freePort(): Promise<number> {
-  const server = createServer();
-  const port = await listenOnLoopback(server);
-  await once(server.close(), "close");
-  if (handedOut.has(port)) return freePort();
-  handedOut.add(port);
-  return port;
+  for (;;) {
+    const current = (block ??= PortBlock.take());
+    const ports = await current;
+    if (!ports.isUsedUp) return ports.next();
+    if (block === current) block = undefined;
+  }
 }
 
 /** The port of an origin or of a node's address. */

@@ -10,16 +10,10 @@ interface SharedSetup {
 /** Starts before the first test, stops after the last, and starts afresh before each retry. */
 export function sharedSetup({ start, stop, timeoutMs = 60_000 }: SharedSetup): void {
   beforeAll(async () => void (await start()), timeoutMs);
-  beforeRetry(async () => {
+  beforeEach(async ({ task }) => {
+    if (!task.result?.retryCount) return;
     await stop();
     await start();
   }, timeoutMs);
   afterAll(stop, timeoutMs);
-}
-
-/** Like `beforeEach`, but only before a failed test is repeated. */
-export function beforeRetry(reset: () => unknown, timeoutMs?: number): void {
-  beforeEach(async ({ task }) => {
-    if (task.result?.retryCount) await reset();
-  }, timeoutMs);
 }

@@ -1,7 +1,8 @@
 /** A TCP proxy before one port of loopback, which can be delayed, stalled, cut and recorded. */
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "./ports.js";
 
 /** `there` leads to the port behind the link. */
 export type Direction = "there" | "back";
@@ -37,8 +38,8 @@ export class TcpLink {
   /** Starts to listen. After `refuse` or `close` it takes the same port again. */
   async listen(host = "127.0.0.1"): Promise<void> {
     if (this.#server.listening) return;
+    this.port ||= await freePort();
     await once(this.#server.listen(this.port, host), "listening");
-    this.port = (this.#server.address() as AddressInfo).port;
   }
 
   /** For `advertise` and `seeds`. */

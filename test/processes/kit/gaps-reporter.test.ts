@@ -8,31 +8,52 @@ import { Program, tempFolder } from "../../kit/index.js";
 async function run(tests: string, exhaustive = "") {
   const cwd = tempFolder();
   symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
-  writeFileSync(join(cwd, "a.test.js"), `import { test, expect } from "vitest"; ${tests}`);
+  writeFileSync(
+    join(cwd, "a.test.js"),
+    `import { describe, test, expect } from "vitest";
+    import { retryIfBusy } from "${join(ROOT, "test/kit/retry.ts")}"; ${tests}`,
+  );
   writeFileSync(
     join(cwd, "vitest.config.mjs"),
     `import { gapsReporter } from "${join(ROOT, "test/kit/gaps-reporter.ts")}";
     const setupFiles = ["${join(ROOT, "test/kit/no-retry.ts")}"];
-    export default { test: { cache: false, retry: 1, setupFiles, reporters: [gapsReporter] } };`,
+    export default { test: { cache: false, setupFiles, reporters: [gapsReporter] } };`,
   );
   const file = join(cwd, "gaps");
-  const env = { SESSION_MESH_GAPS_FILE: file, SESSION_MESH_EXHAUSTIVE: exhaustive };
+  const env = {
+    SESSION_MESH_GAPS_FILE: file,
+    SESSION_MESH_EXHAUSTIVE: exhaustive,
+    SESSION_MESH_TEST_RETRIES: "1",
+  };
   const words = ["node_modules/vitest/vitest.mjs", "run"];
   const code = await new Program(process.execPath, words, { cwd, env }).exited;
   return { code, gaps: readFileSync(file, "utf8") };
 }
 
-const failsOnce = (name: string) => `let n = 0; test("${name}", () => expect(n++).toBe(1));`;
+const ASKS = 'retryIfBusy("a timer")';
+const failsOnce = (name: string, options = ASKS) =>
+  `{ let n = 0; test("${name}", ${options}, () => expect(n++).toBe(1)); }`;
 const SKIP = 'test("absent", (context) => context.skip("no server"));';
 
 test("a run lists skips and retries, and only an exhaustive one fails on a skip", async () => {
   expect(await run(failsOnce("slow") + SKIP)).toEqual({
     code: 0,
-    gaps: expect.stringMatching(/^Not run: .*absent \(no server\)\nRetried: .*slow\n/),
+    gaps: expect.stringMatching(/^Not run: .*absent \(no server\)\nRetried: .*slow \(a timer\)\n/),
   });
   expect(await run(SKIP, "1")).toEqual({ code: 1, gaps: expect.stringContaining("not listed") });
 });
 
-test("a test of a promise that fails once fails the run", async () => {
-  expect(await run(failsOnce("P3: a logout is final"), "1")).toEqual({ code: 1, gaps: "" });
+test("a suite can ask for the retry of its tests", async () => {
+  const suite = `describe("clocks", ${ASKS}, () => { ${failsOnce("slow", "{}")} });`;
+  expect(await run(suite)).toEqual({ code: 0, gaps: expect.stringContaining("slow (a timer)") });
+});
+
+test("a test that gives no reason, or may not ask, fails the run if it fails once", async () => {
+  const names = ["P3: it is final", "a roll fails no request", "a logout", "no write is lost"];
+  const tests = [
+    failsOnce("does not ask", "{}"),
+    failsOnce("gives no reason", "{ retry: 1 }"),
+    ...names.map((name) => failsOnce(name)),
+  ];
+  expect(await run(tests.join(""))).toEqual({ code: 1, gaps: "" });
 });

@@ -4,6 +4,7 @@ import { command } from "../../../apps/sidecar/src/protocols/resp/command.js";
 import { bulk, OK } from "../../../apps/sidecar/src/protocols/reply.js";
 import type { Connection } from "../../../apps/sidecar/src/protocols/resp/connection.js";
 import { type FrontDoor, openDoor } from "../../kit/front-door.js";
+import { retryIfBusy } from "../../kit/retry.js";
 import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
 
 const MEBIBYTE = 1024 * 1024;
@@ -172,7 +173,7 @@ describe("commands with many keys and fields", () => {
   });
 });
 
-describe("deadlines", () => {
+describe("deadlines", retryIfBusy("the deadlines are 100 to 300 ms"), () => {
   test("a client that needs no password may stay silent", async () => {
     door = await openDoor({ handshakeDeadlineMs: 100, frameDeadlineMs: 100 });
     const [silent, stuck] = [await join(), await join()];

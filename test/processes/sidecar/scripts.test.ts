@@ -8,6 +8,7 @@ import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/front-door
 import { until } from "../../kit/index.js";
 import { type Address, RespConnection } from "../../kit/resp-connection.js";
 import { encodeCommand, encodeFrame } from "../../kit/resp-frame.js";
+import { retryIfBusy } from "../../kit/retry.js";
 
 const redis = await startRedis();
 afterAll(() => redis?.stop());
@@ -149,20 +150,28 @@ test("concurrent scripts and transactions lose no update, in whichever order the
 test.each([
   "while true do pcall(function() while true do end end) end",
   "return string.find(string.rep('a', 300), '.-.-.-.-.-.-.-b')",
-])("stops %s at the deadline, and runs the next script", async (script) => {
-  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 1_000 }));
-  const client = await connect(door);
-  await expect(client.call("EVAL", script, "0")).rejects.toThrow("scriptDeadlineMs");
-  expect(await client.call("EVAL", "return 1", "0")).toBe(1);
-});
+])(
+  "stops %s at the deadline, and runs the next script",
+  retryIfBusy("the next script has one second"),
+  async (script) => {
+    const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 1_000 }));
+    const client = await connect(door);
+    await expect(client.call("EVAL", script, "0")).rejects.toThrow("scriptDeadlineMs");
+    expect(await client.call("EVAL", "return 1", "0")).toBe(1);
+  },
+);
 
-test("stops a script that never ends its commands, and runs the next script", async () => {
-  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 400 }));
-  const client = await connect(door);
-  const stopped = client.call("EVAL", "while true do redis.call('ping') end", "0");
-  await expect(stopped).rejects.toThrow("scriptDeadlineMs");
-  expect(await client.call("EVAL", "return 1", "0")).toBe(1);
-});
+test(
+  "stops a script that never ends its commands, and runs the next script",
+  retryIfBusy("the next script has 400 ms"),
+  async () => {
+    const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 400 }));
+    const client = await connect(door);
+    const stopped = client.call("EVAL", "while true do redis.call('ping') end", "0");
+    await expect(stopped).rejects.toThrow("scriptDeadlineMs");
+    expect(await client.call("EVAL", "return 1", "0")).toBe(1);
+  },
+);
 
 test("does not count the time for which a command waits against the deadline", () => {
   const interpreter = new Interpreter(2_000);

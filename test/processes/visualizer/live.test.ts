@@ -10,6 +10,7 @@ import type { Fact } from "../../../apps/visualizer/src/model/fact.js";
 import { live } from "../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../apps/visualizer/src/sources/live-address.js";
 import { Browser, Program, runNode, until, whenOver } from "../../kit/index.js";
+import { retryIfBusy } from "../../kit/retry.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";
@@ -75,24 +76,28 @@ async function shop(origin: string): Promise<string> {
   return decodeURIComponent(browser.cookies.get("shop.sid") ?? "");
 }
 
-test("the live view discovers all nodes from one, and notices any killed node within 2 s", async () => {
-  const [a, b, c] = await startThree();
-  const { facts } = watch(a!);
-  await until("all three are followed", () => startedIn(facts).join() === "a,b,c");
-  const versions = facts.flatMap((fact) => (fact.type === "node-started" ? [fact.version] : []));
-  expect(versions).toEqual([manifest.version, manifest.version, manifest.version]);
-  for (const killed of [b!, a!]) {
-    const killedAtMs = performance.now();
-    killed.process.kill("SIGKILL");
-    const isSeen = (fact: Fact): boolean =>
-      fact.type === "node-crashed" && fact.node === killed.node;
-    await until(`${killed.node} is seen to be gone`, () => facts.some(isSeen));
-    expect(performance.now() - killedAtMs).toBeLessThan(2_000);
-  }
-  // A later node is discovered through the remaining one.
-  await startAppServer("d", [c!.meshAddress]);
-  await until("the new one is followed", () => startedIn(facts).join() === "a,b,c,d");
-});
+test(
+  "the live view discovers all nodes from one, and notices any killed node within 2 s",
+  retryIfBusy("it bounds the time until the view changes"),
+  async () => {
+    const [a, b, c] = await startThree();
+    const { facts } = watch(a!);
+    await until("all three are followed", () => startedIn(facts).join() === "a,b,c");
+    const versions = facts.flatMap((fact) => (fact.type === "node-started" ? [fact.version] : []));
+    expect(versions).toEqual([manifest.version, manifest.version, manifest.version]);
+    for (const killed of [b!, a!]) {
+      const killedAtMs = performance.now();
+      killed.process.kill("SIGKILL");
+      const isSeen = (fact: Fact): boolean =>
+        fact.type === "node-crashed" && fact.node === killed.node;
+      await until(`${killed.node} is seen to be gone`, () => facts.some(isSeen));
+      expect(performance.now() - killedAtMs).toBeLessThan(2_000);
+    }
+    // A later node is discovered through the remaining one.
+    await startAppServer("d", [c!.meshAddress]);
+    await until("the new one is followed", () => startedIn(facts).join() === "a,b,c,d");
+  },
+);
 
 test("P12: the live view shows fingerprints converging, but no ids or values", async () => {
   const [a, b] = await startThree();

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { sharedSetup } from "../../kit/shared-setup.js";
+import { retryIfBusy } from "../../kit/retry.js";
 
 const calls: string[] = [];
 
@@ -9,7 +10,7 @@ test.each([1, 2])("test %i gets the set-up that is running", () => {
   expect(calls).toEqual(["start"]);
 });
 
-test.fails("a retry gets a new set-up", { retry: 1 }, () => {
+test.fails("a retry gets a new set-up", { ...retryIfBusy("it fails on purpose"), retry: 1 }, () => {
   calls.push("attempt");
   throw new Error("fails on purpose");
 });

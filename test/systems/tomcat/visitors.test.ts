@@ -6,7 +6,6 @@ import { RawIds } from "../../../packages/session-mesh/src/sessions/session-ids.
 import { TcpLink } from "../../kit/index.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../../kit/linked-sidecars.js";
 import type { Sidecar } from "../../kit/sidecars.js";
-import { beforeRetry } from "../../kit/shared-setup.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
 import { text as textOf } from "./differential/scenario.js";
@@ -50,8 +49,6 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     await Promise.all(factories.map((each) => each.close()));
     await machines.stop();
   });
-
-  beforeRetry(() => machines.heal());
 
   const isStale = async (user: Browser, tomcat: Tomcat, path: string): Promise<unknown[]> => {
     const page = await user.get(tomcat, path);

@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import type { Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { startCluster, startNode, until, whenOver } from "../../../kit/index.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import { ask, follow, samples, startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 
 /** Each causes one event and no other work. */
@@ -84,28 +85,32 @@ test("P12: the event stream shows hashes, sizes, clocks and fingerprints, but no
 });
 
 describe("readers", () => {
-  test("a stalled reader is dropped without delaying the node or other readers", async () => {
-    const mesh = await startNode();
-    const { origin } = await startAdmin(mesh, { streamBytesMax: 256 * 1_024 });
-    const slow = await readNothing(origin);
-    const { frames } = await follow(origin);
-    let made = 0;
-    let slowestMs = 0;
-    // The kernel takes some megabytes before anything waits in this process.
-    while ((await samples(origin)).get("event_streams_dropped_total") === 0) {
-      const startedAtMs = performance.now();
-      await makeEvents(mesh, 500);
-      slowestMs = Math.max(slowestMs, performance.now() - startedAtMs);
-      made += 500;
-      if (made > 500_000) throw new Error("the slow reader is never cut off");
-    }
-    expect(slowestMs).toBeLessThan(2_000);
-    await makeEvents(mesh, 10);
-    await until("the other has all", () => frames.length === made + 10 + 1);
-    expect(frames.at(-1)?.id).toBe(made + 10);
-    await until("the slow one notices", slow.isCutOff);
-    expect((await samples(origin)).get("event_streams_fill_ratio")).toBe(1 / 16);
-  });
+  test(
+    "a stalled reader is dropped without delaying the node or other readers",
+    retryIfBusy("it bounds the time of 500 events"),
+    async () => {
+      const mesh = await startNode();
+      const { origin } = await startAdmin(mesh, { streamBytesMax: 256 * 1_024 });
+      const slow = await readNothing(origin);
+      const { frames } = await follow(origin);
+      let made = 0;
+      let slowestMs = 0;
+      // The kernel takes some megabytes before anything waits in this process.
+      while ((await samples(origin)).get("event_streams_dropped_total") === 0) {
+        const startedAtMs = performance.now();
+        await makeEvents(mesh, 500);
+        slowestMs = Math.max(slowestMs, performance.now() - startedAtMs);
+        made += 500;
+        if (made > 500_000) throw new Error("the slow reader is never cut off");
+      }
+      expect(slowestMs).toBeLessThan(2_000);
+      await makeEvents(mesh, 10);
+      await until("the other has all", () => frames.length === made + 10 + 1);
+      expect(frames.at(-1)?.id).toBe(made + 10);
+      await until("the slow one notices", slow.isCutOff);
+      expect((await samples(origin)).get("event_streams_fill_ratio")).toBe(1 / 16);
+    },
+  );
 
   test("a reader over the limit is told to retry, and is admitted once another leaves", async () => {
     const { origin } = await startAdmin(await startNode());

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { listen, runNode, startApps, dataOf, tempFolder } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
 const deploy = (then = ""): string[] => [
@@ -120,20 +121,24 @@ test("verify runs no command if the site or its input is wrong from the start", 
   expect(ran).not.toContain(true);
 });
 
-test("verify counts each GET, keeps its rate, and keeps the command's output from its JSON", async () => {
-  const startMs = performance.now();
-  const command = [...deploy("console.log(process.argv[1])"), "--", "--help"];
-  const { program, methods } = await start(guarded(true), [...LOGIN, "--json"], command);
-  expect(await program.exited).toBe(0);
-  expect(JSON.parse(program.stdout)).toMatchObject({
-    ok: true,
-    requests: methods.length,
-    sessionsLost: 0,
-  });
-  expect(program.stderr).toContain("\n--help\n");
-  expect(new Set(methods)).toEqual(new Set(["GET"]));
-  expect(methods.length).toBeLessThan((performance.now() - startMs) / 100);
-});
+test(
+  "verify counts each GET, keeps its rate, and keeps the command's output from its JSON",
+  retryIfBusy("it measures a rate"),
+  async () => {
+    const startMs = performance.now();
+    const command = [...deploy("console.log(process.argv[1])"), "--", "--help"];
+    const { program, methods } = await start(guarded(true), [...LOGIN, "--json"], command);
+    expect(await program.exited).toBe(0);
+    expect(JSON.parse(program.stdout)).toMatchObject({
+      ok: true,
+      requests: methods.length,
+      sessionsLost: 0,
+    });
+    expect(program.stderr).toContain("\n--help\n");
+    expect(new Set(methods)).toEqual(new Set(["GET"]));
+    expect(methods.length).toBeLessThan((performance.now() - startMs) / 100);
+  },
+);
 
 test("Ctrl-C ends verify with 0 on three nodes in turn, and with 2 while requests hang", async () => {
   const { apps } = await startApps({

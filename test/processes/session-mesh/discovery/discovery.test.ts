@@ -17,6 +17,7 @@ import {
   untilLinked,
   whenOver,
 } from "../../../kit/index.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import { DnsServer } from "./dns-server.js";
 
 let dns: DnsServer;
@@ -47,7 +48,7 @@ async function choosePort(): Promise<void> {
   port = await freePort();
 }
 
-describe("a name that stands for this node too", () => {
+describe("a name that stands for this node too", retryIfBusy("the grace is short"), () => {
   const NAME = "mesh.shop.svc";
   const options = (): MeshOptions => ({ seeds: [`${NAME}:${port}`] });
 
@@ -87,7 +88,7 @@ describe("a name that stands for this node too", () => {
   });
 });
 
-describe("seeds by DNS name", () => {
+describe("seeds by DNS name", retryIfBusy("lookups have short intervals and time-outs"), () => {
   test("every record is a seed: nodes that start together find one another", async () => {
     await choosePort();
     const hosts = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];

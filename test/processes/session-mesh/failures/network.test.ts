@@ -9,6 +9,7 @@ import { expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
 import { type Failure, failEachCall, tried } from "./calls.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 vi.mock("ws", async (load) => {
   const { failMethods, throws } = await import("./calls.js");
@@ -85,26 +86,30 @@ test("a room relays again after any one call into ws has failed", async () => {
   expect(failedIn("room-relay")).toEqual(["handleUpgrade", "ping", "send", "terminate"]);
 });
 
-test("a WebRTC transport delivers after any one call into simple-peer has failed", async () => {
-  const problems = await failEachCall(/webrtc\//, async () => {
-    const switchboard = createSwitchboard();
-    const create = (): ReturnType<typeof createWebRtcTransport> =>
-      createWebRtcTransport({ signalling: switchboard.createEnd(), wrtc, frameBytesMax: 100 });
-    const [caller, callee] = [create(), create()];
-    const listener = { received: vi.fn<() => void>(), closed: () => {} };
-    const address = await callee.listen(() => listener);
-    await caller.listen(() => listener);
-    const dial = (): void =>
-      caller.dial(address, {
-        opened: (connection) => (connection.send(new Uint8Array(1)), listener),
-        failed: () => {},
-      });
-    // One failure can end only one of the two calls.
-    dial();
-    dial();
-    await vi.waitFor(() => expect(listener.received).toHaveBeenCalled(), 30_000);
-    await Promise.all([caller.close(), callee.close()]);
-  });
-  expect(problems).toEqual([]);
-  expect(failedIn("webrtc/")).toEqual(["SimplePeer", "destroy", "send", "signal"]);
-});
+test(
+  "a WebRTC transport delivers after any one call into simple-peer has failed",
+  retryIfBusy("WebRTC gives up on a slow connection"),
+  async () => {
+    const problems = await failEachCall(/webrtc\//, async () => {
+      const switchboard = createSwitchboard();
+      const create = (): ReturnType<typeof createWebRtcTransport> =>
+        createWebRtcTransport({ signalling: switchboard.createEnd(), wrtc, frameBytesMax: 100 });
+      const [caller, callee] = [create(), create()];
+      const listener = { received: vi.fn<() => void>(), closed: () => {} };
+      const address = await callee.listen(() => listener);
+      await caller.listen(() => listener);
+      const dial = (): void =>
+        caller.dial(address, {
+          opened: (connection) => (connection.send(new Uint8Array(1)), listener),
+          failed: () => {},
+        });
+      // One failure can end only one of the two calls.
+      dial();
+      dial();
+      await vi.waitFor(() => expect(listener.received).toHaveBeenCalled(), 30_000);
+      await Promise.all([caller.close(), callee.close()]);
+    });
+    expect(problems).toEqual([]);
+    expect(failedIn("webrtc/")).toEqual(["SimplePeer", "destroy", "send", "signal"]);
+  },
+);

@@ -7,6 +7,7 @@ import { createObservers, type Observers } from "session-mesh/observers";
 import { observe, webRtc } from "session-mesh/webrtc";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { listenOnLoopback, startNode, untilLinked } from "../../../kit/index.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 const SECRET = "a secret that all nodes share";
 const TOKEN = "an-observers-own-token";
@@ -71,21 +72,25 @@ async function write(value: string): Promise<string> {
 }
 
 describe("an observer", () => {
-  test("is told what a node holds, then each event, and neither ids nor values", async () => {
-    await write("before");
-    const { told } = await watch();
-    await vi.waitFor(() => expect(told[0]?.status).toMatchObject({ node: "hidden" }));
-    const id = await write("a value to be kept");
-    const name = hidden.sessions.nameOf(id);
-    await vi.waitFor(() =>
-      expect(told.map(({ event }) => event)).toContainEqual(
-        expect.objectContaining({ type: "session-committed", session: name }),
-      ),
-    );
-    const ids = told.map((each) => each.id);
-    expect(ids).toEqual(ids.map((_, i) => (ids[0] ?? 0) + i));
-    expect(JSON.stringify(told)).not.toMatch(new RegExp(`before|to be kept|${id}|${SECRET}`));
-  });
+  test(
+    "is told what a node holds, then each event, and neither ids nor values",
+    retryIfBusy("WebRTC gives up on a slow connection"),
+    async () => {
+      await write("before");
+      const { told } = await watch();
+      await vi.waitFor(() => expect(told[0]?.status).toMatchObject({ node: "hidden" }));
+      const id = await write("a value to be kept");
+      const name = hidden.sessions.nameOf(id);
+      await vi.waitFor(() =>
+        expect(told.map(({ event }) => event)).toContainEqual(
+          expect.objectContaining({ type: "session-committed", session: name }),
+        ),
+      );
+      const ids = told.map((each) => each.id);
+      expect(ids).toEqual(ids.map((_, i) => (ids[0] ?? 0) + i));
+      expect(JSON.stringify(told)).not.toMatch(new RegExp(`before|to be kept|${id}|${SECRET}`));
+    },
+  );
 
   test("is cut off when its token is revoked, and does not come back; others stay", async () => {
     const [revoked, other] = [await watch(), await watch(OTHER_TOKEN)];
@@ -107,13 +112,17 @@ describe("an observer", () => {
     await vi.waitFor(() => expect(stranger.closings[0]).toMatch(/^401/));
   });
 
-  test("is dropped when it does not keep up", async () => {
-    const { closings } = await watch();
-    await vi.waitFor(() => expect(observers.count).toBe(1));
-    await Promise.all(Array.from({ length: 1_000 }, (_, i) => write(`${i}`)));
-    await vi.waitFor(() => expect(observers.droppedCount).toBe(1));
-    // Why it was closed stands behind all that waits, and may not get through any more.
-    await vi.waitFor(() => expect(closings).toHaveLength(1));
-    expect(observers.count).toBe(0);
-  });
+  test(
+    "is dropped when it does not keep up",
+    retryIfBusy("WebRTC gives up on a slow connection"),
+    async () => {
+      const { closings } = await watch();
+      await vi.waitFor(() => expect(observers.count).toBe(1));
+      await Promise.all(Array.from({ length: 1_000 }, (_, i) => write(`${i}`)));
+      await vi.waitFor(() => expect(observers.droppedCount).toBe(1));
+      // Why it was closed stands behind all that waits, and may not get through any more.
+      await vi.waitFor(() => expect(closings).toHaveLength(1));
+      expect(observers.count).toBe(0);
+    },
+  );
 });

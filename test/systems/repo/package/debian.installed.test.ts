@@ -6,7 +6,6 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Program, scratchDirectory, until } from "../../../kit/index.js";
-import { beforeRetry } from "../../../kit/shared-setup.js";
 import { whyNoNamespaces } from "../../cluster/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 import { copyPackages, guide, openSite, type Server, type Site } from "./machines.js";
@@ -61,31 +60,11 @@ async function openMachines(): Promise<void> {
   }
 }
 
-const passedSteps: (() => Promise<void>)[] = [];
-
-/** A test that builds on those before it. Its retry repeats them on new machines. */
-function step(name: string, run: () => Promise<void>): void {
-  test(name, async () => {
-    await run();
-    passedSteps.push(run);
-  });
-}
-
+// Each test builds on those before it.
 describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     copyPackages(scratch.path, ".deb", ".tar.gz");
     await openMachines();
-  }, 10 * MINUTES);
-
-  let isRetried = false;
-  beforeRetry(async () => {
-    // After a real failure every later step fails too, and would repeat all others.
-    if (isRetried) return;
-    isRetried = true;
-    await site.close();
-    sidecars.clear();
-    await openMachines();
-    for (const run of passedSteps) await run();
   }, 10 * MINUTES);
 
   afterAll(async () => {
@@ -93,7 +72,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     scratch.remove();
   }, MINUTES);
 
-  step("installs and runs where there is no Node", async () => {
+  test("installs and runs where there is no Node", async () => {
     const install = guide("apt install").replace(/_amd64/, "_*");
     for (const server of [one, two]) {
       // Debian's lists would take apt longer to read than the rest of the test.
@@ -107,29 +86,26 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     }
   });
 
-  step(
-    "init keeps the token from logs and from the service, and a second run changes nothing",
-    async () => {
-      const output = await one.run(`umask 077; ${guide("session-mesh init")}`);
-      expect(output).toContain("grants full access");
-      expect(output).not.toContain(one.read(TOKEN).trim());
-      expect(await one.run(`stat -c '%U %a' ${TOKEN} /etc/session-mesh/tomcat-key`)).toBe(
-        "root 600\nroot 600\n",
-      );
-      const before = await filesOf(one, "/etc/session-mesh*");
-      const terminal = await one.run("script -qec 'session-mesh init' /dev/null");
-      expect(terminal).toContain("Nothing changed.");
-      expect(terminal).toContain(one.read(TOKEN).trim());
-      expect(await filesOf(one, "/etc/session-mesh*")).toBe(before);
-      startCommand = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
-      await startSidecar(one);
-      expect(await one.run(`ps -o user:20= -p ${sidecars.get(one)?.child.pid}`)).toContain(
-        "session-mesh",
-      );
-    },
-  );
+  test("init keeps the token from logs and from the service, and a second run changes nothing", async () => {
+    const output = await one.run(`umask 077; ${guide("session-mesh init")}`);
+    expect(output).toContain("grants full access");
+    expect(output).not.toContain(one.read(TOKEN).trim());
+    expect(await one.run(`stat -c '%U %a' ${TOKEN} /etc/session-mesh/tomcat-key`)).toBe(
+      "root 600\nroot 600\n",
+    );
+    const before = await filesOf(one, "/etc/session-mesh*");
+    const terminal = await one.run("script -qec 'session-mesh init' /dev/null");
+    expect(terminal).toContain("Nothing changed.");
+    expect(terminal).toContain(one.read(TOKEN).trim());
+    expect(await filesOf(one, "/etc/session-mesh*")).toBe(before);
+    startCommand = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
+    await startSidecar(one);
+    expect(await one.run(`ps -o user:20= -p ${sidecars.get(one)?.child.pid}`)).toContain(
+      "session-mesh",
+    );
+  });
 
-  step("join says which port to open in each direction, and writes nothing", async () => {
+  test("join says which port to open in each direction, and writes nothing", async () => {
     two.write("/tmp/join-token", one.read(TOKEN));
     const closed =
       "nft add table inet f; nft 'add chain inet f i { type filter hook input priority 0; }'; nft add rule inet f i tcp dport 7946 drop";
@@ -150,7 +126,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await two.run("test ! -e /etc/session-mesh");
   });
 
-  step("join makes a cluster, with a password for each machine", async () => {
+  test("join makes a cluster, with a password for each machine", async () => {
     await two.run(guide("session-mesh join"));
     await startSidecar(two);
     await until("both are members", async () =>
@@ -164,26 +140,23 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     expect(await one.run("curl -fs http://127.0.0.1:9464/visualizer/")).toContain("<script");
   });
 
-  step(
-    "from the tarball, init asks which of two addresses, and join never replaces its keys",
-    async () => {
-      await three.run(
-        "tar -C /opt -xzf session-mesh-*.tar.gz; ln -s /opt/session-mesh-*/bin/session-mesh /usr/bin",
-      );
-      const device = "$(ip -br -4 address show scope global | grep -o '^[^@ ]*')";
-      await three.run(`ip address add 192.168.7.3/24 dev ${device}`);
-      expect((await three.try("session-mesh init")).output).toMatch(
-        /10.0.0.3 .*192.168.7.3 .*--address/,
-      );
-      await three.run("script -qec 'session-mesh init' /dev/null", "2\n");
-      expect(three.read("/etc/session-mesh.json")).toContain('"host": "192.168.7.3"');
-      const refused = await three.try("session-mesh join", one.read(TOKEN));
-      expect(refused).toEqual({ code: 1, output: expect.stringContaining("never overwritten") });
-      await three.run("rm -r /etc/session-mesh /etc/session-mesh.json");
-    },
-  );
+  test("from the tarball, init asks which of two addresses, and join never replaces its keys", async () => {
+    await three.run(
+      "tar -C /opt -xzf session-mesh-*.tar.gz; ln -s /opt/session-mesh-*/bin/session-mesh /usr/bin",
+    );
+    const device = "$(ip -br -4 address show scope global | grep -o '^[^@ ]*')";
+    await three.run(`ip address add 192.168.7.3/24 dev ${device}`);
+    expect((await three.try("session-mesh init")).output).toMatch(
+      /10.0.0.3 .*192.168.7.3 .*--address/,
+    );
+    await three.run("script -qec 'session-mesh init' /dev/null", "2\n");
+    expect(three.read("/etc/session-mesh.json")).toContain('"host": "192.168.7.3"');
+    const refused = await three.try("session-mesh join", one.read(TOKEN));
+    expect(refused).toEqual({ code: 1, output: expect.stringContaining("never overwritten") });
+    await three.run("rm -r /etc/session-mesh /etc/session-mesh.json");
+  });
 
-  step("tomcat install changes a running Tomcat only with --restart", async () => {
+  test("tomcat install changes a running Tomcat only with --restart", async () => {
     two.start(TOMCAT);
     await untilAnswers(two, "/");
     const before = two.read(CONTEXT);
@@ -204,7 +177,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await untilAnswers(two, "/META-INF/session-mesh/ready");
   });
 
-  step("tomcat install follows no link that Tomcat's user could have made", async () => {
+  test("tomcat install follows no link that Tomcat's user could have made", async () => {
     await one.run(`
       mkdir -p /opt/own/conf /opt/own/work /root/private; cp /etc/tomcat10/web.xml /opt/own/conf
       echo '<Context/>' | tee /root/private/context.xml >/opt/own/conf/server.xml
@@ -223,7 +196,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await one.run("rm -r /opt/own");
   });
 
-  step("grant gives one user the secrets, and the package has the starter", async () => {
+  test("grant gives one user the secrets, and the package has the starter", async () => {
     const folder = "/etc/session-mesh-users/shop";
     await one.run("useradd --system shop; umask 077; session-mesh grant $(id -u shop)");
     expect(await one.run("session-mesh grant shop")).toBe("Nothing changed.\n");
@@ -240,7 +213,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await one.run("ls /usr/lib/session-mesh/maven/*/*/*-starter/*/*-sources.jar");
   });
 
-  step("tomcat uninstall leaves Tomcat as it was", async () => {
+  test("tomcat uninstall leaves Tomcat as it was", async () => {
     await one.run("session-mesh tomcat uninstall");
     expect(one.read(CONTEXT)).toBe(readFileSync(CONTEXT, "utf8"));
     expect(await one.run("find /etc/tomcat10 /var/lib/tomcat10/lib -name '*session-mesh*'")).toBe(
@@ -248,7 +221,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     );
   });
 
-  step("the cluster survives the loss of its first machine and a restart of all", async () => {
+  test("the cluster survives the loss of its first machine and a restart of all", async () => {
     // Both know only the first machine as a seed.
     const output = await three.run("script -qec 'session-mesh join' /dev/null", one.read(TOKEN));
     const command = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
@@ -269,7 +242,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await until("the third has the key", async () => (await redis(three, "GET user")) === "ada");
   });
 
-  step("removing the package drains the sidecar, and keeps keys and data", async () => {
+  test("removing the package drains the sidecar, and keeps keys and data", async () => {
     const before = await filesOf(two, "/etc/session-mesh*");
     await redis(two, "SET last write");
     await two.run("dpkg --purge session-mesh; test ! -e /usr/lib/session-mesh");

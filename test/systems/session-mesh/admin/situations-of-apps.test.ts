@@ -5,6 +5,7 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { Browser } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import {
   expectInAllViews,
   problemsOf,
@@ -76,4 +77,8 @@ test("a dead node that the seeds name stays a problem until it is forgotten", as
   await restart();
 });
 
-test.each(SITUATIONS)("$name: $id", (situation) => expectInAllViews(cluster, chromium, situation));
+test.each(SITUATIONS)(
+  "$name: $id",
+  retryIfBusy("a busy machine adds problems of its own"),
+  (situation) => expectInAllViews(cluster, chromium, situation),
+);

@@ -5,6 +5,7 @@ import type { Browser as Chromium } from "playwright-core";
 import { beforeEach, expect, test, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import {
   expectInAllViews,
   expectOnPage,
@@ -186,7 +187,11 @@ sharedSetup({
 });
 beforeEach(() => untilHealthy(cluster), 60_000);
 
-test.each(SITUATIONS)("$name: $id", (situation) => expectInAllViews(cluster, chromium, situation));
+test.each(SITUATIONS)(
+  "$name: $id",
+  retryIfBusy("a busy machine adds problems of its own"),
+  (situation) => expectInAllViews(cluster, chromium, situation),
+);
 
 test("a machine is out of descriptors, and can say so only over the links that it has", async () => {
   await cluster.harm("c", { isOutOfFiles: true });

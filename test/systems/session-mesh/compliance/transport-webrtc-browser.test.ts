@@ -10,12 +10,15 @@ import { PageTransport } from "./page-transport.js";
 import { Pages } from "./pages.js";
 import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
 import { transportSuite } from "../../../quick/session-mesh/compliance/transport.suite.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 const TIMEOUT_MS = 120_000;
 
 type Place = "page" | "Node";
 
-describe.skipIf(!hasChromium)("with Chromium", { timeout: TIMEOUT_MS }, () => {
+const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("WebRTC gives up on a slow connection") };
+
+describe.skipIf(!hasChromium)("with Chromium", OPTIONS, () => {
   let browser: Browser;
   let pages: Pages;
 

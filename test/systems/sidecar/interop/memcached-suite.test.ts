@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");
 const FILES = [
@@ -54,6 +55,7 @@ test.skipIf(noTools)(
 
 test.skipIf(noTools || noSuite).each(FILES)(
   `memcached's t/%s.t passes${noTools || noSuite}`,
+  { timeout: DEADLINE_MS, ...retryIfBusy("its items expire within seconds") },
   async (file) => {
     await run("memcflush", [`--servers=127.0.0.1:${port}`]);
     const env = { ...process.env, T_MEMD_USE_DAEMON: `127.0.0.1:${port}` };
@@ -65,5 +67,4 @@ test.skipIf(noTools || noSuite).each(FILES)(
     const planned = Number(/^1\.\.(\d+)/m.exec(stdout)?.[1]);
     expect(stdout.match(/^ok /gm)).toHaveLength(planned);
   },
-  DEADLINE_MS,
 );

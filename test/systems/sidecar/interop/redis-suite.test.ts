@@ -13,6 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import { LEFT_OUT } from "./redis-suite/left-out.js";
 
 const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/redis-suite");
@@ -34,7 +35,9 @@ const DEADLINE_MS = 400_000;
 const fetched = existsSync(join(SUITE, "tests/test_helper.tcl"));
 const lacking = missing("tcl") || (fetched ? "" : ", skipped: needs redis-suite/fetch.sh");
 
-describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
+const OPTIONS = retryIfBusy("they expire keys within milliseconds");
+
+describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, OPTIONS, () => {
   const scratch = scratchDirectory();
   let sidecars: readonly Sidecar[] = [];
   beforeAll(async () => {

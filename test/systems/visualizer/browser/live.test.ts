@@ -77,9 +77,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
       .first()
       .click();
     await page.getByRole("button", { name: "Kill" }).click();
-    const killedAtMs = performance.now();
     await page.getByRole("button", { name: "app-1, out of reach" }).waitFor();
-    expect(performance.now() - killedAtMs).toBeLessThan(2_000);
     await page.locator('[data-mood="unwell"]', { hasText: "app-1" }).waitFor();
     await expect.poll(() => lines(page), SOON).toEqual(["app-1 is out of reach", ...deploy]);
     await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));

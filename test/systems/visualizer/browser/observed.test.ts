@@ -7,13 +7,16 @@ import { createObservers } from "session-mesh/observers";
 import { webRtc } from "session-mesh/webrtc";
 import { describe, expect, test } from "vitest";
 import { listenOnLoopback, startNode, whenOver } from "../../../kit/index.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
 
 const TIMEOUT_MS = 120_000;
 const TOKEN = "an-observers-own-token";
 
-describe.skipIf(!hasChromium)("the live page", { timeout: TIMEOUT_MS }, () => {
+const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("WebRTC gives up on a slow connection") };
+
+describe.skipIf(!hasChromium)("the live page", OPTIONS, () => {
   test("shows indirectly reachable nodes and their writes", async () => {
     const start = async (options: MeshOptions) => {
       const mesh = await startNode({

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
 import { startNode } from "../../../kit/index.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 import { hasChromium } from "./chromium.js";
 import { DRAWN_SELDOM } from "./room-tab.js";
 import { startVisit } from "./visit.js";
@@ -14,7 +15,9 @@ const TIMEOUT_MS = 400_000;
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
 const SESSION = sessionIdOf("ada");
 
-describe.skipIf(!hasChromium)("a room of several browsers", { timeout: TIMEOUT_MS }, () => {
+const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("WebRTC gives up on a slow connection") };
+
+describe.skipIf(!hasChromium)("a room of several browsers", OPTIONS, () => {
   test("browsers and a Node process converge after a partition without exposing their data", async () => {
     const { browser, url } = await startVisit();
     const mesh = await startNode();

@@ -3,11 +3,14 @@ import type { Page } from "playwright-core";
 import { describe, expect, test, vi } from "vitest";
 import { hasChromium } from "./chromium.js";
 import { noteComplaints, startVisit } from "./visit.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 /** For a machine that is busy with other tests. */
 const TIMEOUT_MS = 400_000;
 
-describe.skipIf(!hasChromium)("a room of tabs", { timeout: TIMEOUT_MS }, () => {
+const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("a starved tab misses its heartbeats") };
+
+describe.skipIf(!hasChromium)("a room of tabs", OPTIONS, () => {
   test("tabs show each other's writes and merge after a partition", async () => {
     const { browser, url } = await startVisit();
     const context = await browser.newContext({ viewport: { width: 1_280, height: 900 } });

@@ -13,11 +13,14 @@ import { Recording } from "../../../simulation/recording.js";
 import { type BuiltPage, serveBuiltPage } from "./built-page.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 import { noteComplaints } from "./visit.js";
+import { retryIfBusy } from "../../../kit/retry.js";
 
 const TIMEOUT_MS = 120_000;
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 
-describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
+const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("the page simulates in real time") };
+
+describe.skipIf(!hasChromium)("the visualizer", OPTIONS, () => {
   let folder: string;
   let built: BuiltPage;
   let browser: Browser;
