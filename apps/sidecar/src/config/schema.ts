@@ -309,7 +309,7 @@ const drain = object({
     .optional()
     .meta(
       notes(
-        "whether a node with the only copy and no storage waits for a successor; default: true in Kubernetes",
+        "whether a node with the only copy and no storage waits for a successor; default: true in Kubernetes, with seeds",
       ),
     ),
   readinessDelayMs: durationMs(0)

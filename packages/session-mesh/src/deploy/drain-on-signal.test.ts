@@ -4,7 +4,7 @@ import { Agent, createServer, get, type IncomingMessage, type Server } from "nod
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { listenOnLoopback, startNode, untilLinked } from "../../../../test/kit/index.js";
+import { listenOnLoopback, SECRET, startNode, untilLinked } from "../../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 import { liveness, readiness } from "./http-probes.js";
 import type { Mesh } from "../node/mesh.js";
@@ -339,6 +339,8 @@ describe("P7: the last pod", () => {
   beforeEach(() => void vi.stubEnv("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
   afterEach(() => void vi.unstubAllEnvs());
   const patient = { deadlineMs: 60_000 };
+  /** The name is never looked up, since the network is in memory. */
+  const ofService = { seeds: ["ws://shop.test:7946"], secret: SECRET, joinGraceMs: 0 };
 
   async function holder(options: MeshOptions = {}): Promise<Mesh> {
     const mesh = await node("a", [], options);
@@ -350,7 +352,9 @@ describe("P7: the last pod", () => {
     const meshes = [await holder()];
     if (count > 1) meshes.push(await node("b", [meshes[0]!.address]));
     await untilLinked(...meshes);
-    const pods = await Promise.all(meshes.map((mesh) => app(mesh, patient)));
+    const pods = await Promise.all(
+      meshes.map((mesh) => app(mesh, { ...patient, awaitSuccessor: true })),
+    );
     send();
     const log = (): string => pods.flatMap(({ lines }) => lines).join();
     await vi.waitFor(() => expect(log()).toContain("SM_AWAITING_SUCCESSOR"), 10_000);
@@ -365,23 +369,33 @@ describe("P7: the last pod", () => {
   });
 
   test("gives up at its deadline", async () => {
-    const pod = await app(await holder(), { deadlineMs: 500 });
+    const pod = await app(await holder(ofService), { deadlineMs: 500 });
     send();
     expect(await pod.exited).toBe(1);
     expect(pod.lines.at(-1)).toContain("For a slow successor");
   });
 
+  test.each([
+    ["without seeds", []],
+    ["with seeds in its own pod", ["ws://127.0.0.1:7946"]],
+  ])("does not wait %s, since no other pod can find it", async (_name, seeds) => {
+    const pod = await app(await holder({ seeds }), patient);
+    send();
+    expect(await pod.exited).toBe(1);
+    expect(pod.lines).toEqual([expect.not.stringContaining("deadlineMs")]);
+  });
+
   test("does not wait if that is switched off, nor advise a longer deadline", async () => {
     vi.stubEnv("SESSION_MESH_DRAIN_AWAIT_SUCCESSOR", "false");
-    const pod = await app(await holder(), patient);
+    const pod = await app(await holder(ofService), patient);
     send();
     expect(await pod.exited).toBe(1);
     expect(pod.lines).toEqual([expect.not.stringContaining("deadlineMs")]);
   });
 
   test.each([
-    ["with storage", () => holder({ storage: createMemoryStorage() })],
-    ["without sessions", () => node("a")],
+    ["with storage", () => holder({ ...ofService, storage: createMemoryStorage() })],
+    ["without sessions", () => node("a", [], ofService)],
   ])("does not wait %s", async (_name, start) => {
     const pod = await app(await start(), patient);
     send();

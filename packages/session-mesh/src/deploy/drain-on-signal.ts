@@ -47,7 +47,8 @@ export interface DrainOnSignalOptions {
   readonly deadlineMs?: Millis;
   /**
    * Whether a node with the only copy of its sessions, and no storage, waits for a successor within
-   * the deadline. Default: `SESSION_MESH_DRAIN_AWAIT_SUCCESSOR`, or else true in Kubernetes.
+   * the deadline. Default: `SESSION_MESH_DRAIN_AWAIT_SUCCESSOR`, or else true in Kubernetes if
+   * another pod can find the node.
    */
   readonly awaitSuccessor?: boolean;
   /** @default ["SIGTERM", "SIGINT"] */
@@ -78,7 +79,9 @@ const MESH_SHARE = 0.2;
  */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
-type Settled = Required<DrainOnSignalOptions>;
+type Settled = Required<Omit<DrainOnSignalOptions, "awaitSuccessor">> & {
+  readonly awaitSuccessor: boolean | undefined;
+};
 
 /**
  * Drains the node and exits on a signal. Call it once, with the app's server, or without one where
@@ -172,8 +175,9 @@ async function leave(
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
   const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
   const untilDelayMs = (): Millis => forRequestsMs() - options.readinessDelayMs;
-  const successor =
-    options.awaitSuccessor && !mesh.hasStorage ? new Successor(mesh, say) : undefined;
+  // A successor has this pod's settings, so without seeds it does not look for this node.
+  const isAwaited = options.awaitSuccessor ?? (isInKubernetes() && mesh.hasRemotePeers);
+  const successor = isAwaited && !mesh.hasStorage ? new Successor(mesh, say) : undefined;
   // The node stays ready meanwhile: a Service without other pods uses one that is terminating.
   if (successor?.isNeeded) await successor.awaitLink(untilDelayMs);
   mesh.startLeaving();
@@ -189,7 +193,7 @@ async function leave(
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
   await successor?.awaitHandover(leftMs);
-  const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }), options);
+  const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }), isAwaited);
   if (line !== undefined) say(line);
   const isFinished = await others.awaitWork(LISTENERS_GRACE_MS, leftMs());
   if (!isFinished) say(logLine("SM_SHUTDOWN_WORK_CUT_OFF", { deadlineMs: options.deadlineMs }));
@@ -219,7 +223,7 @@ function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {
  */
 function verdictOn(
   { confirmed, peers, soleHeldCount, isStored, isLast }: CloseOutcome,
-  options: Settled,
+  wasSuccessorAwaited: boolean,
 ): {
   isSafe: boolean;
   line?: string;
@@ -232,7 +236,7 @@ function verdictOn(
   const reason = peers === 0 ? "no other node was reached" : "not every node confirmed in time";
   if (isStored)
     return { isSafe: false, line: logLine("SM_SESSIONS_ON_DISK_ONLY", { reason, sessions }) };
-  const ifAlone = options.awaitSuccessor ? STOP_REMEDIES.noSuccessor : STOP_REMEDIES.alone;
+  const ifAlone = wasSuccessorAwaited ? STOP_REMEDIES.noSuccessor : STOP_REMEDIES.alone;
   const remedy = peers === 0 ? ifAlone : STOP_REMEDIES.late;
   return { isSafe: false, line: logLine("SM_SESSIONS_AT_RISK", { reason, sessions, remedy }) };
 }
@@ -241,13 +245,12 @@ function settle(options: DrainOnSignalOptions): Settled {
   const settled: Settled = {
     readinessDelayMs: options.readinessDelayMs ?? READINESS_DELAY_MS,
     deadlineMs: options.deadlineMs ?? DEADLINE_MS,
-    awaitSuccessor:
-      options.awaitSuccessor ?? flagFrom(process.env, "drain.awaitSuccessor") ?? isInKubernetes(),
+    awaitSuccessor: options.awaitSuccessor ?? flagFrom(process.env, "drain.awaitSuccessor"),
     signals: options.signals ?? ["SIGTERM", "SIGINT"],
     exit: options.exit ?? ((code) => process.exit(code)),
     log: options.log ?? ((line) => console.warn(line)),
   };
-  if (typeof settled.awaitSuccessor !== "boolean") {
+  if (typeof (settled.awaitSuccessor ?? false) !== "boolean") {
     throw meshError("SM_INVALID_OPTION", {
       option: "awaitSuccessor",
       problem: "must be true or false",

@@ -38,6 +38,7 @@ import type { Credentials } from "../transports/handshake.js";
 import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import type { Transport } from "../transports/transport.js";
 import { Users } from "../sessions/users.js";
+import { isLoopbackAddress } from "../values/addresses.js";
 import { logLine } from "../messages/log-lines.js";
 
 /** How long a drain takes at most, unless its caller says otherwise. */
@@ -103,6 +104,9 @@ export class Mesh {
   readonly backups: Backups;
   /** @internal For the sidecar. Undefined without `userAttribute`. */
   readonly users: Users | undefined;
+  /** @internal Resolves when `close` has stopped the node. */
+  readonly closed: Promise<void>;
+  #markClosed!: () => void;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
   /** The listeners of `watch`, each with whether it reads digests now. */
@@ -126,6 +130,7 @@ export class Mesh {
     const { options, config, credentials, transport, idKey } = parts;
     const ids = new RawIds(rawIdKeys(idKey, options.secrets));
     this.#parts = parts;
+    this.closed = new Promise((resolve) => (this.#markClosed = resolve));
     this.node = config.node;
     this.limits = config.limits;
     this.#log = new OperatorLog(this.node, options.log);
@@ -199,6 +204,12 @@ export class Mesh {
   /** @internal For `drainOnSignal`. */
   get hasStorage(): boolean {
     return this.#parts.options.storage !== undefined;
+  }
+
+  /** @internal For `drainOnSignal`: whether a seed or a member is on another machine. */
+  get hasRemotePeers(): boolean {
+    const peers = this.health().members.flatMap(({ isSelf, address }) => (isSelf ? [] : address));
+    return ![...this.#parts.options.seeds, ...peers].every(isLoopbackAddress);
   }
 
   /** @deprecated It is always true. */
@@ -403,6 +414,7 @@ export class Mesh {
     this.#runtime.end(meshError("SM_MESH_CLOSED", {}));
     await this.#links.closeAll("the node leaves");
     this.#parts.onClosed?.();
+    this.#markClosed();
     await this.#stored.close();
     return { ...outcome, isStored, isLast };
   }
