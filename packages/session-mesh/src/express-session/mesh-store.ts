@@ -13,7 +13,6 @@ import type { Mesh } from "../node/mesh.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import { logLine } from "../messages/log-lines.js";
 import { checkCookieLife } from "../adapters/long-cookies.js";
-import { ID_LENGTH, STORE_PREFIX } from "../sessions/session-ids.js";
 import { open } from "../sessions/baseline.js";
 import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";
 import type { Sessions } from "../sessions/sessions.js";
@@ -21,7 +20,8 @@ import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
-import { watchResponses } from "./open-responses.js";
+import { OpenResponses } from "./open-responses.js";
+import { type RawIdOf, rawIdsOf, SUCCESSOR } from "./raw-ids.js";
 import {
   clearMark,
   isWrapped,
@@ -55,11 +55,18 @@ import {
   handleOfName,
   type MeshStoreOptions,
   nameInHandle,
-  rawIdOf,
   type StoreSettings,
   storeSettings,
 } from "./store-options.js";
-import { COOKIE, hasLapsed, isOfStore, MIRRORED, toSessionData } from "./stored-session.js";
+import {
+  COOKIE,
+  hasLapsed,
+  hasPartialCookie,
+  isOfStore,
+  MIRRORED,
+  storedCookie,
+  toSessionData,
+} from "./stored-session.js";
 
 export { drainOnSignal } from "../deploy/drain-on-signal.js";
 export { readiness } from "../deploy/http-probes.js";
@@ -74,12 +81,6 @@ export {
 /** How many sessions are scanned before other work gets a turn. */
 const NAMES_A_TURN = 500;
 
-/**
- * express-openid-connect keeps the id in a visitor's cookie even if its session was destroyed. What
- * the visitor stores afterwards is another session, under that id with this ending.
- */
-const SUCCESSOR = "\0";
-
 /** koa-session's last argument to `get`, `set` and `destroy`. */
 interface KoaCall {
   readonly ctx?: object;
@@ -91,10 +92,11 @@ interface KoaCall {
  */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
   readonly #settings: StoreSettings;
-  /** Calls wait for this while the mesh starts. `#attach` then sets the next five. */
+  /** Calls wait for this while the mesh starts. `#attach` then sets the next six. */
   #starting: Promise<void> | undefined;
   #mesh!: Mesh;
   #sessions!: Sessions;
+  #rawIdOf!: RawIdOf;
   #writer!: SessionWriter;
   #keys!: ReusableKeys;
   #migration: Migration | undefined;
@@ -103,6 +105,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
+  readonly #responses = new OpenResponses();
   readonly #warned = new Set<string>();
 
   /** Throws a MeshError when an option is wrong. The store never closes the mesh. */
@@ -111,7 +114,6 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#settings = storeSettings(options, (name, type) =>
       this.#warnOnce("json", logLine("SM_STORED_AS_JSON", { name, type })),
     );
-    watchResponses();
     this.#starting = whenStarted(mesh, "MeshStore", (started) => this.#attach(started));
   }
 
@@ -119,11 +121,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#starting = undefined;
     this.#mesh = mesh;
     this.#sessions = mesh.sessions;
-    mesh.inspector.prefixes.add(this.#settings.prefix);
+    const { prefix, migration } = this.#settings;
+    mesh.inspector.prefixes.add(prefix);
+    this.#responses.watchUntil(mesh.closed);
+    this.#rawIdOf = rawIdsOf(mesh.sessions, { prefix, isOfExpressSession: () => !!this.generate });
     this.#writer = new SessionWriter(mesh.sessions, this.#settings);
     this.#keys = new ReusableKeys(mesh.sessions, this.#settings, () => mesh.nowMs());
-    const { migration } = this.#settings;
-    this.#migration = migration && new Migration(mesh, this.#settings, migration, this.#keys);
+    const parts = { settings: this.#settings, keys: this.#keys, rawIdOf: this.#rawIdOf };
+    this.#migration = migration && new Migration(mesh, migration, parts);
   }
 
   /**
@@ -171,9 +176,12 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     };
     this.#generated.stored(sid);
     return answer(() => {
+      const isOpenId = isWrapped(given);
+      this.#responses.noteCaller({ isOpenId });
       const { req } = session as { req?: GuardedRequest };
       const work = () => this.#starting?.then(save) ?? save();
-      return isWrapped(given) ? guardWrapped(given.data, work) : guardResponse(req, work);
+      if (!isOpenId) return guardResponse(req, work);
+      return guardWrapped(() => this.#responses.answeredRequestOf(given.data), work);
     }, last);
   }
 
@@ -336,6 +344,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   set generate(generate: Generate | undefined) {
     this.#generated.generate = generate;
+    this.#responses.noteCaller({ isOpenId: false });
   }
 
   /**
@@ -353,7 +362,13 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const handle = markOf(data)?.handleFor(this, sid);
     if (handle !== undefined) {
       // A stand-in for an unreachable session (P9) has no stored cookie, so use the app's.
-      if (handle.value[COOKIE] === undefined) this.#generated.giveCookie(req, created);
+      if (
+        handle.value[COOKIE] === undefined ||
+        (handle.id === sid && hasPartialCookie(handle.value))
+      ) {
+        this.#generated.giveCookie(req, created);
+        Object.assign(created.cookie, storedCookie(handle.value));
+      }
       this.#sources.set(created, sourceOf(sid, handle, created));
     }
     return created;
@@ -379,19 +394,6 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return Promise.all([this.#keys.get(sid), this.#getSession(sid, ctx)]).then(
       ([value, stored]) => (value as T | null) ?? stored,
     );
-  }
-
-  /**
-   * While an app moves to `meshSession` or back, some of its sessions are stored without a prefix.
-   */
-  #rawIdOf(sid: string): string | undefined {
-    let rawId = rawIdOf(sid, this.#settings);
-    // express-session, which assigns `generate`, gives such a visitor a new id.
-    if (rawId && !this.generate) while (this.#sessions.knows(rawId + SUCCESSOR)) rawId += SUCCESSOR;
-    const isShared = this.#settings.prefix === STORE_PREFIX;
-    if (rawId === undefined || !isShared || sid.length !== ID_LENGTH) return rawId;
-    const sessions = this.#sessions;
-    return !sessions.knows(rawId) && sessions.knows(sid) && sessions.isOwnId(sid) ? sid : rawId;
   }
 
   #getSession(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
@@ -449,7 +451,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
     if (isGenerated(data, sid)) {
-      return this.#note(data, this.#writer.create(sid, data, this.#generated.isAdmitted(sid)));
+      const isAdmitted = this.#generated.isAdmitted(sid);
+      return this.#note(data, this.#writer.create({ sid, rawId }, data, isAdmitted));
     }
     const here = this.#sessions.open(rawId);
     if (here.status === "destroyed" && !this.generate && isWrappedVisitor(data)) {

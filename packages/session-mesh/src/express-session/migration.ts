@@ -19,11 +19,14 @@ import { RecentMap } from "../sessions/recent-map.js";
 import type { LoadResult, SessionHandle } from "../sessions/session-handle.js";
 import { plainBytesIn, withBuffers } from "./byte-forms.js";
 import { leftMsOf, OldStore } from "./old-store.js";
+import type { RawIdOf } from "./raw-ids.js";
 import type { ReusableKeys } from "./reusable-keys.js";
-import { fullError, type MigrationSettings, rawIdOf, type StoreSettings } from "./store-options.js";
+import { fullError, type MigrationSettings, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,
+  COOKIE,
   cookieFieldsOf,
+  hasPartialCookie,
   lifetimeMs,
   MIRRORED,
   storedCookie,
@@ -54,6 +57,7 @@ export class Migration {
   readonly #mesh: Mesh;
   readonly #settings: StoreSettings;
   readonly #keys: ReusableKeys;
+  readonly #rawIdOf: RawIdOf;
   readonly #old: OldStore;
   readonly #isOldDeciding: boolean;
   readonly #adoptUntilMs: Millis;
@@ -67,13 +71,13 @@ export class Migration {
 
   constructor(
     mesh: Mesh,
-    settings: StoreSettings,
     migration: MigrationSettings,
-    keys: ReusableKeys,
+    { settings, keys, rawIdOf }: { settings: StoreSettings; keys: ReusableKeys; rawIdOf: RawIdOf },
   ) {
     this.#mesh = mesh;
     this.#settings = settings;
     this.#keys = keys;
+    this.#rawIdOf = rawIdOf;
     this.#old = new OldStore(migration.store);
     this.#isOldDeciding = migration.decides === "old";
     this.#adoptUntilMs = migration.adoptUntilMs;
@@ -119,6 +123,7 @@ export class Migration {
     const before = this.#open(sid);
     const held = before.status === "found" ? plainBytesIn(before.session.value) : [];
     return Promise.resolve(inMesh()).then(() => {
+      this.#completeCookie(sid, data);
       const added = plainBytesIn(data).filter((json) => !held.includes(json));
       return this.#reportFailure(this.#mirror(sid, added));
     });
@@ -138,9 +143,22 @@ export class Migration {
       return this.#old.touch(sid, data);
     }
     await inMesh();
+    if (this.#completeCookie(sid, data)) return void this.#reportFailure(this.#mirror(sid));
     const here = this.#open(sid);
     if (here.status === "found") restoreIdleTime(here.session);
     void this.#reportFailure(this.#old.touch(sid, data));
+  }
+
+  /**
+   * Stores the request's cookie in a session that `meshSession` began. In the old store, its user
+   * would otherwise lose `secure` and the lifetime. Returns whether that was needed.
+   */
+  #completeCookie(sid: string, data: SessionData): boolean {
+    const here = this.#rawIdOf(sid) === sid ? this.#open(sid) : undefined;
+    if (here?.status !== "found" || !hasPartialCookie(here.session.value)) return false;
+    here.session.value[COOKIE] = cookieFieldsOf(data.cookie) ?? null;
+    here.session.write({ acks: 0 });
+    return true;
   }
 
   /** Call it once the mesh has ended these sessions, so that a concurrent write finds that out. */
@@ -159,7 +177,7 @@ export class Migration {
     const nowMs = this.#mesh.nowMs();
     const all = new Map<SessionId, SessionData>();
     for (const [sid, { data, endsAtMs }] of entries) {
-      const rawId = rawIdOf(sid, this.#settings);
+      const rawId = this.#rawIdOf(sid);
       if (rawId === undefined) continue;
       const name = this.#mesh.sessions.nameOf(rawId);
       this.#listed.set(name, sid);
@@ -181,7 +199,7 @@ export class Migration {
    * store may be outdated when it arrives, so no write both changes a copy and marks it as current.
    */
   async #adopt(sid: string): Promise<void> {
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) return;
     const oldDecidedAtMs = await this.#oldDecidedAtMs();
     for (let reads = 0; reads < ADOPTION_READS_MAX; reads++) {
@@ -205,7 +223,7 @@ export class Migration {
   }
 
   async #copyToMesh(sid: string, data: SessionData): Promise<void> {
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) return;
     await this.#announce();
     const loaded = await this.#mesh.sessions.load(rawId);
@@ -268,7 +286,7 @@ export class Migration {
       session.value[MIRRORED] = Math.max(nowMs, (await this.#oldDecidedAtMs()) + 1);
       session.write({ acks: 0 });
     }
-    this.#copied.set(this.#mesh.sessions.nameOf(rawIdOf(sid, this.#settings) as string), sid);
+    this.#copied.set(this.#mesh.sessions.nameOf(this.#rawIdOf(sid) as string), sid);
     await this.#endInOldStoreIfEnded(sid);
   }
 
@@ -303,7 +321,7 @@ export class Migration {
   }
 
   #open(sid: string): LoadResult {
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     return rawId === undefined ? { status: "absent" } : this.#mesh.sessions.open(rawId);
   }
 

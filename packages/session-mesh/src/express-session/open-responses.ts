@@ -2,44 +2,66 @@
  * Finds the request that express-openid-connect saves for, since it gives its store only the data.
  * If that save fails after `writeHead`, Express would close the connection without an answer.
  */
-import { subscribe } from "node:diagnostics_channel";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
 
-interface Exchange {
-  readonly socket: Socket;
-  readonly response: ServerResponse;
-}
+const STARTED = "http.server.request.start";
+const FINISHED = "http.server.response.finish";
 
-/** The latest unfinished response of each connection, so the server's connections bound it. */
-const responses = new Map<Socket, ServerResponse | undefined>();
-let isWatching = false;
+/** Node does not report an aborted response. They are looked for from this many responses on. */
+const SWEEP_FROM_COUNT = 64;
 
-export function watchResponses(): void {
-  if (isWatching) return;
-  isWatching = true;
-  subscribe("http.server.request.start", (message) => {
-    const { socket, response } = message as Exchange;
-    if (!socket || socket.destroyed) return;
-    if (!responses.has(socket)) socket.once("close", forget);
-    responses.set(socket, response);
-  });
-  subscribe("http.server.response.finish", (message) => {
-    const { socket, response } = message as Exchange;
-    if (responses.get(socket) === response) responses.set(socket, undefined);
-  });
-}
+/** The unfinished responses of this process, for as long as a store may need them. */
+export class OpenResponses {
+  readonly #responses = new Set<ServerResponse>();
+  #sweepAtCount = SWEEP_FROM_COUNT;
+  #isWatching = false;
+  #isNeeded: boolean | undefined;
+  #isOpen = false;
 
-function forget(this: Socket): void {
-  responses.delete(this);
-}
-
-/** The request whose session is `data`, if it is too late for the application's error page. */
-export function answeredRequestOf(data: object): IncomingMessage | undefined {
-  for (const res of responses.values()) {
-    // The application chooses the name of the session's property.
-    if (res?.headersSent && "oidc" in res.req && Object.values(res.req).includes(data))
-      return res.req;
+  /** The store's first call may already be a save that fails, so watching begins before it. */
+  watchUntil(closed: Promise<void>): void {
+    this.#isOpen = true;
+    this.#update();
+    void closed.then(() => {
+      this.#isOpen = false;
+      this.#update();
+    });
   }
-  return undefined;
+
+  /** Notes which library uses the store. It may serve express-openid-connect beside another. */
+  noteCaller({ isOpenId }: { isOpenId: boolean }): void {
+    this.#isNeeded ||= isOpenId;
+    this.#update();
+  }
+
+  /** The request whose session is `data`, if it is too late for the application's error page. */
+  answeredRequestOf(data: object): IncomingMessage | undefined {
+    for (const { headersSent, req } of this.#responses) {
+      // The application chooses the name of the session's property.
+      if (headersSent && "oidc" in req && Object.values(req).includes(data)) return req;
+    }
+    return undefined;
+  }
+
+  #update(): void {
+    const isWatching = this.#isOpen && this.#isNeeded !== false;
+    if (isWatching === this.#isWatching) return;
+    this.#isWatching = isWatching;
+    const change = isWatching ? subscribe : unsubscribe;
+    change(STARTED, this.#onStarted);
+    change(FINISHED, this.#onFinished);
+    this.#responses.clear();
+  }
+
+  readonly #onStarted = (message: unknown): void => {
+    const responses = this.#responses.add((message as { response: ServerResponse }).response);
+    if (responses.size < this.#sweepAtCount) return;
+    for (const response of responses) if (response.req.socket.destroyed) responses.delete(response);
+    this.#sweepAtCount = Math.max(SWEEP_FROM_COUNT, 2 * responses.size);
+  };
+
+  readonly #onFinished = (message: unknown): void => {
+    this.#responses.delete((message as { response: ServerResponse }).response);
+  };
 }

@@ -8,7 +8,6 @@
 import { type ServerResponse, STATUS_CODES } from "node:http";
 import { abortResponse, emptyAnswer, headersOf, type Refusal } from "../adapters/empty-answer.js";
 import { gateResponse } from "../adapters/socket-gate.js";
-import { answeredRequestOf } from "./open-responses.js";
 import { MeshStoreError } from "./store-options.js";
 
 /** The parts of Express' request that are needed. */
@@ -37,12 +36,15 @@ export function guardResponse(
   }
 }
 
-/** The same for express-openid-connect, which itself waits for the save of its `data`. */
-export async function guardWrapped(data: object, save: () => void | Promise<void>): Promise<void> {
+/** The same for express-openid-connect, which itself waits for its save. */
+export async function guardWrapped(
+  answeredRequest: () => GuardedRequest | undefined,
+  save: () => void | Promise<void>,
+): Promise<void> {
   try {
     await save();
   } catch (error) {
-    refuseResponse(answeredRequestOf(data) ?? {}, error);
+    refuseResponse(answeredRequest() ?? {}, error);
     throw error;
   }
 }

@@ -10,7 +10,7 @@ import type { Written } from "../sessions/baseline.js";
 import type { OpenResult, SessionHandle } from "../sessions/session-handle.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { hasGeneration, RULES_OF_GENERATIONS } from "./generations.js";
-import { destroyedError, fullError, rawIdOf, type StoreSettings } from "./store-options.js";
+import { destroyedError, fullError, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,
   changedFields,
@@ -106,11 +106,14 @@ export class SessionWriter {
   }
 
   /** Writes a session that express-session has generated. */
-  create(sid: string, data: SessionData, isAdmitted: boolean): Saved {
+  create(
+    { sid, rawId }: { sid: string; rawId: string },
+    data: SessionData,
+    isAdmitted: boolean,
+  ): Saved {
     const cookie = cookieFieldsOf(data.cookie) ?? {};
     const lifeMs = lifetimeMs(cookie);
     if (isPast(data.cookie, lifeMs)) return NOTHING;
-    const rawId = rawIdOf(sid, this.#settings) ?? "";
     const handle = this.#sessions.createUnder(rawId, { isNew: true, isAdmitted });
     handle.value = toStoredValue(
       attributesOf(data, this.#settings.onStoredAsJson),

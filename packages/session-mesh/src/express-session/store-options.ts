@@ -186,13 +186,6 @@ function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) 
   return (key) => key.search(reusableKeys) >= 0;
 }
 
-/** The mesh's raw id for `sid`, or undefined if `sid` is invalid. */
-export function rawIdOf(sid: unknown, { prefix }: StoreSettings): string | undefined {
-  if (typeof sid !== "string" || sid === "" || nameInHandle(sid)) return undefined;
-  const rawId = prefix + sid;
-  return rawId.length <= RAW_ID_LENGTH_MAX ? rawId : undefined;
-}
-
 const HANDLE_PREFIX = "mesh-handle.";
 
 /** What `all` gives in place of an id. A session's name is a keyed hash, which no cookie can use. */

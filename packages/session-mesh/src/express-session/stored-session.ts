@@ -36,6 +36,11 @@ export function storedCookie(value: StoredValue): CookieFields | undefined {
   return typeof cookie === "object" && cookie !== null ? (cookie as CookieFields) : undefined;
 }
 
+/** `meshSession` stores only the attributes in which a cookie differs from the app's options. */
+export function hasPartialCookie(value: StoredValue): boolean {
+  return value[COOKIE] !== null && !("originalMaxAge" in (storedCookie(value) ?? {}));
+}
+
 /** A shallow copy of a stored session, for the caller. */
 export function toSessionData(
   value: StoredValue,

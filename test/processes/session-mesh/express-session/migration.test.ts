@@ -23,7 +23,7 @@ import {
 
 const HOUR_MS = 3_600_000;
 const ADOPT_UNTIL = new Date(Date.now() + 24 * HOUR_MS);
-const cookie = { maxAge: HOUR_MS };
+const cookie = { maxAge: HOUR_MS, sameSite: "strict" } as const;
 
 type Step = "redis" | "old decides" | "mesh decides" | "mesh" | "meshSession";
 
@@ -90,7 +90,7 @@ const skipped = missing("redis-server");
 
 describe.skipIf(skipped)(`a migration${skipped}`, () => {
   test(
-    "logs no user out and undoes no logout, with a rollback and on the way out",
+    "logs no user out and undoes no logout, on the whole way to meshSession and back",
     { timeout: 180_000 },
     async () => {
       const { old, client } = await startOldStore();
@@ -118,7 +118,14 @@ describe.skipIf(skipped)(`a migration${skipped}`, () => {
           }
           await Promise.all(users.map(shop));
         }
-        users.push({ browser: (await logIn(anywhere())).browser, items: [] });
+        // This user has been through the earlier steps.
+        if (users.length > 3) {
+          const [{ browser }] = users.splice(-2, 1) as [(typeof users)[number]];
+          loggedOut.push(browser.copy());
+          await browser.get(`${anywhere()}/logout`);
+        }
+        for (const origin of origins.slice(1))
+          users.push({ browser: (await logIn(origin)).browser, items: [] });
         for (const stolen of loggedOut)
           expect(await stolen.json(`${anywhere()}/cart`), step).toBeNull();
       };
@@ -126,8 +133,11 @@ describe.skipIf(skipped)(`a migration${skipped}`, () => {
       const rollBack: Step[] = ["old decides", "mesh decides", "old decides", "redis"];
       for (const step of [...rollBack, "old decides", "mesh decides", "mesh"] as const)
         await rollOut(step);
+      await rollOut("meshSession");
+      users.push({ browser: (await logIn(anywhere(), "?remember")).browser, items: [] });
       await client.flushAll();
-      for (const step of ["mesh decides", "old decides", "redis"] as const) await rollOut(step);
+      for (const step of ["mesh", "mesh decides", "old decides", "redis"] as const)
+        await rollOut(step);
     },
   );
 
@@ -203,6 +213,19 @@ test("meshSession and MeshStore continue and end each other's sessions", async (
   const [names, maxAge] = await browser.json<[string[], number]>(`${origins[1]}/keys`);
   expect(names.sort()).toEqual(["cart", "user"]);
   expect(maxAge).toBeGreaterThan(47 * HOUR_MS);
+});
+
+test.each([
+  ["", HOUR_MS],
+  ["?remember", 48 * HOUR_MS],
+])("on the way back, a session of meshSession keeps its cookie: /login%s", async (query, ageMs) => {
+  const [mesh] = (await startCluster({ nodes: 1 })).nodes as [Mesh];
+  const old = new session.MemoryStore();
+  const { browser } = await logIn(await serve("meshSession", mesh, old), query);
+  await browser.get(`${await serve("mesh decides", mesh, old)}/cart`);
+  const copies = async () => Object.values((await promisify(old.all.bind(old))()) ?? {});
+  const kept = { sameSite: "strict", originalMaxAge: expect.closeTo(ageMs, -3) };
+  await expect.poll(copies, { timeout: 10_000 }).toMatchObject([{ user: "ada", cookie: kept }]);
 });
 
 test("on the way back, a read copies a session that an earlier old store had held", async () => {
