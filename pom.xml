@@ -26,7 +26,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Tomcat 9 runs on Java 8. The same jar runs in Tomcat 10.1 and 11. -->
     <maven.compiler.release>8</maven.compiler.release>
+    <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <tomcat.version>9.0.98</tomcat.version>
+    <junit.version>5.11.4</junit.version>
+    <!-- An agent such as JaCoCo sets it. -->
+    <argLine/>
   </properties>
 
   <build>
@@ -49,6 +53,18 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.2</version>
+        <configuration>
+          <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <!-- The log of each class is in target/surefire-reports. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <environmentVariables>
+            <!-- A Tomcat in a pod stops differently, also if the pod only runs these tests. -->
+            <KUBERNETES_SERVICE_HOST/>
+          </environmentVariables>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -18,7 +18,9 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <boot3.version>3.5.16</boot3.version>
+    <boot3.tomcat.version>10.1.55</boot3.tomcat.version>
     <boot4.version>4.2.0</boot4.version>
+    <security.version>6.5.11</security.version>
   </properties>
 
   <!-- The application brings Spring Boot and Tomcat, so the starter changes none of its versions. -->
@@ -29,9 +31,9 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.tomcat</groupId>
-      <artifactId>tomcat-catalina</artifactId>
-      <version>${tomcat.version}</version>
+      <groupId>org.apache.tomcat.embed</groupId>
+      <artifactId>tomcat-embed-core</artifactId>
+      <version>${boot3.tomcat.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -61,31 +63,76 @@
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-oauth2-client</artifactId>
-      <version>6.5.11</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.servlet</groupId>
-      <artifactId>jakarta.servlet-api</artifactId>
-      <version>6.0.0</version>
+      <version>${security.version}</version>
       <scope>provided</scope>
     </dependency>
     <!-- The compiler reads these annotations on Actuator's classes. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.20</version>
+      <version>2.21</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>${junit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <version>${boot3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <version>6.2.19</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-config</artifactId>
+      <version>${security.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../tomcat/src/test/java/sessionmesh/kit</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- These tests run on Boot 3.5, and log through java.util.logging. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>
+            <exclude>org.springframework.boot:spring-boot-health</exclude>
+          </classpathDependencyExcludes>
+          <systemPropertyVariables>
+            <org.springframework.boot.logging.LoggingSystem>none</org.springframework.boot.logging.LoggingSystem>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <!-- PMD skips the parent, so this module also lints the example and its variants. -->
       <plugin>
         <artifactId>maven-pmd-plugin</artifactId>
         <configuration>
           <testSourceRoots>
+            <root>${project.basedir}/src/test/java</root>
             <root>${project.basedir}/../../examples/spring-boot/src/main/java</root>
             <root>${project.basedir}/../../test/systems/spring-boot/variants</root>
           </testSourceRoots>

@@ -1,0 +1,74 @@
+package sessionmesh.kit;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** A user with cookies, which go to every server. It follows no redirect. */
+public final class Browser {
+  /** A response. */
+  public record Page(int status, String text, HttpHeaders headers) {
+    public String header(String name) {
+      return headers.firstValue(name).orElse(null);
+    }
+
+    /** The text, after the status unless that is 200. */
+    @Override
+    public String toString() {
+      return (status == 200 ? text : status + " " + text).trim();
+    }
+  }
+
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  public final Map<String, String> cookies = new ConcurrentHashMap<>();
+
+  /** `headers` are names and values in turn. */
+  public Page get(String url, String... headers) throws IOException, InterruptedException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
+    return send(headers.length == 0 ? request : request.headers(headers));
+  }
+
+  public Page post(String url, String form) throws IOException, InterruptedException {
+    return send(
+        HttpRequest.newBuilder(URI.create(url))
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(HttpRequest.BodyPublishers.ofString(form)));
+  }
+
+  /** The same user in another tab, which hears of no later cookie. */
+  public Browser copy() {
+    Browser copy = new Browser();
+    copy.cookies.putAll(cookies);
+    return copy;
+  }
+
+  public String id() {
+    return cookies.get("JSESSIONID");
+  }
+
+  public String cookieHeader() {
+    return cookies.entrySet().stream().map(Object::toString).collect(Collectors.joining("; "));
+  }
+
+  private Page send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    if (!cookies.isEmpty()) request.header("Cookie", cookieHeader());
+    request.timeout(Duration.ofMillis(Patience.MS));
+    HttpResponse<String> response =
+        CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    for (String each : response.headers().allValues("Set-Cookie")) {
+      String[] pair = each.split(";")[0].split("=", 2);
+      if (each.contains("Max-Age=0") || each.contains(" 1970 ")) cookies.remove(pair[0]);
+      else cookies.put(pair[0], pair[1]);
+    }
+    return new Page(response.statusCode(), response.body(), response.headers());
+  }
+}

@@ -1,0 +1,51 @@
+package sessionmesh.tomcat.embedded;
+
+import java.util.UUID;
+import java.util.function.Consumer;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.MeshManager;
+
+/** Starts the Tomcats of one test. They share their sessions with each other, and no other. */
+final class Site {
+  final String keyPrefix = UUID.randomUUID().toString();
+  private final Consumer<MeshManager> options;
+  private int count;
+
+  Site() {
+    this(manager -> {});
+  }
+
+  /** `options` are those of all its Managers. */
+  Site(Consumer<MeshManager> options) {
+    this.options = options;
+  }
+
+  /** A running Tomcat with a root application. The two shared sidecars take turns. */
+  Server start() throws Exception {
+    return start(manager -> {});
+  }
+
+  Server start(Consumer<MeshManager> own) throws Exception {
+    Server server = prepare(own);
+    server.add("");
+    return server.start();
+  }
+
+  /** The same without an application, and not started. */
+  Server prepare(Consumer<MeshManager> own) throws Exception {
+    Sidecar sidecar = Sidecar.shared(count++ % 2);
+    Consumer<MeshManager> patient =
+        manager -> {
+          manager.setPort(sidecar.port);
+          manager.setKeyPrefix(keyPrefix);
+          manager.setAllow("sessionmesh.tomcat.embedded");
+          manager.setConnectTimeoutMs(Patience.MS);
+          manager.setTimeoutMs(Patience.MS);
+          manager.setDrainMs(Patience.FOREVER_MS);
+          manager.setHoldMs(Patience.FOREVER_MS);
+          manager.setNoticeMs(0);
+        };
+    return new Server(sidecar, patient.andThen(options).andThen(own));
+  }
+}
