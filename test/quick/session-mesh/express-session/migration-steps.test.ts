@@ -1,0 +1,192 @@
+/** What each call of a store does to the old store and to the mesh, in each step of a migration. */
+import { promisify } from "node:util";
+import session, { type SessionData } from "express-session";
+import type { MeshOptions } from "session-mesh";
+import { MeshStore } from "session-mesh/express-session";
+import { describe, expect, test } from "vitest";
+import { startCluster, until } from "../../../kit/index.js";
+
+const HOUR_MS = 3_600_000;
+/** The form of OpenID Connect's logout marks. */
+const MARK = "issuer|ada";
+
+const sessionWith = (data: object, cookie: object = {}): SessionData =>
+  ({
+    ...data,
+    cookie: { originalMaxAge: HOUR_MS, expires: new Date(Date.now() + HOUR_MS), ...cookie },
+  }) as SessionData;
+
+/** One node, with a store for each step. */
+async function start(options: MeshOptions = {}) {
+  const { nodes, clock } = await startCluster({ nodes: 1, mesh: options });
+  const [mesh] = nodes;
+  const old = new session.MemoryStore();
+  const meshDecides = (adoptUntil: string) =>
+    new MeshStore(mesh, { migration: { store: old, decides: "mesh", adoptUntil } });
+  const stores = {
+    "old decides": new MeshStore(mesh, { migration: { store: old, decides: "old" } }),
+    adopting: meshDecides("2999-01-01"),
+    adopted: meshDecides("2001-01-01"),
+    plain: new MeshStore(mesh),
+  };
+  const inOld = promisify(old.get.bind(old));
+  const isFailing = () => mesh.problems.list().some(({ id }) => id === "migration-failing");
+  return { mesh, clock, old, inOld, stores, isFailing };
+}
+
+const STEPS = ["old decides", "adopting", "adopted"] as const;
+
+describe.each(STEPS)("in the step %s", (step) => {
+  test("a write and a logout reach both stores", async () => {
+    const { inOld, stores, isFailing } = await start();
+    await stores[step].set("id", sessionWith({ user: "ada" }));
+    expect(await inOld("id")).toMatchObject({ user: "ada" });
+    expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
+    await stores[step].destroy("id");
+    expect([await inOld("id"), await stores.plain.get("id")]).toEqual([undefined, null]);
+    expect(isFailing()).toBe(false);
+  });
+
+  test("P3: a late write does not undo a logout in either store", async () => {
+    const { inOld, stores } = await start();
+    await stores[step].set("id", sessionWith({ user: "ada" }));
+    const read = (await stores[step].get("id"))!;
+    await stores[step].destroy("id");
+    await stores[step].set("id", Object.assign(read, { views: 1 })).catch(() => {});
+    expect([await inOld("id"), await stores.plain.get("id")]).toEqual([undefined, null]);
+  });
+
+  test("P3: a logout that overtakes a write to the old store holds there", async () => {
+    const { old, inOld, stores } = await start();
+    const set = old.set.bind(old);
+    old.set = (...call) => void stores.plain.destroy("id").then(() => set(...call));
+    await stores[step].set("id", sessionWith({ user: "ada" }));
+    expect(await inOld("id")).toBeUndefined();
+  });
+
+  test("P3: a session that only the mesh knows to have ended is neither served nor listed", async () => {
+    const { old, stores } = await start();
+    old.set("id", sessionWith({ user: "ada" }));
+    await stores.plain.destroy("id");
+    expect(await stores[step].all()).toEqual([]);
+    expect(await stores[step].get("id")).toBeNull();
+  });
+
+  test("P3: a logout by a handle from another server's list reaches the old store", async () => {
+    const { old, inOld, stores } = await start();
+    for (const sid of ["id", "other"]) old.set(sid, sessionWith({ user: "ada" }));
+    await stores[step].destroy(await stores.plain.handleOf("id"));
+    expect(await inOld("id")).toBeUndefined();
+    expect(await inOld("other")).toBeDefined();
+  });
+
+  test("a logout by id does not list the old store", async () => {
+    const { old, stores } = await start();
+    old.all = (done) => done(new Error("listed"));
+    await expect(stores[step].destroy("id")).resolves.toBeUndefined();
+  });
+
+  test("a logout mark reaches both stores, and can be set again after it was removed", async () => {
+    const { inOld, stores } = await start();
+    await stores[step].set(MARK, sessionWith({ n: 1 }));
+    await stores[step].destroy(MARK);
+    await stores[step].set(MARK, sessionWith({ n: 2 }));
+    expect(await inOld(MARK)).toMatchObject({ n: 2 });
+    expect(await stores.plain.get(MARK)).toMatchObject({ n: 2 });
+  });
+
+  test.each(["id", MARK])("%s is taken from the old store until adoptUntil", async (sid) => {
+    const { old, stores } = await start();
+    old.set(sid, sessionWith({ n: 1 }));
+    const expected = step === "adopted" ? [] : [{ n: 1 }];
+    expect(await stores[step].all()).toMatchObject(expected);
+    expect([await stores[step].get(sid)].filter(Boolean)).toMatchObject(expected);
+  });
+
+  test("P4: a touch renews the session in both stores", async () => {
+    const { clock, inOld, stores } = await start();
+    await stores[step].set("id", sessionWith({ user: "ada" }));
+    await clock.advance(HOUR_MS * 0.75);
+    const expires = new Date(Date.now() + 2 * HOUR_MS);
+    await stores[step].touch("id", sessionWith({ user: "ada" }, { expires }));
+    await clock.advance(HOUR_MS * 0.75);
+    expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
+    expect((await inOld("id"))?.cookie.expires).toBe(expires.toISOString());
+  });
+
+  test("an id that the mesh cannot hold is no session, and no problem", async () => {
+    const { old, stores, isFailing } = await start();
+    const sid = "x".repeat(5_000);
+    expect(await stores[step].get(sid)).toBeNull();
+    await stores[step].touch(sid, sessionWith({}));
+    old.set(sid, sessionWith({ n: 1 }));
+    expect(await stores[step].all()).toEqual([]);
+    expect(isFailing()).toBe(false);
+  });
+});
+
+test("the mesh's version of a session is listed once the mesh decides", async () => {
+  const { old, stores } = await start();
+  await stores.adopting.set("id", sessionWith({ n: 2 }));
+  old.set("id", sessionWith({ n: 1 }));
+  expect(await stores.adopting.all()).toMatchObject([{ n: 2 }]);
+});
+
+test("P3: a logout that only the old store saw ends the mesh's earlier copy", async () => {
+  const { old, stores } = await start();
+  await stores["old decides"].set("id", sessionWith({ user: "ada" }));
+  old.destroy("id");
+  expect(await stores.adopting.get("id")).toBeNull();
+  expect(await stores.plain.get("id")).toBeNull();
+});
+
+test("P4: a copy in the old store is not adopted after the session's absolute end", async () => {
+  const { old, stores } = await start();
+  old.set("id", sessionWith({ user: "ada" }, { meshEndsAtMs: Date.now() - 1 }));
+  expect(await stores.adopting.all()).toEqual([]);
+  expect(await stores.adopting.get("id")).toBeNull();
+});
+
+test.each([true, false])(
+  "P4: an adopted session gets its whole idle time back if used: %s",
+  async (isUsed) => {
+    const { clock, old, stores } = await start();
+    old.set("id", sessionWith({ user: "ada" }, { expires: new Date(Date.now() + HOUR_MS / 6) }));
+    const read = (await stores.adopting.get("id"))!;
+    if (isUsed) await stores.adopting.touch("id", read);
+    await clock.advance(HOUR_MS / 2);
+    expect((await stores.plain.get("id")) !== null).toBe(isUsed);
+  },
+);
+
+test("P14: a full node fails an adoption, and leaves the session in the old store", async () => {
+  const { old, inOld, stores } = await start({ limits: { sessionsMax: 1 } });
+  await stores.plain.set("first", sessionWith({ n: 1 }));
+  old.set("id", sessionWith({ user: "ada" }));
+  await expect(stores.adopting.get("id")).rejects.toThrow("sessionsMax");
+  expect(await inOld("id")).toMatchObject({ user: "ada" });
+});
+
+test("a failed copy is a problem for a minute, and names the old store's reason", async () => {
+  const { mesh, clock, old, stores, isFailing } = await start();
+  old.set = (_sid, _data, done) => done?.(new Error("READONLY"));
+  await stores.adopting.set("id", sessionWith({ user: "ada" }));
+  await until("it is reported", isFailing);
+  expect(JSON.stringify(mesh.problems.list())).toContain("READONLY");
+  await clock.advance(61_000);
+  expect(isFailing()).toBe(false);
+});
+
+test("on the way back, a read copies a session that began in the mesh, once", async () => {
+  const { old, inOld, stores } = await start();
+  await stores.plain.set("id", sessionWith({ user: "ada" }));
+  await stores.adopted.get("id");
+  expect(await until("it is copied", () => inOld("id"))).toMatchObject({ user: "ada" });
+  await stores.adopted.touch("id", (await stores.adopted.get("id"))!);
+  let writeCount = 0;
+  old.set = (_sid, _data, done) => ((writeCount += 1), done?.());
+  await stores.adopted.get("id");
+  await stores.adopting.get("id");
+  await stores.adopted.destroy("another");
+  expect(writeCount).toBe(0);
+});
