@@ -1,4 +1,4 @@
-/** The table of commands as a man page, as bash's completion, and as the last section of CLI.md. */
+/** The table of commands as a man page, as bash's completion, and as the beginning of each section of CLI.md. */
 import { CONFIG_KEYS } from "../apps/sidecar/src/config/keys.js";
 import {
   allCommands,
@@ -16,29 +16,21 @@ import {
 
 const NOTES = Object.values(VALUE_NOTES).join(" ");
 
-export function markdownReference(): string {
-  const blocks = byTask(allCommands()).flatMap(([title, commands]) => [
-    `### ${title}`,
-    ...commands.flatMap(markdownOf),
-  ]);
-  return `${[NOTES, ...blocks].join("\n\n")}\n`;
+/** Rewrites each command's usage and flags below its heading. A new command goes to the end. */
+export function withCommands(page: string): string {
+  let text = page;
+  for (const command of allCommands()) {
+    const block = new RegExp(`^## ${command.name}\n\n\`session-mesh .*\n\n(- \`.*\n)+`, "m");
+    const fresh = markdownOf(command);
+    text = block.test(text) ? text.replace(block, () => fresh) : `${text}\n${fresh}`;
+  }
+  return text;
 }
 
-function markdownOf(command: Command): string[] {
-  const rows = entriesOf(command).map(
-    ([term, help]) => `| \`${term.replaceAll("|", "\\|")}\` | ${help} |`,
-  );
-  const sentences = [
-    sentenceOf(command),
-    command.needsSidecar && "Only the sidecar has this command.",
-    command.takesSettings &&
-      "Each [setting](SIDECAR-SETTINGS.md) except the secrets is a flag too.",
-  ];
-  return [
-    `#### \`${usageOf(command)}\``,
-    sentences.filter(Boolean).join(" "),
-    ["| Argument or flag | Meaning |", "|---|---|", ...rows].join("\n"),
-  ];
+function markdownOf(command: Command): string {
+  const flags = entriesOf(command).map(([term, help]) => `- \`${term}\`: ${help}\n`);
+  const usage = `\`${usageOf(command)}\`: ${sentenceOf(command)}`;
+  return `## ${command.name}\n\n${usage}\n\n${flags.join("")}`;
 }
 
 export function manPage(version: string): string {

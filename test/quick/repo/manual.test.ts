@@ -1,13 +1,19 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { markdownReference } from "../../../scripts/manual.js";
+import { withCommands } from "../../../scripts/manual.js";
 import { ROOT } from "../../kit/sources.js";
 
-const MARK = "<!-- `npm run manual` writes the rest of this page from the table of commands. -->";
+const FILE = join(ROOT, "docs/reference/CLI.md");
+const page = readFileSync(FILE, "utf8");
 
 test("CLI.md lists the commands and flags as `npm run manual` writes them", async () => {
-  const file = join(ROOT, "docs/reference/CLI.md");
-  const [byHand] = readFileSync(file, "utf8").split(MARK);
-  await expect(`${byHand}${MARK}\n\n${markdownReference()}`).toMatchFileSnapshot(file);
+  await expect(withCommands(page)).toMatchFileSnapshot(FILE);
+});
+
+test("an outdated flag is rewritten, and the text below it is kept", () => {
+  const current = withCommands(page);
+  const outdated = current.replace("- `--stdin`", "- `--former`");
+  expect(outdated).not.toBe(current);
+  expect(withCommands(outdated)).toBe(current);
 });

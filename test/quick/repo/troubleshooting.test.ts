@@ -1,0 +1,29 @@
+/** Users search the troubleshooting guide for the words that they see. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { isTest, ROOT, sources } from "../../kit/sources.js";
+
+const guide = readFileSync(join(ROOT, "docs/guides/TROUBLESHOOTING.md"), "utf8");
+const shipped = sources(".ts", ".java")
+  .filter(({ path }) => /^(packages|apps)\/[\w-]+\/src\/(?!test\/)/.test(path) && !isTest(path))
+  .map(({ text }) => text)
+  .join("");
+
+test.each([
+  "known to run on one machine only",
+  "keeps these attributes local",
+  "cannot read these attributes",
+  "1 node runs alone",
+  "knows no cookie secret of",
+  "No problem found",
+  "No live session found",
+  "the sidecar is not ready",
+  "requests are still running after",
+  "write to the storage in",
+  "Start a node or a doctor there, and open the port",
+  "session-mesh-kept",
+  ...new Set(guide.match(/SM_\w+/g)),
+])("the guide quotes %j, and the product prints it", (words) => {
+  expect([guide.includes(words), shipped.includes(words)]).toEqual([true, true]);
+});
