@@ -52,5 +52,4 @@ test(
     for (const secret of ["written-on", "Paris", ROOM.key]) expect(overheard).not.toContain(secret);
     expect(mesh.status().sessions).toMatchObject({ hot: 0, cold: 0, tombstones: 0 });
   },
-  180_000,
 );
