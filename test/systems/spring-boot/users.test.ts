@@ -257,7 +257,7 @@ function mixedTests(): void {
   let old: App;
   beforeAll(async () => {
     old = await start(1, {}, await builder.withRelease(jar, PREVIOUS));
-    expect(old.program.output).toContain("(jar 0.9.0)");
+    expect(old.program.output).toContain("(jar 0.10.0)");
     return () => old.program.stop();
   }, 10 * MINUTES);
 
@@ -278,7 +278,7 @@ function mixedTests(): void {
     }
   });
 
-  test("a logout ends a session from which the old jar had dropped the sid", async () => {
+  test("a logout ends a session whose token lost its sid on the old jar", async () => {
     const device = new Device("displacing");
     await device.logInAt(provider, one, "mixed", "mixed");
     expect(await device.ask(old, "/device/refresh", {})).toBe("no sid");

@@ -22,7 +22,7 @@ export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspac
   typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "516eb6f6";
+export const PREVIOUS = "bfe78925";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
@@ -34,8 +34,8 @@ const ENTRY = `
 
 const SIDECAR_ENTRY = `
   export { Keyspace } from "./apps/sidecar/src/keyspace/keyspace.js";
-  export { createCommandTable } from "./apps/sidecar/src/resp/commands/table.js";
-  export { RedisServer } from "./apps/sidecar/src/resp/server.js";`;
+  export { createCommandTable } from "./apps/sidecar/src/protocols/resp/commands/table.js";
+  export { RedisServer } from "./apps/sidecar/src/protocols/resp/server.js";`;
 
 /** Version 0.5. Its stored data opens, but its nodes are refused. */
 export const RELEASE_0_5 = "3a8ac36";
@@ -46,7 +46,8 @@ export const RELEASE_0_8 = "aeaf6d4c";
 export async function buildPrevious(
   commit = PREVIOUS,
 ): Promise<(Release & SidecarRelease) | undefined> {
-  return (await buildRelease(commit, ENTRY + SIDECAR_ENTRY)) as Release & SidecarRelease;
+  const entry = commit === PREVIOUS ? SIDECAR_ENTRY : SIDECAR_ENTRY.replaceAll("protocols/", "");
+  return (await buildRelease(commit, ENTRY + entry)) as Release & SidecarRelease;
 }
 
 /** Returns undefined where the commit is missing, as in a shallow clone or a source archive. */
