@@ -32,7 +32,8 @@ export function twinOf(before: Build, after: Build): Build["Replica"] {
   for (const [name, { get }] of Object.entries(members)) {
     if (name === "constructor") continue;
     function call(this: Twin, ...given: unknown[]): unknown {
-      const args = name === "restore" ? [[...(given[0] as Iterable<unknown>)]] : given;
+      // Both builds read the records, which may be an iterator.
+      const args = name === "restore" ? [[...(given[0] as Iterable<unknown>)], given[1]] : given;
       const [old, current] = this.sides;
       if (current.isBusy) {
         // Checkers read a replica while it emits an event. The old build repeats that at its event.
