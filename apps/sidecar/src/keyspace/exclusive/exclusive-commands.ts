@@ -13,7 +13,6 @@ import type { AnyReply, Deferred, Done, Failure, Outcome } from "../outcome.js";
 import type { Reserve } from "../reserve.js";
 import { SealedParts } from "./sealed-parts.js";
 
-/** Sidecars before version 0.8 have no door for transactions. */
 type DoorName = "redis" | "redis transaction" | "memcached";
 
 /**
@@ -40,7 +39,7 @@ export interface ExclusiveCommand<R> {
   parts(): readonly Uint8Array[];
   /** Turns a decider's reply into that of this door. */
   take(decided: Decided): R | Failure;
-  /** Runs instead of an error if the command is too large to pass on, or new to its decider. */
+  /** Runs instead of an error if the command is too large to pass on. */
   runUndecided?(): Outcome<R>;
   /** It writes once at most, so a refusal has changed nothing, and it can be sent again. */
   readonly isOneWrite?: boolean;
@@ -56,7 +55,7 @@ const CLAIMED_NAME_BYTES_MAX = 512;
 /** How many keys of one command are sent to their deciders at a time. */
 export const AT_ONCE_MAX = 256;
 
-/** Announces a key that may use the reserve of a full decider. Sidecars before 0.8 ignore it. */
+/** Announces a key that may use the reserve of a full decider. */
 const SUCCESSOR = "successor";
 
 const error = (text: string): Failure => ({ kind: "error", text });
@@ -70,7 +69,6 @@ const TOO_LARGE: Failure = {
   text: "ERR an exclusive command or its reply is above `limits.frameBytesMax`; send less, or raise it",
   refusal: "bound",
 };
-/** An older sidecar that lacks the door sends this same text, so it must not change. */
 const BROKEN = error("ERR internal error, see the log of session-mesh on the other machines");
 
 export class ExclusiveCommands {
@@ -147,8 +145,7 @@ export class ExclusiveCommands {
       if (status !== "answered") return isRead ? command.runHere() : FAILURES[status];
       const reply = replyOf(this.#sealed.open(answer));
       if (this.#isRefusedSuccessor(command, reply)) return this.#runAsSuccessor(command);
-      const lacksDoor = reply.kind === "error" && reply.text === BROKEN.text;
-      return lacksDoor && runUndecided ? runUndecided() : command.take(reply);
+      return command.take(reply);
     });
   }
 

@@ -14,6 +14,7 @@ import { ReplyEncoder } from "./reply-encoder.js";
 import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
 
 type Args = readonly Buffer[];
+type Run = (caller: Caller, args: Args, origin: Origin) => Outcome;
 
 /** A command of one client. `run` runs it on this node. */
 export interface Call {
@@ -85,7 +86,7 @@ interface Passed {
   runHere(): Outcome;
 }
 
-/** Runs a transaction on a decider, or here if it cannot be passed on. */
+/** Runs a transaction on a decider, or here if it is too large to pass on. */
 export function forwardTransaction(
   connection: Caller,
   { id, effect }: Target,
@@ -103,8 +104,7 @@ export function forwardTransaction(
     return [headOf(connection, { watched: [...watched], lengths }), ...commands.flat()];
   };
   const runUndecided = (): Outcome => {
-    const what = "a transaction above `limits.frameBytesMax`, or for a decider of an older version";
-    door.noteNotExclusive(what, connection);
+    door.noteNotExclusive("a transaction above `limits.frameBytesMax`", connection);
     return runHere();
   };
   return keyspace.exclusive.run<Reply>({
@@ -143,11 +143,14 @@ export function decideCommand(caller: Caller, args: Args): Outcome {
 }
 
 /** Runs what another sidecar has passed to this one. */
-export async function decide(
-  door: Door,
-  [head, ...args]: Buffer[],
-  run: (caller: Caller, args: Args, origin: Origin) => Outcome,
-): Promise<Decided> {
+export function decide(door: Door, parts: Buffer[], run: Run): Promise<Decided> {
+  return runForwarded(door, parts, run).catch((failure: unknown) => {
+    door.onFailure(failure, "a forwarded command");
+    return error(`ERR internal error, see the log of session-mesh on ${door.node}`) as Decided;
+  });
+}
+
+async function runForwarded(door: Door, [head, ...args]: Buffer[], run: Run): Promise<Decided> {
   const origin = JSON.parse(String(head)) as Origin;
   const { db, protocol, client } = origin;
   const { keyspace } = door;
@@ -166,11 +169,9 @@ export async function decide(
   let reply: Reply;
   try {
     reply = await settled<Reply>(run(caller, args, origin));
-  } catch (failure) {
-    door.onFailure(failure, "a forwarded command");
-    reply = error(`ERR internal error, see the log of session-mesh on ${door.node}`);
+  } finally {
+    keyspace.left(clientId);
   }
-  keyspace.left(clientId);
   if (reply.kind === "error") return reply as Decided;
   encoder.write(reply, protocol);
   return { kind: "encoded", bytes: Buffer.concat(encoder.take()) };
