@@ -28,19 +28,23 @@ export interface DigestEntry {
   readonly b: number;
 }
 
-/** The switch of version 0.6 for behaviour that 0.5 would misread (upgrade.ts). */
+/** Fields that only version 0.6 acted on. They keep their place in the hello and on the disk. */
 export interface UpgradeFacts {
-  /** When the rollback window began, or 0. If nodes differ, the latest time wins. */
   readonly sinceMs: Millis;
-  /** When nodes found that their cluster is new, or 0. If nodes differ, the earliest time wins. */
   readonly foundedAtMs: Millis;
-  /** A node or a disk of version 0.5 was part of the cluster. */
   readonly hasSeenOld: boolean;
-  /** The rollback window has ended. */
   readonly isFinal: boolean;
 }
 
-/** The sender's facts have changed. */
+/** Version 0.10 refuses a hello without these fields. */
+export const NO_UPGRADE: UpgradeFacts = {
+  sinceMs: 0,
+  foundedAtMs: 0,
+  hasSeenOld: false,
+  isFinal: false,
+};
+
+/** Version 0.10 sends it. This version only decodes it. */
 export interface UpgradeMessage {
   readonly type: "upgrade";
   readonly facts: UpgradeFacts;

@@ -96,7 +96,6 @@ import type { Member } from "./members/roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { DiskQueue, type StorageStatus } from "./disk/disk-queue.js";
-import { NEUTRAL, Upgrade } from "./members/upgrade.js";
 import { decodeFrame } from "./wire.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
@@ -126,7 +125,6 @@ export class Replica {
   readonly #context: Context;
   readonly #diskQueue: DiskQueue;
   readonly #membership: Membership;
-  readonly #upgrade: Upgrade;
   readonly #inquiry: Inquiry;
   readonly #signals: Signals;
   readonly #cookieSecrets: CookieSecrets;
@@ -163,7 +161,6 @@ export class Replica {
     this.#diskQueue = diskQueue;
     this.#membership = membership;
     this.#sessions = sessions;
-    this.#upgrade = new Upgrade(context, membership);
     this.#inquiry = new Inquiry(context, membership, sessions.history);
     this.#persister = new Persister(context, membership, sessions, diskQueue);
     this.#signals = new Signals(context, membership);
@@ -265,7 +262,7 @@ export class Replica {
     } else if (message.type === "probe") {
       membership.onProbe(link, message);
     } else if (message.type === "hello") {
-      const greeted = membership.onHello(link, message, () => this.#upgrade.admits(link, message));
+      const greeted = membership.onHello(link, message);
       if (greeted) this.#peerUp(greeted);
     } else if (message.type === "refuse") {
       membership.onRefuse(link, message);
@@ -341,7 +338,7 @@ export class Replica {
       case "history":
         return this.#horizon.onHistory(peer, message);
       case "upgrade":
-        // Only version 0.6 acts on this message (upgrade.ts).
+        // Version 0.10 sends it to every peer, and none acts on it.
         return;
       case "probe-result":
         return this.#membership.onProbeResult(message);
@@ -457,7 +454,7 @@ export class Replica {
   /** A link opened, and its other end proved the secret. `address` is set if this node dialled. */
   linkOpened(link: LinkId, { address }: { address: string | undefined }): void {
     const { hlc } = this.#sessions;
-    const own = { hlc, filledForMs: this.#filling.filledForMs, upgrade: NEUTRAL };
+    const own = { hlc, filledForMs: this.#filling.filledForMs };
     this.#input(() => {
       if (this.#membership.apartness) this.#inquiry.linkOpened(link, address);
       else this.#membership.linkOpened(link, address, own);
@@ -466,7 +463,6 @@ export class Replica {
 
   linkClosed(link: LinkId, reason: string): void {
     this.#input(() => {
-      this.#upgrade.linkClosed(link);
       this.#inquiry.linkClosed(link);
       const lost = this.#membership.linkClosed(link, reason);
       if (!lost) return;
@@ -605,7 +601,6 @@ export class Replica {
     this.#inquiry.tick();
     if (this.#membership.suspectSilent()) this.#trustChanged();
     for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
-    this.#upgrade.tick();
     this.#futureStamps.repair();
     this.#sessions.table.tick();
     this.#local.tick();
@@ -920,7 +915,7 @@ export class Replica {
       node: config.node,
       writer: config.writer,
       isDraining: roster.self.draining,
-      hasJoined: roster.hasJoined && !this.#upgrade.staysOut,
+      hasJoined: roster.hasJoined,
       apartness: membership.apartness,
       knowsMembers: membership.expected() !== undefined,
       filling: this.#filling.status,

@@ -51,7 +51,7 @@ export function alarmsOfNode({ name, state, status }: Member, verdict?: Verdict)
       ({ id }) => !LOST_PEERS.includes(id) && !(id === "node-not-ready" && state === "draining"),
     );
   }
-  // Older nodes and those watched over WebRTC send no report.
+  // Nodes that are watched over WebRTC send no report.
   const alarms: Problem[] = [];
   const add = (id: string, text: string, remedy: string): void =>
     void alarms.push({ id, node: name, text: `${name} ${text}.`, remedy });

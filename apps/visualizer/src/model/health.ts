@@ -6,9 +6,9 @@ export interface NodeStatus extends ReplicaStatus {
   /** A fingerprint of each session; undefined if there are too many to show. */
   readonly held?: readonly (readonly [session: string, a: number, b: number])[];
   readonly isRevealing?: boolean;
-  /** The version of session-mesh. Older nodes omit it. */
+  /** The version of session-mesh. */
   readonly version?: string;
-  /** Its answer at `/status`, which older nodes lack. */
+  /** Its answer at `/status`, unless it is watched over WebRTC. */
   readonly report?: Report | undefined;
 }
 

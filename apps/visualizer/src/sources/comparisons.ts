@@ -2,7 +2,7 @@
 import type { EventBody, SessionDescription } from "@session-mesh/core";
 import type { Compared } from "../model/fact.js";
 import { fingerhashOf } from "../model/picture.js";
-import { type Access, ask, Refused } from "./event-stream.js";
+import { type Access, ask } from "./event-stream.js";
 import { ANSWER_MS, type WatchedNode } from "./watched-node.js";
 
 /** What a node accepts in one question, and how much of that goes to the urgent sessions. */
@@ -33,8 +33,6 @@ export class Comparisons {
   #epoch = 0;
   #answering = "";
   readonly #urgent = new Set<string>();
-  /** A process of a version that cannot compare. */
-  #olderWriter: number | undefined;
   #isAsking = false;
 
   hear(event: EventBody): void {
@@ -46,15 +44,14 @@ export class Comparisons {
 
   /** Undefined if it does not ask. If the node does not answer, no peer has. */
   async next(from: WatchedNode, { token, signal }: Access): Promise<Compared | undefined> {
-    const { status, writer } = from;
-    if (!status || this.#isAsking || writer === this.#olderWriter) return undefined;
+    const { status } = from;
+    if (!status || this.#isAsking) return undefined;
     this.#isAsking = true;
     try {
       const url = new URL(`copies?sessions=${this.#due().join()}`, from.admin);
       const access = { token, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) };
       return this.#take((await (await ask(url, access)).json()) as Answer);
-    } catch (error) {
-      if (error instanceof Refused && error.status === 404) this.#olderWriter = writer;
+    } catch {
       return this.#take({ node: status.node, sessions: [], digests: [], peers: [] });
     } finally {
       this.#isAsking = false;

@@ -38,7 +38,7 @@ export async function lookUp(
     ).json()) as Lookup;
   } catch (error) {
     const isExplained = error instanceof Refused && error.status !== 404;
-    const reason = isExplained ? error.message : "does not answer, or is too old to search";
+    const reason = isExplained ? error.message : "does not answer";
     return { node, sessions: [], error: reason };
   }
 }

@@ -43,7 +43,7 @@ export interface Batch {
   /** The present state of a live cluster, and its own lines for the timeline. */
   readonly live?: {
     readonly health: Health;
-    /** `none` if the nodes that answer give no verdict, as over WebRTC; undefined while it is unknown. */
+    /** `none` over WebRTC, which carries no verdict; undefined while it is unknown. */
     readonly verdict: Verdict | "none" | undefined;
     readonly marks: readonly Mark[];
     readonly deploys: DeployLog;

@@ -46,7 +46,6 @@ export class WatchedNode {
   #failure: Observation["failure"];
   #isRefreshing = false;
   #peerEventCount = 0;
-  #writerWithoutReport: number | undefined;
   #isDouble = false;
   #isUp = false;
   #isLeaving = false;
@@ -130,12 +129,9 @@ export class WatchedNode {
   }
 
   async #report(access: Access): Promise<Report | undefined> {
-    if (this.#writerWithoutReport === this.writer) return undefined;
     try {
       return (await (await ask(new URL("status", this.admin), access)).json()) as Report;
-    } catch (error) {
-      // Mounted in an app, an older node leaves this path to the app, which may answer anything.
-      if (error instanceof Refused && error.status === 404) this.#writerWithoutReport = this.writer;
+    } catch {
       return undefined;
     }
   }
@@ -219,7 +215,6 @@ export class WatchedNode {
   }
 }
 
-/** Older nodes do not report it. */
 function unlinkedAt(member: NodeStatus["members"][number]) {
   return member.unlinkedForMs === undefined ? undefined : Date.now() - member.unlinkedForMs;
 }

@@ -9,7 +9,7 @@ import type { Context, StoredRecord, Ticket } from "../context.js";
 import { DiskScan } from "./disk-scan.js";
 import { BASE64URL, type Millis, type SessionId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
-import type { Item, MemberFact } from "../messages.js";
+import { type Item, type MemberFact, NO_UPGRADE } from "../messages.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import { bytesOfChanges, type DiskQueue } from "./disk-queue.js";
 import type { WholeWrite, Write } from "./journal-format.js";
@@ -29,7 +29,6 @@ import {
   sessionOfReplaced,
   sessionOfUnreadable,
 } from "./stored-records.js";
-import { NEUTRAL } from "../members/upgrade.js";
 
 /** How often a node that stops flushes again because its app is still writing. */
 const STORE_ROUNDS_MAX = 8;
@@ -181,7 +180,7 @@ export class Persister {
     if (name === MEMBERS_RECORD) {
       const members = this.#membership.roster.expected();
       const history = this.#sessions.history.facts;
-      return encodeMembers({ members, upgrade: NEUTRAL, history }, key);
+      return encodeMembers({ members, upgrade: NO_UPGRADE, history }, key);
     }
     const session = sessionOfUnreadable(name);
     if (session !== undefined) {

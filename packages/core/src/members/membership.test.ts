@@ -226,6 +226,12 @@ describe("a refusal", () => {
     expect(replica.status().refusals).toHaveLength(count);
   });
 
+  test("meets a node of 0.5, whose hello lacks `upgrade`, and no later one", () => {
+    const node = new TestNode().meet("b").meet("old", { upgrade: undefined });
+    expect(node.take("old", "refuse")).toMatchObject([{ code: "protocol" }]);
+    expect(node.take("b", "refuse")).toEqual([]);
+  });
+
   test("names the remedy when a peer sends a change from more than a day ahead", () => {
     const node = new TestNode().meet("b");
     const author = new TableNode(1);

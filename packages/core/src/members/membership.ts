@@ -34,6 +34,7 @@ import {
   type Message,
   type ProbeMessage,
   type ProbeResultMessage,
+  NO_UPGRADE,
   PROTOCOL_MAX,
   PROTOCOL_MIN,
   type RefuseMessage,
@@ -90,7 +91,7 @@ export interface Greeted {
 }
 
 /** What the other machines contribute to this node's hello. */
-type Greeting = Pick<HelloMessage, "hlc" | "upgrade"> & { readonly filledForMs: Millis };
+type Greeting = Pick<HelloMessage, "hlc"> & { readonly filledForMs: Millis };
 
 interface Link {
   readonly id: LinkId;
@@ -450,7 +451,7 @@ export class Membership {
     if (!isUnlisted) this.#greet(id, greeting);
   }
 
-  #greet(id: LinkId, { hlc, filledForMs, upgrade }: Greeting): void {
+  #greet(id: LinkId, { hlc, filledForMs }: Greeting): void {
     const { config } = this.#context;
     this.#context.send(id, {
       type: "hello",
@@ -467,7 +468,7 @@ export class Membership {
       idKeyHashes: config.idKeyHashes,
       readsRanges: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
-      upgrade,
+      upgrade: NO_UPGRADE,
       zone: config.zone,
       doubts: this.doubts,
     });
@@ -495,8 +496,8 @@ export class Membership {
     link.received = { bytes, awakeMs: this.awakeMs };
   }
 
-  /** Returns the peer if the hello is accepted. `admits` is asked last, and can still refuse it. */
-  onHello(id: LinkId, hello: HelloMessage, admits: () => boolean): Greeted | undefined {
+  /** Returns the peer if the hello is accepted. */
+  onHello(id: LinkId, hello: HelloMessage): Greeted | undefined {
     const link = this.#links.get(id);
     if (!link || link.peer !== undefined) return undefined;
     if (!this.#greetIfSought(link, hello.member)) return undefined;
@@ -504,7 +505,7 @@ export class Membership {
     const { roster } = this;
     const { node, writer, address } = hello.member;
     const former = roster.get(node)?.fact;
-    const member = this.#admit(link, hello, admits);
+    const member = this.#admit(link, hello);
     if (!member) return undefined;
     link.peer = node;
     this.#refusals.delete(address);
@@ -555,7 +556,7 @@ export class Membership {
   }
 
   /** Returns the member that said hello, or closes the link. */
-  #admit(link: Link, hello: HelloMessage, admits: () => boolean): Member | undefined {
+  #admit(link: Link, hello: HelloMessage): Member | undefined {
     const { config } = this.#context;
     if (hello.member.node === config.node && hello.member.writer === config.writer) {
       if (link.dialled !== undefined) this.#dialer.answeredBySelf(link.dialled);
@@ -563,7 +564,6 @@ export class Membership {
       return undefined;
     }
     const refusal = incompatibility(hello, config, this.clock.latest(this.#context.wallMs()));
-    if (!refusal && !admits()) return undefined;
     const member = refusal ? undefined : this.roster.meet(hello.member);
     const detail = "the cluster has as many members as `membersMax` allows";
     if (!member) this.refuse(link.id, refusal ?? { code: "members-full", detail });
@@ -888,6 +888,10 @@ function incompatibility(
   if (hello.protocolMin > PROTOCOL_MAX || hello.protocolMax < PROTOCOL_MIN) {
     const theirs = `${hello.protocolMin} to ${hello.protocolMax}`;
     const detail = `protocol ${theirs} has none in common with ${PROTOCOL_MIN} to ${PROTOCOL_MAX}; upgrade one version at a time`;
+    return { code: "protocol", detail };
+  }
+  if (!hello.upgrade) {
+    const detail = "version 0.5 and earlier would misread this one's sessions; upgrade that node";
     return { code: "protocol", detail };
   }
   const keys = [config.idKeyHashes, hello.idKeyHashes];

@@ -8,7 +8,7 @@ import {
   rowsNamed,
   servesEverywhere,
 } from "../health/application-view.js";
-import { type ClusterReport, type Evidence, judgeCluster } from "../health/cluster-view.js";
+import type { ClusterReport } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";
 import { ask, localNodes, type Target } from "./node-client.js";
@@ -37,13 +37,9 @@ export async function awaitWell(look: () => Promise<Outcome>, waitMs: Millis): P
   }
 }
 
-/** The view of a node of any version. A peer that is busy for a moment is asked twice. */
+/** A node's view of the cluster. A peer that is busy for a moment is asked twice. */
 export async function askCluster(target: Target): Promise<ClusterReport> {
-  const askOnce = async (): Promise<ClusterReport> => {
-    const answer = await ask<Evidence>(target, "/cluster");
-    const isJudged = answer.members.some((member) => "condition" in member);
-    return isJudged ? (answer as ClusterReport) : judgeCluster(answer, Date.now());
-  };
+  const askOnce = () => ask<ClusterReport>(target, "/cluster");
   const first = await askOnce();
   return first.problems[0]?.id === "node-unknown" ? askOnce() : first;
 }
@@ -105,8 +101,6 @@ function applicationTable(rows: readonly ApplicationRow[]): string[] {
   return [...table([["APPLICATION", "NODE", "STATE", "RELEASE", "SINCE", "JAR"], ...cells]), ""];
 }
 
-/** A problem and its remedy. Nodes of version 0.5 do not say since when it stands. */
 export function problemLine({ text, remedy, sinceMs }: Problem): string {
-  const since = sinceMs ? ` (since ${new Date(sinceMs).toISOString().slice(0, 19)}Z)` : "";
-  return `${text} ${remedy}${since}`;
+  return `${text} ${remedy} (since ${new Date(sinceMs).toISOString().slice(0, 19)}Z)`;
 }

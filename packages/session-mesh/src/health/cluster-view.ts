@@ -16,7 +16,7 @@ type Member = MemberStatus & {
   readonly isMachine?: boolean;
 };
 
-/** What the nodes have said, or the answer of `/cluster` from a version before 0.8. */
+/** What the nodes have said. */
 export interface Evidence {
   readonly node: string;
   readonly problems: readonly Problem[];

@@ -15,9 +15,6 @@ import type { Signalling } from "../transports/signalling.js";
 /** Leaves space for a signal's topic and envelope. */
 const LIST_LENGTH_MAX = SIGNAL_LENGTH_MAX - 128;
 
-/** A peer that has sent no list after this time runs a version that keeps none. */
-const LIST_DEADLINE_MS: Millis = 2_000;
-
 /** Of two entries with one version, the later of these states wins. */
 const STATES = ["running", "stopped", "retired"] as const;
 
@@ -37,7 +34,7 @@ export interface Machine {
   readonly seenAtMs: Millis;
 }
 
-/** A node that is away, as `/status` and versions before 0.8 describe it. */
+/** A node that is away, as `/status` describes it. */
 export interface Absence {
   readonly node: string;
   readonly address: string;
@@ -68,27 +65,18 @@ export interface MachineKeeper {
 export class Machines {
   readonly #node: ListedNode;
   readonly #signalling: Signalling;
-  readonly #olderSignalling: Signalling;
   readonly #entries = new Map<string, Machine>();
-  /** The linked peers that have not sent a list, and since when they are linked. */
-  readonly #listless = new Map<string, Millis>();
   #role: "none" | "starting" | "running" | "retired" = "none";
   #keeper: MachineKeeper | undefined;
 
   constructor(node: ListedNode) {
     this.#node = node;
     this.#signalling = node.signalling("machines");
-    this.#olderSignalling = node.signalling("absent");
-    this.#signalling.listen((from, text) => {
-      this.#listless.delete(from);
+    this.#signalling.listen((_from, text) => {
       const news = parseMachines(jsonOf(text)).filter((entry) => this.#merge(entry));
       // The operator may have asked a node that does not reach all others.
       const retired = news.filter(({ isMachine, state }) => isMachine && state === "retired");
       if (retired.length > 0) this.#tellAll(retired);
-    });
-    this.#olderSignalling.listen((from, text) => {
-      if (this.#listless.has(from))
-        for (const entry of parseAbsences(jsonOf(text))) this.#merge(entry);
     });
   }
 
@@ -156,20 +144,12 @@ export class Machines {
   }
 
   linkOpened(peer: string): void {
-    this.#listless.set(peer, this.#node.nowMs());
     this.#tell(peer, this.all);
   }
 
   /** Updates the list from the protocol's members. */
   update(members: readonly MemberStatus[]): void {
-    for (const member of members) {
-      if (this.#listless.has(member.node)) this.#speakFor(member);
-      this.#observe(member);
-    }
-    for (const peer of this.#listless.keys()) {
-      if (!members.some(({ node, isLinked }) => node === peer && isLinked))
-        this.#listless.delete(peer);
-    }
+    for (const member of members) this.#observe(member);
     const alive = members.filter(({ state }) => state === "alive");
     const here = alive.filter(({ isSelf, isLinked }) => isSelf || isLinked);
     const names = new Set<string>(alive.map(({ node }) => node));
@@ -196,21 +176,6 @@ export class Machines {
       if (member.state === "alive") this.#entries.set(known.node, seen);
       else if (member.state === "left") this.#change({ ...seen, state: "stopped" });
     }
-  }
-
-  /**
-   * Lists a peer of an older version. It cannot say that it is a machine, so machines assume that
-   * it is one.
-   */
-  #speakFor(member: MemberStatus): void {
-    const { node, writer, isLinked, isDraining } = member;
-    const linkedForMs = this.#node.nowMs() - (this.#listless.get(node) ?? 0);
-    if (isLinked && linkedForMs < LIST_DEADLINE_MS) return;
-    const known = this.get(node);
-    const isMachine = known?.isMachine === true || (this.isKept && !hasGeneratedName(node));
-    const isBack = isLinked && !isDraining && known?.state !== "running";
-    if (isMachine && (!known?.isMachine || known.writer !== writer || isBack))
-      this.#change({ ...this.#entryOf(member), isMachine, state: "running" });
   }
 
   #entryOf({ node, address, writer, unlinkedForMs = 0 }: MemberStatus): Omit<Machine, "state"> {
@@ -264,18 +229,10 @@ export class Machines {
     }
   }
 
-  /** Sends even an empty list, which shows that this version keeps one. */
+  /** Sends even an empty list, because version 0.10 takes a peer without one for a machine. */
   #tell(peer: string, entries: readonly Machine[]): void {
     for (const text of inSignals(entries)) this.#signalling.send(peer, text);
-    const away = entries.filter(({ isMachine, state }) => !isMachine || state !== "running");
-    if (away.length === 0 || !this.#listless.has(peer)) return;
-    for (const text of inSignals(away.map(absenceOf))) this.#olderSignalling.send(peer, text);
   }
-}
-
-/** Whether the node was given no name, and so has another one after each start. */
-export function hasGeneratedName(node: string): boolean {
-  return /-[\da-f]{8}$/.test(node);
 }
 
 /** Converts an entry to the format of `/status`. */
@@ -318,15 +275,4 @@ export function parseMachines(list: unknown): Machine[] {
       ? { node, address, writer, isMachine: isMachine === true, state, version, seenAtMs }
       : [];
   });
-}
-
-function parseAbsences(list: unknown): Machine[] {
-  const entries = (Array.isArray(list) ? list : []).map((each: Absence | null) => ({
-    ...each,
-    state: each?.isExcused === true ? "stopped" : "running",
-    isMachine: false,
-    version: each?.sinceMs,
-    seenAtMs: each?.sinceMs,
-  }));
-  return parseMachines(entries);
 }

@@ -32,7 +32,7 @@ export function comparedLimits(limits: Limits, isMachine: boolean): Condition["l
   return Object.fromEntries(names.map((name) => [name, limits[name]]));
 }
 
-/** Sends this node's condition on each new link and when it changes. Older versions send none. */
+/** Sends this node's condition on each new link and when it changes. */
 export class PeerConditions {
   readonly #signalling: Signalling;
   readonly #ofPeers = new Map<string, Condition>();

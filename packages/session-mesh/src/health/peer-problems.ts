@@ -1,7 +1,7 @@
 /** The problems that a node has with other nodes: those that are away, cut off or slow. */
 import type { MemberStatus, Millis } from "@session-mesh/core";
 import { duration, type Finding, finding } from "../messages/finding.js";
-import { hasGeneratedName, type Machine } from "./machines.js";
+import type { Machine } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { SLOWNESS } from "./peer-conditions.js";
 
@@ -152,4 +152,9 @@ export function seedProblems(state: NodeState): Finding[] {
           address,
         }),
     );
+}
+
+/** Whether the node was given no name, and so has another one after each start. */
+function hasGeneratedName(node: string): boolean {
+  return /-[\da-f]{8}$/.test(node);
 }

@@ -1,4 +1,4 @@
-/** Questions to other members, sent as signals. Older versions ignore them. */
+/** Questions to other members, sent as signals. */
 import type { Millis } from "@session-mesh/core";
 import type { Signalling } from "../transports/signalling.js";
 

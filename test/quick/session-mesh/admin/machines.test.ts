@@ -83,15 +83,3 @@ test("a pod with a fixed name comes and goes beside machines without an alarm", 
   await cluster.clock.advance(6 * MINUTE);
   expect([await view(nodes[0]), lines]).toEqual([[], []]);
 });
-
-test("a peer of an earlier version counts as a machine, unless its name is generated", async () => {
-  const { cluster, stop, nodes } = await startMachines("a", "b");
-  for (const node of ["old", "worker-0123abcd"]) {
-    const old = await cluster.add({ node });
-    const send = old.signalling.send.bind(old.signalling);
-    old.signalling.send = (to, signal) => /^(machines|condition) /.test(signal) || send(to, signal);
-    await cluster.clock.advance(500);
-    await stop(old);
-  }
-  expect(await view(nodes[0])).toEqual(["node-restarting old"]);
-});

@@ -1,4 +1,4 @@
-/** P11, P15: sidecars of an earlier release and of this one decide each other's commands. */
+/** P11, P15: sidecars of the previous release and of this one decide each other's commands. */
 import { createMemoryNetwork, createMesh } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
 import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
@@ -12,12 +12,8 @@ import { buildPrevious } from "./build-release.js";
 const today = { createMesh, Keyspace, RedisServer, createCommandTable };
 const KEYS = Array.from({ length: 20 }, (_, n) => `key${n}`);
 
-// Needs the releases in the repository's history.
-const releases = [
-  { version: "0.6", release: await buildPrevious("f83ab2e0"), warnings: 1 },
-  { version: "0.7", release: await buildPrevious("abab06c5"), warnings: 1 },
-  { version: "0.9", release: await buildPrevious(), warnings: 0 },
-];
+// Needs the release in the repository's history.
+const previous = await buildPrevious();
 
 async function start(versions: readonly (typeof today)[], log: (line: string) => void) {
   const network = createMemoryNetwork();
@@ -56,10 +52,11 @@ async function start(versions: readonly (typeof today)[], log: (line: string) =>
   return clients as [RespConnection, RespConnection, RespConnection];
 }
 
-for (const { version, release, warnings } of releases) {
-  test.skipIf(!release)(`locks, listed keys and transactions work beside ${version}`, async () => {
+test.skipIf(!previous)(
+  "locks, listed keys and transactions work beside the previous release",
+  async () => {
     const lines: string[] = [];
-    const clients = await start([today, today, release ?? today], (line) => lines.push(line));
+    const clients = await start([today, today, previous!], (line) => lines.push(line));
     const [first, second] = clients;
     for (const key of KEYS) {
       const won = await Promise.all(clients.map((each) => each.call("SETNX", key, "1")));
@@ -73,8 +70,6 @@ for (const { version, release, warnings } of releases) {
       expect(await first.call("DEL", key)).toBe(1);
       for (const each of clients) expect(await each.call("GET", key)).toBeNull();
     }
-    expect(lines.filter((line) => line.includes("decider of an older version"))).toHaveLength(
-      warnings,
-    );
-  });
-}
+    expect(lines.filter((line) => line.includes("SM_NOT_EXCLUSIVE"))).toEqual([]);
+  },
+);

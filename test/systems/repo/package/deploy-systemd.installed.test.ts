@@ -14,6 +14,7 @@ import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { type Program, scratchDirectory, until, whenOver } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
+import { PREVIOUS } from "../../compat/versions/build-release.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, type Site } from "./machines.js";
 import { pack } from "./packing.js";
@@ -28,7 +29,6 @@ const MINUTES = 60_000;
 const READY = "/META-INF/session-mesh/ready";
 const WAR = "/var/lib/tomcat10/webapps/shop.war";
 const INSTALL = guide("apt install").replace(/_\S+/, "_*.deb");
-const RELEASE_0_6 = "f83ab2e0";
 
 const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/usr/sbin/haproxy"];
 const whyNot =
@@ -134,15 +134,15 @@ async function beginSlow(server: SystemdServer, ms: number): Promise<{ status: P
   return { status: Promise.all(statuses).then((all) => Math.max(...all)) };
 }
 
-/** The .deb that release 0.6 builds itself. It is kept for later runs. */
-async function packageOf06(): Promise<string> {
-  const folder = join(homedir(), ".cache/session-mesh", RELEASE_0_6);
+/** The .deb that the previous release builds itself. It is kept for later runs. */
+async function previousPackage(): Promise<string> {
+  const folder = join(homedir(), ".cache/session-mesh", PREVIOUS);
   const find = () => readdirSync(folder).find((name) => name.endsWith(".deb"));
   mkdirSync(folder, { recursive: true });
   if (!find()) {
     const clone = join(scratch.path, "release");
     execFileSync("git", ["clone", "--quiet", "--no-checkout", ROOT, clone]);
-    const build = `git checkout --quiet ${RELEASE_0_6}; npm run setup; npm run build`;
+    const build = `git checkout --quiet ${PREVIOUS}; npm run setup; npm run build`;
     execFileSync("sh", ["-ec", build], { cwd: clone });
     await pack("deb", folder, clone);
   }
@@ -346,23 +346,19 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(await sidecarPid(one)).toBe(before);
   });
 
-  // This repeats the upgrade with an older release.
+  // The first run builds that release, which takes minutes.
   test.runIf(IS_EXHAUSTIVE)(
-    "goes back to the package and the jar of 0.6, and forward again",
+    "goes back to the package and the jar of the previous release, and forward again",
     async () => {
-      // A jar of 0.6 cannot read sealed sessions.
-      await onBoth(`systemctl stop tomcat10
-      sed -i 's/ sealed="true"//' /etc/tomcat10/context.xml; systemctl start tomcat10`);
-      await Promise.all([one, two].map(untilReady));
-      two.upload(await packageOf06());
+      two.upload(await previousPackage());
       await two.run("dpkg -i /tmp/old.pkg");
       await untilPasses(two, "curl -fs localhost:9464/readyz");
-      expect(await runningVersions()).toEqual(["0.6.0", version].sort());
+      expect(await runningVersions()).toEqual(["0.10.0", version].sort());
       await two.run("session-mesh tomcat install --restart");
       await untilPasses(two, "curl -fs localhost:8080/shop/cart");
       const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
       const before = await two.try(served);
-      await watch("a jar of 0.6", () =>
+      await watch("the previous jar", () =>
         until("it gets requests", async () => (await two.try(served)).output !== before.output),
       );
       await two.run(`${INSTALL} --reinstall`);

@@ -1,8 +1,8 @@
-/** Members, alarms and the search of the live page, which also watches a node of 0.1. */
+/** Members, alarms and the search of the live page, which also watches a node of the previous release. */
 import type { Mesh } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { expect, test } from "vitest";
-import { buildRelease } from "../../compat/versions/build-release.js";
+import { buildRelease, PREVIOUS } from "../../compat/versions/build-release.js";
 import { startNode, whenOver } from "../../../kit/index.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
@@ -12,7 +12,7 @@ const token = "the-token-of-every-admin-in-this-test";
 const common = { secret: "a secret that all share", log: () => {} };
 
 // Needs Chromium, and the release in the repository's history.
-const release = hasChromium ? await buildRelease("b2f7650") : undefined;
+const release = hasChromium ? await buildRelease(PREVIOUS) : undefined;
 
 test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_000 }, async () => {
   const { browser, url } = await startVisit();
@@ -32,9 +32,7 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
   const page = await browser.newPage();
   const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);
   await page.goto(`${url}#live=${admins[1]}&token=${token}`);
-  await textOf(".member-table").toMatch(/old\trunning\t\S+\t-\t0\t-/);
-  await textOf(".members header").toContain("Oldest undelivered write: unknown");
-  expect(await page.locator(".headline").getAttribute("data-mood")).toBe("unknown");
+  await textOf(".member-table").toMatch(/old\tup.* MiB/);
   await page.goto("about:blank");
   await page.goto(`${url}#live=${admins.join()}&token=${token}`);
   await textOf(".member-table").toMatch(/new\tup.* MiB/);
@@ -52,7 +50,7 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
     await page.getByRole("searchbox").fill(text);
     await page.getByRole("button", { name: "Find session" }).click();
     await textOf("#session-title").toContain(mesh.sessions.nameOf(id).slice(0, 8));
-    await textOf(".session-search ul").toMatch(/live until[^]*old: .*too old to search/);
+    await textOf(".session-search ul").toContain("live until");
   }
 
   await textOf(".alarms").toContain("sessionsMax");

@@ -1,0 +1,104 @@
+/** P11: assigned values and groups in one cluster with the previous release, and after a rollback to it. */
+import type { SessionData } from "express-session";
+import * as current from "session-mesh";
+import { MeshStore } from "session-mesh/express-session";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { describe, expect, test } from "vitest";
+import { PATIENT, scratchDirectory, untilLinked, whenOver } from "../../../kit/index.js";
+import { buildRelease, PREVIOUS, type Release } from "./build-release.js";
+
+type Version = Pick<Release, "createMesh" | "MeshStore" | "createLmdbStorage">;
+type Live = SessionData & Record<string, any>; // reason: requests change sessions as apps do
+
+const CURRENT: Version = { ...current, MeshStore, createLmdbStorage };
+const released = await buildRelease(PREVIOUS);
+
+const ADMIN = { id: 1, isAdmin: true, roles: ["admin"] };
+const MEMBER = { id: 2, roles: ["member"] };
+const GUEST = { id: 3, roles: ["guest"] };
+
+// A clone without history cannot build the release.
+describe.runIf(released).each([[[["cart", "total", "coupon"]]], ["all"]] as const)(
+  "P11: with together: %j,",
+  (together) => {
+    async function start(version: Version, node: string, more: current.MeshOptions = {}) {
+      const mesh = await version.createMesh({
+        cluster: "shop",
+        secret: "a secret of this test that is long enough",
+        node,
+        listen: { host: "127.0.0.1", port: 0 },
+        log: () => {},
+        ...PATIENT,
+        ...more,
+      });
+      whenOver(() => mesh.close({ drain: false }));
+      const options = { acks: "all", together } as const;
+      const store = new version.MeshStore<Live>(mesh, options);
+      const get = async (): Promise<Live> => (await store.get("s")) as Live;
+      return {
+        mesh,
+        store,
+        get,
+        read: async () => ({ ...(await get()), cookie: undefined }),
+        digest: () => mesh.records.describe(mesh.sessions.nameOf("sess:s"))?.digest,
+        async change(change: (session: Live) => unknown): Promise<void> {
+          const session = await get();
+          change(session);
+          await store.set("s", session);
+        },
+      };
+    }
+
+    /** Two requests overlap. Returns what the later one left. */
+    async function overlap({ store, get }: Awaited<ReturnType<typeof start>>): Promise<object> {
+      await store.set("s", { cookie: { originalMaxAge: null }, cart: [], total: 0 } as Live);
+      const [earlier, later] = [await get(), await get()];
+      await store.set("s", Object.assign(earlier, { user: ADMIN, cart: ["lamp"], coupon: 1 }));
+      const left = { user: MEMBER, cart: ["pen"], total: 2 };
+      await store.set("s", Object.assign(later, left));
+      return left;
+    }
+
+    test("a node of the previous release holds the same data, passes it on whole, and can change it", async () => {
+      const old = await start(released!, "old");
+      const seeds = [old.mesh.address];
+      const now = await start(CURRENT, "now", { seeds });
+      await untilLinked(old.mesh, now.mesh);
+      const left = await overlap(now);
+      expect(await now.read()).toEqual(left);
+      expect(await old.read()).toEqual(left);
+      expect(now.digest()).toBeDefined();
+      expect(old.digest()).toEqual(now.digest());
+
+      await now.mesh.close();
+      await old.change((session) => (session["user"].theme = "dark"));
+      const next = await start(CURRENT, "next", { seeds });
+      await untilLinked(old.mesh, next.mesh);
+      expect(await next.read()).toEqual({ ...left, user: { ...MEMBER, theme: "dark" } });
+
+      await next.change((session) => Object.assign(session, { user: GUEST, total: 3 }));
+      for (const node of [old, next]) {
+        expect(await node.read()).toEqual({ ...left, user: GUEST, total: 3 });
+      }
+      expect(old.digest()).toEqual(next.digest());
+    });
+
+    test("a rollback loses nothing, and neither does the next upgrade", async () => {
+      const directory = scratchDirectory();
+      whenOver(() => directory.remove());
+      const startOnDisk = (version: Version) =>
+        start(version, "a", { storage: version.createLmdbStorage({ dataDir: directory.path }) });
+      const now = await startOnDisk(CURRENT);
+      const left = await overlap(now);
+      await now.mesh.close();
+
+      const old = await startOnDisk(released!);
+      expect(await old.read()).toEqual(left);
+      await old.change((session) => session["user"].roles.push("editor"));
+      await old.mesh.close();
+
+      const again = await startOnDisk(CURRENT);
+      expect(await again.read()).toEqual({ ...left, user: { id: 2, roles: ["member", "editor"] } });
+    });
+  },
+);
