@@ -10,6 +10,13 @@ import { tomcatLibraries } from "@session-mesh/tomcat";
 import { freePort } from "../kit/ports.js";
 import { Program } from "../kit/program.js";
 import { ROOT } from "../kit/sources.js";
+import {
+  catalinaArguments,
+  connectorXml,
+  serverXml,
+  untilStarted,
+  writeBase,
+} from "../systems/tomcat/catalina.js";
 import { missingFor, TomcatFactory } from "../systems/tomcat/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
 import type { RedisServer } from "./redis.js";
@@ -21,7 +28,6 @@ import { compareSites, type Crowd } from "./site-traffic.js";
 
 const REDISSON = "3.52.0";
 const TRIBES = "org.apache.catalina.tribes";
-const START_DEADLINE_MS = 300_000;
 
 /** The last flag keeps the compilers' threads, whose time is left out. */
 const JAVA = [
@@ -121,26 +127,17 @@ class Sites {
     const files = {
       ...setUp.files,
       "context.xml": `<Context><JarScanner scanClassPath="false"/>${manager}</Context>`,
-      "server.xml": `<Server port="-1"><Service name="Catalina">
-        <Connector address="127.0.0.1" port="${port}" maxKeepAliveRequests="-1" keepAliveTimeout="-1"/>
-        <Engine name="Catalina" defaultHost="localhost">${cluster}<Host name="localhost"/></Engine>
-        </Service></Server>`,
+      "server.xml": serverXml({
+        connectors: connectorXml(port, 'maxKeepAliveRequests="-1" keepAliveTimeout="-1"'),
+        inEngine: cluster,
+      }),
     };
-    mkdirSync(join(base, "conf"), { recursive: true });
-    for (const [name, text] of Object.entries(files)) {
-      writeFileSync(join(base, "conf", name), text, { mode: 0o600 });
-    }
+    writeBase(join(base, "conf"), files, 0o600);
     cpSync(this.#factory.compiledApp("site"), join(base, "webapps/ROOT"), { recursive: true });
     const path = [...jars, ...tomcatLibraries("10")].join(":");
-    const flags = [...JAVA, `-Dcatalina.home=${base}`, "-Duser.language=en", "-cp", path];
-    const tomcat = new Program("java", [
-      ...flags,
-      "org.apache.catalina.startup.Bootstrap",
-      "start",
-    ]);
+    const tomcat = new Program("java", [...JAVA, "-cp", path, ...catalinaArguments(base)]);
     this.#stops.push(() => tomcat.stop());
-    const isUp = (): boolean => tomcat.stderr.includes("Server startup in");
-    await tomcat.until("Tomcat has started", isUp, START_DEADLINE_MS);
+    await untilStarted(tomcat);
     return tomcat.child.pid as number;
   }
 }

@@ -69,3 +69,26 @@ export function stopChild(
   child.kill(signal);
   return exitCodeOf(child);
 }
+
+/** A node in a child process. Each rig extends it with what its program can be asked. */
+export class ChildNode {
+  protected readonly child: ChildProcess;
+
+  constructor(child: ChildProcess) {
+    this.child = child;
+  }
+
+  signal(name: NodeJS.Signals): void {
+    this.child.kill(name);
+  }
+
+  /** Waits for its end. Null if a signal ended it. */
+  exitCode(): Promise<number | null> {
+    return exitCodeOf(this.child);
+  }
+
+  /** Ends it at once, as a power cut would. */
+  async kill(): Promise<void> {
+    await stopChild(this.child);
+  }
+}

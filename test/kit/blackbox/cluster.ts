@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { exitCodeOf, startChild } from "../children.js";
+import { ChildNode, startChild } from "../children.js";
 import { PortBlock } from "../port-block.js";
 import { until } from "../until.js";
 import { ask } from "./browser.js";
@@ -55,7 +55,7 @@ const READINESS_DELAY_MS = 800;
 const NOTICE_MS = 300;
 
 /** One process, from its start to its end. */
-export class AppServer implements Server {
+export class AppServer extends ChildNode implements Server {
   readonly node: number;
   readonly place: { readonly host: string; readonly port: number };
   isListening = false;
@@ -67,10 +67,9 @@ export class AppServer implements Server {
   isLastToLeave = false;
   isKilled = false;
   isEnded = false;
-  readonly #child: ChildProcess;
 
   constructor(child: ChildProcess, node: number, place: AppServer["place"]) {
-    this.#child = child;
+    super(child);
     this.node = node;
     this.place = place;
   }
@@ -85,14 +84,6 @@ export class AppServer implements Server {
       this.isLastToLeave ||
       sentAtMs - (this.leavingSinceMs ?? sentAtMs) >= NOTICE_MS
     );
-  }
-
-  signal(name: NodeJS.Signals): void {
-    this.#child.kill(name);
-  }
-
-  exitCode(): Promise<number | null> {
-    return exitCodeOf(this.#child);
   }
 }
 
@@ -228,8 +219,7 @@ export class Cluster {
     this.happens(`${server.name} is killed`);
     server.isKilled = true;
     if (server.isListening) this.judge?.machine(server.name, "crashed");
-    server.signal("SIGKILL");
-    await server.exitCode();
+    await server.kill();
   }
 
   /** SIGTERM; resolves to the exit code. */
@@ -260,11 +250,7 @@ export class Cluster {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const ends = this.servers.map((server) => {
-      server.signal("SIGKILL");
-      return server.exitCode();
-    });
-    await Promise.all(ends);
+    await Promise.all(this.servers.map((server) => server.kill()));
     await this.network.close();
     this.#ports.release();
     rmSync(this.#directory, { recursive: true, force: true });

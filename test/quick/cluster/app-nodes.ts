@@ -6,7 +6,7 @@ import type { MeshOptions } from "session-mesh";
 import { bundled } from "../../kit/bundled.js";
 import {
   Browser,
-  exitCodeOf,
+  ChildNode,
   nextMessage,
   startChild,
   stopChild,
@@ -44,27 +44,17 @@ interface Listening {
 export const APP_NODE = bundled("test", "quick/cluster/app-node.js");
 
 /** A running app server. */
-export class AppNode {
+export class AppNode extends ChildNode {
   readonly origin: string;
   readonly meshAddress: string;
   /** Its name in the mesh. */
   readonly name: string;
-  readonly #child: ChildProcess;
 
   constructor(child: ChildProcess, { port, meshAddress, name }: Listening) {
-    this.#child = child;
+    super(child);
     this.origin = `http://127.0.0.1:${port}`;
     this.meshAddress = meshAddress;
     this.name = name;
-  }
-
-  signal(name: NodeJS.Signals): void {
-    this.#child.kill(name);
-  }
-
-  /** Resolves to its exit code when it has ended; null when a signal ended it. */
-  exitCode(): Promise<number | null> {
-    return exitCodeOf(this.#child);
   }
 
   async write(user: Browser, write: Write): Promise<void> {

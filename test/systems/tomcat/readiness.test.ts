@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { freePort, until, whenOver } from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars.js";
+import { connectorXml, EAGER, serverXml, writeBase } from "./catalina.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Release, TomcatFactory } from "./tomcats.js";
 
@@ -19,19 +20,12 @@ async function startSite(release: Release, manager = "") {
   const sidecar = sidecars[0]!;
   const base = factory.newBase();
   const port = await freePort();
-  mkdirSync(join(base, "conf"), { recursive: true });
-  writeFileSync(
-    join(base, "conf/server.xml"),
-    `<Server port="-1"><Service name="Catalina"><Connector address="127.0.0.1" port="${port}"/>
-      <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="1">
-      <Host name="localhost" appBase="webapps"/></Engine></Service></Server>`,
-  );
-  writeFileSync(
-    join(base, "conf/context.xml"),
-    `<Context unloadDelay="100"><WatchedResource>WEB-INF/web.xml</WatchedResource>
+  writeBase(base, {
+    "conf/server.xml": serverXml({ connectors: connectorXml(port), engine: EAGER }),
+    "conf/context.xml": `<Context unloadDelay="100"><WatchedResource>WEB-INF/web.xml</WatchedResource>
       <Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(sidecar)}" ${manager}/>
     </Context>`,
-  );
+  });
   const app = (name: string): string => join(base, "webapps", name);
   for (const name of ["ROOT", "shop"])
     cpSync(factory.compiledApp("slow"), app(name), { recursive: true });

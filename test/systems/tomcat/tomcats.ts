@@ -20,9 +20,9 @@ import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@s
 import { Program } from "../../kit/program.js";
 import { ROOT } from "../../kit/sources.js";
 import { builtOnce } from "./built-once.js";
+import { catalinaArguments, START_DEADLINE_MS, untilStarted } from "./catalina.js";
 
 const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
-const START_DEADLINE_MS = 300_000;
 
 /** Tomcat 11 runs the jar that is made for 10.1. */
 export type Release = TomcatRelease | "11";
@@ -178,11 +178,13 @@ export class TomcatFactory {
 
   /** Starts one from the conf/server.xml in `base`, which names `port`. */
   async startCatalina(base: string, port: number, java = DEFAULT_JAVA): Promise<Tomcat> {
-    const flags = [...QUICK_START, `-Dcatalina.home=${base}`, "-Duser.language=en"];
-    const words = ["org.apache.catalina.startup.Bootstrap", "start"];
-    const program = this.#java(flags, [this.#compiled("realm")], words, java);
-    const isUp = (): boolean => program.stderr.includes("Server startup in");
-    await program.until("Tomcat has started", isUp, START_DEADLINE_MS);
+    const program = this.#java(
+      QUICK_START,
+      [this.#compiled("realm")],
+      catalinaArguments(base),
+      java,
+    );
+    await untilStarted(program);
     return { ...tomcatOf(program, port), base };
   }
 

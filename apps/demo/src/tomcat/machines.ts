@@ -7,10 +7,9 @@
  * Between namespaces a firewall cuts, silently, as a switch that fails would; between ports, a gate
  * before each sidecar does, and what else talks between machines cannot be cut there.
  */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { freePort } from "../free-port.js";
 import { MeshGate } from "../mesh-gate.js";
+import { Namespaces } from "./namespaces.js";
 import type { Reaper } from "./reaper.js";
 
 /** Where the programs of one machine listen. */
@@ -60,9 +59,7 @@ const PORTS: Ports = {
   mesh: 7946,
   admin: 7947,
 };
-const TABLE = "inet demo";
 
-const run = promisify(execFile);
 let networkCount = 0;
 
 /** Makes the machines. */
@@ -72,47 +69,25 @@ export function openMachines(reaper: Reaper): Promise<Machines> {
 
 async function openNamespaces(reaper: Reaper): Promise<Machines> {
   networkCount += 1;
-  const name = `smt-${process.pid}-${networkCount}`;
-  const hub = `${name}-hub`;
-  await addNamespace(hub, reaper);
-  await ip("-n", hub, "link", "add", "bridge", "type", "bridge");
-  await ip("-n", hub, "address", "add", "10.0.0.254/24", "dev", "bridge");
-  await ip("-n", hub, "link", "set", "bridge", "up");
-  const all: Machine[] = [];
-  for (const number of NUMBERS) {
-    const namespace = `${name}-${number}`;
-    const address = `10.0.0.${number}`;
-    await addNamespace(namespace, reaper);
-    const peer = ["peer", "name", "net", "netns", namespace];
-    await ip("-n", hub, "link", "add", `port${number}`, "type", "veth", ...peer);
-    await ip("-n", hub, "link", "set", `port${number}`, "master", "bridge", "up");
-    await ip("-n", namespace, "address", "add", `${address}/24`, "dev", "net");
-    await ip("-n", namespace, "link", "set", "net", "up");
-    all.push({ number, namespace, address, ports: PORTS, meshAddress: `${address}:${PORTS.mesh}` });
-  }
-  const kind = "two machines, each a network namespace";
-  return { all, kind, hub, areCutWhole: true, cut: () => cutAll(all), heal: () => healAll(all) };
-}
-
-async function addNamespace(name: string, reaper: Reaper): Promise<void> {
-  reaper.namespace(name);
-  await ip("netns", "add", name);
-  await ip("-n", name, "link", "set", "lo", "up");
-}
-
-async function cutAll(all: readonly Machine[]): Promise<void> {
-  for (const { namespace = "", address } of all) {
-    const others = all.filter((machine) => machine.address !== address);
-    await nft(namespace, `add table ${TABLE}`);
-    await nft(namespace, `add chain ${TABLE} input { type filter hook input priority 0; }`);
-    for (const other of others) {
-      await nft(namespace, `add rule ${TABLE} input ip saddr ${other.address} drop`);
-    }
-  }
-}
-
-async function healAll(all: readonly Machine[]): Promise<void> {
-  for (const { namespace = "" } of all) await nft(namespace, `delete table ${TABLE}`);
+  const network = new Namespaces(`smt-${process.pid}-${networkCount}`, NUMBERS.length);
+  for (const { namespace } of [network.hub, ...network.machines]) reaper.namespace(namespace);
+  await network.build();
+  return {
+    all: network.machines.map((host, index) => ({
+      ...host,
+      number: index + 1,
+      ports: PORTS,
+      meshAddress: `${host.address}:${PORTS.mesh}`,
+    })),
+    kind: "two machines, each a network namespace",
+    hub: network.hub.namespace,
+    areCutWhole: true,
+    async cut() {
+      await network.cut([0], [1]);
+      await network.cut([1], [0]);
+    },
+    heal: () => network.heal(),
+  };
 }
 
 async function openLoopback(): Promise<Machines> {
@@ -147,12 +122,4 @@ async function openLoopback(): Promise<Machines> {
     cut: () => letThrough(new Set(["peer"])),
     heal: () => letThrough(new Set()),
   };
-}
-
-async function ip(...words: string[]): Promise<void> {
-  await run("ip", words);
-}
-
-async function nft(namespace: string, words: string): Promise<void> {
-  await ip("netns", "exec", namespace, "nft", words);
 }

@@ -3,7 +3,7 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { nextMessage, startChild, stopChild } from "../../../kit/children.js";
+import { ChildNode, nextMessage, startChild } from "../../../kit/children.js";
 
 const STORED_NODE = fileURLToPath(new URL("stored-node.js", import.meta.url));
 
@@ -26,14 +26,13 @@ export interface WriteAnswer {
 }
 
 /** A running node. */
-export class StoredNode {
+export class StoredNode extends ChildNode {
   readonly address: string;
-  readonly #child: ChildProcess;
   readonly #asked = new Map<number, (answer: unknown) => void>();
   #asks = 0;
 
   constructor(child: ChildProcess, address: string) {
-    this.#child = child;
+    super(child);
     this.address = address;
     child.on("message", ({ ask, answer }: { ask: number; answer: unknown }) => {
       this.#asked.get(ask)?.(answer);
@@ -56,17 +55,12 @@ export class StoredNode {
     return this.#ask({ id }) as Promise<string[] | string>;
   }
 
-  /** As a power cut ends it, as far as one can for a process. */
-  async kill(): Promise<void> {
-    await stopChild(this.#child);
-  }
-
   #ask(question: object): Promise<unknown> {
     this.#asks += 1;
     const ask = this.#asks;
     return new Promise((resolve) => {
       this.#asked.set(ask, resolve);
-      this.#child.send({ ask, ...question }, () => {});
+      this.child.send({ ask, ...question }, () => {});
     });
   }
 }

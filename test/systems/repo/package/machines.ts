@@ -7,7 +7,7 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path";
 import { inject } from "vitest";
 import { Program, scratchDirectory } from "../../../kit/index.js";
-import { type Machine, NamespaceNetwork } from "../../cluster/namespaces.js";
+import { type Machine, NamespaceNetwork } from "../../../kit/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 
 export const ENVIRONMENT = {

@@ -1,13 +1,14 @@
 /** A Tomcat with the shop, as an administrator runs it: under its own user, with its log in a file. */
 import { execFileSync, spawn } from "node:child_process";
-import { copyFileSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/install/processes.js";
 import { freePort } from "../../../kit/ports.js";
 import { Program } from "../../../kit/program.js";
 import { BUILT } from "../../../kit/sidecars.js";
 import { until } from "../../../kit/until.js";
 import { ROOT } from "../../../kit/sources.js";
+import { catalinaArguments, connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
 import { jarsOf, type Release } from "../tomcats.js";
 
 export const ROUTE = "/META-INF/session-mesh/ready";
@@ -37,17 +38,16 @@ export class Machine {
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
     // Only the running Tomcat can tell its port.
-    this.write(
-      "conf/connector.xml",
-      '<Connector bindOnInit="false" address="127.0.0.1" port="${http.port}"/>',
-    );
+    this.write("conf/connector.xml", connectorXml("${http.port}", 'bindOnInit="false"'));
+    const server = serverXml({
+      server: 'portOffset="1"',
+      connectors: "&connector;",
+      engine: EAGER,
+      inEngine: '<Valve className="org.apache.catalina.valves.RemoteIpValve"/>',
+    });
     this.write(
       "conf/server.xml",
-      `<!DOCTYPE Server [<!ENTITY connector SYSTEM "connector.xml">]>
-        <Server port="-1" portOffset="1"><Service name="Catalina">&connector;
-        <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="1">
-        <Valve className="org.apache.catalina.valves.RemoteIpValve"/>
-        <Host name="localhost" appBase="webapps"/></Engine></Service></Server>`,
+      `<!DOCTYPE Server [<!ENTITY connector SYSTEM "connector.xml">]>\n${server}`,
     );
     this.write(
       "conf/catalina.properties",
@@ -72,8 +72,7 @@ export class Machine {
       "-Xmx1g",
       `-Dhttp.port=${port - 1}`,
     ];
-    const main = ["-cp", "lib/*", "org.apache.catalina.startup.Bootstrap", "start"];
-    spawn("java", [...flags, `-Dcatalina.home=${this.base}`, ...main], {
+    spawn("java", [...flags, "-cp", "lib/*", ...catalinaArguments(this.base)], {
       ...USER,
       cwd: this.base,
       stdio: ["ignore", log, log],
@@ -89,8 +88,7 @@ export class Machine {
   }
 
   write(path: string, text: string): void {
-    mkdirSync(dirname(join(this.base, path)), { recursive: true });
-    writeFileSync(join(this.base, path), text);
+    writeBase(this.base, { [path]: text });
   }
 
   /** Gives a file or a folder to Tomcat's user. */

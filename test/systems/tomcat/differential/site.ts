@@ -9,10 +9,11 @@
  *                      /examples  /manager  /host-manager   Debian's, unmodified
  *   localhost          /  /b         the probe, with another realm and single sign-on
  */
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { freePort } from "../../../kit/index.js";
+import { writeBase } from "../catalina.js";
 import { JAVA_21, type Tomcat, type TomcatFactory } from "../tomcats.js";
 
 /** Where test/systems/tomcat/fetch.sh unpacks Debian's applications. */
@@ -89,7 +90,7 @@ export async function startTomcat(
   cpSync(probe, join(base, "plain"), { recursive: true });
   const context = (docBase: string, rest = "/>"): string => `<Context docBase="${docBase}" ${rest}`;
   const files: Record<string, string> = {
-    "conf/server.xml": serverXml(port, sharing, isVirtual),
+    "conf/server.xml": twoHostsXml(port, sharing, isVirtual),
     "conf/context.xml": `<Context>${sharing.manager}</Context>`,
     "conf/catalina.properties": "common.loader=\n",
     "conf/users.xml": `<tomcat-users><user username="admin" password="${PASSWORD}"
@@ -105,8 +106,7 @@ export async function startTomcat(
     ...(hasDebianApps ? debianFiles() : {}),
   };
   for (const [path, text] of Object.entries({ ...files, ...sharing.files })) {
-    mkdirSync(dirname(join(base, path)), { recursive: true });
-    writeFileSync(join(base, path), text.replaceAll("@PROBE@", probe));
+    writeBase(base, { [path]: text.replaceAll("@PROBE@", probe) });
   }
   return factory.startCatalina(base, port, isVirtual ? JAVA_21 : undefined);
 }
@@ -126,7 +126,7 @@ export function realmOf(user: string): string {
   return `<Realm className="realm.StaffRealm" user="${user}"/>`;
 }
 
-function serverXml(
+function twoHostsXml(
   port: number,
   { cluster = "", signOnValve }: Sharing,
   isVirtual: boolean,

@@ -1,7 +1,7 @@
 /** Machines with a sidecar and a Tomcat, which can be restarted and given a new WAR. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { withLateBinding } from "../../../../apps/sidecar/src/tomcat/install/server-xml.js";
 import { freePort, until, whenOver } from "../../../kit/index.js";
 import {
@@ -10,6 +10,7 @@ import {
   startSidecar,
   startSidecars,
 } from "../../../kit/sidecars.js";
+import { connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
 import { type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
@@ -45,11 +46,13 @@ export class Machine {
   /** Writes the configuration as `tomcat install` leaves it. */
   install({ manager = "", connector = "", isAlone }: Options = {}): void {
     const patience = isAlone ? "" : 'timeoutMs="10000"';
-    const server = `<Server port="-1"><Service name="Catalina">
-      <Connector address="127.0.0.1" port="${this.ports.http}" ${connector}/>
-      <Connector address="127.0.0.1" port="${this.ports.ajp}" protocol="AJP/1.3" secretRequired="false"/>
-      <Engine name="Catalina" defaultHost="localhost" jvmRoute="${this.route}" backgroundProcessorDelay="1">
-      ${realmOf("ada")}<Host name="localhost" appBase="webapps"/></Engine></Service></Server>`;
+    const server = serverXml({
+      connectors:
+        connectorXml(this.ports.http, connector) +
+        connectorXml(this.ports.ajp, 'protocol="AJP/1.3" secretRequired="false"'),
+      engine: `jvmRoute="${this.route}" ${EAGER}`,
+      inEngine: realmOf("ada"),
+    });
     this.write("conf/server.xml", withLateBinding(server, "server.xml").text);
     this.write("conf/key", "a key that only the Tomcats know");
     this.write(
@@ -60,8 +63,7 @@ export class Machine {
   }
 
   write(path: string, content: string | Buffer = ""): void {
-    mkdirSync(dirname(join(this.base, path)), { recursive: true });
-    writeFileSync(join(this.base, path), content);
+    writeBase(this.base, { [path]: content });
   }
 
   remove(path: string): void {

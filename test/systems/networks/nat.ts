@@ -4,11 +4,8 @@
  *
  *   sm-PID-N-1-home ── veth ── sm-PID-N-1 (masquerade) ── the network of namespaces.ts
  */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
-import type { Machine } from "./namespaces.js";
-
-const run = promisify(execFile);
+import { ip } from "../../../apps/demo/src/tomcat/namespaces.js";
+import type { Machine } from "../../kit/namespaces.js";
 
 const ROUTER = "192.168.7.1";
 const HOME = "192.168.7.2";
@@ -36,7 +33,6 @@ export async function putBehindNat(
   { isSymmetric }: Nat = { isSymmetric: false },
 ): Promise<Machine> {
   const namespace = `${router}-home`;
-  const ip = (...words: string[]): Promise<unknown> => run("ip", words);
   await ip("netns", "add", namespace);
   await ip("-n", router, "link", "add", "home", "type", "veth", "peer", "net", "netns", namespace);
   await ip("-n", router, "address", "add", `${ROUTER}/24`, "dev", "home");
@@ -52,5 +48,5 @@ export async function putBehindNat(
 
 /** Removes what {@link putBehindNat} made; the router stays. */
 export async function removeHome({ namespace }: Machine): Promise<void> {
-  await run("ip", ["netns", "del", namespace]);
+  await ip("netns", "del", namespace);
 }

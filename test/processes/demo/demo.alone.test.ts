@@ -7,7 +7,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { stopChild, until } from "../../../kit/index.js";
+import { stopChild, until } from "../../kit/index.js";
 import { SHORT, SLOW_MACHINE_MS, start } from "./command.js";
 
 let folder = "";

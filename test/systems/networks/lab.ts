@@ -16,7 +16,7 @@ import {
   MESH_PORT,
   type NodeSettings,
 } from "./machine-nodes.js";
-import { NamespaceNetwork } from "./namespaces.js";
+import { NamespaceNetwork } from "../../kit/namespaces.js";
 
 /** Short, so that a cut of some seconds outlasts every suspicion. */
 const LIMITS = {
@@ -177,7 +177,7 @@ export class Lab {
     const ways = machines.map(({ address }, index) => {
       return { port: MESH_PORT + index, behind: { host: address, port: MESH_PORT } };
     });
-    await this.#processes.run(hub, bundled("test", "systems/cluster/delay-proxy.ts"), {
+    await this.#processes.run(hub, bundled("test", "systems/networks/delay-proxy.ts"), {
       host: hub.address,
       delayMs,
       ways,

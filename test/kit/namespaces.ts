@@ -1,32 +1,17 @@
-/**
- * A network of machines of its own: Linux network namespaces around one bridge, which is in a
- * namespace too, so that nothing of it shows outside and deleting the namespaces removes it all.
- *
- *   sm-PID-N-0 ── veth ── ┐
- *   sm-PID-N-1 ── veth ── ┼─ bridge in sm-PID-N-hub
- *   sm-PID-N-2 ── veth ── ┘
- */
+/** The demo's network of namespaces, with more faults, and without its process that cleans up. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
+import { type Host, ip, Namespaces } from "../../apps/demo/src/tomcat/namespaces.js";
 
-/** A machine: where to run a process, and its address among the others. */
-export interface Machine {
-  readonly namespace: string;
-  readonly address: string;
-}
+export type { Host as Machine };
 
 const PREFIX = "sm-";
-const TABLE = "inet faults";
 const BURST = "16kb";
 const QUEUE_DELAY = "400ms";
 
 const run = promisify(execFile);
 let networkCount = 0;
-
-async function ip(...words: string[]): Promise<string> {
-  return (await run("ip", words)).stdout;
-}
 
 /** Why namespaces cannot be had here; undefined where they can. */
 export async function whyNoNamespaces(): Promise<string | undefined> {
@@ -47,22 +32,8 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
 }
 
 /** Machines that can be cut, unplugged and slowed. */
-export class NamespaceNetwork {
-  readonly machines: readonly Machine[];
-  /** Where all links meet; a process there reaches all machines, by this address. */
-  readonly hub: Machine;
-  readonly #name: string;
+export class NamespaceNetwork extends Namespaces {
   readonly #slowed = new Set<number>();
-  #isFiltered = false;
-
-  private constructor(name: string, count: number) {
-    this.#name = name;
-    this.hub = { namespace: `${name}-hub`, address: "10.0.0.254" };
-    this.machines = Array.from({ length: count }, (_, index) => ({
-      namespace: `${name}-${index}`,
-      address: `10.0.0.${index + 1}`,
-    }));
-  }
 
   /** Makes machines that reach one another. Rejects, nothing left behind, where it cannot. */
   static async open(count: number): Promise<NamespaceNetwork> {
@@ -70,7 +41,7 @@ export class NamespaceNetwork {
     networkCount += 1;
     const network = new NamespaceNetwork(`${PREFIX}${process.pid}-${networkCount}`, count);
     try {
-      await network.#build();
+      await network.build();
     } catch (error) {
       await network.close();
       throw error;
@@ -78,18 +49,10 @@ export class NamespaceNetwork {
     return network;
   }
 
-  /** Lets nothing that `senders` send arrive at any of `receivers`. The other direction stays. */
-  async cut(senders: readonly number[], receivers: readonly number[]): Promise<void> {
-    const from = senders.map((index) => this.#machine(index).address).join(", ");
-    for (const index of receivers) {
-      await this.#filter(index, `ip saddr { ${from} } counter drop`);
-    }
-  }
-
   /** Drops this part of all packets that arrive anywhere. */
   async lose(percent: number): Promise<void> {
     for (const index of this.machines.keys()) {
-      await this.#filter(index, `numgen random mod 100 < ${percent} counter drop`);
+      await this.filter(index, `numgen random mod 100 < ${percent} counter drop`);
     }
   }
 
@@ -132,12 +95,9 @@ export class NamespaceNetwork {
   }
 
   /** Ends all faults. */
-  async heal(): Promise<void> {
-    for (const [index, { namespace }] of this.machines.entries()) {
-      if (this.#isFiltered) await nft(namespace, "flush", "ruleset");
-      await this.plugIn(index);
-    }
-    this.#isFiltered = false;
+  override async heal(): Promise<void> {
+    await super.heal();
+    for (const index of this.machines.keys()) await this.plugIn(index);
     for (const index of this.#slowed) {
       for (const [namespace, device] of this.#endsOf(index)) {
         await run("tc", ["-n", namespace, "qdisc", "del", "dev", device, "root"]);
@@ -151,49 +111,12 @@ export class NamespaceNetwork {
     for (const { namespace } of [this.hub, ...this.machines]) await remove(namespace);
   }
 
-  async #build(): Promise<void> {
-    const hub = this.hub.namespace;
-    await ip("netns", "add", hub);
-    await ip("-n", hub, "link", "set", "lo", "up");
-    await ip("-n", hub, "link", "add", "bridge", "type", "bridge");
-    await ip("-n", hub, "address", "add", `${this.hub.address}/24`, "dev", "bridge");
-    await ip("-n", hub, "link", "set", "bridge", "up");
-    for (const [index, { namespace, address }] of this.machines.entries()) {
-      const port = `port${index}`;
-      await ip("netns", "add", namespace);
-      const peer = ["peer", "name", "net", "netns", namespace];
-      await ip("-n", hub, "link", "add", port, "type", "veth", ...peer);
-      await ip("-n", hub, "link", "set", port, "master", "bridge", "up");
-      await ip("-n", namespace, "address", "add", `${address}/24`, "dev", "net");
-      await ip("-n", namespace, "link", "set", "lo", "up");
-      await ip("-n", namespace, "link", "set", "net", "up");
-    }
-  }
-
-  async #filter(index: number, rule: string): Promise<void> {
-    this.#isFiltered = true;
-    const { namespace } = this.#machine(index);
-    await nft(namespace, `add table ${TABLE}`);
-    await nft(namespace, `add chain ${TABLE} input { type filter hook input priority 0; }`);
-    await nft(namespace, `add rule ${TABLE} input iifname "net" ${rule}`);
-  }
-
   #endsOf(index: number): readonly (readonly [namespace: string, device: string])[] {
     return [
       [this.hub.namespace, `port${index}`],
-      [this.#machine(index).namespace, "net"],
+      [this.machine(index).namespace, "net"],
     ];
   }
-
-  #machine(index: number): Machine {
-    const machine = this.machines[index];
-    if (!machine) throw new Error(`there is no machine ${index} in ${this.#name}`);
-    return machine;
-  }
-}
-
-async function nft(namespace: string, ...words: string[]): Promise<void> {
-  await ip("netns", "exec", namespace, "nft", ...words);
 }
 
 /** It may be gone already: tests that start together remove the same leftovers. */

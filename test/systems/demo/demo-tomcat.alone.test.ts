@@ -9,9 +9,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Program, stopChild, until } from "../../../kit/index.js";
+import { Program, stopChild, until } from "../../kit/index.js";
 
-const MAIN = fileURLToPath(new URL("../../../../apps/demo/dist/tomcat/main.js", import.meta.url));
+const MAIN = fileURLToPath(new URL("../../../apps/demo/dist/tomcat/main.js", import.meta.url));
 const SLOW_MACHINE_MS = 600_000;
 
 /** Debian's packages, by a file of each. */

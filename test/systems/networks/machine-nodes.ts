@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
-import { nextMessage, startChild, stopChild } from "../../kit/children.js";
+import { ChildNode, nextMessage, startChild, stopChild } from "../../kit/children.js";
 import { ask, type Place } from "../../kit/blackbox/browser.js";
 import type { Server } from "../../kit/blackbox/crowd.js";
-import type { Machine } from "./namespaces.js";
+import type { Machine } from "../../kit/namespaces.js";
 
 /** Everything that a node holds, in plain data. */
 interface Picture {
@@ -82,21 +82,20 @@ export class MachineNodes {
 }
 
 /** A running app server. */
-export class MachineNode implements Server {
+export class MachineNode extends ChildNode implements Server {
   readonly name: string;
   /** Where peers dial it. */
   readonly seed: string;
   readonly place: Place;
   /** False from the moment at which it is killed. */
   isListening = true;
-  readonly #child: ChildProcess;
   #wasPaused = false;
 
   constructor(machine: Machine, child: ChildProcess, seed: string, place: Place) {
+    super(child);
     this.name = machine.address;
     this.seed = seed;
     this.place = place;
-    this.#child = child;
   }
 
   get isReady(): boolean {
@@ -107,15 +106,15 @@ export class MachineNode implements Server {
     return !this.isListening || this.#wasPaused;
   }
 
-  async kill(): Promise<void> {
+  override async kill(): Promise<void> {
     this.isListening = false;
-    await stopChild(this.#child);
+    await super.kill();
   }
 
   /** Lets it stand still, or go on. */
-  signal(name: "SIGSTOP" | "SIGCONT"): void {
+  override signal(name: "SIGSTOP" | "SIGCONT"): void {
     this.#wasPaused = true;
-    this.#child.kill(name);
+    super.signal(name);
   }
 
   /** All that it holds, as the simulator's comparison looks at a replica. */
