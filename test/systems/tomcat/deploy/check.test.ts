@@ -99,7 +99,7 @@ describe.skipIf(missing).each(RELEASES)(
       expect(
         machine.read("logs/catalina.out").match(/shop.Field has a new field.*serialVersionUID/g),
       ).toHaveLength(1);
-      expect(await machine.run("check", changed)).toMatch(/^exit 0.*cannot read them either/s);
+      expect(await machine.run("check", changed)).toMatch(/^exit 0.*Not judged: .*Field/s);
 
       // The third release takes the advice for one class, and rolls the others back.
       const askNewUsers = await logIn(machine, HARMLESS);

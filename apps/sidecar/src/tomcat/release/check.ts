@@ -160,7 +160,7 @@ export function report(
     ]),
     ...alreadyUnreadable.map(
       (each) =>
-        `${each.attribute}: ${share(each.sessions)} do not count, because the deployed release cannot read them either: ${each.reason}`,
+        `${each.attribute}: ${share(each.sessions)} are not judged, because the deployed release cannot read them either in this check: ${each.reason}`,
     ),
     ...local,
     affected === 0 ? passedText(trial) : `${share(affected)} would lose data.`,
@@ -168,12 +168,17 @@ export function report(
 }
 
 /** It claims no more than was tried. */
-function passedText({ tried, sessions, localAttributes }: Checked): string {
-  const readable = "The release loses none of the shared attributes that were tried";
-  if (localAttributes === null)
-    return `${readable}. No sidecar could tell whether others stay local.`;
-  if (localAttributes.length > 0)
-    return `${readable}, but users lose ${localAttributes.join(", ")}.`;
+function passedText({ tried, sessions, localAttributes, alreadyUnreadable }: Checked): string {
+  const unjudged = [...new Set(alreadyUnreadable.map(({ attribute }) => attribute))];
+  const caveats = [
+    ...(unjudged.length > 0 ? [`Not judged: ${unjudged.join(", ")}.`] : []),
+    ...(localAttributes === null ? ["No sidecar could tell whether others stay local."] : []),
+  ];
+  const lost = localAttributes?.length ? `, but users lose ${localAttributes.join(", ")}` : "";
+  if (caveats.length > 0 || lost) {
+    const judged = `The release loses none of the shared attributes that were judged${lost}.`;
+    return [judged, ...caveats].join(" ");
+  }
   return tried < sessions
     ? "No session of the sample would lose data."
     : "No session would lose data.";

@@ -97,6 +97,10 @@ test.each<[Partial<Checked>, RegExp]>([
   [{ localAttributes: ["account"] }, /but users lose account/],
   [{ localAttributes: ["account"], tried: 0 }, /^account: stays in one Tomcat/],
   [{ localAttributes: null }, /No sidecar could tell/],
+  [
+    { alreadyUnreadable: [{ attribute: "cart", sessions: 2, reason: "", remedy: "" }] },
+    /^The release loses none .* Not judged: cart\.$/,
+  ],
 ])("the check's last line for %j is %s", (given, line) => {
   const trial = {
     sessions: 2,

@@ -13,10 +13,18 @@ final class Reading {
   /** Values that the application gets although their elements do not fit a generic type. */
   final Map<String, List<Unreadable>> misfits = new HashMap<>();
 
-  /** Applications can live with a misfit, so only one that `before` lacks counts. */
+  /**
+   * A value that needs its container, as a CDI bean does, fails in both releases here. That does
+   * not excuse a changed class. Applications can live with a misfit, so only one that `before`
+   * lacks counts.
+   */
   Map<String, Unreadable> worseThan(Reading before) {
     Map<String, Unreadable> worse = new HashMap<>(hidden);
-    worse.keySet().removeAll(before.hidden.keySet());
+    before.hidden.forEach(
+        (name, was) -> {
+          if (was.isOfClass || (worse.containsKey(name) && !worse.get(name).isOfClass))
+            worse.remove(name);
+        });
     misfits.forEach(
         (name, all) -> {
           for (Unreadable each : all) {

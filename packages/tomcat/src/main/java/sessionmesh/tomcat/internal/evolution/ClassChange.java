@@ -77,11 +77,17 @@ final class ClassChange {
     }
     throw refusal(
         String.join(", and ", differences),
-        "Declare `private static final long serialVersionUID = "
-            + number
-            + "L;` in "
-            + type.getName()
+        "Declare "
+            + declarationOf(stored)
             + (effects.isEmpty() ? "" : "; then " + String.join(", and ", effects)));
+  }
+
+  /** What lets Java read the values of a stored class by itself. */
+  static String declarationOf(ObjectStreamClass stored) {
+    return "`private static final long serialVersionUID = "
+        + stored.getSerialVersionUID()
+        + "L;` in "
+        + stored.getName();
   }
 
   /** A jar may be a module of the application, or a library that its developers cannot edit. */

@@ -61,7 +61,7 @@ final class Misfits {
           place
               + " holds a "
               + value.getClass().getTypeName()
-              + " where its type now says "
+              + " where its type says "
               + shape.type.getTypeName());
     } else if (!shape.arguments.isEmpty()) {
       enqueue(value, shape, place);

@@ -32,7 +32,8 @@ public abstract class TolerantInput extends ObjectInputStream {
   /** All that was read. It is null, and nothing is tolerated, until Java has refused some class. */
   private final List<Object> objects;
 
-  private boolean hasTolerated;
+  /** For each class that was read despite another number, the declaration that it lacks. */
+  private final List<String> tolerated = new ArrayList<>();
 
   private static final class Source extends ByteArrayInputStream {
     Source(byte[] bytes, int offset) {
@@ -68,12 +69,19 @@ public abstract class TolerantInput extends ObjectInputStream {
 
   /** Call it after reading. Throws if the elements show that a change was not harmless. */
   public final void checkElements() throws InvalidClassException {
-    if (!hasTolerated && tolerance.onMisfit == null) return;
+    if (tolerated.isEmpty() && tolerance.onMisfit == null) return;
     for (String reason : Misfits.among(objects)) {
-      if (hasTolerated) throw new ClassChange.Refusal(reason, Unreadable.KEEP_TYPE);
+      if (!tolerated.isEmpty()) throw new ClassChange.Refusal(reason, remedyForMisfit());
       tolerance.onMisfit.accept(
           new Unreadable(reason + ", so code that uses it will throw", Unreadable.KEEP_TYPE));
     }
+  }
+
+  /** The stream does not say whether the type has changed, or the element never fitted it. */
+  private String remedyForMisfit() {
+    return "If the field has always had this type, declare "
+        + String.join(", and ", tolerated)
+        + ". If not, give it its old type back, and add a field of another name";
   }
 
   /** Returns whether a new stream of the same bytes will get further than this one. */
@@ -100,7 +108,9 @@ public abstract class TolerantInput extends ObjectInputStream {
     ClassChange change = readChange(stored, local);
     source.seek(end);
     ObjectStreamClass used = change.descriptorToUse(tolerance.isOn);
-    hasTolerated |= used.getSerialVersionUID() != stored.getSerialVersionUID();
+    if (used.getSerialVersionUID() != stored.getSerialVersionUID()) {
+      tolerated.add(ClassChange.declarationOf(stored));
+    }
     return used;
   }
 

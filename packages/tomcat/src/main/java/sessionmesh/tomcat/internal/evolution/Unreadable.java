@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.evolution;
 
+import java.io.InvalidClassException;
 import java.util.Arrays;
 
 /** Why a value cannot be read, and what would help. Neither text has any part of the value. */
@@ -14,24 +15,38 @@ public final class Unreadable {
   /** A sentence without its full stop. */
   public final String remedy;
 
+  /**
+   * Whether a class has changed or is missing. Other failures may only lack a running application.
+   */
+  public final boolean isOfClass;
+
   public Unreadable(String reason, String remedy) {
+    this(reason, remedy, false);
+  }
+
+  private Unreadable(String reason, String remedy, boolean isOfClass) {
     this.reason = reason;
     this.remedy = remedy;
+    this.isOfClass = isOfClass;
   }
 
   /** `error` is what reading has thrown. */
   public static Unreadable of(Throwable error) {
     String message = String.valueOf(error.getMessage());
     if (error instanceof ClassChange.Refusal) {
-      return new Unreadable(message, ((ClassChange.Refusal) error).remedy);
+      return new Unreadable(message, ((ClassChange.Refusal) error).remedy, true);
     }
     if (error instanceof ClassNotFoundException) {
-      return new Unreadable("the class " + message + " is missing", KEEP_CLASS);
+      return new Unreadable("the class " + message + " is missing", KEEP_CLASS, true);
+    }
+    for (Throwable earlier : error.getSuppressed()) {
+      if (earlier instanceof ClassNotFoundException) return of(earlier);
     }
     if (error instanceof LinkageError) {
       return new Unreadable(
           error + " in " + placeOf(error.getCause() == null ? error : error.getCause()),
-          "Check the release's libraries, its static initializers, and the Java that it was built for");
+          "Check the release's libraries, its static initializers, and the Java that it was built for",
+          error.getCause() instanceof ClassNotFoundException);
     }
     StackTraceElement[] frames = error.getStackTrace();
     String thrower = frames.length == 0 ? "" : frames[0].getClassName();
@@ -40,7 +55,7 @@ public final class Unreadable {
           message, "Use the same jar, `allow` and `keyFile` for all releases and servers");
     }
     if (thrower.startsWith("java.io.Object") && error.getMessage() != null) {
-      return new Unreadable(message, remedyForJavas(message));
+      return ofJavas(error, message);
     }
     // The message of any other code may quote the value.
     return new Unreadable(
@@ -48,11 +63,15 @@ public final class Unreadable {
         "Make that code accept the values of the other release");
   }
 
-  private static String remedyForJavas(String message) {
-    if (message.startsWith("enum constant"))
-      return "Keep the constant until its sessions have ended";
-    if (message.startsWith("cannot assign")) return KEEP_TYPE;
-    return "Keep the class as it was until its sessions have ended";
+  private static Unreadable ofJavas(Throwable error, String message) {
+    if (message.startsWith("enum constant")) {
+      return new Unreadable(message, "Keep the constant until its sessions have ended", true);
+    }
+    if (message.startsWith("cannot assign")) return new Unreadable(message, KEEP_TYPE, true);
+    return new Unreadable(
+        message,
+        "Keep the class as it was until its sessions have ended",
+        error instanceof InvalidClassException && !message.startsWith("filter status"));
   }
 
   /** The innermost method of the application. */

@@ -291,6 +291,9 @@ public final class AttributeCodec {
           return value;
         } catch (InvalidClassException refusal) {
           if (!in.learnFrom(refusal)) throw refusal;
+        } catch (IOException | RuntimeException | LinkageError error) {
+          if (in.missing != null) error.addSuppressed(in.missing);
+          throw error;
         }
       }
     } finally {
@@ -352,6 +355,9 @@ public final class AttributeCodec {
   private final class AllowedInput extends TolerantInput {
     private final boolean isTrusted;
 
+    /** Java reads on after a missing class, so a later failure would hide it. */
+    private ClassNotFoundException missing;
+
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
       super(bytes, 1, tolerance);
       this.isTrusted = isTrusted;
@@ -382,9 +388,14 @@ public final class AttributeCodec {
     private Class<?> load(String name) throws IOException, ClassNotFoundException {
       boolean isNamed = isTrusted || allowed.allows(name);
       if (!isNamed && !allowed.asksLoader()) throw notAllowed(name);
-      Class<?> type = Class.forName(name, false, loader);
-      if (!isNamed && !allowed.allows(type, loader)) throw notAllowed(name);
-      return type;
+      try {
+        Class<?> type = Class.forName(name, false, loader);
+        if (!isNamed && !allowed.allows(type, loader)) throw notAllowed(name);
+        return type;
+      } catch (ClassNotFoundException error) {
+        if (missing == null) missing = error;
+        throw error;
+      }
     }
   }
 

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -22,7 +24,6 @@ import sessionmesh.tomcat.internal.value.ClassAllowList;
 
 /** In each class, # is Integer in the first release and Long in the second. */
 class GenericTypesTest {
-  private static final List<String> KEYS = Collections.singletonList("a key of sixteen letters");
   private static final String DECLARED = "static final long serialVersionUID = 1; ";
 
   private static final String SHARED =
@@ -67,50 +68,50 @@ class GenericTypesTest {
   @TestFactory
   List<DynamicTest> aChangedGenericTypeIsJudgedByTheElements(@TempDir Path folder)
       throws Exception {
-    ClassLoader first = compile(folder, "Integer");
-    ClassLoader second = compile(folder, "Long");
+    Release first = compile(folder, "Integer");
+    Release second = compile(folder, "Long");
     List<DynamicTest> tests = new ArrayList<>();
     for (String[] each : CASES) {
-      Object value = first.loadClass("Cases$C" + tests.size()).getConstructor().newInstance();
+      byte[] bytes = first.store("Cases$C" + tests.size());
       String name = String.join(" ", each);
       tests.add(
-          dynamicTest(name, () -> assertEquals(each[0], outcome(value, first, second), name)));
+          dynamicTest(name, () -> assertEquals(each[0], outcome(bytes, first, second), name)));
     }
     return tests;
   }
 
-  private static String outcome(Object value, ClassLoader first, ClassLoader second)
-      throws Exception {
-    byte[] bytes = codecOf(first).sign("a:x", codecOf(first).encode(value));
-    boolean isReported = !read(bytes, second).worseThan(read(bytes, first)).isEmpty();
+  @Test
+  void theAdviceKeepsAValueThatNeverFitted(@TempDir Path folder) throws Exception {
+    String source =
+        SHARED.replace("#", "Integer")
+            + "class Role extends Base { /*Role*/ }"
+            + "public class Account extends Base { List<String> settings = seven(); Role role = new Role(); /*Account*/ }";
+    Release first = new Release(folder, "Account", source);
+    byte[] bytes = first.store("Account");
+    String edited = source.replace("*/", "*/ public void added() {}");
+    Matcher advice =
+        Pattern.compile("`(.*?)` in (\\w+)")
+            .matcher(new Release(folder, "Account", edited).read(bytes).hidden.get("x").remedy);
+    while (advice.find()) edited = edited.replace("/*" + advice.group(2) + "*/", advice.group(1));
+    assertEquals("read", outcome(bytes, first, new Release(folder, "Account", edited)));
+  }
+
+  private static String outcome(byte[] bytes, Release first, Release second) throws Exception {
+    boolean isReported = !second.read(bytes).worseThan(first.read(bytes)).isEmpty();
     try {
-      codecOf(second).decode("a:x", bytes);
+      second.decode(bytes);
       return isReported ? "reported" : "read";
     } catch (InvalidClassException error) {
       return isReported && error.getMessage().contains(" holds a ") ? "hidden" : error.toString();
     }
   }
 
-  private static Reading read(byte[] bytes, ClassLoader release) {
-    Map<String, byte[]> fields = Collections.singletonMap("a:x", bytes);
-    return new ReleaseReader("", "shop", codecOf(release), KEYS, false).read("id", fields);
-  }
-
-  private static AttributeCodec codecOf(ClassLoader release) {
-    return new AttributeCodec(
-        new ClassAllowList("*", false), KEYS, "shop", release, new Tolerance(true));
-  }
-
-  private static ClassLoader compile(Path parent, String element) throws Exception {
+  private static Release compile(Path folder, String element) throws Exception {
     StringBuilder source = new StringBuilder(SHARED + "public class Cases {");
     for (int at = 0; at < CASES.length; at++) {
       String template = "public static class C%d extends %s { %s void use(# id) {} }";
       source.append(String.format(template, at, CASES[at][1], CASES[at][2]));
     }
-    Path folder = Files.createDirectory(parent.resolve(element));
-    Path file = folder.resolve("Cases.java");
-    Files.write(file, Collections.singleton((source + "}").replace("#", element)));
-    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, file.toString()));
-    return new URLClassLoader(new URL[] {folder.toUri().toURL()});
+    return new Release(folder, "Cases", (source + "}").replace("#", element));
   }
 }

@@ -1,0 +1,55 @@
+package sessionmesh.tomcat.internal.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sessionmesh.tomcat.internal.evolution.Unreadable;
+
+/** As in a CDI bean, the last field of a Cart can be read only in a running container. */
+class ContainerValuesTest {
+  private static final String SOURCE =
+      "import java.io.*;"
+          + "public class Cart implements Serializable { Object item = new Item(); Object kind = Kind.NEW;"
+          + "  Object service = new Service(); }"
+          + "class Item implements Serializable { int count; } enum Kind { NEW }"
+          + "class Service implements Serializable { Object readResolve() { throw new IllegalStateException(); } }";
+  private static final String CHANGED = SOURCE.replace("int count;", "int count; String coupon;");
+
+  @TempDir Path folder;
+
+  @Test
+  void theSameFailureInBothReleasesDoesNotCount() throws Exception {
+    assertEquals("", finding(SOURCE, SOURCE));
+  }
+
+  @Test
+  void aChangedClassCounts() throws Exception {
+    assertEquals("Item has a new field \"coupon\"", finding(SOURCE, CHANGED));
+    assertTrue(finding(SOURCE, SOURCE.replace("NEW", "FRESH")).startsWith("enum constant NEW"));
+  }
+
+  @Test
+  void aMissingClassCountsAlthoughJavaReadsOnToTheLaterFailure() throws Exception {
+    assertEquals("the class Item is missing", finding(SOURCE, SOURCE.replace("Item", "Article")));
+  }
+
+  @Test
+  void neitherCountsIfTheDeployedReleaseFailsOnAClassToo() throws Exception {
+    assertEquals("", finding(CHANGED, CHANGED));
+    assertEquals("", finding(CHANGED, SOURCE.replace("Item", "Article")));
+  }
+
+  /** What the check holds against the next release, for a value that SOURCE has written. */
+  private String finding(String deployed, String next) throws Exception {
+    byte[] bytes = new Release(folder, "Cart", SOURCE).store("Cart");
+    Reading before = new Release(folder, "Cart", deployed).read(bytes);
+    Reading after = new Release(folder, "Cart", next).read(bytes);
+    assertEquals(1, before.hidden.size());
+    Map<String, Unreadable> worse = after.worseThan(before);
+    return worse.isEmpty() ? "" : worse.get("x").reason;
+  }
+}
