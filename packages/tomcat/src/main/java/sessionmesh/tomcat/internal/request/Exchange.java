@@ -243,15 +243,17 @@ public final class Exchange implements ActionHook {
     boolean canSetCookies = !response.getCoyoteResponse().isCommitted();
     StoredSession own = ownSession();
     if (own != null) visit(own);
-    try {
-      for (Map.Entry<StoredSession, Visit> each : visits().entrySet()) {
-        StoredSession session = each.getKey();
-        Visit visit = each.getValue();
-        if (visit.isDone && !(canSetCookies && session.needsVersionCookie(visit))) continue;
+    for (Map.Entry<StoredSession, Visit> each : visits().entrySet()) {
+      StoredSession session = each.getKey();
+      Visit visit = each.getValue();
+      if (visit.isDone && !(canSetCookies && session.needsVersionCookie(visit))) continue;
+      try {
         session.save(visit, canSetCookies ? this : null, moment);
+      } catch (MeshUnavailableException | AttributeException error) {
+        if (response.isCommitted()) session.onLostChange(error);
+        fail(error);
+        return;
       }
-    } catch (MeshUnavailableException | AttributeException error) {
-      fail(error);
     }
   }
 
@@ -321,7 +323,6 @@ public final class Exchange implements ActionHook {
     boolean hadFailed = failure != null;
     save(isQuiet ? Moment.END : isClose ? Moment.COMPLETE : Moment.FLUSH);
     if (failure != null && !hadFailed && !response.isCommitted()) interrupt();
-    if (failure != null && !hadFailed) LOG.error(Problem.SM_TOMCAT_CHANGE_LOST.message(), failure);
     if (response.getCoyoteResponse().isCommitted()) return;
     if (owesAnswer()) setErrorStatus();
     withholdCookie();

@@ -20,4 +20,7 @@ public interface StoredSession extends Session {
    * requests. `exchange` takes the cookies, and is null once none can be set.
    */
   void save(Visit visit, Exchange exchange, Moment moment);
+
+  /** A save has failed after the status of its response had left. */
+  void onLostChange(RuntimeException error);
 }

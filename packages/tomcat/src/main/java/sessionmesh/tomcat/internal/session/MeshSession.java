@@ -66,6 +66,11 @@ public final class MeshSession extends LocalSession {
     sync.save(visit, exchange, moment);
   }
 
+  @Override
+  public void onLostChange(RuntimeException error) {
+    services.outcomes.onLostChange(error);
+  }
+
   private boolean isUsed() {
     if (life.isStandIn() && (isAnnounced() || Authentication.isAsked(this))) return true;
     return getPrincipal() != null || content.hasAttributes();
