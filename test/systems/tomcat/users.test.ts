@@ -1,27 +1,24 @@
 /** Finds and ends the sessions of plain Tomcats by user, from Java and from the command. */
-import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Program, scratchDirectory, until } from "../../kit/index.js";
 import { ask, LinkedSidecars } from "../../kit/linked-sidecars.js";
 import { BUILT, type Sidecar } from "../../kit/sidecars.js";
-import { ROOT } from "../../kit/sources.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 const [IN, OUT] = ["hello ada true", "log in, please"];
-const RELEASE_0_8 = "aeaf6d4c";
 
 const scratch = scratchDirectory();
 const links = new LinkedSidecars();
-const factories: TomcatFactory[] = [];
+let factory: TomcatFactory;
 let sidecar: Sidecar;
 let one: Tomcat;
 let two: Tomcat;
 
-function start(factory: TomcatFactory, beside: Sidecar): Promise<Tomcat> {
+function start(beside: Sidecar): Promise<Tomcat> {
   const keyFile = join(scratch.path, "key");
   const manager = { timeoutMs: 10_000, keyFile, sealed: true, userAttribute: "user" };
   return factory.start(portOf(beside), { manager, hasSecondApp: true });
@@ -47,7 +44,7 @@ async function command(line: string): Promise<string> {
 }
 
 afterAll(async () => {
-  await Promise.all([links.stop(), ...factories.map((each) => each.close())]);
+  await Promise.all([links.stop(), factory?.close()]);
   vi.unstubAllEnvs();
   scratch.remove();
 });
@@ -103,12 +100,11 @@ describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () =>
   beforeAll(async () => {
     vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(scratch.path, "control"));
     writeFileSync(join(scratch.path, "key"), "a key that only the Tomcats know");
-    const factory = new TomcatFactory("10");
-    factories.push(factory);
+    factory = new TomcatFactory("10");
     const patient = { ackDeadlineMs: 10_000, limits: { redialDelayMsMax: 200 } };
     sidecar = await links.start({ ...patient, node: "one" });
     const other = await links.start({ ...patient, node: "two" });
-    [one, two] = await Promise.all([start(factory, sidecar), start(factory, other)]);
+    [one, two] = await Promise.all([start(sidecar), start(other)]);
   }, 600_000);
 
   containerTests();
@@ -123,22 +119,6 @@ describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () =>
     expect(await api(two, "sessionsOf", "Zoë")).toBe("[]");
     expect((await user.get(one, "add?name=user&value=a")).status).toBe(200);
     await until("it warns", () => one.log().includes("SM_TOMCAT_USER_UNKNOWN"));
-  });
-
-  test("a jar of 0.8 honours the logout of an indexed login only", async () => {
-    const sources = "packages/tomcat/src/main/java";
-    const input = execFileSync("git", ["archive", RELEASE_0_8, sources], { cwd: ROOT });
-    execFileSync("tar", ["-x", "-C", scratch.path], { input });
-    const factory = new TomcatFactory("10", join(scratch.path, sources));
-    factories.push(factory);
-    const old = await start(factory, sidecar);
-    const users = [await logIn(one), await logIn(old), await logIn(old)];
-    await seen(two, users[2]!);
-    await users[2]!.get(old, "regenerate");
-    await api(two, "logOut");
-    expect([await seen(old, users[0]!), await seen(old, users[1]!)]).toEqual([OUT, IN]);
-    for (const user of users)
-      expect([await seen(one, user), await seen(old, user)]).toEqual([OUT, OUT]);
   });
 
   test("a logout during a cut says so, and ends a login beyond it when it heals", async () => {

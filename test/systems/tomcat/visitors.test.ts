@@ -3,7 +3,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { TOMCATS } from "@session-mesh/tomcat";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { RawIds } from "../../../packages/session-mesh/src/sessions/session-ids.js";
-import { TcpLink } from "../../kit/index.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../../kit/linked-sidecars.js";
 import type { Sidecar } from "../../kit/sidecars.js";
 import { Browser } from "./browser.js";
@@ -17,14 +16,6 @@ const START_DEADLINE_MS = 600_000;
 const FORM = { j_username: "ada", j_password: "lovelace" };
 
 const machines = new LinkedSidecars();
-
-/** A way to a sidecar on which it does not know the command for ids, as releases before it. */
-async function startOlder(portBehind: number): Promise<TcpLink> {
-  const link = await TcpLink.open(portBehind);
-  link.rewrite = (chunk) =>
-    Buffer.from(chunk.toString("latin1").replace("MESH.IDKEY", "MESH.OLDER"), "latin1");
-  return link;
-}
 
 const missing = TOMCATS.map(missingFor).find((each) => each !== undefined);
 if (missing !== undefined) process.stderr.write(`Tomcats behind a cut are left out: ${missing}\n`);
@@ -266,24 +257,6 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
           }
         }
       }
-    });
-
-    test("a Tomcat whose sidecar is older makes ids of its own, and keeps nothing under them", async () => {
-      const older = await startOlder(portOf(sidecar));
-      const tomcat = await (factories[0] as TomcatFactory).start(older.port);
-      const user = new Browser();
-      await user.get(tomcat, "set?name=x&value=1");
-      expect(user.id).toMatch(/^[0-9A-F]{32}$/);
-      expect((await user.get(second, "get?name=x")).text).toBe("1");
-      await user.get(tomcat, "idle?value=1");
-      await pause(1_300);
-      const { id } = user;
-      for (let at = 0; at < 2; at += 1) {
-        expect(await isStale(user, tomcat, "count?name=cart")).toEqual(["1", "1"]);
-      }
-      expect(user.id).toBe(id);
-      await tomcat.stop();
-      older.close();
     });
   });
 });

@@ -143,19 +143,22 @@ public final class Errands {
   private final ThreadPoolExecutor pool;
 
   public Errands(String name) {
-    pool =
-        new ThreadPoolExecutor(
-            0,
-            THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            task -> {
-              Thread thread = newThread(task, name);
-              thread.setDaemon(true);
-              thread.setContextClassLoader(Errands.class.getClassLoader());
-              return thread;
-            });
+    pool = newPool(name, THREADS_MAX);
+  }
+
+  static ThreadPoolExecutor newPool(String name, int threadsMax) {
+    return new ThreadPoolExecutor(
+        0,
+        threadsMax,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        task -> {
+          Thread thread = newThread(task, name);
+          thread.setDaemon(true);
+          thread.setContextClassLoader(Errands.class.getClassLoader());
+          return thread;
+        });
   }
 
   /** It serves all users, so it must not inherit the ThreadLocals of the one that starts it. */

@@ -26,6 +26,9 @@ public enum Problem {
   SM_TOMCAT_REFUSED(
       "The sidecar at {address} refused a command ({reason}).",
       "Check its log, and `port` and `password` or `passwordFile` of the Manager."),
+  SM_TOMCAT_OLD_SIDECAR(
+      "The server at {address} does not know a command of this jar, so it is an older sidecar, or no sidecar.",
+      "Upgrade the sidecar, or correct `port` of the Manager."),
   SM_TOMCAT_REPLY(
       "Cannot read the reply of the sidecar.",
       "Install the jar of its release with `session-mesh tomcat-jar`."),
@@ -68,7 +71,7 @@ public enum Problem {
       "This server holds more than {max} sessions, so its oldest copies lose their local attributes, and its listeners are not told when those sessions end.",
       "Raise `localSessionsMax` of the Manager."),
   SM_TOMCAT_USER_LIST(
-      "A list of a user's sessions in {application} may be incomplete: a machine is out of reach, the sidecar is older than 0.9, or there are more than 10,000.",
+      "A list of a user's sessions in {application} may be incomplete: a machine is out of reach, or there are more than 10,000.",
       "To end all of them, use `MeshUsers.logOut` or `session-mesh logout --user`."),
   SM_TOMCAT_USER_LOGOUT(
       "Not every machine has confirmed a user's logout from {application}, so it takes effect there only on reconnection.",

@@ -17,8 +17,8 @@ import sessionmesh.tomcat.internal.value.ValueSigner;
  * </pre>
  *
  * So a sidecar that misses a member can tell the cookie of a session which that member may hold
- * from last week's, and from one that somebody made up. Where the sidecar is too old to say with
- * which key, ids are Tomcat's own.
+ * from last week's, and from one that somebody made up. Until the sidecar has said with which key,
+ * ids are Tomcat's own.
  */
 public final class SessionIds extends StandardSessionIdGenerator {
   private static final int RANDOM_BYTES = 24;

@@ -11,6 +11,7 @@ import sessionmesh.tomcat.internal.attribute.Moment;
 import sessionmesh.tomcat.internal.attribute.SessionContent;
 import sessionmesh.tomcat.internal.attribute.Snapshot;
 import sessionmesh.tomcat.internal.attribute.Visit;
+import sessionmesh.tomcat.internal.jvm.QueuedMonitor;
 import sessionmesh.tomcat.internal.login.Authentication;
 import sessionmesh.tomcat.internal.login.SignOn;
 import sessionmesh.tomcat.internal.request.Exchange;
@@ -30,7 +31,7 @@ import sessionmesh.tomcat.internal.value.OpenFields;
  * Keeps one copy of a session in step with the mesh: loads what others changed, and saves what was
  * changed here.
  *
- * <p>Its monitor is held while the sidecar is asked, and guards the session's {@link Life}. The
+ * <p>Its lock is held while the sidecar is asked, and guards the session's {@link Life}. The
  * application's code never runs under it.
  */
 final class SessionSync {
@@ -55,6 +56,15 @@ final class SessionSync {
     DIVERGED
   }
 
+  /** How an attempt to save has ended. */
+  private enum Attempt {
+    DONE,
+    AGAIN,
+    /** Only the rare save that changes a login goes round again to ask for its user. */
+    AGAIN_WITH_USER
+  }
+
+  private final QueuedMonitor lock = new QueuedMonitor();
   private final LocalSession copy;
   private final Life life;
   private final Services services;
@@ -89,7 +99,11 @@ final class SessionSync {
    * Takes in what the mesh has by now. Without a request, `exchange` is null, and the session is
    * not renewed.
    */
-  synchronized Verdict load(Exchange exchange, MeshClient source) {
+  Verdict load(Exchange exchange, MeshClient source) {
+    return lock.call(() -> loadLocked(exchange, source));
+  }
+
+  private Verdict loadLocked(Exchange exchange, MeshClient source) {
     if (!copy.isLive()) return Verdict.NONE;
     if (!life.isShared()) return Verdict.FOUND;
     boolean isRequest = exchange != null;
@@ -161,37 +175,13 @@ final class SessionSync {
       // Encoding runs the application's code, so it comes before the lock.
       List<Snapshot> snapshots = copy.serializer.snapshots(visit, moment);
       boolean needsUser = false;
-      while (true) {
+      Attempt attempt;
+      do {
         Authentication.Fields login = copy.authentication.fields();
         Identity identity = needsUser ? copy.user.identity() : null;
-        synchronized (this) {
-          if (!copy.isLive()) break;
-          if (!copy.authentication.isCurrent(login)) continue;
-          SessionContent.Draft draft =
-              copy.content.draft(
-                  snapshots, ownFields(login), life.isUnsaved(), services.attributes.codec::sign);
-          if (copy.user.isAffectedBy(draft.change)) {
-            // Only the rare save that changes a login goes round again to ask for its user.
-            if (!needsUser) {
-              needsUser = true;
-              continue;
-            }
-            copy.user.addTo(draft.change, identity);
-          }
-          boolean needsCookie = exchange != null && needsVersionCookie(visit);
-          try {
-            if (needsCookie || isNews(draft.change)) commit(draft, exchange);
-            else copy.content.saved(draft);
-          } catch (AttributeException tooLarge) {
-            copy.serializer.shrink(draft.written, tooLarge);
-            continue;
-          }
-          if (needsUser) copy.user.onSaved();
-          if (visit != null) visit.commitsSeen = commits;
-          if (exchange != null) visit.isUnshared = false;
-          break;
-        }
-      }
+        attempt = lock.call(() -> saveLocked(snapshots, login, identity, visit, exchange));
+        needsUser |= attempt == Attempt.AGAIN_WITH_USER;
+      } while (attempt != Attempt.DONE);
       if (visit != null && moment == Moment.END) visit.isDone = true;
     } catch (AttributeException error) {
       spoil(visit, moment);
@@ -204,14 +194,47 @@ final class SessionSync {
     }
   }
 
+  /** `identity` is null until an attempt has asked for it. */
+  private Attempt saveLocked(
+      List<Snapshot> snapshots,
+      Authentication.Fields login,
+      Identity identity,
+      Visit visit,
+      Exchange exchange) {
+    if (!copy.isLive()) return Attempt.DONE;
+    if (!copy.authentication.isCurrent(login)) return Attempt.AGAIN;
+    SessionContent.Draft draft =
+        copy.content.draft(
+            snapshots, ownFields(login), life.isUnsaved(), services.attributes.codec::sign);
+    if (copy.user.isAffectedBy(draft.change)) {
+      if (identity == null) return Attempt.AGAIN_WITH_USER;
+      copy.user.addTo(draft.change, identity);
+    }
+    boolean needsCookie = exchange != null && needsVersionCookie(visit);
+    try {
+      if (needsCookie || isNews(draft.change)) commit(draft, exchange);
+      else copy.content.saved(draft);
+    } catch (AttributeException tooLarge) {
+      copy.serializer.shrink(draft.written, tooLarge);
+      return Attempt.AGAIN;
+    }
+    if (identity != null) copy.user.onSaved();
+    if (visit != null) visit.commitsSeen = commits;
+    if (exchange != null) visit.isUnshared = false;
+    return Attempt.DONE;
+  }
+
   /** Writes fields past this copy, which learns of the result with its next load. */
-  synchronized void amend(Change change, MeshClient target) {
-    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
-    options.idleMs = savedIdleMs;
-    options.keepsIdleTime = true;
-    options.change = change;
-    lease = null;
-    target.save(id(), MeshClient.Mode.UPDATE, options);
+  void amend(Change change, MeshClient target) {
+    lock.run(
+        () -> {
+          MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+          options.idleMs = savedIdleMs;
+          options.keepsIdleTime = true;
+          options.change = change;
+          lease = null;
+          target.save(id(), MeshClient.Mode.UPDATE, options);
+        });
   }
 
   /** The fields that are not attributes. */
@@ -314,13 +337,14 @@ final class SessionSync {
   /** The last request has ended. A login or an idle time that could not be saved is undone. */
   void rest() {
     if (!isSpoiled()) return;
-    synchronized (this) {
-      if (copy.usage.hasRequests()) return;
-      health.set(Health.DIVERGED);
-      copy.user.onUndone();
-      version = Version.NONE;
-      lease = null;
-    }
+    lock.run(
+        () -> {
+          if (copy.usage.hasRequests()) return;
+          health.set(Health.DIVERGED);
+          copy.user.onUndone();
+          version = Version.NONE;
+          lease = null;
+        });
   }
 
   /** Restarts the idle time, if the session still lives. */
@@ -335,7 +359,11 @@ final class SessionSync {
   }
 
   /** Destroys the session on all Tomcats. False if it had ended before. */
-  synchronized boolean logOut() {
+  boolean logOut() {
+    return lock.call(this::logOutLocked);
+  }
+
+  private boolean logOutLocked() {
     if (!copy.isLive()) return false;
     endSignOn();
     if (life.formerId() != null) destroy(life.formerId(), false);
@@ -352,9 +380,12 @@ final class SessionSync {
   }
 
   /** Gives the session its first id, or another one. The next save tells the mesh. */
-  synchronized void setId(String ownId) {
-    if (!ownId.equals(id()) && on(Event.RENAME)) forgetVersion();
-    copy.takeOwnId(ownId);
+  void setId(String ownId) {
+    lock.run(
+        () -> {
+          if (!ownId.equals(id()) && on(Event.RENAME)) forgetVersion();
+          copy.takeOwnId(ownId);
+        });
   }
 
   /** For a session that has lost its id: the one under which it lives on, or null. */
@@ -364,22 +395,28 @@ final class SessionSync {
   }
 
   /** Continues under the id that another Tomcat has given it. */
-  synchronized void follow(String otherId) {
-    on(Event.FOLLOW);
-    copy.takeId(otherId);
-    forgetVersion();
-    newId = null;
-    lease = null;
+  void follow(String otherId) {
+    lock.run(
+        () -> {
+          on(Event.FOLLOW);
+          copy.takeId(otherId);
+          forgetVersion();
+          newId = null;
+          lease = null;
+        });
   }
 
   /** The list of changes says that another Tomcat has changed the id of the session so named. */
-  synchronized void noteReplaced(Version end) {
-    if (end.session.equals(name)) on(Event.SUPERSEDE);
+  void noteReplaced(Version end) {
+    lock.run(
+        () -> {
+          if (end.session.equals(name)) on(Event.SUPERSEDE);
+        });
   }
 
   /** Returns whether the event has changed the session's stage. */
-  synchronized boolean on(Event event) {
-    return life.on(event, id());
+  boolean on(Event event) {
+    return lock.call(() -> life.on(event, id()));
   }
 
   boolean needsVersionCookie(Visit visit) {

@@ -30,7 +30,7 @@ public final class Leases {
 
   private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** After a refusal, as by a sidecar of an older release. */
+  /** After a refusal, as for a wrong password. */
   private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** A lease that was asked for. */

@@ -1,7 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
 import static sessionmesh.tomcat.internal.sidecar.Replies.array;
-import static sessionmesh.tomcat.internal.sidecar.Replies.isRefusal;
 import static sessionmesh.tomcat.internal.sidecar.Replies.text;
 import static sessionmesh.tomcat.internal.sidecar.Replies.understood;
 
@@ -47,7 +46,7 @@ public final class MeshClient {
 
   /** What ids are made with. */
   public static final class IdKey {
-    /** Null where the sidecar hands out none. */
+    /** Null until the sidecar has answered once. */
     public final byte[] bytes;
 
     /** How far the cluster's clock is ahead of this machine's. */
@@ -149,21 +148,15 @@ public final class MeshClient {
 
   public Changes changes(String cursor) {
     Changes changes = new Changes();
-    try {
-      return understood(
-          () -> {
-            Object[] reply = array(call("MESH.CHANGES", cursor), 2);
-            changes.cursor = text(reply[0]);
-            if (reply[1] == null) return changes;
-            changes.versions = new ArrayList<>();
-            for (String each : Replies.texts(reply[1])) changes.versions.add(new Version(each));
-            return changes;
-          });
-    } catch (MeshUnavailableException error) {
-      boolean isOlder = isRefusal(error, "ERR unknown");
-      if (!isOlder) throw error;
-      return changes;
-    }
+    return understood(
+        () -> {
+          Object[] reply = array(call("MESH.CHANGES", cursor), 2);
+          changes.cursor = text(reply[0]);
+          if (reply[1] == null) return changes;
+          changes.versions = new ArrayList<>();
+          for (String each : Replies.texts(reply[1])) changes.versions.add(new Version(each));
+          return changes;
+        });
   }
 
   /** Renews sessions that were used under leases, and extends these. */
@@ -174,15 +167,9 @@ public final class MeshClient {
       long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - each.atNanos);
       add(command, keyOf(each.id), Long.toString(each.lease.number), Long.toString(ageMs));
     }
-    try {
-      Object[] durations = understood(() -> array(commands.call(command), uses.size()));
-      for (int at = 0; at < uses.size(); at++) {
-        uses.get(at).lease.extend(nowNanos, (Long) durations[at]);
-      }
-    } catch (MeshUnavailableException error) {
-      if (!isRefusal(error, "ERR unknown")) throw error;
-      // An older sidecar has just taken over.
-      for (UseReports.Use each : uses) read(each.id, true);
+    Object[] durations = understood(() -> array(commands.call(command), uses.size()));
+    for (int at = 0; at < uses.size(); at++) {
+      uses.get(at).lease.extend(nowNanos, (Long) durations[at]);
     }
   }
 
@@ -210,20 +197,17 @@ public final class MeshClient {
 
   /** What ids are made with; asked for once a minute. */
   public IdKey idKey() {
-    if (!idKey.isOld()) return idKey;
-    synchronized (this) {
-      if (idKey.isOld()) idKey = askForKey(idKey);
-      return idKey;
-    }
+    if (idKey.isOld()) idKey = askForKey();
+    return idKey;
   }
 
-  private IdKey askForKey(IdKey known) {
+  private IdKey askForKey() {
     try {
       Object[] reply = understood(() -> array(call("MESH.IDKEY"), 2));
       byte[] key = Base64.getUrlDecoder().decode((byte[]) reply[0]);
       return new IdKey(key, (Long) reply[1] - System.currentTimeMillis(), KEY_SECONDS);
     } catch (MeshUnavailableException error) {
-      if (isRefusal(error)) return new IdKey(null, 0, KEY_SECONDS);
+      IdKey known = idKey;
       return new IdKey(known.bytes, known.aheadMs, RETRY_SECONDS);
     }
   }
@@ -235,15 +219,7 @@ public final class MeshClient {
       Map<String, String> versionCookies,
       boolean isTouch,
       Lease lease) {
-    boolean hasKey = idKey().bytes != null;
-    try {
-      return sendLoad(id, hasKey, version, versionCookies, isTouch, lease);
-    } catch (MeshUnavailableException error) {
-      if (!hasKey || !isRefusal(error)) throw error;
-      // An older sidecar has taken its place, and does not know the word ID.
-      idKey = new IdKey(null, 0, KEY_SECONDS);
-      return sendLoad(id, false, version, versionCookies, isTouch, null);
-    }
+    return sendLoad(id, idKey().bytes != null, version, versionCookies, isTouch, lease);
   }
 
   private Loaded sendLoad(
@@ -335,16 +311,9 @@ public final class MeshClient {
     List<byte[]> extended = new ArrayList<>(command);
     add(extended, "LEASE", Integer.toString(lease.port));
     add(extended, Long.toString(lease.number), Long.toString(lease.previous));
-    try {
-      Object[] reply = array(send.apply(extended), 8);
-      lease.grant((Long) reply[7]);
-      return reply;
-    } catch (MeshUnavailableException error) {
-      // An older sidecar has just taken over, and does not know the word LEASE.
-      boolean isOlder = isRefusal(error, "ERR syntax");
-      if (!isOlder) throw error;
-      return array(send.apply(command), 7);
-    }
+    Object[] reply = array(send.apply(extended), 8);
+    lease.grant((Long) reply[7]);
+    return reply;
   }
 
   Object call(String... words) {

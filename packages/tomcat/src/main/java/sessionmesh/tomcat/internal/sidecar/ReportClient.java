@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Jar;
+import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 
 /**
@@ -29,10 +31,6 @@ public final class ReportClient implements AutoCloseable {
   }
 
   public void send(String instance, String state, long forMs, String release, List<Object> facts) {
-    // An older sidecar raises an alarm for an unknown command, and a rollback may bring one back.
-    Object answer = call(Arrays.asList("COMMAND", "INFO", "mesh.report", "mesh.facts"));
-    Object[] known = Replies.understood(() -> Replies.array(answer, 2));
-    if (known[0] == null) return;
     List<Object> words = new ArrayList<>();
     Collections.addAll(
         words, "MESH.REPORT", instance, application, state, forMs, release, Jar.VERSION);
@@ -45,17 +43,25 @@ public final class ReportClient implements AutoCloseable {
         .byName()
         .forEach((name, count) -> Collections.addAll(words, "UNREADABLE", name, count));
     call(words);
-    if (known[1] == null || facts.isEmpty()) return;
+    if (facts.isEmpty()) return;
     List<Object> more = new ArrayList<>(Arrays.asList("MESH.FACTS", instance));
     more.addAll(facts);
     call(more);
   }
 
-  private Object call(List<?> words) {
-    return pool.call(
-        words.stream()
-            .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
-            .collect(Collectors.toList()));
+  private void call(List<?> words) {
+    try {
+      pool.call(
+          words.stream()
+              .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
+              .collect(Collectors.toList()));
+    } catch (MeshUnavailableException error) {
+      // Requests may still work with such a sidecar, so nothing else would tell of it.
+      if (Replies.isRefusal(error, RespPool.UNKNOWN_COMMAND)) {
+        warnings.once(Problem.SM_TOMCAT_OLD_SIDECAR, pool.address());
+      }
+      throw error;
+    }
   }
 
   @Override

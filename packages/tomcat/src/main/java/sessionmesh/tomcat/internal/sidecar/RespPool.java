@@ -16,6 +16,7 @@ import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.jvm.Carriers;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
@@ -23,9 +24,9 @@ import sessionmesh.tomcat.internal.report.Problem;
  *
  * <p>The sidecar may be restarted at any time. A connection that it closed is found out when it is
  * used: the command goes once more over a new one (all of ours may be repeated). While nothing
- * listens, or an older sidecar says NOTREADY, connecting is tried again until `reconnectMs` are
- * over. A call while it is known to be down is not tried again. {@link Turns} says when a call is
- * sent, and {@link Patience} how long it waits.
+ * listens, connecting is tried again until `reconnectMs` are over. A call while it is known to be
+ * down is not tried again. {@link Turns} says when a call is sent, and {@link Patience} how long it
+ * waits.
  *
  * <p>Throws {@link AttributeException} for a session that is too large, {@link
  * MeshUnavailableException} for all else.
@@ -43,6 +44,7 @@ final class RespPool implements Commands {
   private static final List<byte[]> PING = Collections.singletonList(bytes("PING"));
   private static final int PAUSE_MS = 25;
   private static final String TOO_LARGE = "TOOLARGE";
+  static final String UNKNOWN_COMMAND = "ERR unknown command";
 
   private final InetSocketAddress address;
   private final ConcurrentLinkedDeque<RespConnection> idle = new ConcurrentLinkedDeque<>();
@@ -69,13 +71,13 @@ final class RespPool implements Commands {
 
   @Override
   public Object call(List<byte[]> command) {
-    return call(command, false);
+    return Carriers.spare(() -> call(command, false));
   }
 
   @Override
   public Object write(List<byte[]> command) {
     // Two machines' clocks may differ by more than that.
-    return call(command, Sidecar.isLocal(address));
+    return Carriers.spare(() -> call(command, Sidecar.isLocal(address)));
   }
 
   private Object call(List<byte[]> command, boolean isTimed) {
@@ -146,7 +148,7 @@ final class RespPool implements Commands {
       return reply;
     } catch (RespConnection.ErrorReply error) {
       isGood = true;
-      if (!isNotReady(error)) patience.onAnswer();
+      patience.onAnswer();
       throw error;
     } catch (IOException error) {
       // What broke one connection broke them all, most likely: the next try shall not meet another.
@@ -228,12 +230,7 @@ final class RespPool implements Commands {
   }
 
   private static boolean isPassing(IOException error) {
-    if (error instanceof RespConnection.ErrorReply) return isNotReady(error);
-    return !(error instanceof SocketTimeoutException);
-  }
-
-  private static boolean isNotReady(IOException error) {
-    return error.getMessage().startsWith("NOTREADY");
+    return !(error instanceof RespConnection.ErrorReply || error instanceof SocketTimeoutException);
   }
 
   private static boolean pause() {
@@ -247,12 +244,15 @@ final class RespPool implements Commands {
   }
 
   private RuntimeException exceptionFor(IOException error) {
-    boolean isAnswer = error instanceof RespConnection.ErrorReply && !isNotReady(error);
+    boolean isAnswer = error instanceof RespConnection.ErrorReply;
     // It would say the same again, and serves all others.
     boolean isTooLarge = isAnswer && error.getMessage().startsWith(TOO_LARGE);
     if (isTooLarge) {
       return new AttributeException(
           Problem.SM_TOMCAT_SESSION_FULL.message(error.getMessage()), error);
+    }
+    if (isAnswer && error.getMessage().startsWith(UNKNOWN_COMMAND)) {
+      return new MeshUnavailableException(Problem.SM_TOMCAT_OLD_SIDECAR.message(address), error);
     }
     if (!isAnswer && !isOnlyLate(error)) patience.onDown();
     Problem problem = isAnswer ? Problem.SM_TOMCAT_REFUSED : Problem.SM_TOMCAT_SIDECAR;

@@ -13,9 +13,6 @@ import java.util.concurrent.TimeUnit;
  * <p>A call that waits for a peer or a disk is no work for the sidecar, and must not hold others
  * up. So the first in line pings the sidecar. Calls that have taken many times as long as that ping
  * lose their turns, and continue without. The ping also finds a sidecar that is frozen.
- *
- * <p>It uses only monitors. Callers often hold one, and on Java 21 a virtual thread that parks
- * under a monitor can keep the first in line from ever running.
  */
 final class Turns {
   static final int CALLS_MAX = 24;

@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import sessionmesh.tomcat.MeshUnavailableException;
 
-/** The sidecar's commands for its index of logins. A sidecar of 0.8 lacks them. */
+/** The sidecar's commands for its index of logins. */
 public final class UserCommands {
-  private static final String UNKNOWN = "ERR unknown";
-
   private final MeshClient client;
 
   /** The answer to MESH.SESSIONS. */
@@ -41,31 +39,17 @@ public final class UserCommands {
     return askTimeMs(String.join(" ", names));
   }
 
-  /**
-   * Returns `sinceMs`, or the time of a new login if one of the names was logged out since. A
-   * sidecar of 0.9 always gives the latter.
-   */
+  /** Returns `sinceMs`, or the time of a new login if one of the names was logged out since. */
   public long keptTimeMs(List<String> names, long sinceMs) {
     return askTimeMs(String.join(" ", names) + " since=" + sinceMs);
   }
 
   private long askTimeMs(String words) {
-    try {
-      return Replies.understood(() -> (Long) client.call(("MESH.LOGINTIME " + words).split(" ")));
-    } catch (MeshUnavailableException error) {
-      if (!Replies.isRefusal(error)) throw error;
-      return System.currentTimeMillis();
-    }
+    return Replies.understood(() -> (Long) client.call(("MESH.LOGINTIME " + words).split(" ")));
   }
 
   public Listed sessions(String name) {
-    try {
-      return Replies.understood(() -> sessionsIn(client.call("MESH.SESSIONS", name)));
-    } catch (MeshUnavailableException error) {
-      // `maximumSessions` lists at each login, which must not fail for that.
-      if (!Replies.isRefusal(error, UNKNOWN)) throw error;
-      return new Listed(new ArrayList<>(), false);
-    }
+    return Replies.understood(() -> sessionsIn(client.call("MESH.SESSIONS", name)));
   }
 
   public Revoked revoke(String name) {

@@ -30,9 +30,6 @@ final class FakeMesh {
   boolean hasIdKey = true;
   List<String> last = Collections.emptyList();
 
-  /** An older sidecar takes the idle time of every save. */
-  boolean isOlder;
-
   static final class Stored {
     final Map<String, String> fields = new TreeMap<>();
     long idleMs;
@@ -43,7 +40,7 @@ final class FakeMesh {
     String name = words.get(0);
     if ("MESH.LOGINTIME".equals(name)) return loginTime(words);
     if ("MESH.IDKEY".equals(name)) {
-      if (!hasIdKey) throw ScriptedSidecar.refusal("ERR unknown");
+      if (!hasIdKey) throw ScriptedSidecar.outage();
       return asList("AAAA", 0);
     }
     last = words;
@@ -106,7 +103,7 @@ final class FakeMesh {
 
     Stored stored = sessions.computeIfAbsent(key, any -> new Stored());
     change.forEach((field, value) -> stored.fields.compute(field, (any, old) -> value));
-    if (isOlder || !last.contains("NOTOUCH")) stored.idleMs = Long.parseLong(last.get(2));
+    if (!last.contains("NOTOUCH")) stored.idleMs = Long.parseLong(last.get(2));
     if (!change.isEmpty()) stored.revision++;
     String status = change.isEmpty() ? "unchanged" : "committed";
     String version = key + ":" + stored.revision;

@@ -60,7 +60,6 @@ class SessionSyncTest {
 
   private void start(List<String> given) {
     mesh.hasIdKey = !given.contains("noIdKey");
-    mesh.isOlder = given.contains("olderSidecar");
     server = new Server(mesh, given);
     client = server.services.sidecar.client;
     Life life = Life.shared();
