@@ -1,9 +1,9 @@
 /** Which launches keep plain sessions without a key, and which still refuse. */
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Program, whenOver } from "../../kit/index.js";
-import { BOOTS, Builder, QUICK_JVM, starter } from "./build.js";
+import { BOOT_3, BOOTS, Builder, QUICK_JVM, starter } from "./build.js";
 import { missing, MINUTES, Shopper } from "./site.js";
 
 const ENVIRONMENT = {
@@ -36,17 +36,26 @@ describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (b
 
   beforeAll(async () => {
     builder = new Builder();
-    const dependencies = [starter("test"), "org.springframework.boot:spring-boot-devtools"];
+    const tests = starter(boot === BOOT_3 ? "test" : "webmvc-test");
+    const dependencies = [tests, "org.springframework.boot:spring-boot-devtools"];
     cwd = join(await builder.build(boot, { dependencies }), "../..");
     cpSync(join(import.meta.dirname, "variants/tested"), join(cwd, "src/test"), {
       recursive: true,
     });
+    if (boot !== BOOT_3) return;
+    const slice = join(cwd, "src/test/java/shop/SliceTest.java");
+    const text = readFileSync(slice, "utf8");
+    writeFileSync(
+      slice,
+      text.replace("webmvc.test.autoconfigure", "test.autoconfigure.web.servlet"),
+    );
   }, 10 * MINUTES);
   afterAll(() => builder?.close());
 
-  test("a test on a random port needs no setting", async () => {
+  test("a test on a random port and a test slice need no setting", async () => {
     const maven = run("mvn", "-B", "test");
     expect(await maven.exited, maven.output).toBe(0);
+    expect(maven.output).toContain("Tests run: 2, Failures: 0");
     expect(maven.output).toContain("because a test has started it");
   });
 

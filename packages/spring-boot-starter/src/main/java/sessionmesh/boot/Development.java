@@ -5,11 +5,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /** Recognizes a developer's launch, only by what the launching tool itself leaves behind. */
 final class Development {
-  private static final String TEST =
-      "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
+  /** `@SpringBootTest` and each test slice set a property with the name of their bootstrapper. */
+  private static final Pattern TEST =
+      Pattern.compile("org\\.springframework\\.boot\\.[\\w.]+TestContextBootstrapper");
 
   /** DevTools uses it for a project's own folders, and never for a packaged application. */
   private static final String RESTART_LOADER =
@@ -31,7 +34,11 @@ final class Development {
   }
 
   static boolean isTest(ApplicationContext application) {
-    return application.getEnvironment().containsProperty(TEST);
+    return application.getEnvironment() instanceof ConfigurableEnvironment environment
+        && environment.getPropertySources().stream()
+            .filter(MapPropertySource.class::isInstance)
+            .flatMap(each -> Arrays.stream(((MapPropertySource) each).getPropertyNames()))
+            .anyMatch(TEST.asMatchPredicate());
   }
 
   /** The script `mvn` exports its arguments. An IDE starts Maven without it. */

@@ -3,6 +3,7 @@ package sessionmesh.boot;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.catalina.Context;
 import org.apache.catalina.Lifecycle;
@@ -27,8 +28,16 @@ final class EmbeddedTomcat
     implements WebServerFactoryCustomizer<WebServerFactory>,
         ApplicationListener<ContextClosedEvent>,
         Ordered {
+  enum Mode {
+    ON,
+    OFF,
+    /** No Tomcat starts, as in a batch job, so the application's sessions are out of reach. */
+    NO_WEB
+  }
+
   private final ApplicationContext application;
-  private final boolean isEnabled;
+  private final Mode mode;
+  private final AtomicBoolean hasWarnedOfNoWeb = new AtomicBoolean();
 
   /** Ours or the application's own. Null if the sessions are not in the mesh. */
   private volatile MeshManager manager;
@@ -36,8 +45,8 @@ final class EmbeddedTomcat
   /** Set if a developer's launch, or `enabled=false`, keeps Tomcat's own sessions. */
   private volatile Context plain;
 
-  EmbeddedTomcat(ApplicationContext application, boolean isEnabled) {
-    this.isEnabled = isEnabled;
+  EmbeddedTomcat(ApplicationContext application, Mode mode) {
+    this.mode = mode;
     this.application = application;
   }
 
@@ -49,7 +58,7 @@ final class EmbeddedTomcat
         ReflectionUtils.findMethod(type, "addContextLifecycleListeners", LifecycleListener[].class);
     boolean hasServlets = ReflectionUtils.findMethod(type, "getContextPath") != null;
     if (addListeners == null || !hasServlets) {
-      if (isEnabled) Problem.SM_BOOT_OTHER_SERVER.warn(type.getSimpleName());
+      if (mode == Mode.ON) Problem.SM_BOOT_OTHER_SERVER.warn(type.getSimpleName());
       return;
     }
     // At this event, every customizer of the application has run, whatever its order.
@@ -66,7 +75,7 @@ final class EmbeddedTomcat
   private void install(Context context) {
     boolean hasSpringSession = application.containsBean("springSessionRepositoryFilter");
     Object other = otherKeeperOf(context);
-    if (!isEnabled) {
+    if (mode != Mode.ON) {
       if (!hasSpringSession && other == null) plain = context;
     } else if (other instanceof MeshManager own) {
       manager = own;
@@ -115,6 +124,12 @@ final class EmbeddedTomcat
   /** Null if the sessions are not in the mesh. */
   MeshManager manager() {
     return manager;
+  }
+
+  /** Call it for each answer about users. Outside a web application it is false, and warns once. */
+  boolean checkReach() {
+    if (mode == Mode.NO_WEB && !hasWarnedOfNoWeb.getAndSet(true)) Problem.SM_BOOT_NO_WEB.warn();
+    return mode != Mode.NO_WEB;
   }
 
   /** Tomcat's own sessions. Elsewhere it throws, so that no logout seems to work. */

@@ -15,6 +15,7 @@ import org.springframework.security.core.session.SessionInformation;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.security.web.authentication.session.ConcurrentSessionControlAuthenticationStrategy;
+import org.springframework.util.function.SingletonSupplier;
 import sessionmesh.tomcat.MeshManager;
 
 /**
@@ -25,13 +26,16 @@ import sessionmesh.tomcat.MeshManager;
  */
 final class MeshSessionRegistry extends SessionRegistryImpl {
   private final EmbeddedTomcat tomcat;
-  private final Predicate<SessionRegistry> isEnforced;
+  private final SingletonSupplier<Boolean> isEnforced;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  /** `isEnforced`: whether a filter logs out the sessions that a registry calls expired. */
+  /**
+   * `isEnforced`: whether Spring's filter uses a registry. It logs out the sessions that are called
+   * expired, and refreshes the others with each request.
+   */
   MeshSessionRegistry(EmbeddedTomcat tomcat, Predicate<SessionRegistry> isEnforced) {
     this.tomcat = tomcat;
-    this.isEnforced = isEnforced;
+    this.isEnforced = SingletonSupplier.of(() -> isEnforced.test(this));
   }
 
   @Override
@@ -49,6 +53,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public List<SessionInformation> getAllSessions(Object principal, boolean includesExpired) {
+    tomcat.checkReach();
     if (!isIndexed(principal)) return super.getAllSessions(principal, includesExpired);
     List<SessionInformation> found = new ArrayList<>();
     String name = SessionLogin.nameOf(principal);
@@ -83,6 +88,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   /** The index has only hashes, so this reads every session. */
   @Override
   public List<Object> getAllPrincipals() {
+    tomcat.checkReach();
     List<Object> all = new ArrayList<>(super.getAllPrincipals());
     MeshManager manager = tomcat.manager();
     if (manager == null) return all;
@@ -105,6 +111,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public SessionInformation getSessionInformation(String id) {
+    tomcat.checkReach();
     SessionInformation local = super.getSessionInformation(id);
     if (local != null || tomcat.manager() == null) return local;
     SessionLogin login = SessionLogin.find(tomcat.manager(), id);
@@ -116,7 +123,8 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public void refreshLastRequest(String id) {
-    if (super.getSessionInformation(id) != null) super.refreshLastRequest(id);
+    SessionInformation found = getSessionInformation(id);
+    if (found != null) found.refreshLastRequest();
   }
 
   @Override
@@ -156,10 +164,22 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
       return principal;
     }
 
+    /** What Spring's filter would note is the session's last access, which costs no write. */
+    @Override
+    public Date getLastRequest() {
+      return isEnforced.obtain() ? super.getLastRequest() : new Date(login.refreshedAtMs());
+    }
+
+    @Override
+    public void refreshLastRequest() {
+      if (isEnforced.obtain()) super.refreshLastRequest();
+      else login.refresh(System.currentTimeMillis());
+    }
+
     @Override
     public void expireNow() {
       noteExpired();
-      login.expire(isEnforced.test(MeshSessionRegistry.this));
+      login.expire(isEnforced.obtain());
     }
 
     private void noteExpired() {

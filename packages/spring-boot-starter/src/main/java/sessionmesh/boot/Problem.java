@@ -36,6 +36,12 @@ enum Problem {
   SM_BOOT_NO_USERS(
       "Cannot find sessions by user, because the starter does not keep this application's sessions.",
       "See its warning at the start, or in a WAR take `MeshUsers` from the ServletContext."),
+  SM_BOOT_NO_WEB(
+      "This process is no web application, so it finds no sessions and logs nobody out.",
+      "Do that in the web application, or run `session-mesh logout --user NAME`."),
+  SM_BOOT_AUTH_TIME(
+      "With `maximumSessions`, each request moves the `getLastRequest` of its session, which Spring Authorization Server can give out as `auth_time`.",
+      "Set that claim in an `OAuth2TokenCustomizer`, or do without `maximumSessions`."),
   SM_BOOT_OTHER_SERVER(
       "Sessions are not shared, because {factory} does not run servlets in Tomcat.",
       "Use Spring MVC on Tomcat, or remove the starter."),

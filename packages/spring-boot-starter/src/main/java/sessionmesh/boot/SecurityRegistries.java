@@ -15,13 +15,18 @@ import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessi
 import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.session.ConcurrentSessionFilter;
+import org.springframework.util.ClassUtils;
 
 /** Supplies Spring Security's two registries, or warns if the application's own are in memory. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(SecurityFilterChain.class)
 class SecurityRegistries {
+  private static final String AUTHORIZATION_SERVER =
+      "org.springframework.security.oauth2.server.authorization.token.JwtGenerator";
+
+  /** A parent context may have one of ours, which knows nothing of this context's Tomcat. */
   @Bean
-  @ConditionalOnMissingBean(SessionRegistry.class)
+  @ConditionalOnMissingBean(value = SessionRegistry.class, ignored = MeshSessionRegistry.class)
   SessionRegistryImpl sessionMeshSessionRegistry(EmbeddedTomcat tomcat, ApplicationContext beans) {
     return new MeshSessionRegistry(tomcat, registry -> inFilters(beans).anyMatch(registry::equals));
   }
@@ -41,6 +46,10 @@ class SecurityRegistries {
           .filter(each -> !(each instanceof MeshSessionRegistry))
           .findAny()
           .ifPresent(each -> Problem.SM_BOOT_REGISTRY.warn("SessionRegistry"));
+      if (ClassUtils.isPresent(AUTHORIZATION_SERVER, beans.getClassLoader())
+          && inFilters(beans).anyMatch(MeshSessionRegistry.class::isInstance)) {
+        Problem.SM_BOOT_AUTH_TIME.warn();
+      }
     };
   }
 
@@ -58,7 +67,7 @@ class SecurityRegistries {
   @ConditionalOnClass(OidcSessionRegistry.class)
   static class WithOpenId {
     @Bean
-    @ConditionalOnMissingBean
+    @ConditionalOnMissingBean(ignored = MeshOidcSessionRegistry.class)
     OidcSessionRegistry sessionMeshOidcSessionRegistry(EmbeddedTomcat tomcat) {
       return new MeshOidcSessionRegistry(tomcat);
     }

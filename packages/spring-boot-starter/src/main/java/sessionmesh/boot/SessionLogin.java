@@ -16,6 +16,12 @@ import sessionmesh.tomcat.internal.users.Identity;
 record SessionLogin(MeshSession session) {
   private static final String EXPIRED = "sessionmesh.expired";
 
+  /** When the application last called `refreshLastRequest`. */
+  private static final String REFRESHED = "sessionmesh.refreshed";
+
+  /** An application may call that in each request, and each note of it is a write. */
+  private static final long REFRESH_STEP_MS = 60_000;
+
   /** The registered principal. It is in an array, so that listeners do not take it for a login. */
   private static final String PRINCIPAL = "sessionmesh.principal";
 
@@ -44,6 +50,7 @@ record SessionLogin(MeshSession session) {
     if (name == null || name.isEmpty()) return;
     session.register(user -> user.register(Identity.of(name, principal), isLimited));
     write(EXPIRED, null);
+    write(REFRESHED, null);
     Object[] kept = {principal};
     if (isLimited) write(PRINCIPAL, session.canShare(kept) ? kept : null);
     else if (session.user().isUnlimited()) write(PRINCIPAL, null);
@@ -96,6 +103,17 @@ record SessionLogin(MeshSession session) {
 
   private Authentication authenticationIn(String attribute) {
     return read(attribute) instanceof SecurityContext context ? context.getAuthentication() : null;
+  }
+
+  /** The time of the login, until it is refreshed. */
+  long refreshedAtMs() {
+    long loginMs = session.user().loginTimeMs();
+    return read(REFRESHED) instanceof Long atMs ? Math.max(atMs, loginMs) : loginMs;
+  }
+
+  void refresh(long nowMs) {
+    boolean isRecent = read(REFRESHED) instanceof Long atMs && nowMs - atMs < REFRESH_STEP_MS;
+    if (isKnown() && !isRecent) write(REFRESHED, nowMs);
   }
 
   boolean isExpired() {

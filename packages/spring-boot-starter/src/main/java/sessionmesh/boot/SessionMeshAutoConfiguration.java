@@ -3,7 +3,9 @@ package sessionmesh.boot;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.server.WebServerFactory;
@@ -11,14 +13,11 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.Environment;
-import sessionmesh.tomcat.MeshUsers;
+import sessionmesh.boot.EmbeddedTomcat.Mode;
 
 /** Keeps the sessions of an embedded Tomcat in the mesh. One jar serves Spring Boot 3.5 and 4. */
 @AutoConfiguration
-@ConditionalOnWebApplication
 public class SessionMeshAutoConfiguration {
   private static final String ENABLED = "session-mesh.enabled";
   private static final String TOMCAT = "org.apache.catalina.Context";
@@ -30,19 +29,14 @@ public class SessionMeshAutoConfiguration {
 
   /** Applications inject these beans, so they exist while the starter is switched off. */
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnWebApplication
   @ConditionalOnClass(name = TOMCAT)
-  @Import(SecurityRegistries.class)
+  @Import({UsersConfiguration.class, SecurityRegistries.class})
   static class WithTomcat {
     @Bean
     EmbeddedTomcat sessionMeshEmbeddedTomcat(ApplicationContext application) {
       boolean isOff = "false".equalsIgnoreCase(application.getEnvironment().getProperty(ENABLED));
-      return new EmbeddedTomcat(application, !isOff);
-    }
-
-    @Bean
-    @Fallback
-    MeshUsers sessionMeshUsers(EmbeddedTomcat tomcat, Environment environment) {
-      return new UsersBean(tomcat, environment.getProperty("session-mesh.user-attribute", ""));
+      return new EmbeddedTomcat(application, isOff ? Mode.OFF : Mode.ON);
     }
 
     @Bean
@@ -52,7 +46,21 @@ public class SessionMeshAutoConfiguration {
     }
   }
 
+  /** The same code may run as a batch job. A child of a web application uses its parent's beans. */
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnNotWebApplication
+  @ConditionalOnClass(name = TOMCAT)
+  @ConditionalOnMissingBean(name = "sessionMeshEmbeddedTomcat")
+  @Import({UsersConfiguration.class, SecurityRegistries.class})
+  static class WithoutWeb {
+    @Bean
+    EmbeddedTomcat sessionMeshEmbeddedTomcat(ApplicationContext application) {
+      return new EmbeddedTomcat(application, Mode.NO_WEB);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnWebApplication
   @ConditionalOnMissingClass(TOMCAT)
   @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
   static class WithoutTomcat {
@@ -63,6 +71,7 @@ public class SessionMeshAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnWebApplication
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.actuate.health.Health"})
   @ConditionalOnExpression(HEALTH)
   @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
@@ -75,6 +84,7 @@ public class SessionMeshAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnWebApplication
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.health.contributor.Health"})
   @ConditionalOnExpression(HEALTH)
   @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)

@@ -42,7 +42,7 @@ public interface MeshUsers {
       return ids;
     }
 
-    /** False if a machine is out of reach, or the user has more than 10,000 sessions. */
+    /** False if a machine is out of reach, above 10,000 sessions, and outside a web application. */
     public boolean isComplete() {
       return isComplete;
     }
@@ -63,7 +63,10 @@ public interface MeshUsers {
       return ended;
     }
 
-    /** False if a machine is out of reach. It serves the user until it reconnects. */
+    /**
+     * False if a machine is out of reach, which serves the user until it reconnects. Also false
+     * outside a web application, where the call ends nothing.
+     */
     public boolean isConfirmed() {
       return isConfirmed;
     }

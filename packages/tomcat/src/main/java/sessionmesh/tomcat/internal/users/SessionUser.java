@@ -91,6 +91,14 @@ public final class SessionUser {
     return login != null && !login.isLimited;
   }
 
+  /** When its user logged in; for a session without one, when it began. */
+  public long loginTimeMs() {
+    if (unsaved.get() != null) return System.currentTimeMillis();
+    Registration login = storedRegistration();
+    long sinceMs = login != null && login.sinceMs > 0 ? login.sinceMs : storedEntry().sinceMs;
+    return sinceMs > 0 ? sinceMs : session.getCreationTimeInternal();
+  }
+
   public boolean isIndexed() {
     return !storedEntry().names.isEmpty();
   }
