@@ -87,7 +87,8 @@ export {
 export { DECISION_DEADLINE_MS } from "./deciders.js";
 export type { Opened, Reader, Staleness } from "./reads/open.js";
 export type { Restored } from "./disk/persister.js";
-export type { Unshared, WantedRevisions } from "./reads/reads.js";
+export type { WantedRevisions } from "./reads/freshness.js";
+export type { Unshared } from "./reads/sharing.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
 export type { WantedAcks } from "./replication/acks.js";
 export {

@@ -70,14 +70,9 @@ import type {
 import { type Opened, Opener, type Reader } from "./reads/open.js";
 import { Persister, type Restored } from "./disk/persister.js";
 import { PullBatches } from "./reads/pull-batches.js";
-import {
-  Freshness,
-  type PullOptions,
-  Pulls,
-  Sharing,
-  type Unshared,
-  type WantedRevisions,
-} from "./reads/reads.js";
+import { Freshness, type WantedRevisions } from "./reads/freshness.js";
+import { type PullOptions, Pulls } from "./reads/pulls.js";
+import { Sharing, type Unshared } from "./reads/sharing.js";
 import { Responder } from "./replication/repair/responder.js";
 import { type AuditResult, Audits } from "./replication/repair/audits.js";
 import { Outboxes } from "./replication/repair/outbox.js";

@@ -37,7 +37,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     seedsMax: 20,
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: `if (missing.length === 0) return "absent";`,
         replace: "",
       },
@@ -51,7 +51,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: { ...CUTS, areDeadlinesFixed: true },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: "pull.waitingFor.size === 0 || this.#expectsAnswer(pull)",
         replace: "pull.waitingFor.size === 0",
       },
@@ -65,7 +65,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: CUTS,
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: `  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
         replace: `  if (copy === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
       },
@@ -99,7 +99,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: `  if (!missing) return "unknown";\n`,
         replace: `  if (!missing) return "absent";\n`,
       },
@@ -137,7 +137,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: `  if (isNewer && copy === undefined) return "unknown";\n`,
         replace: "",
       },

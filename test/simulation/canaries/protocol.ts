@@ -150,7 +150,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: "const running = ",
         replace:
           'if (!options.thorough) {\nthis.#context.emit({ type: "pull-finished", session, outcome: "absent", asked: 0, tookMs: 0 });\nreturn this.#context.settle(ticket, { kind: "pull", status: "absent", isCertain: true });\n}\nconst running = ',
@@ -272,7 +272,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/sharing.ts`,
         find: "if (lacking?.length === 0) continue;",
         replace: "if (lacking?.length === 0 || author !== own) continue;",
       },
@@ -318,7 +318,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/freshness.ts`,
         find: "ticket }, delayMs)",
         replace: "ticket }, delayMs * 4)",
       },
@@ -359,7 +359,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/reads.ts`,
+        file: `${CORE}/reads/pulls.ts`,
         find: "if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {",
         replace:
           'if (!isFixed(this.#context, "pullDeadlineMs") && !pull.isSearch) {\n' +

@@ -19,7 +19,8 @@ import type {
 } from "../local/local-sessions.js";
 import type { Membership } from "../members/membership.js";
 import type { VersionVector } from "../messages.js";
-import type { Freshness, PullEnd, Pulls } from "./reads.js";
+import type { Freshness } from "./freshness.js";
+import type { PullEnd, Pulls } from "./pulls.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import { beyond } from "../session/version-vector.js";
 

@@ -5,7 +5,8 @@ import type { NodeId, SessionId, WriterId } from "../ids.js";
 import { silentForMsMax } from "../members/membership.js";
 import type { VersionVector, WholeItem } from "../messages.js";
 import { factOf, TestNode, writerOf } from "../model/node.suite.js";
-import { type Evidence, existenceOf, UnreachedRevisions } from "./reads.js";
+import { UnreachedRevisions } from "./freshness.js";
+import { type Evidence, existenceOf } from "./pulls.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
 
 const S = sessionId(1);

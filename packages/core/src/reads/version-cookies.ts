@@ -7,7 +7,7 @@
  */
 import type { Millis } from "../ids.js";
 import type { VersionVector } from "../messages.js";
-import type { Unshared } from "./reads.js";
+import type { Unshared } from "./sharing.js";
 import { beyond, joinVectors } from "../session/version-vector.js";
 
 /** A cookie that a request brought. It is not verified yet. */

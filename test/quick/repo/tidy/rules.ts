@@ -47,7 +47,7 @@ const CORE_LAYERS = `
   disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
   budgets/inference budgets/absences budgets
   local/id-reuse local/renewals local/local-sessions local
-  reads/pull-batches reads/reads reads/missed-changes reads/open reads
+  reads/pull-batches reads/pulls reads/freshness reads/sharing reads/missed-changes reads/open reads
   deciders replica revocations index`;
 
 /** The folders and files of the library, from the bottom up. */

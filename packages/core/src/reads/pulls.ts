@@ -1,0 +1,422 @@
+/**
+ * Asks the peers for a session that is missing here, and decides whether it exists (P9).
+ *
+ *   A ──pull(session)──▶ every linked peer
+ *   A ◀─pulled(item)──── each
+ */
+import type { Context, PullOutcome } from "../context.js";
+import { deadlineMs, isFixed } from "../members/deadlines.js";
+import { assert } from "../errors.js";
+import type { Millis, NodeId, SessionId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type { PulledMessage } from "../messages.js";
+import type { PullBatches } from "./pull-batches.js";
+import type { Retention } from "../replication/repair/retention.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import { type Lifetime, lifetimeAt } from "../session/expiry.js";
+
+/** `unknown`: a member that could not be asked may hold the session. */
+export type Existence = "found" | "absent" | "unknown";
+
+/** What is known of a session and of the members that may hold it. */
+export interface Evidence {
+  /** The local copy, after all answers were merged. */
+  readonly copy: Lifetime | "destroyed" | undefined;
+  /** Members that did not answer; undefined until a peer has listed all members. */
+  readonly missing: readonly NodeId[] | undefined;
+  /** When the session's id was made, if the id says so. */
+  readonly bornAtMs: Millis | undefined;
+  /** When the first member left that may have restarted behind a partition, if there is one. */
+  readonly leftAtMs: Millis | undefined;
+  /** When this node and a member last had the same sessions; 0 for never. */
+  readonly comparedAtMs: (member: NodeId) => Millis;
+  /** The possible error of these times. */
+  readonly marginMs: Millis;
+}
+
+/**
+ * Decides whether a session exists. Express, `MeshStore`, the sidecar and Tomcat all use this rule.
+ */
+export function existenceOf(evidence: Evidence): Existence {
+  const { copy, missing, bornAtMs, leftAtMs, comparedAtMs, marginMs } = evidence;
+  if (copy === "live") return "found";
+  if (copy === "destroyed" || copy === "over") return "absent";
+  if (!missing) return "unknown";
+  // A member that left has handed its sessions over. But it may be back behind a cut, and may have
+  // created this session since.
+  const isNewer = bornAtMs !== undefined && bornAtMs + marginMs > (leftAtMs ?? Infinity);
+  if (isNewer && copy === undefined) return "unknown";
+  if (missing.length === 0) return "absent";
+  // A missing member may have a touch that revives an expired copy.
+  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";
+  const isOlder = missing.every((member) => comparedAtMs(member) > bornAtMs + marginMs);
+  return isOlder ? "absent" : "unknown";
+}
+
+export interface PullOptions {
+  /** Wait for all peers, so that every earlier write is here afterwards. */
+  readonly thorough?: boolean | undefined;
+  /** This node is behind: wait for every peer that is answering, and not only for the first copy. */
+  readonly isBehind?: boolean | undefined;
+  /** When the session's id was made. This can prove that no missing member holds it. */
+  readonly bornAtMs?: Millis | undefined;
+}
+
+/** How a pull ended. */
+export interface PullEnd {
+  readonly outcome: PullOutcome;
+  readonly answered: ReadonlySet<NodeId>;
+}
+
+/** A request that waits for a pull. It is called once, within the input that ends the pull. */
+type PullWaiter = (end: PullEnd) => void;
+
+/** How the pull of a search ended. `Freshness` must be told. */
+export interface SearchEnd {
+  readonly session: SessionId;
+  readonly request: number;
+  /** Every peer answered, fell silent or lost its link before the deadline. */
+  readonly isComplete: boolean;
+  /** Every expected member answered. */
+  readonly isCertain: boolean;
+}
+
+/** What an answer has settled. */
+interface Answered {
+  /** The session, if a push was waiting for it. */
+  readonly filledGap?: SessionId;
+  readonly searchEnd?: SearchEnd | undefined;
+}
+
+interface Pull {
+  readonly request: number;
+  readonly session: SessionId;
+  readonly options: PullOptions;
+  readonly startedAtMs: Millis;
+  readonly waitingFor: Set<NodeId>;
+  readonly answered: Set<NodeId>;
+  waiters: readonly PullWaiter[];
+  /** Requests that came while the pull was running. An answer may be too old for them. */
+  readonly lateWaiters: PullWaiter[];
+  /**
+   * The pull belongs to a search of `Freshness`. It has no waiters, and its end is returned.
+   */
+  isSearch: boolean;
+}
+
+/** From this many running pulls on, they are batched until the end of the turn. */
+const BATCHED_FROM_COUNT = 8;
+
+const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
+const NO_PEERS: ReadonlySet<NodeId> = new Set();
+
+/**
+ * Asks peers for single sessions. The first live copy ends a wait; later ones are merged too.
+ *
+ * A slow peer is not a missing peer. At its deadline a pull goes on, up to `slowPeerMsMax`, while a
+ * peer that owes its answer is still sending, or is the likely holder of a session that is missing.
+ * If only silent peers owe an answer, the deadline comes at once, and they count as missing.
+ */
+export class Pulls {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #retention: Retention;
+  readonly #batches: PullBatches;
+  readonly #pulls = new Map<number, Pull>();
+  /** The pulls that later requests can share. */
+  readonly #bySession = new Map<SessionId, Pull>();
+  /** Fetches for gaps in pushes. The peer's window bounds them, and they end with its link. */
+  readonly #gaps = new Map<number, { readonly peer: NodeId; readonly session: SessionId }>();
+  #requestCount = 0;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    retention: Retention,
+    batches: PullBatches,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#retention = retention;
+    this.#batches = batches;
+  }
+
+  get count(): number {
+    return this.#pulls.size;
+  }
+
+  pull(session: SessionId, options: PullOptions, waiter: PullWaiter): void {
+    const running = options.thorough ? undefined : this.#bySession.get(session);
+    if (running && (running.options.isBehind || !options.isBehind)) {
+      running.lateWaiters.push(waiter);
+    } else {
+      this.#pullFor([waiter], session, options);
+    }
+  }
+
+  /** Whether a session exists, as far as this node can tell without asking. */
+  existence(session: SessionId): Existence {
+    return this.#judge(session, NO_PEERS).status;
+  }
+
+  #pullFor(waiters: readonly PullWaiter[], session: SessionId, options: PullOptions): void {
+    // After its start or a stall, a node also waits for the members that are about to dial it.
+    const waitMs = Math.max(this.#deadlineMs, this.#membership.callersLeftMs);
+    const pull = this.#start(session, options, waitMs);
+    if (!pull) {
+      for (const waiter of waiters) waiter({ outcome: UNKNOWN, answered: NO_PEERS });
+      return;
+    }
+    pull.waiters = waiters;
+    if (!options.thorough) this.#bySession.set(session, pull);
+    if (this.#hasAllAnswers(pull)) this.#finish(pull.request);
+  }
+
+  /** Asks every linked peer. Returns the request number, or the end if there is nothing to wait for. */
+  search(session: SessionId): number | SearchEnd {
+    const pull = this.#start(session, { thorough: true }, this.#deadlineMs);
+    if (!pull) return { session, request: 0, isComplete: true, isCertain: false };
+    pull.isSearch = true;
+    return (pull.waitingFor.size === 0 ? this.#finish(pull.request) : undefined) ?? pull.request;
+  }
+
+  /**
+   * Repeats the question to peers that have answered. Returns their count, or undefined if the pull
+   * is over.
+   */
+  askAgain(request: number): number | undefined {
+    const pull = this.#pulls.get(request);
+    if (!pull) return undefined;
+    const peers = this.#membership.roster.linked().filter((peer) => !pull.waitingFor.has(peer));
+    for (const peer of peers) {
+      pull.answered.delete(peer);
+      this.#ask(peer, pull);
+    }
+    return peers.length;
+  }
+
+  /** Asks a peer for a whole session, because its push built on changes that are missing here. */
+  fetch(peer: NodeId, session: SessionId): void {
+    this.#requestCount += 1;
+    this.#gaps.set(this.#requestCount, { peer, session });
+    this.#send(peer, this.#requestCount, session);
+  }
+
+  /**
+   * Whether an answer may be merged. Any late answer may, but an awaited one must be about the
+   * session that was asked for.
+   */
+  accepts(peer: NodeId, request: number, session: SessionId): boolean {
+    const gap = this.#gaps.get(request);
+    if (gap?.peer === peer) return gap.session === session;
+    const pull = this.#pulls.get(request);
+    return !pull?.waitingFor.has(peer) || pull.session === session;
+  }
+
+  /** The session that a running pull asks for. */
+  sessionOf(request: number): SessionId | undefined {
+    return this.#pulls.get(request)?.session;
+  }
+
+  /** Accounts for an answer that has been merged. */
+  onPulled(peer: NodeId, { request, item }: PulledMessage): Answered {
+    const gap = this.#gaps.get(request);
+    if (gap?.peer === peer) {
+      this.#gaps.delete(request);
+      return { filledGap: gap.session };
+    }
+    const pull = this.#pulls.get(request);
+    if (!pull?.waitingFor.delete(peer)) return {};
+    pull.answered.add(peer);
+    const isOver = this.#hasAllAnswers(pull) || this.#isDecided(pull, item !== undefined);
+    if (isOver) return { searchEnd: this.#finish(request) };
+    this.#skipSilent(pull);
+    return {};
+  }
+
+  #skipSilent(pull: Pull): void {
+    if (pull.waitingFor.size === 0 || this.#expectsAnswer(pull)) return;
+    if (this.#membership.callersLeftMs > 0) return;
+    this.#context.schedule({ kind: "pull-deadline", request: pull.request }, 0);
+  }
+
+  #expectsAnswer({ waitingFor }: Pull): boolean {
+    for (const peer of waitingFor) if (this.#membership.isAnswering(peer)) return true;
+    return false;
+  }
+
+  /** Whether the pull can end without waiting for the remaining answers. */
+  #isDecided({ session, answered, waitingFor, options }: Pull, hasCopy: boolean): boolean {
+    if (options.thorough) return false;
+    if (!options.isBehind) {
+      return hasCopy && this.#judge(session, answered, options.bornAtMs).status !== "unknown";
+    }
+    if (this.#sessions.table.tombstone(session)) return true;
+    if ([...waitingFor].some((peer) => this.#membership.isPrompt(peer))) return false;
+    return this.#judge(session, answered).status === "found";
+  }
+
+  peerUp(peer: NodeId): void {
+    this.#dropGaps(peer);
+    for (const pull of this.#pulls.values()) this.#ask(peer, pull);
+  }
+
+  peerDown(peer: NodeId): SearchEnd[] {
+    this.#dropGaps(peer);
+    const ends: SearchEnd[] = [];
+    for (const pull of this.#pulls.values()) {
+      if (!pull.waitingFor.delete(peer)) continue;
+      // A peer that drains may have handed the session to one that has answered before.
+      const hasDrained = this.#membership.roster.get(peer)?.fact.draining === true;
+      if (hasDrained && !pull.isSearch) this.askAgain(pull.request);
+      if (!this.#hasAllAnswers(pull)) continue;
+      const end = this.#finish(pull.request);
+      if (end) ends.push(end);
+    }
+    return ends;
+  }
+
+  /** `peersAhead` may have changes that this node missed. */
+  fireDeadline(request: number, peersAhead: readonly NodeId[]): SearchEnd | undefined {
+    const pull = this.#pulls.get(request);
+    if (!pull) return undefined;
+    const leftMs =
+      pull.startedAtMs + this.#context.limits.slowPeerMsMax - this.#context.elapsedMs();
+    if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {
+      this.#context.schedule(
+        { kind: "pull-deadline", request },
+        Math.min(leftMs, this.#deadlineMs),
+      );
+      return undefined;
+    }
+    for (const peer of pull.waitingFor) this.#membership.markOverdue(peer);
+    return this.#finish(request);
+  }
+
+  #isWorthWaiting({ session, waitingFor, isSearch }: Pull, peersAhead: readonly NodeId[]): boolean {
+    if (isSearch || isFixed(this.#context, "pullDeadlineMs")) return false;
+    const isSending = (peer: NodeId): boolean =>
+      this.#membership.silenceMs(peer) < this.#deadlineMs;
+    if ([...waitingFor].some(isSending) || this.#membership.callersLeftMs > 0) return true;
+    const mayBeHeld = this.#awaitsFirstLink || peersAhead.some((peer) => waitingFor.has(peer));
+    if (!mayBeHeld) return false;
+    return this.existence(session) !== "found" && !this.#sessions.table.tombstone(session);
+  }
+
+  get #awaitsFirstLink(): boolean {
+    const membership = this.#membership;
+    const isNew = membership.awakeMs < this.#context.limits.slowPeerMsMax;
+    return isNew && membership.roster.listing === "none" && membership.mayMeetMore;
+  }
+
+  /** Ends a pull with the answers that it has. */
+  #finish(request: number): SearchEnd | undefined {
+    const pull = this.#pulls.get(request);
+    if (!pull) return undefined;
+    const { session, answered, waitingFor, lateWaiters, options } = pull;
+    this.#pulls.delete(request);
+    if (this.#bySession.get(session) === pull) this.#bySession.delete(session);
+    const outcome = this.#judge(session, answered, options.bornAtMs);
+    const { status, isCertain } = outcome;
+    assert(
+      !pull.isSearch || pull.waiters.length + lateWaiters.length === 0,
+      "a search has waiters",
+    );
+    if (pull.isSearch)
+      return { session, request, isComplete: !this.#expectsAnswer(pull), isCertain };
+    const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
+    const asked = answered.size + waitingFor.size;
+    this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
+    const waiters = [...pull.waiters, ...lateWaiters];
+    let told = status === "absent" ? pull.waiters.length : waiters.length;
+    const speaksForAll = status === "absent" || (options.thorough === true && isCertain);
+    if (speaksForAll && this.#mayBeHandedOver(pull)) told = 0;
+    for (const waiter of waiters.slice(0, told)) waiter({ outcome, answered });
+    if (told < waiters.length) this.#pullFor(waiters.slice(told), session, options);
+    return undefined;
+  }
+
+  /** A member that left during a pull may have handed the session to a peer that had answered. */
+  #mayBeHandedOver({ startedAtMs, answered }: Pull): boolean {
+    for (const { fact, sinceMs } of this.#membership.roster.members()) {
+      if (fact.state === "left" && sinceMs > startedAtMs && !answered.has(fact.node)) return true;
+    }
+    return false;
+  }
+
+  /** Collects the evidence and applies the rule. */
+  #judge(session: SessionId, answered: ReadonlySet<NodeId>, bornAtMs?: Millis): PullOutcome {
+    const { clockMarginMs, auditDeadlineMs } = this.#context.limits;
+    const { table, unreadable } = this.#sessions;
+    const missing = this.#membership.expected()?.filter((member) => !answered.has(member));
+    const local = table.get(session);
+    const nowMs = this.#sessions.nowMs();
+    const copy = local ? lifetimeAt(local, nowMs) : table.tombstone(session) && "destroyed";
+    const ageMs = bornAtMs === undefined ? undefined : this.#membership.silentLeaverAgeMs;
+    const status = existenceOf({
+      copy,
+      missing,
+      bornAtMs,
+      leftAtMs: ageMs === undefined ? undefined : nowMs - ageMs,
+      comparedAtMs: (member) => this.#retention.comparedAtMs(member, session),
+      // The sums that were compared may have been on their way for a while.
+      marginMs: clockMarginMs + auditDeadlineMs,
+    });
+    if (status === "absent" && copy !== "destroyed" && unreadable.has(session)) return UNKNOWN;
+    return { kind: "pull", status, isCertain: missing?.length === 0 };
+  }
+
+  /** Returns undefined at `pullsMax`. */
+  #start(session: SessionId, options: PullOptions, waitMs: Millis): Pull | undefined {
+    if (this.count >= this.#context.limits.pullsMax) {
+      this.#context.emit({ type: "limit-refused", limit: "pullsMax", value: this.count });
+      return undefined;
+    }
+    this.#requestCount += 1;
+    const request = this.#requestCount;
+    const pull: Pull = {
+      request,
+      session,
+      options,
+      startedAtMs: this.#context.elapsedMs(),
+      waitingFor: new Set(),
+      answered: new Set(),
+      waiters: [],
+      lateWaiters: [],
+      isSearch: false,
+    };
+    this.#pulls.set(request, pull);
+    for (const peer of this.#membership.roster.linked()) this.#ask(peer, pull);
+    this.#context.schedule({ kind: "pull-deadline", request }, waitMs);
+    this.#skipSilent(pull);
+    return pull;
+  }
+
+  #ask(peer: NodeId, { request, session, waitingFor }: Pull): void {
+    waitingFor.add(peer);
+    this.#send(peer, request, session);
+  }
+
+  #send(peer: NodeId, request: number, session: SessionId): void {
+    const mayGather = this.#pulls.size + this.#gaps.size >= BATCHED_FROM_COUNT;
+    this.#batches.ask(peer, { type: "pull", request, session }, { mayGather });
+  }
+
+  get #deadlineMs(): Millis {
+    return deadlineMs(this.#context, this.#membership, "pullDeadlineMs");
+  }
+
+  #hasAllAnswers({ waitingFor }: Pull): boolean {
+    const membership = this.#membership;
+    if (waitingFor.size > 0 || membership.callersLeftMs > 0) return false;
+    return !this.#awaitsFirstLink || isFixed(this.#context, "pullDeadlineMs");
+  }
+
+  #dropGaps(peer: NodeId): void {
+    this.#batches.drop(peer);
+    for (const [request, gap] of this.#gaps) if (gap.peer === peer) this.#gaps.delete(request);
+  }
+}
