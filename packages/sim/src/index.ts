@@ -32,6 +32,7 @@ export { ExclusiveCommands, type RaceResult } from "./checks/exclusivity.js";
 export { Scenario, scenario } from "./scenario.js";
 export type { ScenarioOptions } from "./scenario-options.js";
 export { sessionIdOf } from "./users/session-id.js";
+export { Visitor } from "./users/visitor.js";
 export { type Failure, SimulationFailure, Simulator } from "./world/simulator.js";
 export {
   type AppRequest,

@@ -2,6 +2,7 @@
 import { scriptOf } from "../../quick/cluster/scenarios/drivers/simulator.js";
 import { TABLE } from "../../quick/cluster/scenarios/table.js";
 import { CLOCKS } from "./clocks.js";
+import { COOKIES } from "./cookies.js";
 import { DEPLOYS } from "./deploys.js";
 import { DISKS } from "./disks.js";
 import { LIFETIMES } from "./lifetimes.js";
@@ -16,6 +17,7 @@ export const SCENARIOS: Readonly<Record<string, readonly Script[]>> = {
   Partitions: PARTITIONS,
   "Crashes and deploys": DEPLOYS,
   "Users and their cookies": VISITORS,
+  "Version cookies": COOKIES,
   "Queues that overflow": QUEUES,
   Disks: DISKS,
   Clocks: CLOCKS,

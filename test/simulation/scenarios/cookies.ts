@@ -1,0 +1,82 @@
+/** What version cookies cost a user: bytes, questions to peers, and needless stale marks. */
+import { type Scenario, Visitor } from "@session-mesh/sim";
+import type { Script } from "./script.js";
+
+/** A user to whose session every node has written, so long ago that no cookie is left. */
+function regular(mesh: Scenario, name: string): Visitor {
+  for (const node of mesh.cluster.names) mesh.write(node, name, { [node]: 1 }).run("20ms");
+  return new Visitor(mesh, name);
+}
+
+/** A page every 7 s: a write on one of the ready nodes in turn, and then a read on each of them. */
+function browse(mesh: Scenario, visitor: Visitor, step?: (page: number) => void): void {
+  for (let page = 0; page < 20; page++) {
+    step?.(page);
+    const ready = mesh.cluster.runs().flatMap((run) => (run.isServing ? run.machine : []));
+    visitor.load({ writes: [ready[(7 * page) % ready.length]!] }).load({ reads: ready });
+    mesh.run("7s");
+  }
+}
+
+function expectCosts(mesh: Scenario, { costs }: Visitor, bounds: Partial<Visitor["costs"]>): void {
+  for (const [name, bound] of Object.entries(bounds)) {
+    const cost = costs[name as keyof typeof costs];
+    mesh.that(`${name} is at most ${bound}, not ${cost}`, cost <= bound);
+  }
+}
+
+const times = (count: number, node: string): string[] => Array.from({ length: count }, () => node);
+
+export const COOKIES: readonly Script[] = [
+  {
+    name: "P5: on 20 nodes, pages of a write and 20 reads need few version cookies",
+    play: (begin) => {
+      const mesh = begin({ nodes: 20 });
+      const [ada, bob] = [regular(mesh, "ada"), regular(mesh, "bob")];
+      mesh.run("80s");
+      bob.load({ writes: ["n1"] });
+      browse(mesh, ada, () => bob.load({ reads: mesh.cluster.names }));
+      // A read may overtake the write before it.
+      expectCosts(mesh, ada, { cookiesMax: 10, bytesMax: 450, questions: 100, needlessMarks: 0 });
+      // Bob only goes on reading, also just after his cookie has run out.
+      expectCosts(mesh, bob, { cookiesMax: 1 });
+    },
+  },
+  {
+    name: "P5, P7: a rollout of 20 nodes adds few version cookies",
+    play: (begin) => {
+      const mesh = begin({ nodes: 20, keepsNodeIds: false });
+      const ada = regular(mesh, "ada");
+      mesh.run("80s");
+      browse(mesh, ada, (page) => mesh.cluster.deploy(`n${page + 1}`, { downMs: 500, done() {} }));
+      expectCosts(mesh, ada, { cookiesMax: 14, bytesMax: 700, questions: 100, needlessMarks: 0 });
+    },
+  },
+  {
+    name: "P5: parallel writes while a node is down mark no later response as stale",
+    play: (begin) => {
+      for (const crash of [{}, { silent: true }]) {
+        const mesh = begin({ nodes: 2 }).write("n1", "ada", {}).settle().crash("n2", crash);
+        const ada = new Visitor(mesh, "ada");
+        for (let page = 0; page < 10; page++) {
+          ada.load({ writes: times(20, "n1") }).load({ reads: ["n1"] });
+          mesh.run("7s");
+        }
+        expectCosts(mesh, ada, { cookiesMax: 20, questions: 0, needlessMarks: 0 });
+      }
+    },
+  },
+  {
+    name: "P5: however many parallel writes the other side of a cut lacks, it says so",
+    play: (begin) => {
+      for (const count of [5, 28, 60]) {
+        const mesh = begin({ nodes: 3 }).write("n1", "ada", {}).settle();
+        mesh.partition(["n1", "n2"], ["n3"]).run("15s");
+        const ada = new Visitor(mesh, "ada").load({ writes: times(count, "n1") });
+        ada.load({ reads: ["n3"] });
+        mesh.that("n3 marks its response", ada.costs.rightMarks === 1);
+        expectCosts(mesh, ada, { cookiesMax: Math.min(count, 29) });
+      }
+    },
+  },
+];
