@@ -94,6 +94,13 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     tests: ["test/quick/session-mesh/version-cookies/freshness.test.ts"],
   },
   {
+    name: "a revision that found no space among the recent ones counts as shared",
+    file: "packages/core/src/session/arrivals.ts",
+    find: "this.#pairsOverflowedAtMs = nowMs;",
+    replace: "",
+    tests: ["packages/core/src/session/arrivals.test.ts"],
+  },
+  {
     name: "a drain relies on nodes that are draining too",
     file: "packages/core/src/replication/lifecycle.ts",
     find: ".trusted().filter(({ fact }) => !fact.draining)",

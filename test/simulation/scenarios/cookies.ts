@@ -48,7 +48,7 @@ export const COOKIES: readonly Script[] = [
       const mesh = begin({ nodes: 20, keepsNodeIds: false });
       const ada = regular(mesh, "ada");
       mesh.run("80s");
-      browse(mesh, ada, (page) => mesh.cluster.deploy(`n${page + 1}`, { downMs: 500, done() {} }));
+      browse(mesh, ada, (page) => mesh.cluster.deploy(`n${page + 1}`, { downMs: 500 }));
       expectCosts(mesh, ada, { cookiesMax: 14, bytesMax: 700, questions: 100, needlessMarks: 0 });
     },
   },

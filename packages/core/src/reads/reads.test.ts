@@ -370,7 +370,7 @@ describe("unreached revisions", () => {
 });
 
 describe("P5: a version cookie", () => {
-  const SETTLED_MS = 6 * DEFAULT_LIMITS.auditIntervalMs + silentForMsMax(DEFAULT_LIMITS);
+  const SETTLED_MS = 4 * DEFAULT_LIMITS.auditIntervalMs + silentForMsMax(DEFAULT_LIMITS);
   const unshared = ({ replica }: TestNode) => replica.unshared(S, replica.describe(S)!.revisions);
 
   test.each([false, true])(
@@ -395,6 +395,14 @@ describe("P5: a version cookie", () => {
     expect(unshared(node).revisions).toEqual([B, 1]);
     node.pass(1);
     expect(unshared(node).revisions).toEqual([]);
+  });
+
+  test("omits a living writer's settled revisions after another write, and for a newcomer", () => {
+    const node = trio();
+    node.write(1, { n: 0 });
+    node.pass(SETTLED_MS * 2);
+    arrive(node, 1);
+    expect(unshared(node.meet("d")).revisions).toEqual([B, 1]);
   });
 
   test("names it for longer when a member was cut off", () => {

@@ -24,8 +24,11 @@ export interface Unshared {
   readonly isCut: boolean;
 }
 
-/** After this many periodic audits, a member is assumed to have all earlier changes. */
-const AUDITS_TO_SETTLE = 6;
+/**
+ * After this many periodic audits, a member is assumed to have all earlier changes. That must be
+ * before a version cookie runs out, or each of a page's parallel responses would set a new one.
+ */
+const AUDITS_TO_SETTLE = 4;
 
 /**
  * Decides which revisions go into a user's version cookie.
@@ -34,7 +37,7 @@ const AUDITS_TO_SETTLE = 6;
  * writers pushed to it, so their revisions count as shared once the member has been linked for
  * several audits since they arrived here.
  *
- * Once all members have had the revisions of an ended process, they stay shared, whoever joins.
+ * Once all members have had a revision, it stays shared, whoever joins.
  */
 export class Sharing {
   readonly #context: Context;
@@ -79,6 +82,8 @@ export class Sharing {
     let isCut = !members;
     for (let i = 0; i < revisions.length; i += 2) {
       const author = revisions[i] as WriterId;
+      if (!this.#arrivals.isSpreadingIn(session.id, author)) continue;
+      // This decides while there are too many recent writes to remember each.
       if (author !== writer && !this.#arrivals.isSpreading(author) && this.#hasEnded(author))
         continue;
       const lacking = members && this.#membersLacking(session, author, members);

@@ -8,7 +8,7 @@
 import type { Millis } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import type { Unshared } from "./sharing.js";
-import { beyond, joinVectors } from "../session/version-vector.js";
+import { beyond, joinVectors, versionOf } from "../session/version-vector.js";
 
 /** A cookie that a request brought. It is not verified yet. */
 export interface DecodedCookie {
@@ -104,14 +104,18 @@ export class VersionCookies {
 
   /**
    * The rule for all adapters: set version cookies if possible, or else wait for all peers. If that
-   * fails too, set the `more` cookie.
+   * fails too, set a spare cookie, or at last the `more` cookie.
    */
   handOver(id: string, shown: Shown, use: CookieUse): Handover {
     const { cookies = [], isWhole = false } = use === "set" ? this.issue(id, shown) : {};
     if (isWhole) return { cookies };
-    // A peer that is lost before or during the wait is not waited for, and may lack the write.
-    const afterWait: Handover["afterWait"] = ({ degraded }, { isCut }) =>
-      use !== "none" && (degraded || isCut || shown.unshared.isCut) ? [this.more] : [];
+    const afterWait: Handover["afterWait"] = ({ degraded }, { isCut }) => {
+      // A peer that is lost before or during the wait is not waited for, and may lack the write.
+      if (use === "none" || !(degraded || isCut || shown.unshared.isCut)) return [];
+      if (use === "avoided") return [this.more];
+      const { writer, revisions } = shown.unshared;
+      return [this.#lastResort(id, shown, [writer, versionOf(revisions, writer)])];
+    };
     return { cookies, afterWait };
   }
 
@@ -120,22 +124,30 @@ export class VersionCookies {
     const { unshared } = shown;
     const news = unshared.revisions.length === 0 ? NOTHING : this.#newsOf(id, unshared);
     const cookies: VersionCookie[] = [];
-    const untold: number[] = [];
+    let untold = NOTHING;
     for (const part of parts(news, unshared.writer)) {
-      const cookie = this.#slots.issue(id, this.#came, (replaced) => {
-        const kept =
-          replaced === undefined ? NOTHING : this.#keptOf(replaced, { id, news: part, shown });
-        return this.#codec.encode(joinVectors(kept, part), id);
-      });
+      const cookie = this.#slots.issue(id, this.#came, this.#maker(id, shown, part));
       if (cookie) cookies.push(cookie);
-      else untold.push(...part);
+      else untold = joinVectors(untold, part);
     }
     if (untold.length === 0) return { cookies, isWhole: true };
     // Waiting helps only for this node's own writes, and only if all peers are reachable.
     const canWait = untold.length === 2 && untold[0] === unshared.writer && !unshared.isCut;
     return canWait
       ? { cookies, isWhole: false }
-      : { cookies: [...cookies, this.more], isWhole: true };
+      : { cookies: [...cookies, this.#lastResort(id, shown, untold)], isWhole: true };
+  }
+
+  /** While a member is missing, `more` makes every response stale, even those of this node. */
+  #lastResort(id: string, shown: Shown, untold: VersionVector): VersionCookie {
+    return this.#slots.issueSpare(id, this.#came, this.#maker(id, shown, untold)) ?? this.more;
+  }
+
+  #maker(id: string, shown: Shown, news: VersionVector): MakeValue {
+    return (replaced) => {
+      const kept = replaced === undefined ? NOTHING : this.#keptOf(replaced, { id, news, shown });
+      return this.#codec.encode(joinVectors(kept, news), id);
+    };
   }
 
   #newsOf(id: string, { revisions }: Unshared): VersionVector {
@@ -195,7 +207,7 @@ function parts(revisions: VersionVector, own: number): VersionVector[] {
   return result;
 }
 
-/** How many cookies one process may have with one client. */
+/** How many cookies one process sets for one client, before it waits or takes spare names. */
 const SLOTS = 4;
 
 /**
@@ -218,9 +230,19 @@ const MORE_TAG = "-more";
 
 const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
 
+/** A cookie's value, which includes the value that it replaces, or undefined if that does not fit. */
+type MakeValue = (replaced: string | undefined) => string | undefined;
+
 /** The cookie that was last sent under one name. */
 interface Issued extends VersionCookie {
   readonly untilMs: Millis;
+}
+
+/** The slots of session `id`, from `from` up to but excluding `to`. */
+interface Names {
+  readonly id: string;
+  readonly from: number;
+  readonly to: number;
 }
 
 /** A cookie to set. */
@@ -246,7 +268,7 @@ export interface SlotOptions {
  * Chooses the name of each version cookie, so that no response undoes another. Responses can
  * overtake each other, and the last cookie of a name wins. A name therefore belongs to one process
  * and one session, and is reused only if the request brought its latest value. Overlapping
- * responses get other names, up to `SLOTS`.
+ * responses get other names: `SLOTS` usual ones, and spare ones for as long as the client has space.
  */
 export class CookieSlots {
   /** The cookie that marks a client which has seen revisions that its cookies do not list. */
@@ -270,20 +292,33 @@ export class CookieSlots {
 
   /**
    * Chooses a name for a new version cookie of session `id`, or returns undefined if none is safe.
-   * `came` holds the cookies of the request. `make` returns the cookie's value, which must include
-   * the value that it replaces, or undefined if that does not fit.
+   * `came` holds the cookies of the request.
    */
-  issue(
+  issue(id: string, came: ReadonlyMap<string, string>, make: MakeValue): VersionCookie | undefined {
+    return this.#issue({ id, from: 0, to: SLOTS }, came, make);
+  }
+
+  /** The same among the spare names. A response takes one at most. */
+  issueSpare(
     id: string,
     came: ReadonlyMap<string, string>,
-    make: (replaced: string | undefined) => string | undefined,
+    make: MakeValue,
   ): VersionCookie | undefined {
+    return this.#issue({ id, from: SLOTS, to: VERSION_COOKIES_MAX }, came, make);
+  }
+
+  #issue(
+    names: Names,
+    came: ReadonlyMap<string, string>,
+    make: MakeValue,
+  ): VersionCookie | undefined {
+    const { id } = names;
     const nowMs = this.#nowMs();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     const known = this.#sessions.get(id);
     if (!known && this.#sessions.size >= this.#sessionsMax) return undefined;
     const slots = known ?? [];
-    const chosen = this.#choose({ id, slots, nowMs }, came, make);
+    const chosen = this.#choose(names, { slots, nowMs, came }, make);
     if (!chosen) return undefined;
     const { index, value } = chosen;
     const name = slots[index]?.name ?? this.#nameOf(id, index);
@@ -295,13 +330,17 @@ export class CookieSlots {
 
   /** Prefers a cookie that the request brought, then one with the same value, then a new name. */
   #choose(
-    { id, slots, nowMs }: { id: string; slots: readonly (Issued | undefined)[]; nowMs: Millis },
-    came: ReadonlyMap<string, string>,
-    make: (replaced: string | undefined) => string | undefined,
+    { id, from, to }: Names,
+    {
+      slots,
+      nowMs,
+      came,
+    }: { slots: readonly (Issued | undefined)[]; nowMs: Millis; came: ReadonlyMap<string, string> },
+    make: MakeValue,
   ): { index: number; value: string } | undefined {
     const underWay: (string | undefined)[] = [];
     let free: number | undefined;
-    for (let index = 0; index < SLOTS; index += 1) {
+    for (let index = from; index < to; index += 1) {
       const slot = slots[index];
       const last = slot && slot.untilMs > nowMs ? slot.value : undefined;
       const replaced = came.size > 0 ? came.get(slot?.name ?? this.#nameOf(id, index)) : undefined;
@@ -313,10 +352,10 @@ export class CookieSlots {
     }
     const value = make(undefined);
     if (value === undefined) return undefined;
-    if (underWay.includes(value)) return { index: underWay.indexOf(value), value };
-    return free === undefined || came.size >= VERSION_COOKIES_MAX
-      ? undefined
-      : { index: free, value };
+    if (underWay.includes(value)) return { index: from + underWay.indexOf(value), value };
+    const coming = slots.filter((slot) => slot && slot.untilMs > nowMs && !came.has(slot.name));
+    const isFull = came.size + coming.length >= VERSION_COOKIES_MAX;
+    return free === undefined || isFull ? undefined : { index: free, value };
   }
 
   /** Forgets the sessions that have no response under way. */
@@ -328,11 +367,11 @@ export class CookieSlots {
     }
   }
 
-  /** Differs between processes and between sessions. */
+  /** Differs between processes and between sessions. Every version reads only the digits 0 to 3. */
   #nameOf(id: string, slot: number): string {
-    let hash = this.#seed;
+    let hash = this.#seed + Math.floor(slot / SLOTS);
     for (let i = 0; i < id.length; i += 1) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
     const tag = (hash >>> 2).toString(36).padStart(6, "0");
-    return `${this.#sessionCookie}-${slot}${tag}`;
+    return `${this.#sessionCookie}-${slot % SLOTS}${tag}`;
   }
 }

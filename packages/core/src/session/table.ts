@@ -256,7 +256,7 @@ export class SessionTable {
   commit(session: Session, change: LocalChange): DeltaItem {
     if (isInHotList(session) || change.operations.length > 0) this.use(session);
     const item = session.write(change);
-    this.arrivals.add(item.commit.author);
+    this.arrivals.add(session.id, item.commit.author);
     this.#changed(session, item);
     const event = {
       type: "session-committed",
@@ -280,7 +280,7 @@ export class SessionTable {
   /** Moves a writer's commits to a new writer id. Returns the copy to push. */
   renameAuthor(session: Session, from: WriterId, to: WriterId): StateItem {
     this.use(session).renameAuthor(from, to);
-    this.arrivals.add(to);
+    this.arrivals.add(session.id, to);
     const copy = session.toState();
     this.#changed(session);
     return copy;
@@ -348,7 +348,7 @@ export class SessionTable {
     session.advance(envelope);
     if (isNewCommit) {
       session.heardAtMs = Math.floor(this.#context.elapsedMs());
-      this.arrivals.add(commit.author);
+      this.arrivals.add(id, commit.author);
     }
     // Packing a new session later lets it be acknowledged sooner. In a burst, it is packed at once.
     const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;

@@ -121,12 +121,33 @@ describe("revisions that fit into no cookie", () => {
 
   const more = { name: "sid-more", value: "1" };
 
-  test("P5: are flagged with a marker when waiting for the peers would not help", () => {
-    const others = versionCookiesOf(undefined, taken()).issue(ID, showing([OTHER, 3]));
-    expect(others).toEqual({ cookies: [more], isWhole: true });
-    const { unshared, ...shown } = showing([OWN, 5]);
-    const isCut = { ...shown, unshared: { ...unshared, isCut: true } };
-    expect(versionCookiesOf(undefined, taken()).issue(ID, isCut).cookies).toEqual([more]);
+  const cutOff = (revisions: VersionVector): Shown => {
+    const { unshared, ...shown } = showing(revisions);
+    return { ...shown, unshared: { ...unshared, isCut: true } };
+  };
+
+  test("P5: get a spare name when waiting for the peers would not help, or has failed", () => {
+    const request = () => versionCookiesOf(undefined, taken());
+    expect(saidBy(request().issue(ID, showing([OTHER, 3])).cookies)).toEqual([[OTHER, 3]]);
+    expect(saidBy(request().issue(ID, cutOff([OWN, 5])).cookies)).toEqual([[OWN, 5]]);
+    const shown = showing([OWN, 5]);
+    const { afterWait } = request().handOver(ID, shown, "set");
+    expect(afterWait?.({ degraded: false }, shown.unshared)).toEqual([]);
+    expect(saidBy(afterWait?.({ degraded: true }, shown.unshared) ?? [])).toEqual([[OWN, 5]]);
+  });
+
+  test("P5: are flagged with a marker when 28 names are taken, all of which are read", () => {
+    const from = slots();
+    const cookies = Array.from({ length: 29 }, (_, n) =>
+      versionCookiesOf(undefined, from).issue(ID, cutOff([OWN, n + 1])),
+    ).flatMap((issued) => issued.cookies);
+    expect(cookies.at(-1)).toEqual(more);
+    expect(requestCookies(headerOf(cookies), NAME).versionCookies.size).toBe(29);
+  });
+
+  test("P5: are flagged with a marker when they need more than one spare name", () => {
+    const many = showing([1, 1, 2, 1, 3, 1, 4, 1]);
+    expect(versionCookiesOf(undefined, taken()).issue(ID, many).cookies).toEqual([more]);
   });
 
   test("P5: are detected by the session's own marker cookie, regardless of other cookies", () => {

@@ -184,7 +184,7 @@ describe("version cookies given to a reader", () => {
     expect(later.token).toEqual([]);
   });
 
-  test("P5: include a peer's write until six audits and a silence timeout have passed", () => {
+  test("P5: include a peer's write until four audits and a silence timeout have passed", () => {
     const mesh = start();
     mesh.write("n1", SESSION, { n: 1 }).run("10ms");
     const readsOn = (node: string): Reader => {
@@ -193,7 +193,7 @@ describe("version cookies given to a reader", () => {
       return reader;
     };
     expect(readsOn("n2").token).toHaveLength(2);
-    mesh.run("69s");
+    mesh.run("49s");
     expect(readsOn("n2").token).toHaveLength(2);
     mesh.run("3s");
     expect(readsOn("n2").token).toEqual([]);
