@@ -77,14 +77,14 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/reads/pulls.ts",
     find: '(missing.length === 0) return "absent"',
     replace: '(missing.length <= 1) return "absent"',
-    tests: ["packages/core/src/reads/reads.test.ts"],
+    tests: ["packages/core/src/reads/pulls.test.ts"],
   },
   {
     name: "the age of an id is judged without the clock margin",
     file: "packages/core/src/reads/pulls.ts",
     find: "> bornAtMs + marginMs",
     replace: "> bornAtMs",
-    tests: ["packages/core/src/reads/reads.test.ts"],
+    tests: ["packages/core/src/reads/pulls.test.ts"],
   },
   {
     name: "a read waits for revisions of a destroyed session",

@@ -184,7 +184,7 @@ describe("version cookies given to a reader", () => {
     expect(later.token).toEqual([]);
   });
 
-  test("P5: include a peer's write until four audits and a silence timeout have passed", () => {
+  test("P5: include a peer's write until audits have spread it, but not for longer than a cookie lasts", () => {
     const mesh = start();
     mesh.write("n1", SESSION, { n: 1 }).run("10ms");
     const readsOn = (node: string): Reader => {
@@ -193,9 +193,9 @@ describe("version cookies given to a reader", () => {
       return reader;
     };
     expect(readsOn("n2").token).toHaveLength(2);
-    mesh.run("49s");
+    mesh.run("1s");
     expect(readsOn("n2").token).toHaveLength(2);
-    mesh.run("3s");
+    mesh.run("51s");
     expect(readsOn("n2").token).toEqual([]);
   });
 

@@ -1,0 +1,132 @@
+/** Which revisions a user carries to the next node. */
+import { describe, expect, test } from "vitest";
+import { DEFAULT_LIMITS } from "../config.js";
+import { silentForMsMax } from "../members/membership.js";
+import { factOf, TestNode, writerOf } from "../model/node.suite.js";
+import { TableNode } from "../session/model/table.suite.js";
+import { arrive, B, S, trio } from "../model/trio.suite.js";
+
+describe("P5: a version cookie", () => {
+  const SETTLED_MS = 4 * DEFAULT_LIMITS.auditIntervalMs + silentForMsMax(DEFAULT_LIMITS);
+  const unshared = ({ replica }: TestNode) => replica.unshared(S, replica.describe(S)!.revisions);
+
+  test.each([false, true])(
+    "names a local revision until every member has acknowledged it (stand-in: %s)",
+    (isStandIn) => {
+      const node = trio();
+      const seq = node.write(1, { n: 1 }, { isStandIn });
+      const { revisions } = node.replica.describe(S)!;
+      node.pass(0);
+      node.hear("b", { type: "ack", seq });
+      expect(unshared(node)).toEqual({ revisions, writer: revisions[0], seq, isCut: false });
+      node.hear("c", { type: "ack", seq });
+      expect(unshared(node).revisions).toEqual([]);
+    },
+  );
+
+  test("names a peer's revision until audits have had time to spread it", () => {
+    const node = trio();
+    node.pass(SETTLED_MS * 2);
+    arrive(node, 1);
+    node.pass(SETTLED_MS - 1);
+    expect(unshared(node).revisions).toEqual([B, 1]);
+    node.pass(1);
+    expect(unshared(node).revisions).toEqual([]);
+  });
+
+  test("omits a living writer's settled revisions after another write, and for a newcomer", () => {
+    const node = trio();
+    node.write(1, { n: 0 });
+    node.pass(SETTLED_MS * 2);
+    arrive(node, 1);
+    expect(unshared(node.meet("d")).revisions).toEqual([B, 1]);
+  });
+
+  test("names it for longer when a member was cut off", () => {
+    const node = trio();
+    arrive(node, 1);
+    node.lose("c");
+    node.pass(SETTLED_MS * 2);
+    expect(unshared(node)).toMatchObject({ revisions: [B, 1], isCut: true });
+    expect(unshared(node.meet("c"))).toMatchObject({ revisions: [B, 1], isCut: false });
+    node.pass(SETTLED_MS);
+    expect(unshared(node).revisions).toEqual([]);
+  });
+
+  test("names the revisions of an ended process while members may be away since then", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    node.pass(SETTLED_MS * 2);
+    arrive(node, 1);
+    node.meet("b", { member: factOf("b", { writer: writerOf("B") }) });
+    expect(unshared(node).revisions).toEqual([B, 1]);
+    node.pass(10_000 + SETTLED_MS + 1);
+    expect(unshared(node.meet("c")).revisions).toEqual([]);
+  });
+
+  test.each([
+    ["omits them for a newcomer once all members have had them", false, []],
+    ["keeps them while a member is cut off", true, [B, 1]],
+  ])("of an ended process's revisions %s", (_name, isCut, named) => {
+    const node = trio();
+    arrive(node, 1);
+    node.hear("b", { type: "leave" });
+    node.lose("b");
+    if (isCut) node.lose("c");
+    node.pass(SETTLED_MS * 2);
+    expect(unshared(node.meet("d")).revisions).toEqual(named);
+    node.hear("d", { type: "pull", request: 1, session: S });
+    const copy = node.take("d", "pulled")[0]?.item;
+    expect(copy?.kind === "state" && copy.spreading).toEqual(isCut ? undefined : []);
+  });
+
+  test.each([
+    ["omits what a peer calls shared while the node joins", 0, { spreading: [] }, []],
+    ["names it if the node was filled before", 20_000, { spreading: [] }, [7, 1]],
+    ["names it if the peer does not say", 0, {}, [7, 1]],
+  ])("%s", (_name, ageMs, word, named) => {
+    const node = new TestNode("a", { seeds: ["b:1"] }).meet("b");
+    if (ageMs > 0) node.pass(ageMs);
+    const author = new TableNode(7);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [{ ...author.table.toItem(S)!, ...word }] });
+    expect(unshared(node).revisions).toEqual(named);
+  });
+
+  test("omits what a new node got from ended processes after one more audit", () => {
+    const node = trio();
+    const author = new TableNode(7);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [author.table.toItem(S)!] });
+    node.pass(500);
+    expect(unshared(node).revisions).toEqual([7, 1]);
+    while (node.answerAudit("b") || node.answerAudit("c"));
+    node.pass(250);
+    expect(unshared(node).revisions).toEqual([]);
+  });
+
+  test("names the revisions of a linked process whose name another process has taken", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    const twin = factOf("b", { writer: writerOf("B"), incarnation: 2 });
+    node.hear("c", { type: "members", members: [twin] });
+    node.pass(10_000 + SETTLED_MS + 1);
+    arrive(node, 1);
+    expect(unshared(node).revisions).toEqual([B, 1]);
+  });
+
+  test("names the revisions of another process that has this node's name", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    node.pass(10_000 + SETTLED_MS + 1);
+    const twin = factOf("a", { writer: writerOf("A"), incarnation: 2 });
+    node.hear("b", { type: "members", members: [twin] });
+    const author = new TableNode(twin.writer);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [author.table.toItem(S)!] });
+    expect(unshared(node).revisions).toEqual([twin.writer, 1]);
+  });
+
+  test("names every revision while the node knows no members", () => {
+    const node = new TestNode("a", { seeds: ["b:1"] });
+    node.write(1);
+    expect(unshared(node)).toMatchObject({ revisions: [writerOf("a"), 1], isCut: true });
+  });
+});
