@@ -113,6 +113,8 @@ describe.each(["Redis", "Tomcat"] as const)("a waiting renewal through %s", (doo
     await use();
     await nodes[side].call(command.replace("SOONER", `${nodes.clock.now() + IDLE_MS - STEP_MS}`));
     const ttlMs = Number(await nodes[side].call("PTTL s"));
+    // The nodes' ideas of the cluster's time differ a little.
+    expect(await nodes.near.call("PTTL s")).toBeLessThan(ttlMs + 1_000);
     await nodes.clock.advance(2_000);
     expect(await nodes.near.call("PTTL s")).toBeLessThanOrEqual(ttlMs);
     expect(await nodes.far.call("PTTL s")).toBeLessThanOrEqual(ttlMs);

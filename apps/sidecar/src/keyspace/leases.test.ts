@@ -151,3 +151,20 @@ test("a server that never fetches its ended leases gets no more", () => {
   expect(ended(1)).toHaveLength(LEASES_MAX);
   expect(grant(1, 0)).toBeGreaterThan(0);
 });
+
+test.each([
+  { term: "long", isGranted: true },
+  { term: "short", isGranted: false },
+] as const)("P4: a $term lease may outlast a renewal that is due: $isGranted", (row) => {
+  const { leases, grant } = start();
+  leases.watch(3, 3, () => {}, row.term);
+  const due = { ...keyOf("s"), copy: { ...COPY, exactEndMs: IDLE_MS } } as unknown as KeySession;
+  expect(grant(3, 7, due) > 0).toBe(row.isGranted);
+});
+
+test("a session without an exact end keeps its lease through a renewal", () => {
+  const { ended, change, grant } = start();
+  expect(grant(1, 7)).toBe(300_000);
+  change("s", { ...COPY, expiresAtMs: 3 * IDLE_MS });
+  expect(ended(1)).toEqual([]);
+});
