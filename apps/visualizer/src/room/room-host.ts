@@ -83,10 +83,14 @@ export class RoomHost {
       this.#lookCount += 1;
       const number = this.#lookCount;
       this.#neighbours.emit(node, { say: "look", number, session });
+      let deadline: ReturnType<typeof setTimeout>;
       return new Promise<CopyLook>((resolve) => {
         this.#looks.set(number, { node, resolve });
-        setTimeout(() => resolve({ node, status: "unreachable" }), LOOK_DEADLINE_MS);
-      }).finally(() => this.#looks.delete(number));
+        deadline = setTimeout(() => resolve({ node, status: "unreachable" }), LOOK_DEADLINE_MS);
+      }).finally(() => {
+        clearTimeout(deadline);
+        this.#looks.delete(number);
+      });
     });
     const copies = [this.#visits.look(this.#name, session), ...(await Promise.all(others))];
     return copies.map((copy) => ({ ...copy, node: this.#guests.nameOf(copy.node) }));
