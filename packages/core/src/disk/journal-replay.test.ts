@@ -1,0 +1,107 @@
+/** What a replay makes of a journal from which something is missing. */
+import { expect, test } from "vitest";
+import type { SessionId } from "../ids.js";
+import { sessionId, TestNode, TestRuntime } from "../model/node.suite.js";
+import { Replica } from "../replica.js";
+import { encodeEntry, readJournal, type Write } from "./journal-format.js";
+import { checkpointOf } from "./journal-replay.js";
+import { decodeMembers, encodeMembers, MEMBERS_RECORD } from "./stored-records.js";
+
+const KEY = [7, 9] as const;
+const ID = sessionId(0);
+
+/** The journal's writes of one session: its first record, and a change for each later step. */
+function writesOf(...steps: ((node: TestNode) => unknown)[]) {
+  const node = new TestNode("a", { durability: "disk", hasJournal: true });
+  const file = new Uint8Array(65_536);
+  for (const step of [() => node.write(0, { text: "x".repeat(1_000), views: 0 }), ...steps]) {
+    step(node);
+    for (node.pass(0); node.batches.length > 0; node.pass(0)) {
+      const { journal } = node.batches.shift()!;
+      if (typeof journal === "object") file.set(journal.bytes, journal.at);
+      node.replica.persisted();
+    }
+  }
+  const { writes } = readJournal(file, KEY);
+  const members = writes.findLast(({ name }) => name === MEMBERS_RECORD)!;
+  return { writes: writes.filter(({ name }) => name === ID), members };
+}
+
+const view = (views: number) => (node: TestNode) => node.write(0, { views });
+const recordOf = (write: Write | undefined) => (write && "record" in write ? write.record : null)!;
+
+/** Ends a journal with these writes offline, and starts a node on the result. */
+function replay(writes: readonly Write[], stored: [SessionId, Uint8Array][] = []) {
+  const records = new Map(stored);
+  const file = new Uint8Array([...encodeEntry(writes, 0, KEY), 0]);
+  const { batch, damagedCount } = checkpointOf(file, KEY, (name) => records.get(name));
+  for (const { session, bytes } of batch.puts) records.set(session, bytes);
+  for (const session of batch.removals) records.delete(session);
+  const runtime = new TestRuntime("a");
+  const replica = new Replica(runtime.config, runtime);
+  replica.restore(Array.from(records, ([session, bytes]) => ({ session, bytes })));
+  const read = replica.read(ID);
+  const views = read.status === "found" ? read.value["views"] : read.status;
+  return { records, damagedCount, views };
+}
+
+test.each([
+  { kept: [0, 1, 2, 3], views: 3, damagedCount: 0 },
+  { kept: [0, 1, 1, 2], views: 2, damagedCount: 0 },
+  { kept: [0, 1, 3], views: 1, damagedCount: 1 },
+  { kept: [1, 2, 3], views: "absent", damagedCount: 1 },
+])("P10: the entries $kept give $views, with $damagedCount damaged", ({ kept, ...expected }) => {
+  const { writes } = writesOf(view(1), view(2), view(3));
+  expect(replay(kept.map((at) => writes[at]!))).toMatchObject(expected);
+});
+
+test("P10: a touch that follows a lost change is damage", () => {
+  const touch = (node: TestNode) => {
+    node.nowMs += node.config.limits.idleMs / 2;
+    node.replica.touch(ID);
+    node.pass(5_000);
+  };
+  const [first, , touched] = writesOf(view(1), touch).writes;
+  expect(replay([first!, touched!])).toMatchObject({ views: 0, damagedCount: 1 });
+});
+
+test("P10: changes apply to the stored record if the journal has none", () => {
+  const [first, ...changes] = writesOf(view(1), view(2)).writes;
+  expect(replay(changes, [[ID, recordOf(first)]])).toMatchObject({ views: 2, damagedCount: 0 });
+});
+
+test("P10: a stored record that cannot be read is left as it is", () => {
+  const [, ...changes] = writesOf(view(1)).writes;
+  const unreadable = new Uint8Array([1, 2, 3]);
+  expect(replay(changes, [[ID, unreadable]]).records.get(ID)).toBe(unreadable);
+});
+
+test("P3: changes do not revive a session whose stored record is its tombstone", () => {
+  const [, change, tombstone] = writesOf(view(1), (node) => node.replica.destroy(ID)).writes;
+  const { views, damagedCount } = replay([change!], [[ID, recordOf(tombstone)]]);
+  expect([views, damagedCount]).toEqual(["destroyed", 0]);
+});
+
+test("P10: a removal in the journal removes the stored record, and is no damage", () => {
+  const [first] = writesOf().writes;
+  const result = replay([{ name: ID, record: undefined }], [[ID, recordOf(first)]]);
+  expect(result).toMatchObject({ views: "absent", damagedCount: 0 });
+});
+
+test.each([
+  { kept: [0, 1], horizonMs: 5 },
+  { kept: [1], horizonMs: 0 },
+])("P1: after the entries $kept, the stored horizon is $horizonMs", ({ kept, horizonMs }) => {
+  const { writes, members } = writesOf(view(1));
+  const cluster = decodeMembers(recordOf(members), KEY);
+  if (typeof cluster === "string") throw new Error(cluster);
+  const history = { ...cluster.history!, horizonMs: 5, deletionHorizonMs: 5 };
+  const stored = encodeMembers({ ...cluster, history }, KEY);
+  const { records } = replay(
+    kept.map((at) => writes[at]!),
+    [[MEMBERS_RECORD, stored]],
+  );
+  expect(decodeMembers(records.get(MEMBERS_RECORD)!, KEY)).toMatchObject({
+    history: { horizonMs, deletionHorizonMs: horizonMs },
+  });
+});
