@@ -40,7 +40,6 @@ const SIDECAR_ENTRY = `
 /** Version 0.5. Its stored data opens, but its nodes are refused. */
 export const RELEASE_0_5 = "3a8ac36";
 export const RELEASE_0_6 = "f83ab2e0";
-export const RELEASE_0_8 = "aeaf6d4c";
 
 /** A release with its Redis port, or undefined in a clone without history. */
 export async function buildPrevious(

@@ -10,18 +10,10 @@ import {
   startStoredNode,
   type StoredNode,
 } from "../../../processes/session-mesh/storage/stored-nodes.js";
-import { buildPrevious, buildRelease, type Release } from "./build-release.js";
+import { buildPrevious, buildRelease } from "./build-release.js";
 
-/** Versions 0.6 and 0.7. Empty in a clone without history. */
-const RELEASES: [string, Release][] = [];
-for (const commit of ["f83ab2e0", "abab06c5"]) {
-  const release = await buildRelease(commit);
-  if (release) RELEASES.push([commit, release]);
-}
-
-/** Version 0.8, which was the first with a journal. */
-const journalling = await buildRelease("3cf16809");
-
+/** Version 0.6 has no journal. A clone without history has no release to build. */
+const released = await buildRelease("f83ab2e0");
 const previous = await buildPrevious();
 
 function checkpoint(...args: string[]) {
@@ -45,10 +37,10 @@ async function crash(dataDir: string): Promise<{ kept: string; ended: string }> 
   return { kept: kept.id, ended: ended.id };
 }
 
-describe.each(RELEASES)("release %s", (_, released) => {
+describe.runIf(released)("release 0.6", () => {
   async function start(dataDir: string) {
-    const storage = released.createLmdbStorage({ dataDir });
-    const mesh = await released.createMesh({ storage, log: () => {} });
+    const storage = released!.createLmdbStorage({ dataDir });
+    const mesh = await released!.createMesh({ storage, log: () => {} });
     whenOver(() => mesh.close({ drain: false }));
     return mesh;
   }
@@ -89,26 +81,6 @@ describe.each(RELEASES)("release %s", (_, released) => {
     const now = await startNode({ storage: createLmdbStorage({ dataDir }) });
     expect(now.sessions.open(kept).status).toBe("destroyed");
   }, 60_000);
-});
-
-// A clone without history has no release to build.
-test.runIf(journalling)("a journal that version 0.8 has left opens completely", async () => {
-  const [running, dataDir] = [tempFolder(), tempFolder()];
-  const storage = journalling!.createLmdbStorage({ dataDir: running });
-  const old = await journalling!.createMesh({ storage, log: () => {} });
-  whenOver(() => old.close({ drain: false }));
-  const [kept, ended] = [old.sessions.create(), old.sessions.create()];
-  for (const views of [1, 2, 3]) {
-    kept.value["views"] = ended.value["views"] = views;
-    await Promise.all([kept.commit(), ended.commit()]);
-  }
-  await ended.destroy();
-  for (const file of ["sessions.mdb", "sessions.journal"]) {
-    cpSync(join(running, file), join(dataDir, file));
-  }
-  const { sessions } = await startNode({ storage: createLmdbStorage({ dataDir }) });
-  expect(sessions.open(kept.id)).toMatchObject({ session: { value: { views: 3 } } });
-  expect(sessions.open(ended.id).status).toBe("destroyed");
 });
 
 test.runIf(previous)(

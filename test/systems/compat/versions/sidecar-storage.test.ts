@@ -1,4 +1,4 @@
-/** P11: a data directory of an earlier release's sidecar opens whole, and stays usable. */
+/** P11: a sidecar's data directory survives an upgrade and its rollback. */
 import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
@@ -8,18 +8,13 @@ import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/r
 import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 import { tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { buildPrevious, RELEASE_0_5, RELEASE_0_6, RELEASE_0_8 } from "./build-release.js";
+import { buildPrevious } from "./build-release.js";
+import { READS, WRITES } from "../../../quick/compat/stored/content.js";
 
 const today = { createMesh, createLmdbStorage, Keyspace, RedisServer, createCommandTable };
 
 // Needs the release in the repository's history.
 const previous = await buildPrevious();
-const writers = [
-  ["0.5", await buildPrevious(RELEASE_0_5)],
-  ["0.6", await buildPrevious(RELEASE_0_6)],
-  ["0.8", await buildPrevious(RELEASE_0_8)],
-  ["0.9", previous],
-] as const;
 
 /** Starts a sidecar of that version on the directory, sends it the lines, and stops it. */
 async function run(version: typeof today, dataDir: string, lines: string[]): Promise<unknown[]> {
@@ -50,34 +45,16 @@ async function run(version: typeof today, dataDir: string, lines: string[]): Pro
   return replies;
 }
 
-const WRITES = [
-  ...Array.from({ length: 20 }, (_, n) => [`SET reused ${n}`, "DEL reused"]).flat(),
-  "SET reused last",
-  ...["SET once 1", "DEL once", "HSET once f 1", "PEXPIREAT once 99999999999999"],
-  ...["HSET hash old 1", "DEL hash", "HSET hash new 2"],
-  ...["INCRBY counter 5", "DEL counter", "INCRBY counter 2"],
-  ...["SET deleted 1", "DEL deleted", "SET deleted 2", "DEL deleted"],
-  ...["MESH.SAVE in 1800000 create SET 1 user ada", "MESH.SAVE out 1800000 create SET 1 user bob"],
-  "MESH.DESTROY out",
-];
-
-const READS = [
-  ...["MGET reused counter deleted", "HGETALL once", "HGETALL hash", "HGETALL in", "EXISTS out"],
-  "DBSIZE",
-];
-
-test.skipIf(!previous).each(writers)(
-  "keys that %s deleted and set again survive the upgrade",
-  async (_, writer) => {
-    const dataDir = tempFolder();
-    await run(writer!, dataDir, WRITES);
-    const stored = [["last", "2", null], ["f", "1"], ["new", "2"], ["user", "ada"], 0, 5];
-    expect(await run(today, dataDir, READS)).toEqual(stored);
-
-    const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
-    await run(today, dataDir, more);
-    const changed = [["again", "3", "3"], ["f", "1"], [], ["user", "ada"], 0, 5];
-    expect(await run(today, dataDir, READS)).toEqual(changed);
-    expect(await run(previous!, dataDir, READS), "after a rollback").toEqual(changed);
-  },
-);
+test.runIf(previous)("keys that were deleted and set again survive a rollback", async () => {
+  const dataDir = tempFolder();
+  await run(previous!, dataDir, WRITES.flat());
+  const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
+  await run(today, dataDir, more);
+  expect(await run(previous!, dataDir, Object.keys(READS))).toEqual([
+    ["again", "3", "3", "1"],
+    ["f", "1"],
+    [],
+    ["user", "ada"],
+    0,
+  ]);
+});

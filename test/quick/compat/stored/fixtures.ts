@@ -1,0 +1,54 @@
+/** Opens what the releases have stored. Each folder here is named after the release that wrote it. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { createMemoryNetwork, type MeshOptions } from "session-mesh";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { freezeDate } from "../../../kit/frozen-date.js";
+import { type FrontDoor, openDoorOf } from "../../../kit/front-door.js";
+import { PATIENT, startNode, tempFolder, whenOver } from "../../../kit/index.js";
+import { type About, CLUSTER } from "./content.js";
+
+export interface Fixture extends About {
+  readonly version: string;
+  readonly folder: string;
+}
+
+export const FIXTURES: readonly Fixture[] = readdirSync(import.meta.dirname)
+  .filter((name) => /^\d/.test(name))
+  .map((version) => {
+    const folder = join(import.meta.dirname, version);
+    return { version, folder, ...JSON.parse(readFileSync(join(folder, "about.json"), "utf8")) };
+  });
+
+/** Sets the date to shortly after the fixture was written, so that nothing in it has expired. */
+export function goBackTo({ writtenAt }: Fixture, laterMs = 60_000): void {
+  freezeDate().advance(Date.parse(writtenAt) + laterMs - Date.now());
+}
+
+/** A data directory as the release left it. */
+export function unpack({ folder }: Fixture, how: "stopped" | "crashed"): string {
+  const dataDir = tempFolder();
+  for (const name of readdirSync(join(folder, how))) {
+    const bytes = gunzipSync(readFileSync(join(folder, how, name)));
+    writeFileSync(join(dataDir, basename(name, ".gz")), bytes, { mode: 0o600 });
+  }
+  return dataDir;
+}
+
+/** Starts a node of this version with a Redis port. It cannot dial the peers that the data names. */
+export async function startOn(dataDir: string, options: MeshOptions = {}): Promise<FrontDoor> {
+  const transport = createMemoryNetwork().transport("a");
+  const storage = createLmdbStorage({ dataDir });
+  const mesh = await startNode({
+    ...PATIENT,
+    ...CLUSTER,
+    node: "a",
+    transport,
+    storage,
+    ...options,
+  });
+  const door = await openDoorOf(mesh);
+  whenOver(door.close);
+  return door;
+}

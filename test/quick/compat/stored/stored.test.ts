@@ -1,0 +1,109 @@
+/** P11: what each release has stored opens whole. */
+import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createGunzip } from "node:zlib";
+import { describe, expect, test } from "vitest";
+import { KnownPeers } from "../../../../apps/sidecar/src/daemon/known-peers.js";
+import { MachinesFile } from "../../../../apps/sidecar/src/daemon/machines-file.js";
+import type { FrontDoor } from "../../../kit/front-door.js";
+import { tempFolder, whenOver } from "../../../kit/index.js";
+import { RespConnection } from "../../../kit/resp-connection.js";
+import { fieldsOf, READS, SESSIONS } from "./content.js";
+import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "./fixtures.js";
+
+const DAY_MS = 86_400_000;
+
+async function connect(door: FrontDoor) {
+  const client = await RespConnection.open(door);
+  whenOver(() => client.close());
+  return { client, call: (line: string) => client.call(...line.split(" ")) };
+}
+
+function valueOf({ mesh }: FrontDoor, id: string): unknown {
+  const opened = mesh.sessions.open(id);
+  return opened.status === "found" ? opened.session.value : opened.status;
+}
+
+async function expectWhole(door: FrontDoor, { ids, loggedOutId, tomcat }: Fixture): Promise<void> {
+  for (const [name, id] of Object.entries(ids)) {
+    expect(valueOf(door, id), name).toEqual({ ...SESSIONS[name], views: 3 });
+  }
+  expect(valueOf(door, loggedOutId)).toBe("destroyed");
+  const { client, call } = await connect(door);
+  for (const [line, reply] of Object.entries(READS)) expect(await call(line), line).toEqual(reply);
+  if (tomcat) expect(await fieldsOf(client, tomcat.key)).toEqual(tomcat.fields);
+}
+
+async function expectOpens(fixture: Fixture, how: "stopped" | "crashed"): Promise<void> {
+  goBackTo(fixture);
+  const [dataDir, lines] = [unpack(fixture, how), [] as string[]];
+  for (const _ of ["as it was left", "as this version leaves it"]) {
+    const door = await startOn(dataDir, { log: (line) => void lines.push(line) });
+    await expectWhole(door, fixture);
+    await door.close();
+  }
+  expect(lines.join("\n")).not.toContain("SM_STORAGE");
+}
+
+test("every release has its fixture", () => {
+  const versions = ["0.1.0", "0.5.0", "0.6.0", "0.8.1", "0.9.0", "0.10.0"];
+  expect(FIXTURES.map(({ version }) => version)).toEqual(expect.arrayContaining(versions));
+});
+
+describe.each(FIXTURES)("P11: release $version", (fixture) => {
+  const isSince = (version: string): boolean =>
+    fixture.version.localeCompare(version, "en", { numeric: true }) >= 0;
+
+  test("left a directory that opens whole", () => expectOpens(fixture, "stopped"));
+
+  test("left keys that can be changed, deleted and set again", async () => {
+    goBackTo(fixture);
+    const dataDir = unpack(fixture, "stopped");
+    const door = await startOn(dataDir);
+    const { call } = await connect(door);
+    const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
+    for (const line of more) await call(line);
+    await door.close();
+    const restarted = await connect(await startOn(dataDir));
+    expect(await restarted.call("MGET reused counter deleted")).toEqual(["again", "3", "3"]);
+    expect(await restarted.call("HGETALL hash")).toEqual([]);
+  });
+
+  test("left sessions and keys that still expire", async () => {
+    goBackTo(fixture, 2 * DAY_MS);
+    const door = await startOn(unpack(fixture, "stopped"));
+    expect(door.mesh.sessions.open(fixture.ids["plain"]!).status).not.toBe("found");
+    expect(await (await connect(door)).call("MGET brief counter")).toEqual([null, "2"]);
+  });
+
+  if (isSince("0.6")) {
+    test("wrote a backup that restores whole", async () => {
+      goBackTo(fixture);
+      const door = await startOn(tempFolder());
+      const file = createReadStream(join(fixture.folder, "sessions.backup"));
+      const report = await door.mesh.backups.restore(file.pipe(createGunzip()));
+      expect(report).toMatchObject({ full: 0, damaged: 0, newer: 0 });
+      await expectWhole(door, fixture);
+    });
+
+    test("left its peers' addresses", () => {
+      const file = join(fixture.folder, "peers.json");
+      const stored = Object.keys(JSON.parse(readFileSync(file, "utf8")));
+      expect(stored).not.toEqual([]);
+      expect(new KnownPeers(file, expect.unreachable).addresses).toEqual(stored);
+    });
+  }
+
+  if (isSince("0.8")) {
+    test("crashed, and left a journal that opens whole", async () => {
+      expect(existsSync(join(fixture.folder, "crashed/sessions.journal.gz"))).toBe(true);
+      expect(fixture.tomcat).toBeDefined();
+      await expectOpens(fixture, "crashed");
+    });
+
+    test("left its list of machines", () => {
+      const { stored } = new MachinesFile(join(fixture.folder, "peers.json"), expect.unreachable);
+      expect(stored).toContainEqual(expect.objectContaining({ node: "a", isMachine: true }));
+    });
+  }
+});

@@ -1,0 +1,183 @@
+/**
+ * `write-stored.ts CHECKOUT`: lets the release that is built in CHECKOUT write its fixture to
+ * test/quick/compat/stored. Its library, its sidecar and its jar do all the writing.
+ */
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { gzipSync } from "node:zlib";
+import type { Mesh } from "session-mesh";
+import { scratchDirectory } from "../../../kit/folders.js";
+import { freePort } from "../../../kit/ports.js";
+import { Program } from "../../../kit/program.js";
+import { RespConnection } from "../../../kit/resp-connection.js";
+import { ROOT } from "../../../kit/sources.js";
+import { until } from "../../../kit/until.js";
+import * as content from "../../../quick/compat/stored/content.js";
+import { Browser } from "../../tomcat/browser.js";
+import { TomcatFactory } from "../../tomcat/tomcats.js";
+
+if (!process.argv[2]) throw new Error("Name the folder of a release that is installed and built.");
+const checkout = resolve(process.argv[2]);
+const library = join(checkout, "packages/session-mesh");
+const { version } = JSON.parse(readFileSync(join(library, "package.json"), "utf8"));
+const out = join(ROOT, "test/quick/compat/stored", version);
+if (existsSync(out)) throw new Error(`${out} exists, and a release's fixture never changes.`);
+
+const isSince = (first: string): boolean =>
+  version.localeCompare(first, "en", { numeric: true }) >= 0;
+const released: typeof import("session-mesh") = await import(
+  pathToFileURL(join(library, "dist/index.js")).href
+);
+const scratch = scratchDirectory();
+const inScratch = (name: string): string => join(scratch.path, name);
+const [meshPort, redisPort] = [await freePort(), await freePort()];
+const ACKED = { acks: "all", deadlineMs: 60_000 } as const;
+const programs: Program[] = [];
+
+function run(script: string, ...words: string[]): Program {
+  const env = { SESSION_MESH_CONTROL_DIR: inScratch("control") };
+  const program = new Program(process.execPath, [join(checkout, script), ...words], { env });
+  programs.push(program);
+  return program;
+}
+
+async function startSidecar(): Promise<Program> {
+  const config = {
+    ...content.CLUSTER,
+    node: "a",
+    listen: { host: "127.0.0.1", port: meshPort },
+    redis: { listen: `127.0.0.1:${redisPort}` },
+    storage: { dataDir: inScratch("data") },
+    ackDeadlineMs: ACKED.deadlineMs,
+    ...(isSince("0.6") && { peersFile: inScratch("peers.json") }),
+  };
+  writeFileSync(inScratch("sidecar.json"), JSON.stringify(config), { mode: 0o600 });
+  const sidecar = run("apps/sidecar/dist/main.js", "serve", "--config", inScratch("sidecar.json"));
+  await sidecar.untilPrinted(/^.*\n/);
+  return sidecar;
+}
+
+/** Runs `work` on a node of the library, whose sessions the sidecar stores. */
+async function withApp<T>(work: (app: Mesh) => Promise<T>): Promise<T> {
+  const app = await released.createMesh({
+    ...content.CLUSTER,
+    node: "app",
+    listen: { host: "127.0.0.1", port: await freePort() },
+    seeds: [`127.0.0.1:${meshPort}`],
+  });
+  await until("the app is linked", () =>
+    app.status().members.some(({ node, isLinked }) => node === "a" && isLinked),
+  );
+  await until("peers.json names it", () => !isSince("0.6") || existsSync(inScratch("peers.json")));
+  return work(app).finally(() => app.close());
+}
+
+async function withRedis<T>(work: (client: RespConnection) => Promise<T>): Promise<T> {
+  const client = await RespConnection.open({ port: redisPort });
+  return work(client).finally(() => client.close());
+}
+
+const send = (lines: readonly string[]): Promise<void> =>
+  withRedis(async (client) => {
+    for (const line of lines) await client.call(...line.split(" "));
+  });
+
+async function create(app: Mesh, value: object): Promise<string> {
+  const session = app.sessions.create();
+  Object.assign(session.value, value);
+  await session.commit(ACKED);
+  return session.id;
+}
+
+async function load(app: Mesh, id: string) {
+  const found = await app.sessions.load(id);
+  if (found.status !== "found") throw new Error(`The release has lost a session: ${found.status}`);
+  return found.session;
+}
+
+async function logInAtTomcat(): Promise<content.About["tomcat"]> {
+  const factory = new TomcatFactory("10", join(checkout, "packages/tomcat/src/main/java"));
+  const user = new Browser();
+  try {
+    const keyFile = inScratch("key.txt");
+    writeFileSync(keyFile, content.TOMCAT_KEY);
+    const manager = { timeoutMs: 30_000, allow: "*", keyFile, sealed: true };
+    const tomcat = await factory.start(redisPort, { manager });
+    await user.get(tomcat, "/secure");
+    await user.get(tomcat, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
+    for (const path of ["/secure", "object?name=cart&value=shop.Cart", "add?name=list&value=a"]) {
+      await user.get(tomcat, path);
+    }
+  } finally {
+    await factory.close();
+  }
+  return withRedis(async (client) => {
+    const [key] = (await client.call("KEYS", "tomcat:*")) as [string];
+    return { id: user.id!, key, fields: await content.fieldsOf(client, key) };
+  });
+}
+
+function keepDirectory(how: string, ...files: string[]): void {
+  mkdirSync(inScratch(`out/${how}`));
+  for (const name of files) {
+    const bytes = gzipSync(readFileSync(inScratch(`data/${name}`)), { level: 9 });
+    writeFileSync(inScratch(`out/${how}/${name}.gz`), bytes);
+  }
+}
+
+async function write(): Promise<content.About> {
+  let sidecar = await startSidecar();
+  const ids: Record<string, string> = {};
+  const loggedOutId = await withApp(async (app) => {
+    for (const [name, value] of Object.entries(content.SESSIONS))
+      ids[name] = await create(app, value);
+    return create(app, { user: "bob" });
+  });
+  await send(content.WRITES[0]);
+  await sidecar.stop("SIGTERM");
+
+  // These changes are in the journal, on top of the records from before.
+  sidecar = await startSidecar();
+  const tomcat = isSince("0.8") ? await logInAtTomcat() : undefined;
+  await withApp(async (app) => {
+    for (const id of Object.values(ids)) {
+      const session = await load(app, id);
+      for (const views of [1, 2, 3]) {
+        session.value["views"] = views;
+        await session.commit(ACKED);
+      }
+    }
+    await (await load(app, loggedOutId)).destroy(ACKED);
+  });
+  await send(content.WRITES[1]);
+  if (isSince("0.6")) {
+    const backup = run(
+      "packages/session-mesh/dist/command/bin.js",
+      "backup",
+      inScratch("out/sessions.backup"),
+    );
+    if ((await backup.exited) !== 0) throw new Error(backup.output);
+  }
+  if (isSince("0.8")) {
+    await sidecar.stop("SIGKILL");
+    keepDirectory("crashed", "sessions.mdb", "sessions.journal");
+    sidecar = await startSidecar();
+  }
+  await sidecar.stop("SIGTERM");
+  keepDirectory("stopped", "sessions.mdb");
+  for (const name of ["peers.json", "peers.machines.json"]) {
+    if (existsSync(inScratch(name))) cpSync(inScratch(name), inScratch(`out/${name}`));
+  }
+  return { writtenAt: new Date().toISOString(), ids, loggedOutId, ...(tomcat && { tomcat }) };
+}
+
+try {
+  mkdirSync(inScratch("out"));
+  writeFileSync(inScratch("out/about.json"), `${JSON.stringify(await write(), undefined, 2)}\n`);
+  cpSync(inScratch("out"), out, { recursive: true });
+  console.info(`Wrote ${out}`);
+} finally {
+  await Promise.all(programs.map((program) => program.stop()));
+  scratch.remove();
+}
