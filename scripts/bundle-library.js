@@ -22,6 +22,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { constantVersion } from "./constant-version.js";
 import { ENTRY_POINTS } from "./entry-points.js";
+import { importPath } from "./import-path.js";
 import { licencesOf } from "./licences.js";
 
 const HERE = "packages/session-mesh";
@@ -91,7 +92,7 @@ async function bundleCommonJs(sources) {
   });
   for (const source of sources) {
     const file = join("dist/cjs", source.replace("./src/", "").replace(/ts$/, "js"));
-    const all = relative(dirname(file), "dist/cjs/all.js").replace(/^(?!\.)/, "./");
+    const all = importPath(file, "dist/cjs/all.js");
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, `module.exports = require("${all}")["${source}"]();\n`);
   }
@@ -130,7 +131,7 @@ function declareTypes() {
     });
   }
   for (const file of filesIn("dist", ".d.ts")) {
-    const core = relative(dirname(file), "dist/core/index.js").replace(/^(?!\.)/, "./");
+    const core = importPath(file, "dist/core/index.js");
     replaceIn(file, '"@session-mesh/core"', JSON.stringify(core));
     cpSync(file, join("dist/cjs", relative("dist", file)));
   }

@@ -1,7 +1,7 @@
 /**
  * The demo's command line: runs it, and exits 0 only when every promise was kept.
  *
- *   0  kept    1  broken, or the run itself failed    2  wrong command line    130  Ctrl-C
+ *   0  kept    1  broken, or the run itself failed    2  wrong command line or system    130  Ctrl-C
  *
  * However it ends, no process is left behind.
  */
@@ -10,6 +10,12 @@ import { type DemoOptions, readOptions, USAGE, UsageError } from "./options.js";
 import { run } from "./run.js";
 
 const INTERRUPTED_CODE = 130;
+
+// There, every signal ends a process at once, so a deploy would be a crash.
+if (process.platform === "win32") {
+  process.stderr.write("The demo needs signals that Windows lacks. Run it in WSL.\n");
+  process.exit(2);
+}
 
 process.on("exit", killAll);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

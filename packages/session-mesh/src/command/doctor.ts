@@ -184,8 +184,11 @@ class Examination {
     const { nodes } = await findLocalNodes();
     const own = nodes.find(({ report }) => report.members[0]?.address === this.#address);
     if (!own) {
-      const text = "The problems of the running node: run this as its user, on its machine.";
-      return [{ result: "untested", text }];
+      const remedy =
+        process.platform === "win32"
+          ? "give `status` the address of its admin server"
+          : "run this as its user, on its machine";
+      return [{ result: "untested", text: `The problems of the running node: ${remedy}.` }];
     }
     const cluster = await askCluster(own.target);
     const checks = cluster.problems.map((it): Check => ({

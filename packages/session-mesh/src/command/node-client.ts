@@ -144,6 +144,7 @@ export async function findLocalNodes(): Promise<{
 
 /** Like `findLocalNodes`, but throws with the likely reason if no node answers. */
 export async function localNodes(): ReturnType<typeof findLocalNodes> {
+  if (process.platform === "win32") throw unreachableError("SM_CLI_WINDOWS", {});
   const found = await findLocalNodes();
   const { nodes, frozen, dead, full } = found;
   if (nodes.length > 0) return found;

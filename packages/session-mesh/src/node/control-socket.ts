@@ -42,7 +42,8 @@ export function serviceAccess(): "granted" | "denied" | undefined {
 
 /** The sockets of this user's nodes. Root also gets the socket of the sidecar's service. */
 export function reachableSockets(): string[] {
-  const isRoot = process.getuid?.() === 0 && !namedFolder();
+  if (!process.getuid) return [];
+  const isRoot = process.getuid() === 0 && !namedFolder();
   return [...controlSockets(), ...(isRoot && serviceUid() ? socketsIn(SERVICE_FOLDER) : [])];
 }
 

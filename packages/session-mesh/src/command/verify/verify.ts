@@ -162,7 +162,8 @@ class Run {
       await delay(afterMs, undefined, { signal });
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      const unstarted = `The command could not start (${code}). Check its path and its rights. A line for the shell needs \`sh -c\`.`;
+      const shell = process.platform === "win32" ? "cmd /c" : "sh -c";
+      const unstarted = `The command could not start (${code}). Check its path and its rights. A line for the shell needs \`${shell}\`.`;
       this.#doubts.add(signal.aborted ? DOUBTS.interrupted : unstarted);
     }
     return exitCode;

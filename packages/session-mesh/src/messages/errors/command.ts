@@ -61,6 +61,11 @@ export const COMMAND_ERRORS = {
     remedy:
       "Run this as the node's user, or set SESSION_MESH_CONTROL_DIR for both to a short, writable path.",
   },
+  SM_CLI_WINDOWS: {
+    problem: "On Windows, a node has no socket for this command.",
+    remedy:
+      "Give `status` or `sessions` the address of the node's admin server, or run the node in WSL.",
+  },
   SM_CLI_NODE_STOPPED: {
     problem: "No node is running: {folder} has no socket.",
     remedy: "Start the node, and run `session-mesh doctor` if it does not start.",

@@ -1,0 +1,1 @@
+export function importPath(file: string, target: string): string;
