@@ -24,5 +24,5 @@ jobs:
           cluster_name: mesh
       - run: npm run pack -- --only library,maven,deb
       - run: sh test/systems/kubernetes/images.sh
-      - run: kind load docker-image --name mesh $(docker images 'registry.example.org/*' --format '{{.Repository}}:{{.Tag}}')
+      - run: docker images 'registry.example.org/*' --format '{{.Repository}}:{{.Tag}}' | xargs kind load docker-image --name mesh
       - run: npm run test:kubernetes -- --context kind-mesh

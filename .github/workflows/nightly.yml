@@ -4,12 +4,51 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of a run to repeat. Leave it empty for a new one.
 
 permissions:
   contents: read
 
 jobs:
+  draw:
+    runs-on: ubuntu-24.04
+    outputs:
+      seed: ${{ steps.draw.outputs.seed }}
+    steps:
+      - id: draw
+        env:
+          GIVEN: ${{ inputs.seed }}
+        run: |
+          seed=${GIVEN:-$(shuf -i 2-999999 -n 1)}
+          echo "seed=$seed" >>"$GITHUB_OUTPUT"
+          tee -a "$GITHUB_STEP_SUMMARY" <<END
+          To repeat this run:
+
+              SESSION_MESH_FUZZ_SEED=$seed npm run test:all
+              npm run sim -- --seeds 1000 --from ${seed}000
+          END
+
+  simulate:
+    needs: draw
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      SEED: ${{ needs.draw.outputs.seed }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run sim -- --seeds 1000 --from "${SEED}000"
+
   test:
+    needs: draw
+    env:
+      SESSION_MESH_FUZZ_SEED: ${{ needs.draw.outputs.seed }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # The tests use Debian's packages, network namespaces and systemd.

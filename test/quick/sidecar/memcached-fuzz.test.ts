@@ -1,4 +1,4 @@
-/** Seeded streams of valid and damaged commands. MEMCACHED_SEED chooses other streams. */
+/** Seeded streams of valid and damaged commands. SESSION_MESH_FUZZ_SEED chooses other streams. */
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { binaryRequests } from "../../../apps/sidecar/src/protocols/memcached/binary.js";
@@ -7,8 +7,9 @@ import { textRequests } from "../../../apps/sidecar/src/protocols/memcached/text
 import { BINARY, META, TEXT } from "./draws/memcached-commands.js";
 import { openDoor } from "../../kit/front-door.js";
 import { exchange, openMemcached } from "./memcached-door.js";
+import { FUZZ_SEED } from "../security/fuzz/seeds.js";
 
-const seed = Number(process.env.MEMCACHED_SEED ?? 1);
+const seed = FUZZ_SEED;
 const numRuns = Number(process.env.MEMCACHED_RUNS ?? 400);
 const VALUE_BYTES_MAX = 12;
 

@@ -12,6 +12,7 @@ import { shrink } from "./differential/shrink.js";
 import { streamOf } from "../../../quick/sidecar/draws/streams.js";
 import { compare, type TwoServers } from "./differential/two-servers.js";
 import { printSteps, readSteps, type Step } from "../../../quick/sidecar/transcript.js";
+import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
 
 const COMMANDS = 6_000;
 
@@ -46,7 +47,10 @@ describe.skipIf(lacking !== "")(`a sidecar beside Redis${lacking}`, () => {
   });
 
   test(`answers ${COMMANDS} random commands alike, known differences apart`, async () => {
-    const { failure, commands, excused } = await campaign(servers, { seed: 1, commands: COMMANDS });
+    const { failure, commands, excused } = await campaign(servers, {
+      seed: FUZZ_SEED,
+      commands: COMMANDS,
+    });
     expect(failure ?? "").toBe("");
     expect(commands).toBeGreaterThanOrEqual(COMMANDS);
     expect(DIFFERENCES.filter((known) => !excused.has(known)).map(({ what }) => what)).toEqual([]);

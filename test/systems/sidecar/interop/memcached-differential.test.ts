@@ -1,6 +1,6 @@
 /**
  * Seeded commands go to memcached and, in turn, to two linked nodes. Replies and items must be equal,
- * except for CAS values. MEMCACHED_SEED and MEMCACHED_RUNS choose another campaign.
+ * except for CAS values. SESSION_MESH_FUZZ_SEED and MEMCACHED_RUNS choose another campaign.
  */
 import { userInfo } from "node:os";
 import { join } from "node:path";
@@ -19,8 +19,9 @@ import {
   META,
   TEXT,
 } from "../../../quick/sidecar/draws/memcached-commands.js";
+import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
 
-const seed = Number(process.env.MEMCACHED_SEED ?? 1);
+const seed = FUZZ_SEED;
 const numRuns = Number(process.env.MEMCACHED_RUNS ?? 400);
 const lacking = missing("memcached");
 

@@ -3,17 +3,18 @@
  *
  *   ROOM_SOAK_MINUTES=10 npx vitest run test/systems/visualizer/browser/room-soak.alone.test.ts
  *
- * It tells what was done and measured. `ROOM_SOAK_SEED` does the same again, as far as a browser lets it.
+ * It tells what was done and measured. `SESSION_MESH_FUZZ_SEED` does the same again, as far as a browser lets it.
  */
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { hasChromium } from "./chromium.js";
 import { AT_FIRST, soakRoom, TABS_MAX } from "./room-soak.js";
 import { startVisit } from "./visit.js";
+import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
 
-const { ROOM_SOAK_MINUTES = "0.5", ROOM_SOAK_SEED } = process.env;
+const { ROOM_SOAK_MINUTES = "0.5" } = process.env;
 const forMs = Number(ROOM_SOAK_MINUTES) * 60_000;
-const seed = Number(ROOM_SOAK_SEED ?? 1);
+const seed = FUZZ_SEED;
 const TIMEOUT_MS = forMs + 400_000;
 
 /**
