@@ -1,4 +1,5 @@
-import { availableParallelism } from "node:os";
+import { realpathSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
 import { earlyReporter } from "./test/kit/early-reporter.js";
@@ -10,6 +11,12 @@ import { QUICK, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const wanted = process.env["SESSION_MESH_TESTS"];
 const leftOut = namesTests ? [] : tiersLeftOut(wanted);
+
+// Tests compare real paths, and put sockets into temporary folders. On macOS that folder lies behind
+// a link, and its path is too long for a socket.
+const TEMP_PATH_MAX = 32;
+const temp = realpathSync(tmpdir());
+process.env["TMPDIR"] = temp.length > TEMP_PATH_MAX ? realpathSync("/tmp") : temp;
 
 /** These run in virtual time, and give the same answer whatever the machine is doing. */
 const SEEDED = "{packages/{core,sim}/src,test/*/simulation}/**/*.test.ts";
@@ -29,7 +36,7 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
   return {
     extends: true,
     test: {
-      setupFiles: ["test/kit/patience.ts", "test/kit/no-retry.ts"],
+      setupFiles: ["test/kit/patience.ts", "test/kit/no-retry.ts", "test/kit/no-proc.ts"],
       // After the simulations, which use every core.
       sequence: { groupOrder: 1 },
       ...test,

@@ -33,7 +33,10 @@ function defect(built: Canary): Plugin {
 /** Identifies the build in shared links: the commit, and the canary if there is one. */
 function build(): string {
   try {
-    const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], { encoding: "utf8" });
+    const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], {
+      encoding: "utf8",
+      stdio: "pipe",
+    });
     return canary ? `${commit.trim()}-${canary.name}` : commit.trim();
   } catch {
     return "";

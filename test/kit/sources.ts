@@ -1,8 +1,8 @@
 /**
  * The repository's files as the tidy rules see them: those that git tracks or would track.
  */
-import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -17,12 +17,35 @@ export interface Source {
 
 /** Every tracked or trackable file with one of these endings. */
 export function sources(...endings: readonly string[]): Source[] {
-  const list = ["ls-files", "--cached", "--others", "--exclude-standard"];
-  const paths = execFileSync("git", list, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
-  return paths
+  return (pathsByGit() ?? pathsByWalk())
     .filter((path) => endings.some((ending) => path.endsWith(ending)))
-    .filter((path) => existsSync(join(ROOT, path)))
     .map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
+}
+
+/** Undefined in a source archive, even in one that lies within another repository. */
+export function pathsByGit(): string[] | undefined {
+  if (!existsSync(join(ROOT, ".git"))) return undefined;
+  const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  const { status, stdout } = spawnSync("git", list, { cwd: ROOT, encoding: "utf8" });
+  if (status !== 0) return undefined;
+  return stdout.split("\0").filter((path) => path !== "" && existsSync(join(ROOT, path)));
+}
+
+/** Reads .gitignore itself. Of its syntax, it knows `*` and slashes. */
+export function pathsByWalk(): string[] {
+  const lines = readFileSync(join(ROOT, ".gitignore"), "utf8").match(/^[^#\n].*/gm) ?? [];
+  const ignored = [".git", ".DS_Store", ...lines].map((line) => {
+    const start = /\/./.test(line) ? "^" : "(^|/)";
+    const pattern = line.replace(/^\//, "").replaceAll(".", "\\.").replaceAll("*", "[^/]*");
+    return new RegExp(`${start}${pattern}/?$`);
+  });
+  const walk = (folder: string): string[] =>
+    readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = folder + entry.name + (entry.isDirectory() ? "/" : "");
+      if (entry.isSymbolicLink() || ignored.some((pattern) => pattern.test(path))) return [];
+      return entry.isDirectory() ? walk(path) : [path];
+    });
+  return walk("").sort();
 }
 
 /** Whether a file is a test, or stands where only tests stand. */

@@ -31,11 +31,12 @@ const TIERS: readonly Tier[] = [
   },
 ];
 
-/** `wanted` is the value of SESSION_MESH_TESTS. */
+/** `wanted` is the value of SESSION_MESH_TESTS: a tier, several with commas, or all. */
 export function tiersLeftOut(wanted: string | undefined): Tier[] {
   if (wanted === "all") return [];
-  const others = TIERS.filter(({ name }) => name !== (wanted || "quick"));
-  if (others.length < TIERS.length) return others;
+  const names = (wanted || "quick").split(",");
+  const others = TIERS.filter(({ name }) => !names.includes(name));
+  if (others.length + names.length === TIERS.length) return others;
   throw new Error(`SESSION_MESH_TESTS is "${wanted}". Set it to quick, processes, systems or all.`);
 }
 

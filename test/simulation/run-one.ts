@@ -65,7 +65,10 @@ export async function playScenario(command: Command & { kind: "scenario" }): Pro
 /** The commit that runs, where git knows it. */
 function build(): string | undefined {
   try {
-    return execFileSync("git", ["rev-parse", "--short", "HEAD"], { encoding: "utf8" }).trim();
+    return execFileSync("git", ["rev-parse", "--short", "HEAD"], {
+      encoding: "utf8",
+      stdio: "pipe",
+    }).trim();
   } catch {
     return undefined;
   }

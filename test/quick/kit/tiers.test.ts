@@ -29,7 +29,8 @@ test("test/quick names no file or address that only Linux has", () => {
 
 test("a misspelt tier is refused", () => {
   expect(tiersLeftOut(undefined).map(({ name }) => name)).toEqual(["processes", "systems"]);
-  expect(() => tiersLeftOut("system")).toThrow("Set it to quick, processes, systems or all");
+  expect(tiersLeftOut("processes,systems").map(({ name }) => name)).toEqual(["quick"]);
+  expect(() => tiersLeftOut("quick,system")).toThrow("Set it to quick, processes, systems or all");
 });
 
 const FILES = ["test/quick/shop/cart.test.ts", "test/systems/shop/roll.alone.test.ts"];

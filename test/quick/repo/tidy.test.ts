@@ -1,5 +1,4 @@
 /** The repository's own rules, checked over its files, and each rule checked on a bad sample. */
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -161,8 +160,8 @@ describe("documents", () => {
   });
 
   test("exist where the code and the alerts name them", () => {
-    const search = ["grep", "-hoIE", "docs/(guides|reference|internals)/[A-Za-z_/-]+\\.md"];
-    const named = execFileSync("git", search, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
+    const page = /docs\/(?:guides|reference|internals)\/[A-Za-z_/-]+\.md/g;
+    const named = sources("").flatMap(({ text }) => text.match(page) ?? []);
     expect(named.length).toBeGreaterThan(20);
     expect(named.filter(isMissing)).toEqual([]);
   });

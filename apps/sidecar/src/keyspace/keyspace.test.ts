@@ -1,6 +1,7 @@
 /** Two sidecars with the same keys: what each one shows, and what stays destroyed. */
 import { describe, expect, test, vi } from "vitest";
 import { createRig } from "./model/rig.suite.js";
+import { freezeDate } from "../../../../test/kit/frozen-date.js";
 
 test("P9: a starting node asks its seeds before it reports a key as missing", async () => {
   const rig = await createRig(1);
@@ -20,6 +21,7 @@ describe("two sidecars", () => {
   test("P5: a write that one has answered is readable on the other at once", async () => {
     const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
+    freezeDate();
     expect(await a("SET", "k", "v", "EX", 100)).toBe("OK");
     expect(await b("GET", "k")).toBe("v");
     expect(await b("TTL", "k")).toBe(100);
@@ -183,6 +185,7 @@ describe("an id that no reachable node knows, while a member is missing", () => 
 
 test("MESH.IDKEY returns the same key on every node, and the time", async () => {
   const rig = await createRig(2);
+  freezeDate();
   const [key, nowMs] = (await rig.client(0)("MESH.IDKEY")) as [string, number];
   expect(await rig.client(1)("MESH.IDKEY")).toEqual([key, expect.any(Number)]);
   expect(Math.abs(nowMs - Date.now())).toBeLessThan(1_000);

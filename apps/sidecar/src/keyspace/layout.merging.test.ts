@@ -1,6 +1,7 @@
 /** How two sidecars merge concurrent writes, for each merge rule. */
 import { describe, expect, test, vi } from "vitest";
 import { type Client, createRig, type Rig } from "./model/rig.suite.js";
+import { freezeDate } from "../../../../test/kit/frozen-date.js";
 
 interface Pair {
   readonly rig: Rig;
@@ -118,12 +119,13 @@ describe("destroying", () => {
 describe("expiry", () => {
   test("M10, P4: the expiry that was set last wins on both sides", async () => {
     const it = await pair();
+    const date = freezeDate();
     await it.a("SET", "k", "v", "EX", 100);
-    await apart(
-      it,
-      () => it.a("EXPIRE", "k", 50),
-      () => it.b("EXPIRE", "k", 1000),
-    );
+    await it.rig.cut();
+    await it.a("EXPIRE", "k", 50);
+    date.advance(5);
+    await it.b("EXPIRE", "k", 1000);
+    await it.rig.heal();
     await (await both(it, "TTL", "k")).are(1000);
   });
 
@@ -139,6 +141,7 @@ describe("expiry", () => {
 
   test("P4: repeating the same time to live does not cause a write each time", async () => {
     const it = await pair();
+    freezeDate();
     let commits = 0;
     await it.a("SETEX", "k", 1000, "v");
     it.rig.meshes[0]?.on(
@@ -159,16 +162,16 @@ describe("a key that expired on this side of a partition and is in use on the ot
 
   /** Cuts, and goes on using a key on one side until it has ended on the other; then `run` runs. */
   async function whileUsedElsewhere(it: Pair, key: string, run: () => Promise<void>) {
+    const date = freezeDate();
     await it.a("PEXPIRE", key, TTL_MS);
     await it.rig.cut();
-    const using = setInterval(() => void it.a("PEXPIRE", key, TTL_MS), TTL_MS / 8);
-    try {
-      await vi.waitFor(async () => expect(await it.b("EXISTS", key)).toBe(0), { interval: 5 });
-      await run();
-      await it.rig.heal();
-    } finally {
-      clearInterval(using);
+    for (let step = 0; step < 3; step++) {
+      date.advance(TTL_MS / 2);
+      await it.a("PEXPIRE", key, TTL_MS);
     }
+    expect(await it.b("EXISTS", key)).toBe(0);
+    await run();
+    await it.rig.heal();
     await it.a("EXPIRE", key, 1_000);
   }
 

@@ -267,17 +267,16 @@ describe("draining on a signal without peers", () => {
   test("the node skips the delay, finishes its requests, and exits 1 with its session count", async () => {
     const a = await node("a");
     await a.sessions.create().commit();
-    const { url, exited, exits, lines, finishSlow } = await app(a, { readinessDelayMs: 2_000 });
+    const longerThanTheTest = { readinessDelayMs: 300_000, deadlineMs: 600_000 };
+    const { url, exited, exits, lines, finishSlow } = await app(a, longerThanTheTest);
     const slow = fetchFrom(`${url}/slow`);
     await vi.waitFor(async () => expect((await fetchFrom(url)).text).toBe("quick"));
-    const startedAtMs = performance.now();
     send();
     await vi.waitFor(() => expect(fetchFrom(url)).rejects.toThrow(/ECONNREFUSED/));
     expect(exits).toEqual([]);
     finishSlow();
     expect((await slow).text).toBe("slow");
     expect(await exited).toBe(1);
-    expect(performance.now() - startedAtMs).toBeLessThan(1_900);
     expect(lines.join()).toMatch(
       /\[session-mesh\] a: .*no other node was reached.* 1 session may be lost\./,
     );

@@ -21,7 +21,7 @@ interface Vector {
   readonly isOlder?: boolean;
 }
 
-const DIRECTORY = new URL(".", import.meta.url).pathname;
+const DIRECTORY = import.meta.dirname;
 
 const vectors = readdirSync(DIRECTORY)
   .filter((file) => file.endsWith(".json"))

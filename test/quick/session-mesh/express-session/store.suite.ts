@@ -7,6 +7,7 @@ import express from "express";
 import session, { type SessionData, type Store } from "express-session";
 import { describe, expect, test } from "vitest";
 import { Browser, listen } from "../../../kit/index.js";
+import { freezeDate } from "../../../kit/frozen-date.js";
 
 /** What a request's session holds in these tests, and the session itself. */
 export type TestSession = session.Session & SessionData & Record<string, unknown>;
@@ -132,9 +133,11 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
         const expires = new Date(Date.now() + inMs);
         return { cookie: { originalMaxAge: null, expires } } as unknown as SessionData;
       };
+      const date = freezeDate();
       await called((done) => store.set("left", ending(300), done));
       await called((done) => store.set("touched", ending(300), done));
       await called((done) => store.touch("touched", ending(MINUTE_MS), done as () => void));
+      date.thaw();
       await new Promise((resolve) => setTimeout(resolve, 400));
       expect((await read(store, "left")) ?? null).toBe(null);
       expect(await read(store, "touched")).toBeTruthy();

@@ -4,14 +4,15 @@ import { join } from "node:path";
 import type { MeshOptions, OpenStorage, SessionStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { startNode, tempFolder, until } from "../../../kit/index.js";
+import { PATIENT, startNode, tempFolder, until } from "../../../kit/index.js";
 
 const journalIn = (dataDir: string): string => join(dataDir, "sessions.journal");
 
 async function start(dataDir: string, options: MeshOptions = {}) {
   const lines: string[] = [];
   const storage = createLmdbStorage({ dataDir });
-  const mesh = await startNode({ storage, log: (line) => void lines.push(line), ...options });
+  const log = (line: string): void => void lines.push(line);
+  const mesh = await startNode({ ...PATIENT, storage, log, ...options });
   const valueOf = (id: string): unknown => {
     const opened = mesh.sessions.open(id);
     return opened.status === "found" ? opened.session.value : opened.status;

@@ -6,7 +6,7 @@ import type { Mesh, MeshOptions } from "session-mesh";
 import type { CommandContext } from "../../protocols/resp/command.js";
 import { Keyspace, type KeyspaceOptions } from "../keyspace.js";
 import { type Client, clientOf } from "./client.suite.js";
-import { CuttableNetwork, startNode, untilLinked } from "../../../../../test/kit/index.js";
+import { CuttableNetwork, PATIENT, startNode, untilLinked } from "../../../../../test/kit/index.js";
 
 export { type Client, ErrorReply } from "./client.suite.js";
 
@@ -42,6 +42,7 @@ export async function createRig(
       seeds: meshes.map(({ address }) => address),
       secret: "s".repeat(32),
       idKey: "k".repeat(32),
+      ackDeadlineMs: PATIENT.ackDeadlineMs,
       limits: { redialDelayMsMax: 100, auditIntervalMs: 300 },
       ...meshOptions,
     });

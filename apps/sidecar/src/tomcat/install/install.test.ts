@@ -1,10 +1,8 @@
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { Program } from "../../../../../test/kit/program.js";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
@@ -12,7 +10,8 @@ import { findOverrides } from "./overrides.js";
 import { reviewTomcat } from "./review.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
 
-// These stand for a machine after `join`, and for the jars. Any file serves as the key.
+// These stand for a machine after `join` where no Tomcat runs, and for the jars.
+// Any file serves as the key.
 vi.mock("../../host/layout.js", async (original) => ({
   ...(await original<object>()),
   TOMCAT_KEY_FILE: import.meta.filename,
@@ -21,6 +20,10 @@ vi.mock("../../machine/machine.js", () => ({
   readMachineConfig: () => ({
     redis: { listen: [{ host: "127.0.0.1", port: 6_379 }], user: "default" },
   }),
+}));
+vi.mock("./processes.js", async (original) => ({
+  ...(await original<object>()),
+  runningTomcats: () => [],
 }));
 vi.mock("@session-mesh/tomcat", async (original) => ({
   ...(await original<object>()),
@@ -130,20 +133,6 @@ test("a Tomcat is found by its directory or its conf, and nowhere else", () => {
   const base = tomcatWith({ "conf/server.xml": "", "lib/x": "" });
   expect([findBase(`${base}/`), findBase(`${base}/conf`)]).toEqual([base, base]);
   expect(() => findBase(`${base}/lib`)).toThrow("Found no Tomcat");
-});
-
-test("a CATALINA_HOME is refused if its Tomcat runs from another base", async () => {
-  const [home, base] = [1, 2].map(() => tomcatWith({ "conf/server.xml": "" }));
-  const tomcat = new Program("sh", [
-    "-c",
-    "read line",
-    `-Dcatalina.home=${home}`,
-    `-Dcatalina.base=${base}`,
-  ]);
-  onTestFinished(() => void tomcat.stop());
-  await once(tomcat.child, "spawn");
-  expect(() => findBase(home)).toThrow(`only the CATALINA_HOME of the Tomcat in ${base}`);
-  expect(findBase(base)).toBe(base);
 });
 
 test("doctor tells an upgraded Tomcat what it lacks", () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { zipSync } from "fflate";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { zipIn } from "../install/archive.js";
 import { reviewTomcat } from "../install/review.js";
 import { findApplication, isRootsChoice } from "./application.js";
@@ -11,6 +11,11 @@ import { warOf, write } from "./model-tomcat.suite.js";
 import { fileOfDoomedVersion } from "./release-files.js";
 import type { RunningTomcat } from "./running-tomcat.js";
 import { unpackAll } from "./war.js";
+
+vi.mock("../install/processes.js", async (original) => ({
+  ...(await original<object>()),
+  runningTomcats: () => [],
+}));
 
 const SERVER = `<Server portOffset="100"><Service><Connector port="8080"/>
   <Engine name="Catalina" defaultHost="localhost"><Host name="localhost"/></Engine></Service></Server>`;
