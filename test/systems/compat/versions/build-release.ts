@@ -37,16 +37,9 @@ const SIDECAR_ENTRY = `
   export { createCommandTable } from "./apps/sidecar/src/protocols/resp/commands/table.js";
   export { RedisServer } from "./apps/sidecar/src/protocols/resp/server.js";`;
 
-/** Version 0.5. Its stored data opens, but its nodes are refused. */
-export const RELEASE_0_5 = "3a8ac36";
-export const RELEASE_0_6 = "f83ab2e0";
-
-/** A release with its Redis port, or undefined in a clone without history. */
-export async function buildPrevious(
-  commit = PREVIOUS,
-): Promise<(Release & SidecarRelease) | undefined> {
-  const entry = commit === PREVIOUS ? SIDECAR_ENTRY : SIDECAR_ENTRY.replaceAll("protocols/", "");
-  return (await buildRelease(commit, ENTRY + entry)) as Release & SidecarRelease;
+/** The previous release with its Redis port, or undefined in a clone without history. */
+export async function buildPrevious(): Promise<(Release & SidecarRelease) | undefined> {
+  return (await buildRelease(PREVIOUS, ENTRY + SIDECAR_ENTRY)) as Release & SidecarRelease;
 }
 
 /** Returns undefined where the commit is missing, as in a shallow clone or a source archive. */
