@@ -50,7 +50,7 @@ export function pathsByWalk(): string[] {
 
 /** Whether a file is a test, or stands where only tests stand. */
 export function isTest(path: string): boolean {
-  return /\.(test|suite|bench)\.ts$/.test(path) || path.startsWith("test/");
+  return /\.(test|suite|bench)\.ts$/.test(path) || /(^|\/src\/)test\//.test(path);
 }
 
 /** What a file imports or re-exports: package names as they are, relative ones as paths that end with `.ts`. */
