@@ -10,7 +10,13 @@ export type { Users } from "./sessions/users.js";
 export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
 export type { TomcatFacts } from "./health/tomcat-facts.js";
-export { type ApplicationRow, applicationRows } from "./health/application-view.js";
+export {
+  type ApplicationRow,
+  applicationRows,
+  NAMESAKE_HINT,
+  placeOf,
+} from "./health/application-view.js";
+export { size } from "./messages/amounts.js";
 export type { ClusterReport } from "./health/cluster-view.js";
 export { findLocalNodes } from "./command/node-client.js";
 export { askCluster } from "./command/status.js";

@@ -1,5 +1,5 @@
 /** What applications report to their sidecar, as `status` and the metrics show it on another one. */
-import { Applications } from "session-mesh/internal";
+import { Applications, type TomcatFacts } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
@@ -85,6 +85,83 @@ test("status names the parallel version that a Tomcat gives to new visitors", as
   expect(await b.status()).toContain("/shop on a gives new visitors release 9, not 10.");
   await a.report("/shop##9", "failed");
   expect(await b.status()).not.toContain("new visitors");
+});
+
+test("status tells the Tomcats of a machine apart, and names the option for namesakes", async () => {
+  const [a, b] = await twoMachines();
+  const report = async (base: string, state: string, release = "1"): Promise<void> => {
+    await a.redis.call("MESH.REPORT", base, "/shop", state, "0", release, "9.9");
+    if (state !== "gone") await a.redis.call("MESH.FACTS", base, "catalinaBase", base);
+  };
+  await b.report("/shop##1", "serving");
+  await report("/srv/one", "serving");
+  expect(await b.status()).not.toMatch(/TOMCAT|\(one\)/);
+  await report("/srv/two", "serving", "2");
+  expect(await b.status()).toMatch(
+    /^0 \/shop has releases that differ between Tomcats[^]*`application`/,
+  );
+  await report("/srv/two", "gone");
+  await report("/srv/one", "serving");
+  const text = await b.status("/shop");
+  expect(text).toMatch(/^0 \/shop is gone on a \(two\), and serves on a \(one\) and b\./);
+  expect(text).toMatch(/^\/shop +a +gone .* two$/m);
+  expect(text).not.toMatch(/`application`|\/srv/);
+});
+
+test.each([
+  ["a sibling that has stopped stays", "/a /b /b:gone /a", "a serving, b gone"],
+  ["a sibling that has crashed stays", "/a /b 11 /a", "a serving, b gone"],
+  ["a sibling that gets a new WAR stays", "/a /b /b:removed 5 /a", "a serving, b gone"],
+  ["a sibling without the application goes", "/a /b /b:removed 31 /a", "serving"],
+  ["a Tomcat that has moved goes", "/a 1 /b 11 /b", "serving"],
+  [
+    "an earlier process of Spring Boot goes",
+    "/tomcat.80.1 /tomcat.81.2 /tomcat.80.1:gone /tomcat.81.2",
+    "serving",
+  ],
+  [
+    "folders with one name differ by their parent",
+    "/x/a/tomcat /x/b/tomcat",
+    "a/tomcat serving, b/tomcat serving",
+  ],
+  [
+    "a deploy counts until the balancer can have noticed its end",
+    "/a:deploying 6 /a",
+    "serving deploying",
+  ],
+  ["a deploy then stops counting", "/a:deploying 7 /a", "serving"],
+  ["a deploy counts while it restarts Tomcat", "/a:deploying /a:gone 20", "gone deploying"],
+])("%s", (_, steps, expected) => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  whenOver(() => clock.mockRestore());
+  const applications = new Applications();
+  for (const step of steps.split(" ")) {
+    const [base = "", event] = step.split(":");
+    if (Number(step)) {
+      nowMs += Number(step) * 1_000;
+      continue;
+    }
+    const isGone = event === "gone" || event === "removed";
+    applications.hear(base, {
+      name: "/shop",
+      sinceMs: 0,
+      release: "",
+      jar: "",
+      state: isGone ? "gone" : "serving",
+      ...(event === "removed" && { isRemoved: true }),
+      localAttributes: [],
+      unreadableAttributes: [],
+    });
+    const facts = { catalinaBase: base, noticeMs: 7_000, isDeploying: event === "deploying" };
+    if (!isGone) applications.hearFacts(base, facts as TomcatFacts);
+  }
+  const rows = applications
+    .list()
+    .map((row) =>
+      [row.tomcat, row.state, row.isDeploying && "deploying"].filter(Boolean).join(" "),
+    );
+  expect(rows.join(", ")).toBe(expected);
 });
 
 test("applications that fare alike share a sentence", async () => {

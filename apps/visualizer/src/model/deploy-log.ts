@@ -13,7 +13,7 @@ export interface Phase {
   toMs: Millis;
 }
 
-/** One application on one machine. */
+/** One application in one Tomcat. */
 export interface Lane {
   readonly now: ApplicationRow;
   /** Oldest first. */
@@ -43,15 +43,23 @@ export class DeployLog {
   /** Without a verdict, everything is unknown. */
   record(verdict: Pick<Verdict, "applications" | "counts"> | undefined, nowMs: Millis): void {
     const { applications = [], counts = [] } = verdict ?? {};
-    const unknown = [...this.lanes.values()].map(({ now: { node, name } }): ApplicationRow => ({
-      node,
-      name,
-      state: "unknown",
-    }));
+    const unknown = [...this.lanes.values()].map(
+      ({ now: { node, tomcat, name } }): ApplicationRow => ({
+        node,
+        tomcat,
+        name,
+        state: "unknown",
+      }),
+    );
+    // A machine that does not answer has one row, and keeps the lanes of all its Tomcats.
+    const rows = applications.flatMap((row) => {
+      const its = unknown.filter(({ node, name }) => node === row.node && name === row.name);
+      return row.state === "unknown" && its.some(({ tomcat }) => tomcat) ? its : row;
+    });
     const lanes = new Map<string, Lane>();
-    for (const row of applications.length > 0 ? applications : unknown) {
-      // Parallel versions on one machine get a lane each.
-      let key = JSON.stringify([row.name, row.node]);
+    for (const row of rows.length > 0 ? rows : unknown) {
+      // Parallel versions in one Tomcat get a lane each.
+      let key = JSON.stringify([row.name, row.node, row.tomcat]);
       while (lanes.has(key)) key += "+";
       lanes.set(key, { now: row, phases: extended(this.lanes.get(key)?.phases ?? [], row, nowMs) });
     }

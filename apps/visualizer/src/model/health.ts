@@ -41,9 +41,16 @@ export interface Verdict {
   }[];
 }
 
-/** An application on one machine. */
+/** Such as "m5", or "m5 (staff)", as `status` writes it. */
+export function placeOf({ node, tomcat }: ApplicationRow): string {
+  return tomcat ? `${node} (${tomcat})` : node;
+}
+
+/** An application in one Tomcat. */
 export interface ApplicationRow {
   readonly node: string;
+  /** Only on a machine with several. */
+  readonly tomcat?: string | undefined;
   readonly name: string;
   readonly state: "starting" | "serving" | "draining" | "failed" | "gone" | "unknown";
   /** How long it has been in that state. */

@@ -1,7 +1,7 @@
 /** Turns the states of a live cluster into one line for each thing that happened. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOfNode } from "./alarms.js";
-import { cutsText, type Health, type Member, sidesText, type Verdict } from "./health.js";
+import { cutsText, type Health, type Member, placeOf, sidesText, type Verdict } from "./health.js";
 import type { Mark } from "./picture.js";
 
 /** Nodes report one event at slightly different times; a state counts once it lasts this long. */
@@ -84,9 +84,10 @@ function statesOf(health: Health, verdict: Verdict | undefined): Map<string, Sta
       states.set(`${id} ${member.name}`, { key: member.name, kind: "fault", text, endText });
     }
   }
-  for (const { node, name, state: key, release } of verdict?.applications ?? []) {
+  for (const row of verdict?.applications ?? []) {
+    const { name, state: key, release } = row;
     if (key === "unknown") continue;
-    const subject = `${release ? `${name} ${release}` : name} on ${node}`;
+    const subject = `${release ? `${name} ${release}` : name} on ${placeOf(row)}`;
     const kind = key === "serving" ? "heal" : key === "failed" ? "fault" : "deploy";
     states.set(subject, { key, kind, text: `${subject}: ${key}` });
   }

@@ -14,6 +14,7 @@ const WELL = {
 };
 const SLOW = { ...FACTS, checkIntervalMs: 10_010 };
 const LOCAL = WELL.rows.map((row) => ({ ...row, localAttributes: [{ name: "user", count: 1 }] }));
+const MIXED = WELL.rows.map((row) => ({ ...row, release: row.node }));
 
 test.each([
   ["a site that is well", {}, /^$/],
@@ -27,6 +28,7 @@ test.each([
   ["a notice below three checks", { facts: [{ ...SLOW, noticeMs: 30_000 }] }, /^warning .*waits/],
   ["a single machine", { rows: shop("serving") }, /^warning .*no other machine/],
   ["a local attribute", { rows: LOCAL }, /^warning \/shop keeps "user".*$/],
+  ["releases that differ", { rows: MIXED }, /^warning The releases of "\/shop".*`application`.*$/],
   ["no checks", { facts: [FACTS] }, /^warning .*no health check/],
   ["one check", { facts: [{ ...FACTS, checkedAgoMs: 9_000 }] }, /^warning .*came 9 s ago/],
   ["slow checks", { facts: [SLOW] }, /^warning .*every 10 s.*noticeMs="32000"/],

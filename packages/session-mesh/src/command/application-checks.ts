@@ -1,5 +1,9 @@
 /** What `doctor` sees of this machine's Tomcats. The node is well despite them, so none fails. */
-import { type ApplicationRow, applicationsText } from "../health/application-view.js";
+import {
+  type ApplicationRow,
+  applicationsText,
+  namesakeNotes,
+} from "../health/application-view.js";
 import { hasEnded } from "../health/applications.js";
 import type { TomcatFacts } from "../health/tomcat-facts.js";
 import { duration } from "../messages/finding.js";
@@ -47,17 +51,19 @@ export function applicationChecks({ node, rows, facts, tomcats }: Machine): Chec
       rows.filter((row) => row.name === name),
     ),
   );
-  return [...ofTomcats, ...ofApplications];
+  const shared = rows.filter((row) => own.some(({ name }) => name === row.name));
+  return [...ofTomcats, ...ofApplications, ...namesakeNotes(shared).map(warning)];
 }
 
 /** The rows are those of one application. */
 function sharingChecks(node: string, rows: readonly ApplicationRow[]): Check[] {
   const states = applicationsText(rows);
-  const local = rows.flatMap(({ name, node: its, localAttributes = [] }) => {
+  const local = rows.flatMap(({ name, node: its, tomcat, localAttributes = [] }) => {
     if (its !== node || localAttributes.length === 0) return [];
     const names = localAttributes.map((each) => `"${each.name}"`).join(", ");
+    const place = tomcat ? `in the Tomcat ${tomcat}` : "on this machine";
     return warning(
-      `${name} keeps ${names} on this machine, so a restart loses that. Make it Serializable if users need it.`,
+      `${name} keeps ${names} ${place}, so a restart loses that. Make it Serializable if users need it.`,
     );
   });
   if (rows.some(hasEnded)) return [warning(`${states} Read Tomcat's log there.`), ...local];

@@ -94,11 +94,13 @@ function whyUnserved(all: readonly ApplicationRow[], name: string): string | und
 
 function applicationTable(rows: readonly ApplicationRow[]): string[] {
   if (rows.length === 0) return [];
-  const cells = rows.map(({ name, node, state, release, forMs, jar }) => {
+  const cells = rows.map(({ name, node, state, release, forMs, jar, tomcat }) => {
     const since = forMs === undefined ? "-" : `${duration(forMs)} ago`;
-    return [name, node, state, release || "-", since, jar || "-"];
+    return [name, node, state, release || "-", since, jar || "-", tomcat ?? "-"];
   });
-  return [...table([["APPLICATION", "NODE", "STATE", "RELEASE", "SINCE", "JAR"], ...cells]), ""];
+  const headings = ["APPLICATION", "NODE", "STATE", "RELEASE", "SINCE", "JAR"];
+  if (rows.some(({ tomcat }) => tomcat)) headings.push("TOMCAT");
+  return [...table([headings, ...cells.map((each) => each.slice(0, headings.length))]), ""];
 }
 
 export function problemLine({ text, remedy, sinceMs }: Problem): string {

@@ -1,16 +1,13 @@
 /** The applications of a whole cluster: a row for each machine and application, and the words. */
 import type { Millis } from "@session-mesh/core";
 import { counted } from "../messages/amounts.js";
-import { type Application, type AttributeCount } from "./applications.js";
+import { type Application, type AttributeCount, REMOVED_MS } from "./applications.js";
 import type { ClusterReport } from "./cluster-view.js";
 
 /** The first line has no more sentences about applications than this. The table has all. */
 const SENTENCES_MAX = 2;
 
-/** A new WAR also removes its application, but for less than this. */
-const REMOVED_MS: Millis = 30_000;
-
-/** An application on one machine. A row whose state is `unknown` has no further fields. */
+/** An application in one Tomcat. A row whose state is `unknown` has no further fields. */
 export interface ApplicationRow extends Partial<Omit<Application, "state">> {
   readonly node: string;
   readonly name: string;
@@ -47,6 +44,7 @@ export function applicationRows({ members, vanished }: ClusterReport): Applicati
   return namesIn(deployed).flatMap((name) =>
     hosts.flatMap(({ node }): ApplicationRow[] => {
       const rows = reported.filter((row) => row.node === node && row.name === name);
+      rows.sort((a, b) => placeOf(a).localeCompare(placeOf(b)));
       return rows.length > 0 ? rows : [{ node, name, state: "unknown" }];
     }),
   );
@@ -56,6 +54,11 @@ export function applicationRows({ members, vanished }: ClusterReport): Applicati
 function mayHaveApplications(member: ClusterReport["members"][number]): boolean {
   if (member.state === "gone") return member.isMachine === true;
   return member.report?.applications !== null;
+}
+
+/** Such as "m5", or "m5 (staff)" on a machine with several Tomcats. */
+export function placeOf({ node, tomcat }: Pick<ApplicationRow, "node" | "tomcat">): string {
+  return tomcat ? `${node} (${tomcat})` : node;
 }
 
 /** The rows of the application that an operator means by `/shop`, `shop` or `ROOT`. */
@@ -94,34 +97,47 @@ export function applicationsText(rows: readonly ApplicationRow[]): string {
 
 /** A sentence on the applications that only one machine serves, and one on differing releases. */
 export function applicationWarnings(rows: readonly ApplicationRow[]): string[] {
-  const lone: string[] = [];
-  const mixed: string[] = [];
-  for (const name of namesIn(rows)) {
-    const serving = rows.filter((row) => row.name === name && row.state === "serving");
-    const nodes = [...new Set(serving.map(({ node }) => node))];
-    if (nodes.length === 1) lone.push(name);
-    // Parallel versions do not count if every machine has the same ones.
-    const releases = nodes.map((node) => {
-      const own = serving.filter((row) => row.node === node).map(({ release }) => release);
-      return [...new Set(own)].sort().join();
-    });
-    if (new Set(releases.filter(Boolean)).size > 1) mixed.push(name);
-  }
-  const sentence = (names: readonly string[], one: string, several: string): string[] =>
+  const lone = namesIn(rows).filter(
+    (name) => new Set(servingRows(rows, name).map(({ node }) => node)).size === 1,
+  );
+  const sentence = (names: readonly string[], one: string, several: string, rest: string) =>
     names.length === 0
       ? []
-      : [`${listed(names.map(spoken), "application")} ${names.length > 1 ? several : one}.`];
+      : [
+          `${listed(names.map(spoken), "application")} ${names.length > 1 ? several : one} ${rest}.`,
+        ];
   return [
-    ...sentence(
-      lone,
-      "is known to run on one machine only",
-      "are known to run on one machine only",
-    ),
-    ...sentence(
-      mixed,
-      "has releases that differ between machines",
-      "have releases that differ between machines",
-    ),
+    ...sentence(lone, "is", "are", "known to run on one machine only"),
+    ...sentence(mixedNames(rows), "has", "have", `releases that differ between ${nounOf(rows)}s`),
+  ];
+}
+
+function servingRows(rows: readonly ApplicationRow[], name: string): ApplicationRow[] {
+  return rows.filter((row) => row.name === name && row.state === "serving");
+}
+
+/** Parallel versions do not count if every Tomcat has the same ones. */
+function mixedNames(rows: readonly ApplicationRow[]): string[] {
+  return namesIn(rows).filter((name) => {
+    const serving = servingRows(rows, name);
+    const releases = serving.map((row) => {
+      const beside = serving.filter((each) => placeOf(each) === placeOf(row));
+      return [...new Set(beside.map(({ release }) => release))].sort().join();
+    });
+    return new Set(releases.filter(Boolean)).size > 1;
+  });
+}
+
+/** What to do about two applications that have the same name by accident. */
+export const NAMESAKE_HINT =
+  "Applications with the same name share their logins. If these are different applications, give one its own name with the Manager's option `application`. See docs/guides/TOMCAT.md#several-instances-on-a-machine";
+
+/** Differing releases are the only sign that one name may stand for two applications. */
+export function namesakeNotes(rows: readonly ApplicationRow[]): string[] {
+  const names = mixedNames(rows);
+  if (names.length === 0) return [];
+  return [
+    `The releases of ${names.map((name) => `"${name}"`).join(", ")} differ. ${NAMESAKE_HINT}`,
   ];
 }
 
@@ -129,11 +145,16 @@ export function applicationWarnings(rows: readonly ApplicationRow[]): string[] {
 function statesText(rows: readonly ApplicationRow[], names: readonly string[]): string {
   const own = rows.filter(({ name }) => names.includes(name));
   const parts = Object.entries(PHRASES).flatMap(([state, { one, several }]) => {
-    const nodes = new Set(own.filter((row) => row.state === state).map(({ node }) => node));
-    if (nodes.size === 0) return [];
-    return `${names.length > 1 ? several : one} on ${listed([...nodes], "machine")}`;
+    const its = own.filter((row) => row.state === state);
+    if (its.length === 0) return [];
+    const places = listed([...new Set(its.map(placeOf))], nounOf(its));
+    return `${names.length > 1 ? several : one} on ${places}`;
   });
   return parts.join(", and ");
+}
+
+function nounOf(rows: readonly ApplicationRow[]): string {
+  return rows.some(({ tomcat }) => tomcat) ? "Tomcat" : "machine";
 }
 
 function listed(names: readonly string[], noun: string): string {
@@ -147,19 +168,21 @@ function spoken(name: string): string {
 
 /** A line for each parallel version that serves only the users that it has. */
 export function versionNotes(rows: readonly ApplicationRow[]): string[] {
-  return rows.flatMap(({ name, node, release, supersededBy }) =>
+  return rows.flatMap(({ name, release, supersededBy, ...row }) =>
     supersededBy
-      ? `${spoken(name)} on ${node} gives new visitors release ${supersededBy}, not ${release || "the unnamed one"}.`
+      ? `${spoken(name)} on ${placeOf(row)} gives new visitors release ${supersededBy}, not ${release || "the unnamed one"}.`
       : [],
   );
 }
 
 /** A line for each application with attributes that do not reach the other machines. */
 export function attributeNotes(rows: readonly ApplicationRow[]): string[] {
-  return rows.flatMap(({ name, node, localAttributes = [], unreadableAttributes = [] }) => {
+  return rows.flatMap(({ name, localAttributes = [], unreadableAttributes = [], ...row }) => {
     const note = (what: string, counts: readonly AttributeCount[]): string[] => {
       const list = counts.map((each) => `"${each.name}" (${counted(each.count, "time")})`);
-      return list.length > 0 ? [`${spoken(name)} on ${node} ${what}: ${list.join(", ")}.`] : [];
+      return list.length > 0
+        ? [`${spoken(name)} on ${placeOf(row)} ${what}: ${list.join(", ")}.`]
+        : [];
     };
     return [
       ...note("cannot read these attributes", unreadableAttributes),

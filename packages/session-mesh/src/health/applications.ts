@@ -1,6 +1,6 @@
 /** What the applications on this machine have told its sidecar. It is kept in memory only. */
 import { type Millis, plainText } from "@session-mesh/core";
-import type { TomcatFacts } from "./tomcat-facts.js";
+import { isLasting, type NamedFacts, shortName, type TomcatFacts } from "./tomcat-facts.js";
 
 /** The states that an application can report. */
 export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", "gone"] as const;
@@ -8,6 +8,9 @@ export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", 
 /** An application reports every two seconds. After this long without a report, it is gone. */
 const SILENCE_MS: Millis = 10_000;
 const FORGOTTEN_MS: Millis = 86_400_000;
+
+/** A new WAR also removes its application, but for less than this. */
+export const REMOVED_MS: Millis = 30_000;
 
 const APPLICATIONS_MAX = 64;
 const TEXT_LENGTH_MAX = 100;
@@ -25,7 +28,11 @@ export interface AttributeCount {
 /** One application in one app server. */
 export interface Application {
   readonly name: string;
+  /** Which Tomcat runs it, by the end of its CATALINA_BASE. Only if the machine has several. */
+  readonly tomcat?: string;
   readonly state: (typeof APPLICATION_STATES)[number];
+  /** Its Tomcat is replacing any application, or has done so within `noticeMs`. */
+  readonly isDeploying?: boolean;
   /** It is gone because it was undeployed. */
   readonly isRemoved?: true;
   /** The release of the parallel version that gets the new visitors instead. */
@@ -41,9 +48,14 @@ export interface Application {
 
 interface Entry {
   readonly application: Application;
-  facts: TomcatFacts | undefined;
+  facts?: TomcatFacts | undefined;
+  /** These two come with the facts, and outlast them. */
+  base?: string;
+  isDeploying?: boolean | undefined;
   /** By `performance.now()`, so that setting the clock ends no application. */
   readonly heardAtMs: Millis;
+  readonly firstHeardAtMs: Millis;
+  deployedAtMs?: Millis;
 }
 
 /** The latest report of each application. */
@@ -62,42 +74,73 @@ export class Applications {
       release: bounded(reported.release),
       jar: bounded(reported.jar),
     };
+    const heardAtMs = performance.now();
+    const fresh = { application, heardAtMs, firstHeardAtMs: heardAtMs };
+    const own = this.#entries.get(key) ?? fresh;
     const isFull = (): boolean => !this.#entries.has(key) && this.#entries.size >= APPLICATIONS_MAX;
     for (const [other, entry] of this.#entries) {
       const isOver = entry.application.state === "gone" || silenceOf(entry) >= SILENCE_MS;
-      const isSucceeded = other !== key && entry.application.name === application.name;
+      const isSucceeded =
+        other !== key && entry.application.name === application.name && !isSibling(entry, own);
       if (isOver && (isSucceeded || isFull())) this.#entries.delete(other);
     }
     if (isFull()) return false;
-    const facts = application.state === "gone" ? undefined : this.#entries.get(key)?.facts;
-    this.#entries.set(key, { application, facts, heardAtMs: performance.now() });
+    this.#entries.set(key, {
+      ...own,
+      application,
+      heardAtMs,
+      ...(application.state === "gone" && { facts: undefined }),
+    });
     return true;
   }
 
   /** Returns false unless that instance has reported. */
   hearFacts(instance: string, facts: TomcatFacts): boolean {
     const entry = this.#entries.get(bounded(instance));
-    if (entry) entry.facts = facts;
-    return entry !== undefined;
+    if (!entry) return false;
+    entry.facts = facts;
+    entry.base = facts.catalinaBase;
+    if (facts.isDeploying) entry.deployedAtMs = entry.heardAtMs;
+    // A balancer needs about as long to take a Tomcat back as to drop it.
+    const isRecent = entry.heardAtMs - (entry.deployedAtMs ?? -Infinity) < (facts.noticeMs ?? 0);
+    entry.isDeploying = isRecent || facts.isDeploying;
+    return true;
   }
 
-  /** Those of the applications that still report, with their names. */
-  facts(): (TomcatFacts & { name: string })[] {
+  /** Those of the applications that still report. */
+  facts(): NamedFacts[] {
     return [...this.#entries.values()]
       .filter((entry) => silenceOf(entry) < SILENCE_MS)
-      .flatMap(({ application: { name }, facts }) => (facts ? { ...facts, name } : []));
+      .flatMap((entry) =>
+        entry.facts
+          ? { ...entry.facts, name: entry.application.name, ...this.#tomcatOf(entry) }
+          : [],
+      );
   }
 
   list(): Application[] {
-    return [...this.#entries.values()].flatMap((entry) => {
-      const { application } = entry;
+    return this.#remembered().map((entry) => {
+      const { isDeploying } = entry;
+      const application = {
+        ...entry.application,
+        ...this.#tomcatOf(entry),
+        ...(isDeploying !== undefined && { isDeploying }),
+      };
       const silenceMs = silenceOf(entry);
-      if (silenceMs >= FORGOTTEN_MS) return [];
       const newest = this.#newestBeside(entry);
       if (newest !== entry) return { ...application, supersededBy: newest.application.release };
       if (silenceMs < SILENCE_MS || hasEnded(application)) return application;
       return { ...application, state: "gone", sinceMs: Math.round(Date.now() - silenceMs) };
     });
+  }
+
+  #remembered(): Entry[] {
+    return [...this.#entries.values()].filter((entry) => silenceOf(entry) < FORGOTTEN_MS);
+  }
+
+  #tomcatOf({ base }: Entry): Pick<Application, "tomcat"> {
+    const bases = [...new Set(this.#remembered().flatMap((entry) => entry.base ?? []))];
+    return base && bases.length > 1 ? { tomcat: bounded(shortName(base, bases)) } : {};
   }
 
   /** Of the versions that serve in one Tomcat. It compares them as text, so 9 comes after 10. */
@@ -113,6 +156,13 @@ export class Applications {
     const nameOf = ({ facts }: Entry): string => facts?.fileName ?? "";
     return versions.reduce((a, b) => (nameOf(b) > nameOf(a) ? b : a), entry);
   }
+}
+
+/** Whether an instance that has ended ran in another Tomcat beside this one, and is expected back. */
+function isSibling(ended: Entry, running: Entry): boolean {
+  if (!ended.base || !running.base || ended.base === running.base) return false;
+  const isUndeployed = ended.application.isRemoved && silenceOf(ended) >= REMOVED_MS;
+  return isLasting(ended.base) && running.firstHeardAtMs <= ended.heardAtMs && !isUndeployed;
 }
 
 /** Whether it is known not to run. */

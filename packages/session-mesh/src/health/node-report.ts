@@ -1,7 +1,7 @@
 /** What a node says about itself: its figures and its problems. */
 import type { Bytes, Limits, Millis, ReplicaStatus } from "@session-mesh/core";
 import type { Application } from "./applications.js";
-import type { TomcatFacts } from "./tomcat-facts.js";
+import type { NamedFacts } from "./tomcat-facts.js";
 import type { Readiness } from "./readiness.js";
 import type { Absence } from "./machines.js";
 import type { Problem } from "../messages/finding.js";
@@ -35,7 +35,7 @@ export interface NodeReport {
   /** Null unless the node is a sidecar. Absent before version 0.9. */
   readonly applications?: readonly Application[] | null;
   /** One for each application whose jar is newer than 0.9. Only the control socket gives them. */
-  readonly tomcatFacts?: readonly (TomcatFacts & { readonly name: string })[];
+  readonly tomcatFacts?: readonly NamedFacts[];
   readonly members: ReplicaStatus["members"];
   /** Nodes that belong to the cluster, but no longer count as members. */
   readonly vanished?: readonly Absence[];

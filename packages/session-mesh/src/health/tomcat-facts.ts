@@ -25,4 +25,30 @@ export interface TomcatFacts {
   readonly checkedAgoMs?: Millis | undefined;
   /** Absent unless one address has sent three health checks, and still sends them. */
   readonly checkIntervalMs?: Millis | undefined;
+  /** Whether any application of this Tomcat is being replaced. A jar of 0.10 does not say. */
+  readonly isDeploying?: boolean | undefined;
+}
+
+/** Facts as a sidecar hands them to the commands of its machine. */
+export interface NamedFacts extends TomcatFacts {
+  /** As in the application's report, like `tomcat`. */
+  readonly name: string;
+  readonly tomcat?: string;
+}
+
+/** Spring Boot makes a new base at each start: `tomcat.PORT.RANDOM`. */
+const TEMPORARY = /(?<=[/\\]tomcat\.-?\d+)\.\d+$/;
+
+/** Whether a Tomcat that restarts comes back with this base. */
+export const isLasting = (base: string): boolean => !TEMPORARY.test(base);
+
+/** The last part of a base, or as many parts as tell it from the machine's other bases. */
+export function shortName(base: string, all: readonly string[]): string {
+  const partsOf = (path: string): string[] => path.replace(TEMPORARY, "").split(/[/\\]/);
+  const endOf = (path: string, count: number): string => partsOf(path).slice(-count).join("/");
+  for (let count = 1; count <= partsOf(base).length; count++) {
+    const end = endOf(base, count);
+    if (all.every((other) => other === base || endOf(other, count) !== end)) return end;
+  }
+  return base;
 }

@@ -7,6 +7,7 @@ import {
   applicationsText,
   applicationWarnings,
   attributeNotes,
+  namesakeNotes,
   versionNotes,
 } from "./application-view.js";
 import { hasEnded } from "./applications.js";
@@ -29,7 +30,7 @@ export interface Verdict {
   /** The headings, then a row for each node. A row may lack its last cells. */
   readonly table: readonly (readonly string[])[];
   readonly applications: readonly ApplicationRow[];
-  /** Which version gets new visitors, and which attributes stay local or cannot be read. */
+  /** On releases that differ, parallel versions, and attributes that are not shared. */
   readonly notes: readonly string[];
   /** Of each node that has answered. */
   readonly counts: readonly {
@@ -56,7 +57,9 @@ export function verdictOf(cluster: ClusterReport): Verdict {
       ...vanished.map(({ node, condition }) => [node, condition]),
     ],
     applications,
-    notes: [...versionNotes(applications), ...attributeNotes(applications)],
+    notes: [namesakeNotes, versionNotes, attributeNotes].flatMap((notesOf) =>
+      notesOf(applications),
+    ),
     counts: members.flatMap(({ report }) =>
       report
         ? { node: report.node, sessions: report.sessions, degradedWrites: report.degradedWrites }

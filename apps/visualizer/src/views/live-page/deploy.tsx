@@ -1,6 +1,7 @@
 /** A deploy as a picture: a lane for each machine and application, above the cluster's figures. */
 import { useMemo } from "preact/hooks";
 import type { DeployLog, Lane, Phase } from "../../model/deploy-log.js";
+import { placeOf } from "../../model/health.js";
 import type { Player } from "../../player.js";
 import "../../style/deploy.css";
 import { releaseColour } from "../parts/colours.js";
@@ -92,7 +93,7 @@ function LaneRow(properties: {
   });
   return (
     <div class="lane" data-node={node} data-state={state}>
-      <span class="lane-name">{node}</span>
+      <span class="lane-name">{placeOf(lane.now)}</span>
       <ol class="track">
         {lane.phases.map((phase) => (
           <li

@@ -67,6 +67,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     holdMs: number("holdMs"),
     checkedAgoMs: number("checkedAgoMs"),
     checkIntervalMs: number("checkIntervalMs"),
+    isDeploying: text("deploying") === "" ? undefined : text("deploying") === "true",
   };
   const isHeard = keyspace.mesh.inspector.applications?.hearFacts(words[1] ?? "", told);
   return isHeard ? OK : error("ERR no such instance; send MESH.REPORT first");

@@ -146,11 +146,14 @@ public final class ServerReadiness implements LifecycleListener {
     }
   }
 
-  /** Whether and how often health checks arrive, as names and values of MESH.FACTS. */
+  /** The health checks, and whether a deploy is under way, as names and values of MESH.FACTS. */
   public List<Object> facts() {
     List<Object> facts = checks.facts();
     Waits waits = longestWaits();
     facts.addAll(Arrays.asList("noticeMs", waits.noticeMs, "holdMs", waits.holdMs));
+    boolean isDeploying =
+        drain.holding.isReplacing() || engines.stream().anyMatch(Applications::hasDeploy);
+    facts.addAll(Arrays.asList("deploying", isDeploying));
     return facts;
   }
 

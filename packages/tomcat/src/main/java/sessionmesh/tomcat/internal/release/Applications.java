@@ -31,6 +31,12 @@ public final class Applications {
     return request.getHeader(PROBE) != null;
   }
 
+  /** Whether `tomcat deploy` is replacing an application of this Engine that has users. */
+  public static boolean hasDeploy(Container engine) {
+    return Arrays.stream(engine.findChildren())
+        .anyMatch(host -> "false".equals(ordersOf(host).get("isNew")));
+  }
+
   /** Whether users of this Engine would get a release that `tomcat deploy` has not yet passed. */
   public static boolean hasUnproven(Container engine) {
     for (Container host : engine.findChildren()) {
