@@ -70,6 +70,31 @@ export function findApplication(tomcat: RunningTomcat, war: string, named?: stri
   throw setupError("SM_RELEASE_WHICH_HOST", { hosts: hosts.join(", ") });
 }
 
+/** Each application that the files of a Tomcat name. */
+export function applicationsOf(tomcat: RunningTomcat): Application[] {
+  return placesOf(tomcat).flatMap((place) => {
+    const deployed = entriesOf(place.appBase).filter(
+      (path) => isWar(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory(),
+    );
+    const described = entriesOf(place.xmlBase).filter((path) => path.endsWith(".xml"));
+    const declared = (place.element ? descendants(place.element, "Context") : []).map(
+      ({ attributes: { path = "" } }) => path.slice(1).replaceAll("/", "#") || "ROOT",
+    );
+    const names = [...deployed, ...described].map((path) =>
+      basename(path).replace(/\.(war|xml)$/i, ""),
+    );
+    return [...new Set([...names, ...declared])].map((name) => describe(tomcat, place, name));
+  });
+}
+
+/** The `<Manager>` of the release that is deployed. */
+export const deployedManager = (app: Application): Element | undefined =>
+  managerOf(app, (app.current ?? app.war).replace(/\.war$/i, ""));
+
+/** The name under which it shares its sessions. */
+export const nameInMesh = (app: Application): string =>
+  deployedManager(app)?.attributes["application"] || app.name;
+
 export const appBasesOf = (tomcat: RunningTomcat): string[] =>
   placesOf(tomcat).map(({ appBase }) => appBase);
 

@@ -2,23 +2,25 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, openSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { type Application, findApplication } from "./application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import { catchInterrupts } from "./interrupts.js";
 import type { KeptFile } from "./kept-file.js";
-import { layoutOf } from "./layout.js";
+import { keptNote, layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
 import { requireRoom } from "./own-files.js";
 import { isError, type Page, pathOfPage, works } from "./page.js";
 import { askPage, askStanding, type Standing } from "./probe.js";
-import { isLastMachine, refuseImpossible, refuseRisky } from "./refusals.js";
+import { refuseImpossible, refuseRisky } from "./refusals.js";
 import { fileOfDoomedVersion, ReleaseFiles } from "./release-files.js";
-import { Rollout, type RolloutFlags } from "./rollout.js";
+import { Rollout, type RolloutFlags, WAIT_SECONDS } from "./rollout.js";
 import { findRunningTomcat } from "./running-tomcat.js";
 import { askSpread } from "./spread.js";
 import type { Trial } from "./trial.js";
+import { awaitTurn, type Turn, turnOf } from "./turn.js";
 import { readWar, type War } from "./war.js";
 
 /** The old release may have to compile its page first. */
@@ -51,11 +53,10 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   // A new parallel version stops nothing.
   const stopsApp = flags.restart === true || app.current === app.war;
   const turnsUsersAway = flags.restart === true || app.facts?.checkIntervalMs !== undefined;
-  // It asks after the check, during which another machine may have stopped.
-  const spread = stopsApp && !flags.force ? await askSpread(app) : undefined;
-  const isLast = spread !== undefined && isLastMachine(spread, turnsUsersAway);
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
-  refuseRisky({ app: app.name, page, trial, isLastMachine: isLast }, flags);
+  refuseRisky({ page, trial }, flags);
+  // It asks last, because another Tomcat may have stopped during the check.
+  if (stopsApp && !flags.force) await requireTurn(app, page, flags, signal);
 
   signal.addEventListener("abort", () => say("Going on until one release serves."));
   const holdsUsers = stopsApp && !turnsUsersAway;
@@ -64,7 +65,9 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   process.umask(app.tomcat.launch.umask);
   const tomcat = localTomcat(app);
   try {
-    await new Rollout(tomcat, new ReleaseFiles(layout, war, isResumed), plan, say).run();
+    await new Rollout(tomcat, new ReleaseFiles(layout, war, isResumed), plan, say)
+      .run()
+      .finally(() => keptNote(app).forEach((line) => say(line)));
     sayWayBack(app, keepPrevious(app, layout.war), flags);
   } finally {
     tomcat.close();
@@ -77,6 +80,28 @@ function lock(base: string): void {
   const { status, error } = spawnSync("flock", ["-n", "0"], { stdio: [openSync(base, "r")] });
   if (error) throw error;
   if (status !== 0) throw setupError("SM_RELEASE_BUSY", { base });
+}
+
+/** Throws unless another Tomcat takes the users, now or after its own deploy. */
+async function requireTurn(
+  app: Application,
+  page: Page,
+  flags: Flags,
+  signal: AbortSignal,
+): Promise<void> {
+  const effect = {
+    hasChecks: app.facts?.checkIntervalMs !== undefined,
+    restarts: flags.restart === true,
+    isBroken: (page.before?.status ?? 0) >= 500,
+  };
+  const look = async (): Promise<Turn> => {
+    const spread = await askSpread(app);
+    return spread ? turnOf(spread, effect) : { kind: "go" };
+  };
+  const waiter = { look, say, sleep, signal, nowMs: () => performance.now() };
+  const isFree = await awaitTurn(waiter, flags.wait ?? WAIT_SECONDS);
+  if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
+  if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
 }
 
 async function choosePage(app: Application, { state }: Standing, flags: Flags): Promise<Page> {

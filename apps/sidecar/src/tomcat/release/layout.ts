@@ -1,12 +1,14 @@
 /** Decides where a deploy may write. */
 import { existsSync, lchownSync, lstatSync, mkdirSync, mkdtempSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { size } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
 import { type Application, appBasesOf, isRootsChoice } from "./application.js";
 import { KeptFile } from "./kept-file.js";
+import { walk } from "./own-files.js";
 import type { Layout } from "./release-files.js";
-import { asRoot, canChange, openFolder } from "./rights.js";
-import { realOf } from "./running-tomcat.js";
+import { asRoot, asUser, canChange, openFolder } from "./rights.js";
+import { realOf, type RunningTomcat } from "./running-tomcat.js";
 import { trackedMsOf } from "./war.js";
 
 const COPIES = "session-mesh-kept";
@@ -44,13 +46,39 @@ function foldersOf({ folder: directory, war, appBase, fileName }: Application): 
   return [...new Set([directory, ...twins].map(realOf))];
 }
 
+/** The folder of all copies, outside every appBase. */
+function storeOf(tomcat: RunningTomcat): string {
+  const { base, launch: user } = tomcat;
+  const isServed = appBasesOf(tomcat).some((each) => `${base}/`.startsWith(`${realOf(each)}/`));
+  return isServed ? `/var/lib/${COPIES}-${user.uid}` : join(base, COPIES);
+}
+
+/** A line on the copies of all deploys so far, if there are any. It never fails a deploy. */
+export function keptNote({ tomcat }: Application): string[] {
+  try {
+    const store = storeOf(tomcat);
+    return asUser(tomcat.launch, () => describeStore(store));
+  } catch (error) {
+    return [`Cannot tell how much earlier deploys have kept: ${(error as Error).message}`];
+  }
+}
+
+export function describeStore(store: string): string[] {
+  let [copies, bytes] = [0, 0];
+  for (const [name, stats] of walk(store)) {
+    if (!name.includes("/")) copies += 1;
+    if (stats.isFile()) bytes += stats.size;
+  }
+  if (copies === 0) return [];
+  return [
+    `${store} keeps ${copies} ${copies === 1 ? "copy" : "copies"} from deploys, with ${size(bytes)} in all. Delete those that you no longer need.`,
+  ];
+}
+
 /** It is called with the rights of Tomcat's user. */
 function newCopy({ tomcat, fileName }: Application): string {
-  const { base, launch: user } = tomcat;
-  const isServed = asRoot(() => appBasesOf(tomcat)).some((each) =>
-    `${base}/`.startsWith(`${realOf(each)}/`),
-  );
-  const store = isServed ? `/var/lib/${COPIES}-${user.uid}` : join(base, COPIES);
+  const user = tomcat.launch;
+  const store = asRoot(() => storeOf(tomcat));
   if (canChange(user, dirname(store))) mkdirSync(store, { recursive: true, mode: 0o700 });
   else if (!existsSync(store)) {
     asRoot(() => {

@@ -10,6 +10,9 @@ import { stampOf } from "./war.js";
 const ROUTE = "/META-INF/session-mesh/ready";
 const ANSWER_MS = 5_000;
 
+/** Every browser sends these, so applications read them without a test for null. */
+const VISITOR = { "user-agent": "session-mesh-deploy", accept: "*/*", "accept-language": "en" };
+
 /** With this header, a request is no health check, and learns whether that WAR is loaded. */
 const PROBE = "session-mesh-probe";
 
@@ -58,6 +61,7 @@ export function askPage(app: Application, page: string, timeoutMs: number): Prom
   const cookies = new Map<string, string>();
   return visit(app, page.replace(/[^!-~]+/g, encodeURI), async ({ connector, site }, path) => {
     const headers = {
+      ...VISITOR,
       host: site ?? app.host,
       ...(site !== undefined && { "x-forwarded-proto": "https", "x-forwarded-for": "127.0.0.1" }),
       ...(cookies.size > 0 && { cookie: [...cookies.values()].join("; ") }),

@@ -1,13 +1,7 @@
 import { expect, test } from "vitest";
 import { type Checked, report } from "./check.js";
 import type { Standing } from "./probe.js";
-import {
-  isLastMachine,
-  refuseImpossible,
-  refuseRisky,
-  type Risks,
-  type Spread,
-} from "./refusals.js";
+import { refuseImpossible, refuseRisky, type Risks } from "./refusals.js";
 
 function refusalOf(decide: () => void): string {
   try {
@@ -25,13 +19,12 @@ test.each<[Partial<Risks>, string]>([
   [{}, "none"],
   [{ trial: undefined }, "REFUSED"],
   [{ trial: { affected: 1 } }, "REFUSED"],
-  [{ isLastMachine: true }, "LAST_MACHINE"],
   [{ page: { ...page, before: HTTPS } }, "HTTPS"],
   [{ page: { ...page, before: HTTPS, isNamed: false } }, "none"],
   [{ page: { ...page, before: { status: 500 } } }, "none"],
   [{ page: { ...page, before: undefined } }, "none"],
 ])("the refusal for %o is %s, and none with --force", (given, refusal) => {
-  const risks = { app: "/shop", page, trial: { affected: 0 }, isLastMachine: false, ...given };
+  const risks = { page, trial: { affected: 0 }, ...given };
   expect([false, true].map((force) => refusalOf(() => refuseRisky(risks, { force })))).toEqual([
     refusal,
     "none",
@@ -57,38 +50,6 @@ test.each<[Partial<Standing & { isWatched: boolean; hasLaterVersion: boolean }>,
     refusalOf(() => refuseImpossible(app, standing, { restart, force: true }));
   expect([refusal(false), refusal(true)]).toEqual(refusals);
 });
-
-const REPORTS: Record<string, object | undefined> = {
-  off: undefined,
-  bare: { applications: [] },
-  "0.8": {},
-};
-
-test.each([
-  ["serving", false, false],
-  ["serving serving", false, false],
-  ["serving failed", true, true],
-  ["serving gone", true, true],
-  ["serving off", false, true],
-  ["serving starting", false, true],
-  ["serving draining", false, true],
-  ["serving off serving", false, false],
-  ["serving bare", false, false],
-  ["serving bare off", false, true],
-  ["serving 0.8", false, false],
-  ["failed off", false, false],
-])(
-  "the first of the machines %s is the last one: %s, and with --restart: %s",
-  (machines, ...expected) => {
-    const all = machines.split(" ").map((word, at) => ({
-      node: String(at),
-      state: word in REPORTS ? "unknown" : word,
-      report: REPORTS[word],
-    }));
-    const spread = { cluster: { node: "0", members: all }, rows: all } as unknown as Spread;
-    expect([isLastMachine(spread, false), isLastMachine(spread, true)]).toEqual(expected);
-  },
-);
 
 test.each<[Partial<Checked>, RegExp]>([
   [{}, /^No session would lose data/],

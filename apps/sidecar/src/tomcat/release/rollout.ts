@@ -14,7 +14,7 @@ const SETTLE_MS = 1_000;
 const LAUNCH_MS = 15_000;
 
 /** The default of `--wait`. The old release is known to start, so it never gets less. */
-const WAIT_SECONDS = 120;
+export const WAIT_SECONDS = 120;
 
 /** Without `--wait`, a page that gives such a status for so long is not warming up. */
 const BROKEN_STATUSES: readonly (number | undefined)[] = [404, 500];

@@ -78,6 +78,13 @@ export function asRootWroteIt({ base, launch }: RunningTomcat): RunningTomcat {
   return { base, launch: { ...launch, env: {} }, properties, facts: [], trustsOnlyRoot: true };
 }
 
+/** A Tomcat that need not run, as far as its files tell. */
+export function tomcatInFiles(base: string): RunningTomcat {
+  const properties = { ...readProperties(base, false), "catalina.base": base };
+  // Reading files needs nothing of a launch but its variables.
+  return { base, launch: { env: {} } as Launch, properties, facts: [] };
+}
+
 function read(file: string, trustsOnlyRoot = false): Buffer | undefined {
   if (!existsSync(file)) return undefined;
   const open = openSync(file, "r");

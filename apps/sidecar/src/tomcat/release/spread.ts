@@ -1,19 +1,25 @@
-/** Asks this machine's sidecar how an application is on all machines. */
+/** Asks this machine's sidecar how an application is on all Tomcats. */
 import { applicationRows, askCluster, findLocalNodes } from "session-mesh/internal";
-import { type Application, managerOf } from "./application.js";
-import type { Spread } from "./refusals.js";
+import { type Application, nameInMesh } from "./application.js";
 import { realOf } from "./running-tomcat.js";
+import type { Spread } from "./turn.js";
 
 /** Undefined if no sidecar that this user can ask knows the application. */
 export async function askSpread(app: Application): Promise<Spread | undefined> {
-  const unpacked = (app.current ?? app.war).replace(/\.war$/i, "");
-  const name = app.facts?.name ?? (managerOf(app, unpacked)?.attributes["application"] || app.name);
+  const name = app.facts?.name ?? nameInMesh(app);
   const { nodes } = await findLocalNodes();
+  const factsIn = ({ report }: (typeof nodes)[number]) =>
+    report.tomcatFacts?.find((each) => realOf(each.catalinaBase) === app.tomcat.base);
   const node =
-    nodes.find(({ report }) =>
-      report.tomcatFacts?.some((each) => realOf(each.catalinaBase) === app.tomcat.base),
-    ) ?? nodes.find(({ report }) => report.applications?.some((each) => each.name === name));
+    nodes.find(factsIn) ??
+    nodes.find(({ report }) => report.applications?.some((each) => each.name === name));
   if (!node) return undefined;
   const cluster = await askCluster(node.target);
-  return { cluster, rows: applicationRows(cluster).filter((row) => row.name === name) };
+  const tomcat = factsIn(node)?.tomcat;
+  return {
+    name,
+    here: { node: cluster.node, ...(tomcat && { tomcat }) },
+    rows: applicationRows(cluster),
+    answering: cluster.members.flatMap((member) => (member.report ? member.node : [])),
+  };
 }

@@ -11,6 +11,9 @@ const LINE_LENGTH_MAX = 400;
 
 const FRAME = /^\s+(at |\.\.\. )/;
 
+/** The first line of an error, whose message may have many more. */
+const HEAD = /\bSEVERE\b|^\s*(Caused by:|[\w$]+\.[\w.$]+(Exception|Error):)/;
+
 /** Returns the function that reads the errors which Tomcat has logged since this call. */
 export function followLog(
   { base, launch }: RunningTomcat,
@@ -36,22 +39,25 @@ export function followLog(
 }
 
 /** Finds exceptions by their stack traces, because Tomcat logs in the machine's language. */
-function errorsIn(text: string): string[] {
+export function errorsIn(text: string): string[] {
   const lines = text.split(/\r?\n/);
   const isFrame = (at: number): boolean => FRAME.test(lines[at] ?? "");
   const found = lines
-    .filter(
-      (line, at) =>
-        !isFrame(at) &&
-        (isFrame(at + 1) || isFrame(at + 2) || /\bSEVERE\b|^\s*Caused by:/.test(line)),
-    )
+    .filter((line, at) => !isFrame(at) && (isFrame(at + 1) || isFrame(at + 2) || HEAD.test(line)))
     .map((line) =>
       line
         .replace(/\p{Cc}/gu, " ")
         .trim()
         .slice(0, LINE_LENGTH_MAX),
     );
-  return [...new Set(found)].filter(Boolean).slice(-LINES_MAX);
+  // Each request for the page logs the same error, with another time and thread.
+  const latest = new Map<string, string>();
+  for (const line of found.filter(Boolean)) {
+    const kind = line.replace(/\w*\d\w*/g, "");
+    latest.delete(kind);
+    latest.set(kind, line);
+  }
+  return [...latest.values()].slice(-LINES_MAX);
 }
 
 function readPart(file: string, from: number, to: number): string {

@@ -39,8 +39,9 @@ export const RELEASE_ERRORS = {
       "Install the current jar with `session-mesh tomcat install --restart`, and let this machine reach the readiness route.",
   },
   SM_RELEASE_LAST_MACHINE: {
-    problem: "Nothing was deployed, because {app} serves on no other machine.",
-    remedy: "Start it or deploy there first, or pass --force to interrupt its users.",
+    problem: "Nothing was deployed, because no other Tomcat is ready to serve {app}.",
+    remedy:
+      "Start it on another, or let the deploy there end. Or pass --force to interrupt its users.",
   },
   SM_RELEASE_BUSY: {
     problem: "Another deploy to {base} is running.",

@@ -10,7 +10,8 @@ export const TOMCAT_ERRORS = {
   },
   SM_SETUP_WHICH_TOMCAT: {
     problem: "Found several Tomcats: {directories}.",
-    remedy: "Run the command for each, with its directory.",
+    remedy:
+      "Name one: `install` and `uninstall` take its directory as an argument, and `check` and `deploy` as `--tomcat DIR`.",
   },
   SM_SETUP_TOMCAT_VERSION: {
     problem: "The version of the Tomcat in {base} is {version}.",

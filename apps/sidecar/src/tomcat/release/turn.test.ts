@@ -1,0 +1,103 @@
+import type { ApplicationRow } from "session-mesh/internal";
+import { expect, test } from "vitest";
+import { awaitTurn, type Spread, type Turn, turnOf } from "./turn.js";
+
+/**
+ * Each word is `NODE[.TOMCAT]:STATE[/APPLICATION]`, and the first is the Tomcat of the deploy. A
+ * state ends with + during a deploy there, and with ? if the jar is of 0.10. `off` and `bare` are
+ * machines that do not answer, or lack the application. `fresh` has just begun to serve.
+ */
+function spreadOf(text: string): Spread {
+  const words = text.split(" ").map((word) => {
+    const [, node = "", tomcat, state = "", mark, name = "/shop"] =
+      /^(\w+)(?:\.(\w+))?:(\w+)([+?])?(\/\w+)?$/.exec(word) ?? [];
+    if (state === "off" || state === "bare")
+      return { state, row: { node, name, state: "unknown" } };
+    const row = {
+      node,
+      tomcat,
+      name,
+      state: state === "fresh" ? "serving" : state,
+      forMs: state === "fresh" ? 1_000 : 60_000,
+      isDeploying: mark === "?" ? undefined : mark === "+",
+    };
+    return { state, row };
+  });
+  const rows = words.map(({ row }) => row as ApplicationRow);
+  const answering = words.flatMap(({ state, row }) => (state === "off" ? [] : row.node));
+  return { name: "/shop", here: rows[0]!, rows, answering };
+}
+
+const PLAIN = { hasChecks: false, restarts: false, isBroken: false };
+
+test.each([
+  ["a:serving", "go go go"],
+  ["a:serving+", "go go go"],
+  ["a:serving a:failed", "go go go"],
+  ["a:serving b:serving", "go go go"],
+  ["a:serving b:failed", "last last last"],
+  ["a:serving b:gone", "last last last"],
+  ["a:serving b:off", "go last last"],
+  ["a:serving b:starting", "go last last"],
+  ["a:serving b:draining", "go last last"],
+  ["a:serving b:off c:serving", "go go go"],
+  ["a:serving b:bare", "go go go"],
+  ["a:serving b:bare b:starting+/wiki", "go go go"],
+  ["a:serving b:bare c:off", "go last last"],
+  // A first deploy, and a release that repairs this Tomcat.
+  ["a:bare b:serving+", "go go go"],
+  ["a:failed b:serving+", "go go go"],
+  ["a:failed b:off", "go go go"],
+  // Another deploy.
+  ["a:serving b:serving+", "go go wait"],
+  ["a:serving b:starting+", "go wait wait"],
+  ["a:serving b:gone+", "wait wait wait"],
+  ["a:serving b:serving+ c:serving", "go go go"],
+  ["a:serving b:serving+ c:off", "go go wait"],
+  ["a:serving b:serving b:starting/wiki", "go go go"],
+  ["a:serving b:serving? b:starting?/wiki", "go go wait"],
+  ["a:serving b:serving? b:fresh?/wiki", "go go wait"],
+  ["a:serving b:serving? b:failed?/wiki", "go go go"],
+  ["a:serving b:serving? c:starting?/wiki", "go go go"],
+  // Several Tomcats on a machine.
+  ["a.1:serving a.2:serving b:failed", "go go go"],
+  ["a.1:serving a.2:gone", "last last last"],
+  ["a.1:serving a.2:serving+", "go go wait"],
+  ["a.1:failed a.2:serving b:off", "go go go"],
+  ["a:serving b.1:serving+ b.2:serving", "go go go"],
+])("with %s, a plain deploy, a restart and one behind health checks: %s", (site, kinds) => {
+  const effects = [PLAIN, { ...PLAIN, restarts: true }, { ...PLAIN, hasChecks: true }];
+  expect(effects.map((effect) => turnOf(spreadOf(site), effect).kind).join(" ")).toBe(kinds);
+});
+
+test("a release for a page that is broken does not wait for another deploy", () => {
+  const effect = { ...PLAIN, hasChecks: true, isBroken: true };
+  expect(turnOf(spreadOf("a:serving b:serving+"), effect).kind).toBe("go");
+});
+
+test.each([
+  { busyMs: 0, after: "go", isFree: true, tookMs: 0 },
+  { busyMs: 0, after: "last", isFree: false, tookMs: 0 },
+  { busyMs: 20_000, after: "go", isFree: true, tookMs: 20_000 },
+  { busyMs: 20_000, after: "last", isFree: false, tookMs: 20_000 },
+  { busyMs: Infinity, after: "go", isFree: false, tookMs: 120_000 },
+  { busyMs: Infinity, after: "go", abortMs: 3_000, isFree: false, tookMs: 3_000 },
+] as const)("the wait for %j", async ({ busyMs, after, isFree, tookMs, ...rest }) => {
+  const [end, lines] = [new AbortController(), [] as string[]];
+  let nowMs = 0;
+  const waiter = {
+    look: async (): Promise<Turn> =>
+      nowMs < busyMs ? { kind: "wait", busy: ["b (two)"] } : { kind: after },
+    say: (line: string) => void lines.push(line),
+    nowMs: () => nowMs,
+    async sleep(ms: number) {
+      nowMs += ms;
+      if ("abortMs" in rest && nowMs >= rest.abortMs) end.abort();
+    },
+    signal: end.signal,
+  };
+  expect([await awaitTurn(waiter, 120), nowMs]).toEqual([isFree, tookMs]);
+  expect(lines).toEqual(
+    busyMs > 0 ? ["Waiting up to 120 s for another deploy to end on b (two)."] : [],
+  );
+});
