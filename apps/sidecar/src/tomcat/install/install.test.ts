@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
+import { adviceOn } from "./namesakes.js";
 import { findOverrides } from "./overrides.js";
 import { reviewTomcat } from "./review.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
@@ -28,6 +29,11 @@ vi.mock("./processes.js", async (original) => ({
 vi.mock("@session-mesh/tomcat", async (original) => ({
   ...(await original<object>()),
   placeJars: (folder: string) => writeFileSync(join(folder, "session-mesh-tomcat10.jar"), "jar"),
+}));
+
+vi.mock("session-mesh/internal", async (original) => ({
+  ...(await original<object>()),
+  findLocalNodes: async () => ({ nodes: [] }),
 }));
 
 const LINE = managerLine({ allow: "*" });
@@ -99,6 +105,31 @@ test("own Managers and Clusters are found wherever Tomcat reads them, but not in
     "manager apps/shop.war",
     "unreadable apps/torn.war",
   ]);
+});
+
+test("install names each application that shares its name with one of another Tomcat", () => {
+  const base = tomcatWith({
+    "conf/server.xml": `<Server><Service><Engine name="E" defaultHost="h">
+      <Host name="h"><Context path="/a/b" docBase="/srv/b"/></Host>
+      <Host name="staff" appBase="apps"/></Engine></Service></Server>`,
+    "conf/context.xml": `<Context>${LINE}</Context>`,
+    "conf/E/h/wiki.xml": `<Context>${managerLine({ application: "notes" })}</Context>`,
+    "webapps/ROOT.war": "",
+    "webapps/shop##2/index.html": "",
+    "webapps/only.war": "",
+    "webapps/own/META-INF/context.xml": "<Context><Manager/></Context>",
+    "apps/blog.war": "",
+  });
+  const names = ["/", "/shop", "/a/b", "/wiki", "notes", "/own", "/blog", "staff/blog", "/else"];
+  const lines = adviceOn(
+    base,
+    names.map((name) => ({ name, place: "m5" })),
+  );
+  expect(lines).toEqual([
+    ...["/", "/a/b", "/shop", "notes", "staff/blog"].map((name) => `"${name}" also runs on m5.`),
+    expect.stringContaining("option `application`"),
+  ]);
+  expect(adviceOn(base, [{ name: "/else", place: "m5" }])).toEqual([]);
 });
 
 describe("Tomcat's version", () => {
@@ -211,8 +242,27 @@ describe.skipIf(process.getuid?.() !== 0)("tomcat install", () => {
     expect(read("context.xml")).toContain('rebindRoute="true"');
     await installTomcat(base, {});
     expect(write).toHaveBeenCalledWith("Nothing changed.\n");
+    write.mockClear();
     await uninstallTomcat(base, {});
+    expect(write.mock.calls.slice(0, 2).join("")).toMatch(/404.*health check.*log in again/s);
+    write.mockClear();
+    await uninstallTomcat(base, {});
+    expect(write.mock.calls).toEqual([["Nothing changed.\n"]]);
     expect(read("server.xml")).toBe(server);
+  });
+
+  test("is undone except for the jar while server.xml names our valve", async () => {
+    const base = tomcatWith({
+      "conf/server.xml":
+        '<Server><Valve className="sessionmesh.tomcat.MeshSingleSignOn"/></Server>',
+      "conf/web.xml": '<web-app version="6.0">',
+    });
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await installTomcat(base, {});
+    await uninstallTomcat(base, {});
+    expect(existsSync(join(base, "lib/session-mesh-tomcat10.jar"))).toBe(true);
+    expect(write.mock.calls.join("")).toContain("has a valve of session-mesh, so the jar");
   });
 
   test("leaves an upgraded Manager unsealed, and says when to seal it", async () => {

@@ -21,10 +21,11 @@ import {
 } from "./context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "./find.js";
 import { resolveRootLinks } from "./links.js";
+import { namesakeAdvice } from "./namesakes.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat } from "./processes.js";
 import { adviceFor } from "./review.js";
-import { hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
+import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
 import { findUnit, orderAfterSidecar, removeOrder } from "./units.js";
 
 interface Flags {
@@ -43,6 +44,11 @@ const ADVICE: Readonly<Record<Override["kind"], string>> = {
     "has Tomcat's SingleSignOn valve. Set its className to sessionmesh.tomcat.MeshSingleSignOn.",
   unreadable: "cannot be read. Check that it has no <Manager> of its own.",
 };
+
+const FAREWELL = [
+  "Without the Manager, /META-INF/session-mesh/ready answers 404. A load balancer that checks this route needs its old health check back, or it drops this Tomcat. The configuration of `session-mesh apache` accepts the 404.",
+  "Users will log in again, and the balancer must keep each on one Tomcat. See docs/guides/TOMCAT.md#remove-session-mesh",
+];
 
 /** Throws if a link that does not belong to root leads to any of them. */
 function filesOf(base: string) {
@@ -117,6 +123,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   reviewManagers(before, files.context, wanted);
   for (const line of adviceFor(base, unit)) say(line);
   for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
+  for (const line of await namesakeAdvice(base)) say(line);
 }
 
 export async function uninstallTomcat(directory: string | undefined, flags: Flags): Promise<void> {
@@ -128,9 +135,13 @@ export async function uninstallTomcat(directory: string | undefined, flags: Flag
   const after = isAsInstalled(before, backup, files.context)
     ? backup
     : withoutManager(before, files.context);
-  const users = findOverrides(base).filter(({ kind }) => kind === "mesh-manager");
-  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), files.key, files.password];
   const server = readServer(files.server);
+  // Tomcat would not start without the classes that these name.
+  const users = findOverrides(base)
+    .filter(({ kind }) => kind === "mesh-manager")
+    .map(({ file }) => `${file} has a MeshManager of its own`);
+  if (hasMeshValve(server, files.server)) users.push(`${files.server} has a valve of session-mesh`);
+  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), files.key, files.password];
   const unbound = users.length > 0 ? server : withoutLateBinding(server);
   const unit = users.length > 0 ? undefined : findUnit(base);
 
@@ -141,12 +152,13 @@ export async function uninstallTomcat(directory: string | undefined, flags: Flag
     for (const file of added) changes.remove(file);
     if (after === backup) changes.remove(files.backup);
   };
-  if (after !== before || unbound !== server || added.some(existsSync))
+  if (after !== before || unbound !== server || added.some(existsSync)) {
+    for (const line of FAREWELL) say(line);
     await whileStopped(base, flags, edit);
+  }
   if (unit) removeOrder(unit, changes);
   changes.sayIfNone();
-  for (const { file } of users)
-    say(`${file} has a MeshManager of its own, so the jar and the keys stay.`);
+  for (const user of users) say(`${user}, so the jar and the keys stay.`);
 }
 
 const readServer = (file: string): string =>

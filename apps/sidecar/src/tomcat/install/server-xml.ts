@@ -50,3 +50,10 @@ export function hasRoute(text: string, file: string): boolean {
     ({ attributes }) => attributes["jvmRoute"],
   );
 }
+
+/** Such as MeshSingleSignOn, which the administrator has added. */
+export function hasMeshValve(text: string, file: string): boolean {
+  return descendants(parseRoot(text, file), "Valve").some(({ attributes }) =>
+    attributes["className"]?.startsWith("sessionmesh."),
+  );
+}
