@@ -10,6 +10,9 @@ const INCIDENTS_MAX = 100;
 /** Equal harms that are no further apart than this share a line. */
 const INCIDENT_GAP_MS: Millis = 2_000;
 
+const ONLY_GET =
+  "Only GET was sent. If your balancer repeats a failed GET, forms can have failed unseen: see docs/reference/VERIFY.md#forms";
+
 interface Incident extends Harm {
   readonly from: Date;
   to: Date;
@@ -78,6 +81,7 @@ export class Report {
       const gap = this.isLoginTested ? "" : " No login was tested: see --cookie-file.";
       lines.push(`Sessions were judged by ${this.signs.join(" and ")}.${gap}`);
     }
+    if (hasBegun && this.#counts.failed === 0) lines.push(ONLY_GET);
     return {
       code: hasBegun && this.hasHarm ? EXIT.problem : unharmed,
       lines: [...lines, ...doubts],

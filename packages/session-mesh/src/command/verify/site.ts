@@ -21,6 +21,7 @@ const UNKNOWN_AUTHORITY = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/;
 const HEADERS = {
   accept: "text/html,*/*;q=0.8",
   "accept-encoding": "identity",
+  "accept-language": "en",
   "cache-control": "no-cache",
   "user-agent": "session-mesh-verify",
 };

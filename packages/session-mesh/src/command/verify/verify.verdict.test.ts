@@ -59,6 +59,8 @@ test.each([
   (code, kind, doubts, hasBegun) => {
     const report = new Report(new Site(url, AbortSignal.abort()));
     if (kind) report.add({ kind, status: 200, reason: kind });
-    expect(report.outcome({ doubts, hasBegun }).code).toBe(code);
+    const outcome = report.outcome({ doubts, hasBegun });
+    expect(outcome.code).toBe(code);
+    expect(outcome.lines.join().includes("Only GET was sent")).toBe(kind !== "failed");
   },
 );
