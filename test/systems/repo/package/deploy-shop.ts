@@ -42,11 +42,14 @@ export function withAddresses(text: string): string {
   return text.replaceAll("10.0.0.5", "10.0.0.1").replaceAll("10.0.0.6", "10.0.0.2");
 }
 
-/** HAProxy with the guide's backend, which repeats no request. It listens on loopback. */
-export async function startBalancer(site: Site, folder: string) {
+/** HAProxy with a backend of the guides, which repeats no request. It listens on loopback. */
+export async function startBalancer(
+  site: Site,
+  folder: string,
+  backend = withAddresses(guideBlock("haproxy")),
+) {
   const port = await freePort();
   const file = join(folder, "haproxy.cfg");
-  const backend = withAddresses(guideBlock("haproxy"));
   writeFileSync(
     file,
     `defaults
