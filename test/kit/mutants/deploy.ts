@@ -62,9 +62,16 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a machine that is off counts as serving",
-    file: `${RELEASE}/refusals.ts`,
-    find: 'return ["off"]',
-    replace: 'return ["serving"]',
-    tests: [`${RELEASE}/refusals.test.ts`],
+    file: `${RELEASE}/turn.ts`,
+    find: " && answering.includes(row.node)",
+    replace: "",
+    tests: [`${RELEASE}/turn.test.ts`],
+  },
+  {
+    name: "a Tomcat that is out for another deploy counts as serving",
+    file: `${RELEASE}/turn.ts`,
+    find: " && !isDeploying(row, rows)",
+    replace: "",
+    tests: [`${RELEASE}/turn.test.ts`],
   },
 ];

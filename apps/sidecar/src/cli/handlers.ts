@@ -9,6 +9,7 @@ import { refill } from "../machine/refill.js";
 import { printApache } from "../tomcat/apache.js";
 import { grant } from "../tomcat/grant.js";
 import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
+import { namesakeAdvice } from "../tomcat/namesakes.js";
 import { checkVerb } from "../tomcat/release/check.js";
 import { deployVerb } from "../tomcat/release/deploy.js";
 import { serveCommand } from "./serve-command.js";
@@ -23,7 +24,10 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     init: (given) => init(withPorts(given)),
     join: (given) => join(withPorts(given)),
     serve: (given) => serveCommand(given, log),
-    "tomcat install": (given) => installTomcat(given.directory, given),
+    "tomcat install": async (given) => {
+      const base = await installTomcat(given.directory, given);
+      for (const line of await namesakeAdvice(base)) say(line);
+    },
     "tomcat uninstall": (given) => uninstallTomcat(given.directory, given),
     "tomcat-jar": ({ directory, tomcatLib }) => {
       for (const file of placeJars(directory, tomcatLib)) say(file);

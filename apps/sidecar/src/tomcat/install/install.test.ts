@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
-import { adviceOn } from "./namesakes.js";
+import { adviceOn } from "../namesakes.js";
 import { findOverrides } from "./overrides.js";
 import { reviewTomcat } from "./review.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
@@ -29,11 +29,6 @@ vi.mock("./processes.js", async (original) => ({
 vi.mock("@session-mesh/tomcat", async (original) => ({
   ...(await original<object>()),
   placeJars: (folder: string) => writeFileSync(join(folder, "session-mesh-tomcat10.jar"), "jar"),
-}));
-
-vi.mock("session-mesh/internal", async (original) => ({
-  ...(await original<object>()),
-  findLocalNodes: async () => ({ nodes: [] }),
 }));
 
 const LINE = managerLine({ allow: "*" });

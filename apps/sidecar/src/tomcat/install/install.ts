@@ -21,7 +21,6 @@ import {
 } from "./context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "./find.js";
 import { resolveRootLinks } from "./links.js";
-import { namesakeAdvice } from "./namesakes.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat } from "./processes.js";
 import { adviceFor } from "./review.js";
@@ -67,7 +66,8 @@ function filesOf(base: string) {
   return files;
 }
 
-export async function installTomcat(directory: string | undefined, flags: Flags): Promise<void> {
+/** Returns its CATALINA_BASE. */
+export async function installTomcat(directory: string | undefined, flags: Flags): Promise<string> {
   requireRoot("tomcat install");
   const { redis } = readMachineConfig();
   if (!existsSync(TOMCAT_KEY_FILE)) throw setupError("SM_SETUP_MISSING", { file: TOMCAT_KEY_FILE });
@@ -123,7 +123,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   reviewManagers(before, files.context, wanted);
   for (const line of adviceFor(base, unit)) say(line);
   for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
-  for (const line of await namesakeAdvice(base)) say(line);
+  return base;
 }
 
 export async function uninstallTomcat(directory: string | undefined, flags: Flags): Promise<void> {

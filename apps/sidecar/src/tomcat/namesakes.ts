@@ -6,9 +6,9 @@ import {
   NAMESAKE_HINT,
   placeOf,
 } from "session-mesh/internal";
-import { applicationsOf, deployedManager, nameInMesh } from "../release/application.js";
-import { realOf, tomcatInFiles } from "../release/running-tomcat.js";
-import { isMeshManager } from "./context-xml.js";
+import { applicationsOf, deployedManager, nameInMesh } from "./release/application.js";
+import { realOf, tomcatInFiles } from "./release/running-tomcat.js";
+import { isMeshManager } from "./install/context-xml.js";
 
 /** An application that another Tomcat reports. */
 interface Reported {
