@@ -151,7 +151,7 @@ export const TABLE = {
       restart: "stop Tomcat to replace the WAR",
       path: "a page that must answer with a status below 400, instead of the front page",
       wait: "how long the release may take to serve; default: 120 s, or 10 s of 500 or 404",
-      force: "even if users would lose data, or the release cannot be checked",
+      force: "even if users would lose data, the check fails, or no other Tomcat is ready",
       rollback: "leave a release in place that does not serve",
     },
     example: "session-mesh tomcat deploy shop.war --wait 5m",
