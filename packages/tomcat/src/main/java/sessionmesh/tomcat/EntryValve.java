@@ -29,8 +29,10 @@ public final class EntryValve implements Valve {
     Field first = StandardPipeline.class.getDeclaredField("first");
     first.setAccessible(true);
     EntryValve valve = new EntryValve();
+    // This can add the valve of the readiness route, so it comes before the pipeline is read.
+    DrainValve drain = new DrainValve(engine, valve);
     valve.setNext(pipeline.getFirst());
-    first.set(pipeline, new DrainValve(engine, valve));
+    first.set(pipeline, drain);
   }
 
   @Override
