@@ -28,6 +28,7 @@
     <maven.compiler.release>8</maven.compiler.release>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <tomcat.version>9.0.98</tomcat.version>
+    <security.version>6.5.11</security.version>
     <junit.version>5.11.4</junit.version>
     <!-- An agent such as JaCoCo sets it. -->
     <argLine/>

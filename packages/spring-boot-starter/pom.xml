@@ -20,7 +20,6 @@
     <boot3.version>3.5.16</boot3.version>
     <boot3.tomcat.version>10.1.55</boot3.tomcat.version>
     <boot4.version>4.2.0</boot4.version>
-    <security.version>6.5.11</security.version>
   </properties>
 
   <!-- The application brings Spring Boot and Tomcat, so the starter changes none of its versions. -->

@@ -40,6 +40,13 @@
       <version>1.4.1</version>
       <scope>test</scope>
     </dependency>
+    <!-- The Manager reads Spring Security's users by reflection. -->
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-oauth2-client</artifactId>
+      <version>${security.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -58,4 +65,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Plants defects in conditions. CONTRIBUTING.md has the command. -->
+    <profile>
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <mutators>REMOVE_CONDITIONALS</mutators>
+              <outputFormats>HTML,CSV</outputFormats>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <!-- A test that gives up by itself spares PIT the start of a JVM and two sidecars. -->
+              <timeoutConstant>20000</timeoutConstant>
+              <jvmArgs>
+                <arg>-DpatienceMs=7000</arg>
+                <arg>-XX:TieredStopAtLevel=1</arg>
+                <arg>-XX:+UseSerialGC</arg>
+              </jvmArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,22 +1,129 @@
 package sessionmesh.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.catalina.Manager;
+import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.web.embedded.tomcat.TomcatContextCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.NestedExceptionUtils;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.MeshManager;
+import sessionmesh.tomcat.MeshUsers;
 
+/** When the starter takes over an application's sessions, and when it stands back. */
 @ExtendWith(Cleanup.class)
 class StarterTest {
   private final App.Site site = new App.Site();
   private final Browser user = new Browser();
+  private final Logs logs = new Logs();
 
   @Test
-  void aSessionOutlivesTheInstanceThatMadeIt() throws Exception {
+  void aSessionOutlivesItsInstanceAndBelongsToItsApplication() throws Exception {
+    // With this, Boot sets a StandardManager of its own.
+    site.properties.put("server.servlet.session.persistent", true);
     App one = site.start();
     one.get(user, "/set?name=x&value=1");
     one.beans().close();
     assertEquals("1", site.start().get(user, "/get?name=x"));
+    assertEquals(List.of(), logs.with("SM_BOOT"));
+    assertEquals("no session", new App.Site().start().get(user, "/get?name=x"));
+  }
+
+  @Test
+  void aPropertyOverridesTheGrantedFileAndOthersGetWarnings() throws Exception {
+    site.properties.put("session-mesh.port", new Link().port());
+    site.properties.put("session-mesh.reconnectMs", 0);
+    site.properties.put("session-mesh.keyfiel", "x");
+    site.properties.put("spring.session.timeout", "5m");
+    assertEquals(503, user.get(site.start().url("/set?name=x&value=1")).status());
+    assertEquals(1, logs.with("SM_BOOT_UNKNOWN_PROPERTY").size());
+    logs.await("The property session-mesh.keyfiel is unknown");
+    logs.await("SM_BOOT_LEFT_OVER_TIMEOUT");
+    logs.await("SM_BOOT_SAME_SITE");
+  }
+
+  @Test
+  void refusesToStartWithoutAKey() throws Exception {
+    site.properties.put("session-mesh.defaults-file", Cleanup.directory() + "/absent");
+    Exception error = assertThrows(Exception.class, site::startUngranted);
+    String message = NestedExceptionUtils.getMostSpecificCause(error).getMessage();
+    assertTrue(message.matches(".*session-mesh grant.*SM_BOOT_NO_KEY.*"), message);
+  }
+
+  @Test
+  void keepsTomcatsSessionsInAnUnconfiguredTest() throws Exception {
+    // As @SpringBootTest marks its applications.
+    site.properties.put(
+        "org.springframework.boot.test.context.SpringBootTestContextBootstrapper", true);
+    // The granted file has the user's name in its path, and this machine may have one.
+    String name = System.setProperty("user.name", "somebody-without-a-grant");
+    Cleanup.whenOver(() -> System.setProperty("user.name", name));
+    App app = site.startUngranted();
+    app.get(user, "/set?name=x&value=1");
+    assertEquals("1", app.get(user, "/get?name=x"));
+    logs.await("SM_BOOT_DEVELOPMENT");
+  }
+
+  @Test
+  void whileSwitchedOffSharesNothingAndStillLogsUsersOut() throws Exception {
+    site.properties.put("session-mesh.enabled", false);
+    site.properties.put("session-mesh.user-attribute", "user");
+    App app = site.start();
+    Browser bob = new Browser();
+    app.get(user, "/set?name=user&value=ada");
+    app.get(bob, "/set?name=user&value=bob");
+    assertEquals(404, user.get(app.url("/META-INF/session-mesh/ready")).status());
+    MeshUsers users = app.bean(MeshUsers.class);
+    assertEquals(List.of(user.id()), users.sessionsOf("ada").ids());
+    assertEquals(1, users.logOut("ada").ended());
+    assertEquals("no session", app.get(user, "/get?name=user"));
+    assertTrue(users.end(bob.id()));
+  }
+
+  static class OwnMeshManager {
+    @Bean
+    TomcatContextCustomizer ownManager() throws Exception {
+      MeshManager manager = new MeshManager();
+      manager.setPort(Sidecar.shared(0).port);
+      manager.setConnectTimeoutMs(Patience.MS);
+      manager.setTimeoutMs(Patience.MS);
+      return context -> context.setManager(manager);
+    }
+  }
+
+  @Test
+  void leavesABeansManagerAsItIsAndOnePropertyKeepsItsSessionsWithoutIt() throws Exception {
+    site.start(OwnMeshManager.class).get(user, "/set?name=x&value=1");
+    assertEquals("no session", site.start().get(user, "/get?name=x"));
+    site.properties.put("session-mesh.application", "/");
+    assertEquals("1", site.start().get(user, "/get?name=x"));
+  }
+
+  static class OtherManager {
+    @Bean
+    TomcatContextCustomizer otherManager() {
+      Manager manager = new StandardManager() {};
+      return context -> context.setManager(manager);
+    }
+  }
+
+  @Test
+  void standsBackFromAnotherManagerAndPretendsNoLogout() throws Exception {
+    MeshUsers users = site.start(OtherManager.class).bean(MeshUsers.class);
+    logs.await("SM_BOOT_OTHER_MANAGER");
+    Exception error = assertThrows(IllegalStateException.class, () -> users.logOut("ada"));
+    assertTrue(error.getMessage().contains("SM_BOOT_NO_USERS"));
   }
 }

@@ -14,6 +14,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Ends what a test has started, the last first. Name it in {@code @ExtendWith}. */
 public final class Cleanup implements AfterEachCallback {
   private static final Deque<AutoCloseable> OPEN = new ConcurrentLinkedDeque<>();
+  private static final Deque<Runnable> FIRST = new ConcurrentLinkedDeque<>();
+
+  /** For what frees a thread, which the rest may have to wait for. */
+  static void first(Runnable release) {
+    FIRST.push(release);
+  }
 
   public static <T extends AutoCloseable> T whenOver(T thing) {
     OPEN.push(thing);
@@ -34,14 +40,15 @@ public final class Cleanup implements AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) throws Exception {
-    Exception first = null;
+    while (!FIRST.isEmpty()) FIRST.pop().run();
+    Exception failure = null;
     while (!OPEN.isEmpty()) {
       try {
         OPEN.pop().close();
       } catch (Exception error) {
-        if (first == null) first = error;
+        if (failure == null) failure = error;
       }
     }
-    if (first != null) throw first;
+    if (failure != null) throw failure;
   }
 }

@@ -11,7 +11,7 @@ public final class Gate {
   private final CountDownLatch opened = new CountDownLatch(1);
 
   public Gate() {
-    Cleanup.whenOver(this::open);
+    Cleanup.first(this::open);
   }
 
   /** Blocks until the gate is open. */

@@ -19,7 +19,7 @@ public final class Patience {
     long start = System.nanoTime();
     while (!condition.call()) {
       assertTrue(msSince(start) < MS, "Waited in vain until " + what);
-      Thread.sleep(10);
+      Thread.sleep(5);
     }
   }
 
@@ -27,7 +27,7 @@ public final class Patience {
     long start = System.nanoTime();
     for (Object now = actual.call(); !expected.equals(now); now = actual.call()) {
       if (msSince(start) >= MS) assertEquals(expected, now);
-      Thread.sleep(10);
+      Thread.sleep(5);
     }
   }
 

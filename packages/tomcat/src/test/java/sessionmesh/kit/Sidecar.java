@@ -44,7 +44,7 @@ public final class Sidecar {
   /** Where Tomcats connect. */
   public final int port;
 
-  /** Where other sidecars connect. */
+  /** Where other sidecars connect: the port that it advertises. */
   public final int meshPort;
 
   private final Path directory;
@@ -61,6 +61,7 @@ public final class Sidecar {
     ProcessBuilder builder = new ProcessBuilder(words).redirectError(log.toFile());
     builder.environment().keySet().retainAll(List.of("PATH", "HOME"));
     builder.environment().put("SESSION_MESH_CONTROL_DIR", directory.resolve("c").toString());
+    builder.environment().put("NODE_COMPILE_CACHE", "target/node-cache");
     try {
       process = builder.start();
     } catch (IOException error) {

@@ -46,6 +46,11 @@ public final class Task<T> {
     assertThrows(TimeoutException.class, () -> future.get(ms, MILLISECONDS), "It did not wait");
   }
 
+  /** Returns when the work is in a wait that has a time limit, such as that of a drain. */
+  public void awaitSleep() throws Exception {
+    Patience.until("it waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
+  }
+
   public void interrupt() throws InterruptedException {
     thread.interrupt();
     thread.join(Patience.MS);

@@ -1,21 +1,28 @@
 package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.servlet.http.HttpSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
 import sessionmesh.kit.Task;
 
-/** P3: a logout is final. */
+/** P3: a logout is final, and so is the end of an id. */
 @ExtendWith(Cleanup.class)
 class LogoutTest {
+  private static final Server.Code NEW_ID = (request, response) -> request.changeSessionId();
+
   private final Site site = new Site();
   private final Browser user = new Browser();
   private Server one;
@@ -32,29 +39,108 @@ class LogoutTest {
   void endsTheSessionOnBothTomcatsAndTellsTheListenersOfEach() throws Exception {
     assertEquals("1", two.get(user, "x"));
     assertEquals("ok", two.use(user, HttpSession::invalidate).toString());
-    assertGone(user);
-    untilEquals(List.of(user.id()), () -> one.ended);
     assertEquals(List.of(user.id()), two.ended);
+    untilEquals(List.of(user.id()), () -> one.ended);
+    assertGone(user);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void holdsAgainstARunningRequestThatWrites(boolean isLate) throws Exception {
+    logOutDuring(isLate, Way.SMALL_BODY.after(session -> session.setAttribute("x", 2)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void holdsAgainstARunningRequestThatChangesTheId(boolean isLate) throws Exception {
+    logOutDuring(isLate, NEW_ID);
+  }
+
+  /** A request on `one` makes its change before or after `two` logs out, and saves after that. */
+  private void logOutDuring(boolean isLate, Server.Code change) throws Exception {
+    Gate gate = new Gate();
+    Browser tab = user.copy();
+    Server.Code slow =
+        (request, response) -> {
+          request.getSession();
+          if (isLate) gate.pass();
+          change.serve(request, response);
+          gate.pass();
+          return "ok";
+        };
+    Task<?> page = one.begin(tab, "/", gate, slow);
+    assertEquals("ok", two.use(user, HttpSession::invalidate).toString());
+    gate.open();
+    page.result();
+    assertGone(user);
+    // If its Tomcat had heard of the logout, a late request has begun a session of its own.
+    if (isLate) assertNotEquals("1", two.get(tab, "x"));
+    else assertGone(tab);
   }
 
   @Test
-  void holdsAgainstARequestThatWritesAfterIt() throws Exception {
-    Gate gate = new Gate();
-    Task<?> slow =
-        one.begin(
-            user.copy(),
-            "/",
-            gate,
-            (request, response) -> {
-              HttpSession session = request.getSession();
-              session.setAttribute("x", 2);
-              gate.pass();
-              return "ok";
-            });
-    two.use(user, HttpSession::invalidate);
-    gate.open();
-    slow.result();
+  void afterAChangeOfTheIdInTheSameRequestEndsTheOldIdToo() throws Exception {
+    Browser before = user.copy();
+    one.serve(
+        user,
+        (request, response) -> {
+          request.changeSessionId();
+          request.getSession().invalidate();
+          return "ok";
+        });
+    assertGone(before);
     assertGone(user);
+  }
+
+  @Test
+  void aNewIdTakesTheSessionAlongAndTheOldOneShowsNothing() throws Exception {
+    two.get(user, "x");
+    Browser late = user.copy();
+    one.serve(user, NEW_ID);
+    assertNotEquals(late.id(), user.id());
+    assertEquals("1", two.get(user, "x"));
+    for (Server each : List.of(one, two)) assertNotEquals("1", each.get(late.copy(), "x"));
+    two.set(late, "x", 2);
+    assertEquals("1", one.get(user, "x"));
+    assertFalse(two.ended.contains(user.id()));
+  }
+
+  @Test
+  void reachesASessionThatWasPutAsideBeforeItsIdChanged() throws Exception {
+    AtomicReference<HttpSession> aside = new AtomicReference<>();
+    two.use(user, aside::set);
+    one.serve(user, NEW_ID);
+    aside.get().invalidate();
+    assertGone(user);
+  }
+
+  @Test
+  void byTomcatsManagerApplicationEndsTheSessionEverywhere() throws Exception {
+    two.manager().expireSession(user.id());
+    assertGone(user);
+  }
+
+  @Test
+  void ofTheContainersLoginHoldsOnTheOtherTomcat() throws Exception {
+    Browser ada = one.logIn("ada");
+    assertEquals("ada", two.who(ada));
+    two.serve(
+        ada,
+        (request, response) -> {
+          request.logout();
+          return "ok";
+        });
+    assertEquals("nobody", one.who(ada));
+  }
+
+  @Test
+  void anIdThatWasNeverIssuedOrHasEndedIsNotAdopted() throws Exception {
+    one.use(user, HttpSession::invalidate);
+    for (String id : List.of(user.id(), "0123456789ABCDEF0123456789ABCDEF")) {
+      user.cookies.put("JSESSIONID", id);
+      two.set(user, "x", 2);
+      assertNotEquals(id, user.id());
+    }
   }
 
   private void assertGone(Browser browser) throws Exception {

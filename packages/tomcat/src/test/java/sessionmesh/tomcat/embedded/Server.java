@@ -1,14 +1,21 @@
 package sessionmesh.tomcat.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static sessionmesh.kit.Patience.until;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import javax.servlet.AsyncContext;
+import javax.servlet.DispatcherType;
 import javax.servlet.ServletException;
 import javax.servlet.http.HttpServlet;
 import javax.servlet.http.HttpServletRequest;
@@ -21,8 +28,13 @@ import org.apache.catalina.Context;
 import org.apache.catalina.Lifecycle;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Wrapper;
+import org.apache.catalina.authenticator.FormAuthenticator;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.startup.Tomcat;
+import org.apache.tomcat.util.descriptor.web.LoginConfig;
+import org.apache.tomcat.util.descriptor.web.SecurityCollection;
+import org.apache.tomcat.util.descriptor.web.SecurityConstraint;
 import org.apache.tomcat.util.modeler.Registry;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
@@ -36,6 +48,7 @@ import sessionmesh.tomcat.Readiness;
 /** An embedded Tomcat. Its applications run the code that a test sends along with a request. */
 final class Server {
   static final String READY = "/META-INF/session-mesh/ready";
+  static final String PASSWORD = "the-password-of-all";
 
   /** What a servlet does. Its result is the body, unless it is null. */
   interface Code {
@@ -73,11 +86,21 @@ final class Server {
     tomcat.setSilent(true);
     tomcat.setPort(0);
     tomcat.getConnector().setProperty("address", InetAddress.getLoopbackAddress().getHostAddress());
-    tomcat.getHost().setAutoDeploy(false);
+    // Tomcat would end a connection after its hundredth request.
+    tomcat.getConnector().setProperty("maxKeepAliveRequests", "-1");
+    tomcat.getConnector().setDiscardFacades(true);
+    tomcat.getEngine().setBackgroundProcessorDelay(0);
+    for (String name : List.of("ada", "bob")) {
+      tomcat.addUser(name, PASSWORD);
+      tomcat.addRole(name, "user");
+    }
     Cleanup.whenOver(this::close);
   }
 
-  /** An application with a Manager. `name` is a path, and may end in ##VERSION. */
+  /**
+   * An application with a Manager, and a FORM login for /secure. `name` is a path, and may end in
+   * ##VERSION.
+   */
   StandardContext application(String name) {
     StandardContext context = new StandardContext();
     String[] parts = name.split("##");
@@ -87,6 +110,7 @@ final class Server {
     // Tomcat's own wait for running requests would hide a drain that is missing.
     context.setUnloadDelay(0);
     context.setClearReferencesThreadLocals(false);
+    context.setClearReferencesObjectStreamClassCaches(false);
     context.setClearReferencesRmiTargets(false);
     context.addLifecycleListener(new Tomcat.FixContextListener());
     context.addLifecycleListener(
@@ -96,7 +120,17 @@ final class Server {
     MeshManager manager = new MeshManager();
     options.accept(manager);
     context.setManager(manager);
+    context.getPipeline().addValve(new FormAuthenticator());
     return context;
+  }
+
+  /** Call it before the start. */
+  Connector addAjp() {
+    Connector ajp = new Connector("AJP/1.3");
+    ajp.setPort(0);
+    ajp.setProperty("secretRequired", "false");
+    tomcat.getService().addConnector(ajp);
+    return ajp;
   }
 
   /** A stop removes the servlets and listeners, so each start adds them. */
@@ -111,6 +145,13 @@ final class Server {
     Wrapper servlet = Tomcat.addServlet(context, "code", new Runner());
     servlet.setAsyncSupported(true);
     context.addServletMappingDecoded("/*", "code");
+    context.setLoginConfig(new LoginConfig("FORM", null, "/login", "/login"));
+    SecurityCollection pages = new SecurityCollection();
+    pages.addPattern("/secure");
+    SecurityConstraint constraint = new SecurityConstraint();
+    constraint.addCollection(pages);
+    constraint.addAuthRole("user");
+    context.addConstraint(constraint);
   }
 
   StandardContext add(String name) {
@@ -155,8 +196,26 @@ final class Server {
     return "?" + query;
   }
 
+  /** Returns when Tomcat has done with the request, which is a moment after the response. */
   Browser.Page serve(Browser user, String path, Code code) throws Exception {
-    return user.get(url(path + query(code)));
+    AtomicReference<HttpServletRequest> served = new AtomicReference<>();
+    Code noting =
+        (request, response) -> {
+          served.compareAndSet(null, request);
+          return code.serve(request, response);
+        };
+    Browser.Page page = user.get(url(path + query(noting)));
+    until("the request is over", () -> served.get() == null || isRecycled(served.get()));
+    return page;
+  }
+
+  private static boolean isRecycled(HttpServletRequest request) {
+    try {
+      request.isSecure();
+      return false;
+    } catch (IllegalStateException | NullPointerException recycled) {
+      return true;
+    }
   }
 
   Browser.Page serve(Browser user, Code code) throws Exception {
@@ -192,9 +251,51 @@ final class Server {
   Task<Browser.Page> begin(Browser user, String path, Gate gate, Code code) throws Exception {
     Task<Browser.Page> page = Task.call(() -> serve(user, path, code));
     gate.awaitArrival();
-    // The stop of this Tomcat comes first otherwise, and waits for the request.
-    Cleanup.whenOver(gate::open);
     return page;
+  }
+
+  /** Begins a request that runs until the gate is opened. */
+  Gate block(String path) throws Exception {
+    Gate gate = new Gate();
+    begin(
+        new Browser(),
+        path,
+        gate,
+        (request, response) -> {
+          gate.pass();
+          return "ok";
+        });
+    return gate;
+  }
+
+  /** Gives up its thread, waits at the gate, and then comes through the valves again. */
+  static Code dispatchingAfter(Gate gate) {
+    return (request, response) -> {
+      if (request.getDispatcherType() == DispatcherType.ASYNC) return "ok";
+      AsyncContext async = request.startAsync();
+      async.setTimeout(0);
+      async.start(
+          () -> {
+            gate.pass();
+            async.dispatch();
+          });
+      return null;
+    };
+  }
+
+  /** A new user, after the container's FORM login. */
+  Browser logIn(String name) throws Exception {
+    Browser user = new Browser();
+    user.get(url("/secure"));
+    user.post(url("/j_security_check"), "j_username=" + name + "&j_password=" + PASSWORD);
+    assertEquals("ok", user.get(url("/secure")).toString());
+    return user;
+  }
+
+  /** The name of the container's user, or "nobody". */
+  String who(Browser user) throws Exception {
+    Code name = (request, response) -> Objects.toString(request.getRemoteUser(), "nobody");
+    return serve(user, name).toString();
   }
 
   /** What a balancer's health check gets. */
@@ -217,7 +318,8 @@ final class Server {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response)
         throws ServletException {
-      Code code = CODE.getOrDefault(String.valueOf(request.getQueryString()), (q, r) -> "ok");
+      String plain = "/login".equals(request.getPathInfo()) ? "log in, please" : "ok";
+      Code code = CODE.getOrDefault(String.valueOf(request.getQueryString()), (q, r) -> plain);
       try {
         Object body = code.serve(request, response);
         if (body != null) response.getWriter().print(body);

@@ -2,13 +2,14 @@ package sessionmesh.tomcat.embedded;
 
 import java.util.UUID;
 import java.util.function.Consumer;
+import sessionmesh.kit.Browser;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
 
 /** Starts the Tomcats of one test. They share their sessions with each other, and no other. */
 final class Site {
-  final String keyPrefix = UUID.randomUUID().toString();
+  private final String keyPrefix = UUID.randomUUID().toString();
   private final Consumer<MeshManager> options;
   private int count;
 
@@ -32,7 +33,12 @@ final class Site {
     return server.start();
   }
 
-  /** The same without an application, and not started. */
+  /** The sidecar's key of a user's session in the root application. */
+  String keyOf(Browser user) {
+    return keyPrefix + ":/:" + user.id();
+  }
+
+  /** As `start`, but without an application, and not started. */
   Server prepare(Consumer<MeshManager> own) throws Exception {
     Sidecar sidecar = Sidecar.shared(count++ % 2);
     Consumer<MeshManager> patient =

@@ -1,0 +1,110 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static sessionmesh.kit.Patience.untilEquals;
+
+import org.apache.catalina.core.StandardContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Pair;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.Readiness;
+
+/** What the readiness route tells a load balancer. */
+@ExtendWith(Cleanup.class)
+class ReadinessTest {
+  private static final String NO_SIDECAR = "503 not ready: the sidecar is not ready";
+
+  private final Site site = new Site();
+
+  @Test
+  void answersWithoutTheApplicationAndOnlyUnderItsExactPath() throws Exception {
+    Server server = site.start();
+    Browser.Page page = new Browser().get(server.url(Server.READY));
+    assertEquals("ready", page.toString());
+    assertEquals("no-store", page.header("Cache-Control"));
+    assertEquals(404, new Browser().get(server.url("/META-INF/session-mesh/%72eady")).status());
+  }
+
+  @Test
+  void failsWhileTheSidecarDrainsAndStillServesRequests() throws Exception {
+    Pair pair = new Pair("--drain.readinessDelayMs 600000 --drain.deadlineMs 900000");
+    Server server = site.start(manager -> manager.setPort(pair.near.port));
+    assertEquals("ready", server.check());
+    pair.near.signal("TERM");
+    untilEquals(NO_SIDECAR, server::check);
+    assertEquals("ok", server.set(new Browser(), "x", 1).toString());
+  }
+
+  @Test
+  void followsASidecarThatGoesAndReturns() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server server = site.start(manager -> manager.setPort(link.port()));
+    assertEquals("ready", server.check());
+    link.cut();
+    assertEquals(NO_SIDECAR, server.check());
+    link.leadTo(Sidecar.shared(0).port);
+    untilEquals("ready", server::check);
+  }
+
+  /** Without a sidecar to report to, nothing but the Manager's start sets up the route. */
+  @Test
+  void ignoresTheSidecarWithOnErrorEmpty() throws Exception {
+    Link dead = new Link();
+    Server server =
+        site.start(
+            manager -> {
+              manager.setPort(dead.port());
+              manager.setReconnectMs(0);
+              manager.setOnError("empty");
+            });
+    assertEquals("ready", server.check());
+  }
+
+  @Test
+  void failsWithTheReasonOfAnApplicationUntilThatStops() throws Exception {
+    Server server = site.start(manager -> manager.setDrainMs(0));
+    StandardContext shop = server.add("/shop##1");
+    server.add("/shop##2");
+    Readiness.require(server.context(""), () -> null);
+    Readiness.require(shop, () -> "the cache is cold");
+    assertEquals("503 not ready: the cache is cold", server.check());
+    shop.stop();
+    assertEquals("ready", server.check());
+  }
+
+  @Test
+  void failsForANamedApplicationThatIsNotServed() throws Exception {
+    Server server = site.start();
+    String shop = server.url(Server.READY + "?app=/shop");
+    assertEquals(503, new Browser().get(shop).status());
+    server.add("/shop");
+    assertEquals("ready", new Browser().get(shop).toString());
+  }
+
+  @Test
+  void recoversAfterAnApplicationHasFailedToStart() throws Exception {
+    Server server = site.start();
+    StandardContext broken = server.application("/broken");
+    broken.addApplicationListener("no.such.Listener");
+    server.add(broken);
+    assertFalse(broken.getState().isAvailable());
+    assertEquals("ready", server.check());
+  }
+
+  @Test
+  void isReadyAgainAfterARestartOfTheServer() throws Exception {
+    Server server = site.prepare(manager -> {});
+    server.tomcat.getConnector().setProperty("bindOnInit", "false");
+    server.add("");
+    Browser user = new Browser();
+    server.start().set(user, "x", 1);
+    server.tomcat.stop();
+    assertEquals("ready", server.start().check());
+    assertEquals("1", server.get(user, "x"));
+  }
+}

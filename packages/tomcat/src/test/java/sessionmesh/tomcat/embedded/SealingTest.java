@@ -1,0 +1,114 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.catalina.LifecycleException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+
+/** What a program with access to the sidecar can read and grant, and what keys change. */
+@ExtendWith(Cleanup.class)
+class SealingTest {
+  private static final String KEY = "the key of this year";
+  private static final String NEXT_KEY = "the key of next year";
+
+  private final Site site = new Site();
+  private final Browser user = new Browser();
+
+  private Server start(boolean isSealed, String... keys) throws Exception {
+    Path file = Files.write(Cleanup.directory().resolve("key"), List.of(keys));
+    return site.start(
+        manager -> {
+          manager.setSealed(isSealed);
+          if (keys.length > 0) manager.setKeyFile(file.toString());
+        });
+  }
+
+  @Test
+  void theSidecarHoldsNoValueInTheClearAndEachTomcatWithTheKeyReadsIt() throws Exception {
+    Server sealed = start(true, KEY);
+    sealed.set(user, "x", "a secret");
+    String stored = sealed.sidecar.ask("HGETALL", site.keyOf(user)).toString();
+    assertTrue(stored.contains("a:x"), stored);
+    assertFalse(stored.contains("a secret"), stored);
+    assertEquals("a secret", start(false, NEXT_KEY, KEY).get(user, "x"));
+  }
+
+  @Test
+  void aTomcatWithAnotherKeyShowsNothingAndDestroysNothing() throws Exception {
+    Server sealed = start(true, KEY);
+    Browser ada = sealed.logIn("ada");
+    sealed.set(ada, "x", 1);
+    Server stranger = start(true, NEXT_KEY);
+    assertEquals("nobody null", stranger.who(ada) + " " + stranger.get(ada, "x"));
+    stranger.set(ada, "y", 2);
+    assertEquals("ada 1", sealed.who(ada) + " " + sealed.get(ada, "x"));
+  }
+
+  @Test
+  void aLoginWithoutASignatureIsRefusedOnlyBySealedAndPrivilegedApplications() throws Exception {
+    Browser ada = start(false).logIn("ada");
+    assertEquals("ada", start(false, KEY).who(ada));
+    assertEquals("nobody", start(true, KEY).who(ada));
+
+    Server privileged = site.prepare(manager -> {});
+    privileged.add("").setPrivileged(true);
+    assertEquals("nobody", privileged.start().who(ada));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSignedLoginWhoseUserWasChangedInTheSidecarIsRefused(boolean isSealed) throws Exception {
+    Browser ada = start(isSealed, KEY).logIn("ada");
+    Server other = start(isSealed, KEY);
+    assertEquals("ada", other.who(ada));
+    other.sidecar.ask("HSET", site.keyOf(ada), "p", "FORM\0bob\0user");
+    assertEquals("nobody", other.who(ada));
+  }
+
+  @Test
+  void aLoginAndAValueAreWorthNothingInAnotherSession() throws Exception {
+    Server server = start(true, KEY);
+    Browser ada = server.logIn("ada");
+    server.set(ada, "x", 1);
+    server.set(user, "y", 2);
+    for (String field : List.of("p", "g", "a:x")) {
+      String value = (String) server.sidecar.ask("HGET", site.keyOf(ada), field);
+      server.sidecar.ask("HSET", site.keyOf(user), field, value);
+    }
+    assertEquals("nobody null", server.who(user) + " " + server.get(user, "x"));
+  }
+
+  @Test
+  void aFormLoginCanChangeTomcatsAtEachStepAndStoresNoPassword() throws Exception {
+    Server one = start(true, KEY);
+    Server two = start(true, KEY);
+    assertEquals("log in, please", user.get(one.url("/secure")).text());
+    user.post(two.url("/j_security_check"), "j_username=ada&j_password=" + Server.PASSWORD);
+    assertEquals("ok", user.get(one.url("/secure")).toString());
+    assertEquals("ada", two.who(user));
+    assertFalse(two.sidecar.ask("HGETALL", site.keyOf(user)).toString().contains(Server.PASSWORD));
+  }
+
+  @Test
+  void anApplicationDoesNotStartSealedWithoutAKeyOrWithAShortOne() throws Exception {
+    Logs logs = new Logs();
+    assertFalse(start(true).context("").getState().isAvailable());
+    logs.await("SM_TOMCAT_SEALED_NO_KEY");
+    for (String key : List.of("short", "# only a comment, but a long one")) {
+      assertFalse(start(true, key).context("").getState().isAvailable());
+    }
+    logs.await("needs keys of at least 16 characters");
+  }
+}
