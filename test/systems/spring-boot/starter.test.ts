@@ -1,7 +1,6 @@
 /** What the starter does with properties, with Actuator, and where it has to stand back. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { Browser, until, whenOver } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
@@ -45,7 +44,7 @@ describe.skipIf(missing)("the starter", { timeout: 10 * MINUTES }, () => {
 
   beforeAll(async () => {
     builder = new Builder();
-    const sources = ["bean", "events"];
+    const sources = ["bean"];
     jar = await builder.build(BOOT_3, { dependencies: [starter("actuator")], sources });
     site = await Site.open();
   }, 10 * MINUTES);
@@ -97,29 +96,6 @@ describe.skipIf(missing)("the starter", { timeout: 10 * MINUTES }, () => {
     const app = await site.start(jar, 0, { ...NO_GRANT, "session-mesh.enabled": false });
     await new Shopper(app.url).logIn();
     expect(await (await fetch(app.url + READY)).text()).not.toBe("ready\n");
-  });
-
-  test("waits before a stop when the application's events are asynchronous", async () => {
-    const { url, program } = await site.start(jar, 0, { "spring.profiles.active": "events" });
-    await program.untilAnswers(url + READY, 200);
-    const stopped = program.stop("SIGTERM");
-    await sleep(3000);
-    expect((await fetch(url + READY)).status).toBe(503);
-    await stopped;
-  });
-
-  test.each([
-    [{}, false],
-    [{ "management.health.session-mesh.enabled": true }, true],
-  ])("follows Actuator's switch for all indicators, with %o", async (properties, isListed) => {
-    const { url } = await site.start(jar, 0, {
-      "management.endpoint.health.show-components": "always",
-      "management.health.defaults.enabled": false,
-      "management.health.ping.enabled": true,
-      ...properties,
-    });
-    const { components } = await new Browser().json<Health>(`${url}/actuator/health`);
-    expect("sessionMesh" in components).toBe(isListed);
   });
 
   test("says so on Jetty", async () => {

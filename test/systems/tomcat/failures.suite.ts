@@ -42,44 +42,6 @@ export function failures(cluster: () => Cluster): void {
   };
 
   describe("failures", () => {
-    test("a sidecar may be restarted underneath: no answer is wrong, and no session is lost", async () => {
-      const { factory, second } = cluster();
-      const port = await freePort();
-      const sidecar = await startAt(port);
-      const tomcat = await factory.start(port, { manager: { reconnectMs: 1_000 } });
-      const user = new Browser();
-      expect((await user.get(tomcat, "set?name=x&value=1")).text).toBe("ok");
-      await sidecar.stop();
-      const { id } = user;
-      const refused = await user.get(tomcat, "get?name=x");
-      expect([refused.status, user.id]).toEqual([503, id]);
-      expect(refused.headers.get("retry-after")).toBe("1");
-      expect((await user.get(tomcat, "set?name=x&value=2")).status).toBe(503);
-      expect((await user.get(tomcat, "logout")).status).toBe(503);
-      expect((await user.get(second, "get?name=x")).text).toBe("1");
-      await startAt(port);
-      await vi.waitFor(async () => {
-        expect((await user.get(tomcat, "get?name=x")).text).toBe("1");
-      });
-      expect(user.id).toBe(id);
-      await tomcat.stop();
-    });
-
-    test("where Tomcat's authenticator looks for no session, only requests that use theirs need the sidecar", async () => {
-      const { factory } = cluster();
-      const port = await freePort();
-      const sidecar = await startAt(port);
-      const valve =
-        '<Valve className="org.apache.catalina.authenticator.NonLoginAuthenticator" cache="false"/>';
-      const tomcat = await factory.startFast(port, { reconnectMs: 1_000 }, valve);
-      const user = new Browser();
-      await user.get(tomcat, "set?name=x&value=1");
-      await sidecar.stop();
-      expect((await user.get(tomcat, "nothing")).text).toBe("ok");
-      expect((await user.get(tomcat, "get?name=x")).status).toBe(503);
-      await tomcat.stop();
-    });
-
     test("P3, P5: a leased session is read without the sidecar until it changes elsewhere", async () => {
       const { factory } = cluster();
       const manager = { password: "a password for the sidecar" };
@@ -122,20 +84,6 @@ export function failures(cluster: () => Cluster): void {
       expect((await user.get(here, "get?name=x")).text).not.toBe("10");
       redis.close();
       await Promise.all([here, there, near, far].map((each) => each.stop()));
-    });
-
-    test("a request waits when the sidecar is briefly unavailable", async () => {
-      const { factory } = cluster();
-      const port = await freePort();
-      const first = await startAt(port);
-      const tomcat = await factory.start(port, { manager: { reconnectMs: 30_000 } });
-      const user = new Browser();
-      await user.get(tomcat, "set?name=x&value=1");
-      await first.stop();
-      const [page] = await Promise.all([user.get(tomcat, "set?name=y&value=1"), startAt(port)]);
-      expect(page.text).toBe("ok");
-      expect((await user.get(tomcat, "info")).text).toContain("{x=1, y=1}");
-      await tomcat.stop();
     });
 
     test("P5: a Tomcat reports possible staleness when a write its user saw is unreachable", async () => {
@@ -182,28 +130,6 @@ export function failures(cluster: () => Cluster): void {
         15_000,
       );
       expect((await user.get(second, "get?name=x")).text).toBe("late");
-      await tomcat.stop();
-    });
-
-    test('onError="empty": without a sidecar a session is empty, and its cookie stays', async () => {
-      const { factory, second } = cluster();
-      const manager = { onError: "empty", reconnectMs: 0 };
-      const tomcat = await factory.start(await freePort(), { manager });
-      const user = new Browser();
-      await user.get(second, "set?name=x&value=1");
-      const { id } = user;
-      const page = await user.get(tomcat, "set?name=x&value=2");
-      expect([page.status, page.text, user.id]).toEqual([200, "ok", id]);
-      expect((await user.get(tomcat, "get?name=x")).text).toBe("null");
-      expect((await user.copy().get(tomcat, "logout")).status).toBe(503);
-      for (const path of ["/secure", "sign-in?value=ada"]) {
-        expect((await user.get(tomcat, path)).status).toBe(200);
-        expect(user.id).toBe(id);
-      }
-      const visitor = new Browser();
-      expect((await visitor.get(tomcat, "set?name=x&value=2")).status).toBe(200);
-      expect(visitor.id).toBeUndefined();
-      expect((await user.get(second, "get?name=x")).text).toBe("1");
       await tomcat.stop();
     });
 

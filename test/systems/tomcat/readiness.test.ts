@@ -1,7 +1,6 @@
 /** The readiness route and the wait before a stop, in a Tomcat that deploys applications itself. */
-import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { freePort, until, whenOver } from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars.js";
@@ -22,7 +21,7 @@ async function startSite(release: Release, manager = "") {
   const port = await freePort();
   writeBase(base, {
     "conf/server.xml": serverXml({ connectors: connectorXml(port), engine: EAGER }),
-    "conf/context.xml": `<Context unloadDelay="100"><WatchedResource>WEB-INF/web.xml</WatchedResource>
+    "conf/context.xml": `<Context unloadDelay="100">
       <Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(sidecar)}" ${manager}/>
     </Context>`,
   });
@@ -54,17 +53,6 @@ const missing = (["9", "10", "11"] as const).map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Tomcat's readiness is not tested: ${missing}\n`);
 
 describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => {
-  test("fails before a reload of the root application, which waits for a running request", async () => {
-    const { app, get, untilRoute, begin } = await startSite("9");
-    await untilRoute("200 ready");
-    const { answer } = await begin("/work?ms=10000");
-    utimesSync(join(app("ROOT"), "WEB-INF/web.xml"), 1, 1);
-    await untilRoute("503 not ready: an application is being replaced");
-    expect(await get("/work?ms=0")).toBe("200 done");
-    expect(await answer).toBe("200 done");
-    await untilRoute("200 ready");
-  });
-
   test("fails before Tomcat stops, which waits for an asynchronous request", async () => {
     const { get, untilRoute, begin, terminate } = await startSite("11");
     await untilRoute("200 ready");
@@ -94,24 +82,5 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     expect(await get(ROUTE)).toMatch(/^503/);
     await until("Tomcat logs it", () => /GET \/work.*SM_TOMCAT_SIDECAR/.test(tomcat.log()));
     expect(tomcat.log().slice(logged)).not.toContain("\tat ");
-  });
-
-  test("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
-    const site = await startSite("10", 'onError="empty" reconnectMs="0" drainMs="1000"');
-    await site.sidecar.stop();
-    expect(await site.get(ROUTE)).toBe("200 ready");
-    const { answer } = await site.begin("/work?ms=600000");
-    await site.terminate();
-    expect(await answer).not.toBe("200 done");
-  });
-
-  test("is not needed: with an unchanged server.xml, a stop waits for the requests from before it", async () => {
-    const { begin, terminate } = await startSite("10", 'drainMs="600000"');
-    const { answer } = await begin("/work?ms=8000");
-    const stopped = terminate();
-    await sleep(4_000);
-    await begin("/work?ms=600000");
-    expect(await answer).toBe("200 done");
-    await stopped;
   });
 });

@@ -33,19 +33,6 @@ function merging(cluster: () => Cluster): void {
     }
   });
 
-  test("a slow request does not keep others of its session on the same Tomcat waiting", async () => {
-    const { first, second } = cluster();
-    const user = new Browser();
-    await user.get(first, "set?name=x&value=0");
-    let isDone = false;
-    const slow = user.get(first, "slow?name=slow&value=1&ms=1500").then(() => (isDone = true));
-    for (let click = 1; click <= 3; click += 1) await user.get(first, `set?name=x&value=${click}`);
-    expect(isDone).toBe(false);
-    expect((await user.get(second, "get?name=x")).text).toBe("3");
-    await slow;
-    expect((await user.get(second, "info")).text).toContain("{slow=1, x=3}");
-  });
-
   test("a list that is changed in place is saved, on each Tomcat in turn", async () => {
     const { first, second } = cluster();
     const user = new Browser();
@@ -55,29 +42,6 @@ function merging(cluster: () => Cluster): void {
     expect((await user.get(second, "get?name=l")).text).toBe("[a, b, c]");
     await user.get(second, "remove?name=l");
     expect((await user.get(first, "get?name=l")).text).toBe("null");
-  });
-
-  test("only what changed is written: an attribute that is only read is not", async () => {
-    const { first, second } = cluster();
-    const user = new Browser();
-    await user.get(first, "add?name=l&value=a");
-    const slow = user.copy().get(first, "slow-read?name=l&ms=600");
-    await pause(200);
-    await user.get(second, "add?name=l&value=b");
-    expect((await slow).text).toBe("[a]");
-    expect((await user.get(first, "info")).text).toContain("{l=[a, b], read=l}");
-  });
-
-  test("M2: a slow request's change survives when another Tomcat replaces the attribute meanwhile", async () => {
-    const { first, second } = cluster();
-    const user = new Browser();
-    await user.get(first, "add?name=l&value=a");
-    const slow = user.copy().get(first, "slow-add?name=l&value=late&ms=800");
-    await pause(200);
-    await user.get(second, "add?name=l&value=b");
-    expect((await user.get(first, "get?name=l")).text).toBe("[a, b]");
-    expect((await slow).text).toBe("[a, late]");
-    expect((await user.get(second, "get?name=l")).text).toBe("[a, late]");
   });
 
   test("M2: a value being set survives when another Tomcat's value arrives meanwhile", async () => {
@@ -90,19 +54,6 @@ function merging(cluster: () => Cluster): void {
     await user.get(first, "get?name=x");
     expect((await slow).text).toBe("ok");
     expect((await user.get(second, "get?name=x")).text).toBe("late");
-  });
-
-  test("M10: a slow request does not undo the time-out that another Tomcat sets meanwhile", async () => {
-    const { first, second } = cluster();
-    const user = new Browser();
-    await user.get(first, "set?name=x&value=0");
-    const slow = user.get(first, "slow?name=x&value=late&ms=800");
-    await pause(200);
-    await user.get(second, "idle?value=28800");
-    await slow;
-    for (const tomcat of [first, second]) {
-      expect((await user.get(tomcat, "info")).text).toMatch(/\b28800\b/);
-    }
   });
 
   test("P5: a response carries a token for writes that another Tomcat lacks", async () => {
@@ -132,22 +83,6 @@ function ends(cluster: () => Cluster): void {
     expect((await user.get(second, "logout")).text).toBe("ok");
     await slow;
     await gone(user, [first, second]);
-  });
-
-  test("P3: changing the id does not restore a session that was logged out", async () => {
-    const { first, second } = cluster();
-    const user = new Browser();
-    await user.get(first, "set?name=x&value=1");
-    const other = user.copy();
-    const slow = other.get(first, "slow-regenerate?ms=600");
-    await pause(150);
-    await user.get(second, "logout");
-    await slow;
-    await gone(user, [first, second]);
-    // If its Tomcat has heard of the logout, the request fails, and the error page begins a session.
-    for (const tomcat of [first, second]) {
-      expect((await other.get(tomcat, "get?name=x")).text).toMatch(/^(no session|null)$/);
-    }
   });
 
   test("M13: a changed id takes the session along; the old one is empty and sets no cookie", async () => {

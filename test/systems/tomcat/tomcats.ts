@@ -67,9 +67,6 @@ export interface Tomcat {
 /** Favours start-up time, because a test makes few requests. */
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
 
-/** Production settings, for benchmarks. */
-const FAST = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC"];
-
 /** A JVM, and what it needs besides the usual flags. */
 interface Java {
   readonly command: string;
@@ -87,13 +84,6 @@ export const JAVA_21: Java = {
 interface HowToStart {
   readonly java: readonly string[];
   readonly context?: string;
-  /** Changes the application's web.xml. */
-  readonly describe?: (descriptor: string) => string;
-}
-
-/** The application of the tests has logins, and is measured as one without. */
-function withoutLogins(descriptor: string): string {
-  return descriptor.replace(/<security-constraint>[^]*<\/security-role>/, "");
 }
 
 /** A release of Tomcat with the manager and the application compiled for it. */
@@ -139,12 +129,6 @@ export class TomcatFactory {
     return this.#start(version, { context, java });
   }
 
-  /** Starts one for measuring, its sidecar at `port`. */
-  startFast(port: number, manager: ManagerOptions = {}, valves = ""): Promise<Tomcat> {
-    const context = contextOf(port, manager, valves);
-    return this.#start(1, { context, java: FAST, describe: withoutLogins });
-  }
-
   async #start(version: AppVersion, how: HowToStart): Promise<Tomcat> {
     const base = this.newBase();
     const webapp = join(base, "webapp");
@@ -153,10 +137,6 @@ export class TomcatFactory {
     cpSync(app, webapp, { recursive: true });
     if (how.context !== undefined) {
       writeFileSync(join(webapp, "META-INF/context.xml"), how.context);
-    }
-    if (how.describe) {
-      const descriptor = join(webapp, "WEB-INF/web.xml");
-      writeFileSync(descriptor, how.describe(readFileSync(descriptor, "utf8")));
     }
     const words = ["server.Server", base, webapp];
     return this.#whenPrinted(this.#java(how.java, [this.#compiled("server")], words));
@@ -281,10 +261,10 @@ function tomcatOf(program: Program, port: number): Tomcat {
 }
 
 /** The three lines that switch it on. */
-function contextOf(port: number, manager: ManagerOptions, valves = ""): string {
+function contextOf(port: number, manager: ManagerOptions): string {
   const attributes = { port, allow: "shop", ...manager };
   const text = Object.entries(attributes).map(([name, value]) => `${name}="${value}"`);
   return `<Context>
-  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>${valves}
+  <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>
 </Context>`;
 }

@@ -118,23 +118,6 @@ public final class Shop extends HttpServlet {
         request.getSession().setAttribute(name, new shop.SlowToBind(value, ms));
         response.getWriter().print("ok");
         return;
-      case "/slow-add":
-        @SuppressWarnings("unchecked") // reason: the tests put nothing else there
-        List<String> held = (List<String>) request.getSession().getAttribute(name);
-        pause(request);
-        held.add(value);
-        response.getWriter().print(held);
-        return;
-      case "/slow-read":
-        response.getWriter().print(request.getSession().getAttribute(name));
-        pause(request);
-        request.getSession().setAttribute("read", name);
-        return;
-      case "/slow-regenerate":
-        request.getSession();
-        pause(request);
-        response.getWriter().print(request.changeSessionId());
-        return;
       case "/sign-in":
         request.getSession();
         request.changeSessionId();
