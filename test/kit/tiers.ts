@@ -44,7 +44,7 @@ export function tiersLeftOut(wanted: string | undefined): Tier[] {
 export function tiersReporter(leftOut: readonly Tier[]): Reporter {
   const rows = [
     ...leftOut,
-    { command: "mvn verify", content: "the unit tests of the Java code" },
+    { command: "mvn verify", content: "the Java code, on embedded Tomcats with real sidecars" },
     { command: "npm run mutants", content: "plants each saved defect, and sees a test fail" },
     {
       command: ".ci/run",

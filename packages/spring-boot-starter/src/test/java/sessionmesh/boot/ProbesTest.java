@@ -47,7 +47,8 @@ class ProbesTest {
 
   private List<Integer> probes(App app) throws Exception {
     return List.of(
-        user.get(app.url(READY)).status(), user.get(app.url("/actuator/health/readiness")).status());
+        user.get(app.url(READY)).status(),
+        user.get(app.url("/actuator/health/readiness")).status());
   }
 
   @ParameterizedTest

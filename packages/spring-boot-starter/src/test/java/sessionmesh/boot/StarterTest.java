@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;

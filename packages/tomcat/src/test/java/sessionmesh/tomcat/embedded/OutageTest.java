@@ -2,10 +2,8 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.io.IOException;
 import java.util.List;
@@ -70,7 +68,7 @@ class OutageTest {
     assertTrue(logs.await("GET /: ").matches("(?s).*SM_TOMCAT_SIDECAR\\)\\s*"), "No stack trace");
 
     succeed(pair);
-    untilEquals("1", () -> here.get(user, "x"));
+    Patience.untilEquals("1", () -> here.get(user, "x"));
     assertEquals(id, user.id());
   }
 
@@ -115,7 +113,7 @@ class OutageTest {
     assertTrue(page.status() >= 500, page.toString());
     assertFalse(page.text().startsWith("page"));
     link.leadTo(Sidecar.shared(0).port);
-    untilEquals("1", () -> server.get(user, "x"));
+    Patience.untilEquals("1", () -> server.get(user, "x"));
     assertEquals("1", site.start().get(user, "x"));
   }
 
@@ -149,7 +147,7 @@ class OutageTest {
     assertEquals(503, server.serve(user, login).status());
     assertEquals(id, user.id());
     link.leadTo(Sidecar.shared(0).port);
-    untilEquals("1", () -> server.get(user, "x"));
+    Patience.untilEquals("1", () -> server.get(user, "x"));
     assertEquals("nobody", server.who(user));
   }
 
@@ -188,7 +186,7 @@ class OutageTest {
 
     Browser visitor = new Browser();
     assertEquals("ok", server.set(visitor, "x", 2).toString());
-    assertNull(visitor.id());
+    assertFalse(visitor.cookies.containsKey("JSESSIONID"));
     assertEquals("1", healthy.get(user, "x"));
   }
 
@@ -219,7 +217,7 @@ class OutageTest {
     assertEquals("1", page.header("Session-Mesh-Stale"));
     assertEquals(id, user.id());
     pair.heal();
-    untilEquals("1", () -> far.get(user, "x"));
-    untilEquals("2", () -> near.get(user, "y"));
+    Patience.untilEquals("1", () -> far.get(user, "x"));
+    Patience.untilEquals("2", () -> near.get(user, "y"));
   }
 }

@@ -2,9 +2,6 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.FOREVER_MS;
-import static sessionmesh.kit.Patience.msSince;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +13,7 @@ import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
 import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
 import sessionmesh.kit.Task;
 
 /** P7: what becomes of requests while one application is reloaded, replaced or removed. */
@@ -28,7 +26,7 @@ class ReplaceTest {
 
   @Test
   void aReloadFailsTheRouteAndServesWhileTheBalancerNotices() throws Exception {
-    Server server = site.start(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     assertEquals("ready", server.check());
     Task<?> reload = Task.run(server.context("")::reload);
     reload.awaitSleep();
@@ -100,10 +98,10 @@ class ReplaceTest {
     for (int count = 0; count < 5; count++) {
       Task.call(() -> statuses.add(new Browser().get(server.url("/shop/")).status()));
     }
-    untilEquals(List.of(503, 503, 503), () -> statuses);
+    Patience.untilEquals(List.of(503, 503, 503), () -> statuses);
     assertEquals(REPLACING, server.check());
     start.open();
-    untilEquals(List.of(503, 503, 503, 200, 200), () -> statuses);
+    Patience.untilEquals(List.of(503, 503, 503, 200, 200), () -> statuses);
     assertEquals(1, logs.with("SM_TOMCAT_HOLD").size());
   }
 
@@ -114,7 +112,7 @@ class ReplaceTest {
     replace(server, "/shop");
     long start = System.nanoTime();
     Browser.Page page = user.get(server.url("/shop/"));
-    assertTrue(msSince(start) >= 200);
+    assertTrue(Patience.msSince(start) >= 200);
     assertEquals("503 The application is starting. Try again in a moment.", page.toString());
     assertEquals("5", page.header("Retry-After"));
   }
@@ -130,7 +128,7 @@ class ReplaceTest {
 
   @Test
   void anOldVersionLeavesWithoutNoticeWhileAnotherServes() throws Exception {
-    Server server = site.prepare(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.prepare(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     StandardContext old = server.add("/shop##1");
     server.start().serve(user, "/shop/", (request, response) -> request.getSession().getId());
     Gate running = server.block("/shop/");
@@ -158,7 +156,7 @@ class ReplaceTest {
     long start = System.nanoTime();
     server.tomcat.getHost().removeChild(shop);
     assertEquals(404, user.get(server.url("/shop/")).status());
-    assertTrue(msSince(start) >= 5_000, "A successor has five seconds to appear");
+    assertTrue(Patience.msSince(start) >= 5_000, "A successor has five seconds to appear");
     assertEquals("ready", server.check());
   }
 

@@ -3,8 +3,6 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.until;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.List;
 import java.util.Map;
@@ -26,6 +24,7 @@ import org.springframework.security.web.authentication.switchuser.SwitchUserGran
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Pair;
+import sessionmesh.kit.Patience;
 import sessionmesh.tomcat.internal.session.MeshSession;
 import sessionmesh.tomcat.internal.users.Identity;
 import sessionmesh.tomcat.internal.users.SessionUser;
@@ -155,7 +154,7 @@ class SpringUsersTest {
     pair.cut();
     two.users().logOut("ada");
     long loggedOutMs = System.currentTimeMillis();
-    until("the clock has moved", () -> System.currentTimeMillis() > loggedOutMs + 1);
+    Patience.until("the clock has moved", () -> System.currentTimeMillis() > loggedOutMs + 1);
 
     for (Browser each : List.of(user, byCode)) {
       one.use(each, session -> put(session, switched("ada", "bob")));
@@ -163,8 +162,8 @@ class SpringUsersTest {
     }
     logIn(again, password("ada"), true);
     pair.heal();
-    untilEquals("no session", () -> one.get(user, "x"));
-    untilEquals("no session", () -> one.get(byCode, "x"));
+    Patience.untilEquals("no session", () -> one.get(user, "x"));
+    Patience.untilEquals("no session", () -> one.get(byCode, "x"));
     assertEquals("null", one.get(again, "x"));
   }
 

@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.FOREVER_MS;
-import static sessionmesh.kit.Patience.msSince;
-import static sessionmesh.kit.Patience.until;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +21,7 @@ import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
 import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
 import sessionmesh.kit.Task;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.Readiness;
@@ -43,10 +40,10 @@ class StopTest {
 
   @Test
   void turnsTheBalancerAwayAndServesWhileThatNotices() throws Exception {
-    Server server = site.start(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     assertEquals("ready", server.check());
     Task<?> stop = Task.run(server.tomcat::stop);
-    untilEquals(STOPPING, server::check);
+    Patience.untilEquals(STOPPING, server::check);
     stop.assertWaits(200);
     assertEquals("ok", server.set(user, "x", 1).toString());
     assertFalse(new Wire(server.port()).get("/").contains("Connection: close"));
@@ -61,12 +58,12 @@ class StopTest {
     long start = System.nanoTime();
     assertEquals("ready", server.check());
     Task.run(() -> Readiness.drain(slow)).result();
-    assertTrue(msSince(start) >= LONG_MS);
+    assertTrue(Patience.msSince(start) >= LONG_MS);
   }
 
   @Test
   void givesNoNoticeIfNoBalancerHasHeardReady() throws Exception {
-    Server server = site.start(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     // `tomcat deploy` is no balancer.
     assertEquals(200, user.get(server.url(Server.READY), "Session-Mesh-Probe", "1").status());
     Readiness.require(server.context(""), () -> "not yet");
@@ -76,17 +73,17 @@ class StopTest {
 
   @Test
   void doesNotWaitAgainAfterAFrameworkHasDrainedIt() throws Exception {
-    Server server = site.start(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     server.check();
     Task<?> drain = Task.run(() -> Readiness.drain(server.context("")));
-    untilEquals(STOPPING, server::check);
+    Patience.untilEquals(STOPPING, server::check);
     drain.interrupt();
     Task.run(server.tomcat::stop).result();
   }
 
   @Test
   void inKubernetesGivesNoticeUnaskedAndEndsKeptConnections() throws Exception {
-    Server server = site.prepare(manager -> manager.setNoticeMs(FOREVER_MS));
+    Server server = site.prepare(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     Connector ajp = server.addAjp();
     Pod.enclose(server.add(""));
     Wire kept = new Wire(server.start().port());
@@ -160,7 +157,7 @@ class StopTest {
     server.block("/");
     long start = System.nanoTime();
     Task.run(() -> Readiness.drain(server.context(""))).result();
-    assertTrue(msSince(start) >= 200);
+    assertTrue(Patience.msSince(start) >= 200);
     assertEquals(1, logs.with("SM_TOMCAT_DRAIN").size());
   }
 
@@ -189,8 +186,8 @@ class StopTest {
     Logs logs = new Logs();
 
     Task<?> drain = Task.run(() -> Readiness.drain(server.context("")));
-    until("HTTP ends", () -> http.get("/").matches("(?s)HTTP/1.1 200.*Connection: close.*ok"));
-    untilEquals("200 close", proxy::getByAjp);
+    Patience.until("HTTP ends", () -> http.get("/").matches("(?s)HTTP/1.1 200.*Connection: close.*ok"));
+    Patience.untilEquals("200 close", proxy::getByAjp);
     assertThrows(ConnectException.class, () -> new Wire(server.port()));
     drain.assertWaits(LONG_MS);
     running.open();

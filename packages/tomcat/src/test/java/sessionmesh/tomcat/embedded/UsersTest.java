@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
 import sessionmesh.kit.Pair;
+import sessionmesh.kit.Patience;
 import sessionmesh.tomcat.MeshUsers;
 
 /** P13: finding and ending the sessions of a user. */
@@ -184,7 +184,7 @@ class UsersTest {
     far.serve(beyond, (request, response) -> request.changeSessionId());
     far.set(beyond, "user", "ada");
     pair.heal();
-    untilEquals("nobody", () -> far.who(beyond));
+    Patience.untilEquals("nobody", () -> far.who(beyond));
   }
 
   private List<String> listed(String name) {

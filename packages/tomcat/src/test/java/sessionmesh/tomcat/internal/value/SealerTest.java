@@ -1,6 +1,7 @@
 package sessionmesh.tomcat.internal.value;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -35,5 +36,28 @@ class SealerTest {
     assertNull(Sealer.textOf(stranger.open("session", "f", sealed)));
     assertNull(Sealer.textOf(sealer.open("other", "f", sealed)));
     assertNull(Sealer.textOf(sealer.open("session", "s", sealed)));
+  }
+
+  @Test
+  void leavesOpenFieldsAndWhatIsSealedAlreadyAsTheyAre() {
+    assertArrayEquals(COOKIE, sealer.seal("session", OpenFields.USER, COOKIE));
+    assertArrayEquals(sealed, sealer.open("session", OpenFields.USER, sealed));
+    assertArrayEquals(sealed, sealer.seal("session", "f", sealed));
+  }
+
+  @Test
+  void sealsALongValueAndAShortOneThatBeginsWithZero() {
+    for (byte[] value : Arrays.asList("1234".repeat(20).getBytes(StandardCharsets.UTF_8), new byte[1])) {
+      byte[] stored = sealer.seal("session", "f", value);
+      assertFalse(Arrays.equals(value, stored));
+      assertArrayEquals(value, sealer.open("session", "f", stored));
+    }
+  }
+
+  @Test
+  void onlyAFieldThatIsPresentAndOpenHasAText() {
+    assertEquals("JSESSIONID=1234", Sealer.textOf(COOKIE));
+    assertNull(Sealer.textOf(null));
+    assertFalse(Sealer.isSealed(null));
   }
 }
