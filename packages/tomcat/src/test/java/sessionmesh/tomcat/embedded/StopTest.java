@@ -186,7 +186,8 @@ class StopTest {
     Logs logs = new Logs();
 
     Task<?> drain = Task.run(() -> Readiness.drain(server.context("")));
-    Patience.until("HTTP ends", () -> http.get("/").matches("(?s)HTTP/1.1 200.*Connection: close.*ok"));
+    Patience.until(
+        "HTTP ends", () -> http.get("/").matches("(?s)HTTP/1.1 200.*Connection: close.*ok"));
     Patience.untilEquals("200 close", proxy::getByAjp);
     assertThrows(ConnectException.class, () -> new Wire(server.port()));
     drain.assertWaits(LONG_MS);

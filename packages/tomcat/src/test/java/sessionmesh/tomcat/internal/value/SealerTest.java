@@ -47,7 +47,8 @@ class SealerTest {
 
   @Test
   void sealsALongValueAndAShortOneThatBeginsWithZero() {
-    for (byte[] value : Arrays.asList("1234".repeat(20).getBytes(StandardCharsets.UTF_8), new byte[1])) {
+    for (byte[] value :
+        Arrays.asList("1234".repeat(20).getBytes(StandardCharsets.UTF_8), new byte[1])) {
       byte[] stored = sealer.seal("session", "f", value);
       assertFalse(Arrays.equals(value, stored));
       assertArrayEquals(value, sealer.open("session", "f", stored));
