@@ -37,7 +37,7 @@ const ADD_STAFF = `
   mkdir -p /srv/staff; cd /srv/staff; mkdir -p conf/Catalina/localhost logs webapps work
   cp /usr/share/tomcat10/etc/*.xml /usr/share/tomcat10/etc/*.properties conf
   sed -i s/8080/8081/ conf/server.xml; cp /root/shop-2.war webapps/ROOT.war; chown -R tomcat: .
-  sed 's|/var/lib/tomcat10|/srv/staff|; /^ProtectSystem/d' /lib/systemd/system/tomcat10.service \\
+  sed 's|/var/lib/tomcat10|/srv/staff|; /^ProtectSystem/d; /^ExecStartPre/d' /lib/systemd/system/tomcat10.service \\
     >/etc/systemd/system/staff.service
   systemctl daemon-reload`;
 
@@ -165,13 +165,15 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   });
 
   test("fails no request when two jobs deploy two applications", async () => {
-    const deploy = "session-mesh tomcat deploy shop-2.war --path /cart";
+    const deploy = "session-mesh tomcat deploy shop-2.war";
     const users = new Users(balancer?.url ?? "");
     try {
-      const first = one.start(`${deploy} --app /shop --tomcat /var/lib/tomcat10`);
+      // The slow page keeps the first deploy going until the second has made its check.
+      const flags = "--app /shop --tomcat /var/lib/tomcat10 --path '/cart?ms=15000'";
+      const first = one.start(`${deploy} ${flags}`);
       await first.untilPrinted(/Replaced/, 3 * MINUTES);
       await untilPasses(two, `session-mesh status --json | grep -q '"isDeploying": *true'`);
-      expect(await two.run(`${deploy} --app /`)).toMatch(
+      expect(await two.run(`${deploy} --app / --path /cart`)).toMatch(
         /Waiting up to 120 s for another deploy to end on \S+ \(tomcat10\).*of \/ serves/s,
       );
       expect(await first.exited, first.output).toBe(0);
