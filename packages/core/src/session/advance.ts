@@ -108,7 +108,9 @@ class LazyBase implements Base {
 
   constructor(before: Base, difference: Difference, now: View | undefined) {
     this.handedOut = before.handedOut;
-    this.#state = () => {
+    // V8 would allocate `this.#state = () => …` in its old generation, where it keeps the request
+    // alive until the next full collection (bench: young).
+    const compute = (): Pick<Base, "root" | "identities"> => {
       const touched = difference.touched ?? touchedBy(difference.operations, before.root);
       const advancing = new Advancing(before.identities);
       return {
@@ -116,6 +118,7 @@ class LazyBase implements Base {
         identities: advancing.identities,
       };
     };
+    this.#state = compute;
   }
 
   get root(): Base["root"] {

@@ -152,11 +152,14 @@ class ResponseHold {
   }
 
   patch(): void {
-    const target = this.#res as unknown as Record<Method, AnyMethod>;
-    target.writeHead = (...args) => this.#writeHead(args);
-    target.write = (...args) => this.#write(args);
-    target.flushHeaders = () => this.#flushHeaders();
-    target.end = (...args) => this.#end(args);
+    // V8 allocates the function of `object.name = () => …` in its old generation. That would keep
+    // the request and its session in memory until the next full collection (bench: young).
+    Object.assign<object, Record<Method, AnyMethod>>(this.#res, {
+      writeHead: (...args) => this.#writeHead(args),
+      write: (...args) => this.#write(args),
+      flushHeaders: () => this.#flushHeaders(),
+      end: (...args) => this.#end(args),
+    });
   }
 
   #writeHead(args: readonly unknown[]): unknown {
