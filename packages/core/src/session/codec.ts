@@ -34,6 +34,7 @@ import {
   textDecoder,
   varintAt,
 } from "./bytes.js";
+import type { Path } from "./keys.js";
 
 /** Yjs format 1 carries single commits, and format 2 whole documents. */
 export type UpdateFormat = 1 | 2;
@@ -43,6 +44,8 @@ export interface StoredEntry {
   readonly writer: WriterId;
   readonly index: number;
   readonly raw: unknown;
+  /** Set if the entry has been validated already. */
+  readonly path?: Path | undefined;
 }
 
 /** The part of one writer's array that an update covers. */
@@ -356,7 +359,7 @@ const NESTING_MAX = 1_000;
 
 /**
  * An app's sessions have the same keys, which are then neither decoded nor hashed again. That saves
- * a tenth of a packed read (bench: headline).
+ * a tenth of a packed read (bench: reads).
  */
 const KEY_SLOTS = 4_096;
 const knownKeys = new Array<string>(KEY_SLOTS).fill("");

@@ -351,6 +351,24 @@ describe("updates from peers", () => {
   });
 });
 
+test("M11: a document that loads replaced lists equals one that applied each in turn", () => {
+  const node = new Node(11);
+  const deltas = [0, 1, 2].map((page) => {
+    const { value, base } = node.document.read();
+    (value as Live)["rows"] = Array.from({ length: 20 }, (_, at) => ({ id: 20 * page + at }));
+    const stamp = { hlc: (page + 1) as Hlc, writer: node.writer };
+    const operations = diff(base, value, {
+      ...LIMITS,
+      rules: { groups: [], isExempt: () => false },
+    });
+    return node.document.commit(operations, stamp, page + 1, node.writer, 2) as Uint8Array;
+  });
+  const loaded = SessionDocument.hydrate(SessionDocument.create().encode(), deltas);
+  expect(loaded.read().value).toEqual(node.value);
+  expect(loaded.encode()).toEqual(node.document.encode());
+  expect(loaded.overheadBytes).toBe(node.document.overheadBytes);
+});
+
 describe("bounds", () => {
   test("overwrites by five writers at random leave a document of less than three times a fresh one", () => {
     const nodes = [1, 2, 3, 4, 5].map((i) => new Node(i * 1_234_567_890_123));

@@ -17,6 +17,7 @@ import {
   rawClock,
   type StoredEntry,
   type UpdateFormat,
+  type WriterSpan,
 } from "./codec.js";
 import { type DeletedNames, forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
@@ -25,7 +26,7 @@ import { MergedGenerations, soleView } from "./generation-view.js";
 import { type Generation, isEndedEntry } from "./generations.js";
 import { rangesSlotId, slotKey } from "./keys.js";
 import { isCountedSince } from "./lives.js";
-import { rangesPayload } from "./values.js";
+import { isRangesPayload, rangesPayload } from "./values.js";
 import { EMPTY_VECTOR, versionOf, withRenamed, withVersion } from "./version-vector.js";
 import {
   compareEntries,
@@ -89,8 +90,15 @@ export class SessionDocument {
   protected load(base: Uint8Array | undefined, deltas: readonly Uint8Array[]): this {
     this.#entries = new Entries();
     this.stateVector = EMPTY_VECTOR;
-    if (base) this.apply(base, 2);
-    for (const delta of deltas) this.apply(delta, 1);
+    const updates = [base && parseUpdate(base, 2), ...deltas.map((delta) => parseUpdate(delta, 1))];
+    const news: StoredEntry[] = [];
+    for (const spans of updates) {
+      if (spans && this.#verdictOn(spans) === "applied") this.#takeNews(spans, news);
+    }
+    // The order does not matter (M11). With the removal ranges first, the elements of a list that
+    // was replaced are never built (bench: list).
+    for (const entry of news) if (holdsRanges(entry)) this.#add(entry, undefined);
+    for (const entry of news) if (!holdsRanges(entry)) this.#add(entry, undefined);
     return this;
   }
 
@@ -310,28 +318,46 @@ export class SessionDocument {
     removes = false,
   ): Applied {
     const parsed = parseUpdate(update, format, context?.hlc);
+    return parsed ? this.applyParsed(parsed, context, removes) : OUTCOMES.rejected;
+  }
+
+  /** Like `apply`, for the result of `parseUpdate`. */
+  applyParsed(spans: readonly WriterSpan[], context?: UpdateContext, removes = false): Applied {
+    const verdict = this.#verdictOn(spans);
+    if (verdict === "gap") return OUTCOMES.gap;
+    const missing = removes ? this.#loaded.missingFrom(spans) : undefined;
+    if (missing?.size) this.#drop(missing);
+    else if (verdict === "known") return OUTCOMES.known;
     const merges: Merge[] = [];
-    if (!parsed) return { verdict: "rejected", merges };
+    for (const entry of this.#takeNews(spans, [])) {
+      const merge = this.#add(entry, context?.writer === entry.writer ? context : undefined);
+      if (merge && merges.length < MERGES_MAX) merges.push(merge);
+    }
+    return { verdict: "applied", merges };
+  }
+
+  #verdictOn(spans: readonly WriterSpan[]): ApplyVerdict {
     let isNews = false;
-    for (const { writer, fromInclusive, toExclusive } of parsed) {
+    for (const { writer, fromInclusive, toExclusive } of spans) {
       const known = versionOf(this.stateVector, writer);
-      if (fromInclusive > known) return { verdict: "gap", merges };
+      if (fromInclusive > known) return "gap";
       if (toExclusive > known) isNews = true;
     }
-    const missing = removes ? this.#loaded.missingFrom(parsed) : undefined;
-    if (missing?.size) this.#drop(missing);
-    else if (!isNews) return { verdict: "known", merges };
-    for (const { writer, toExclusive, entries } of parsed) {
+    return isNews ? "applied" : "known";
+  }
+
+  /** Advances the vector and the clock, and appends the entries that must now be added. */
+  #takeNews(spans: readonly WriterSpan[], news: StoredEntry[]): StoredEntry[] {
+    for (const { writer, toExclusive, entries } of spans) {
       const known = versionOf(this.stateVector, writer);
       for (const entry of entries) {
         if (entry.index < known) continue;
         this.raiseHlc(rawClock(entry.raw));
-        const merge = this.#add(entry, context?.writer === writer ? context : undefined);
-        if (merge && merges.length < MERGES_MAX) merges.push(merge);
+        news.push(entry);
       }
       this.#advance(writer, toExclusive);
     }
-    return { verdict: "applied", merges };
+    return news;
   }
 
   /** The whole document, in format 2. */
@@ -352,4 +378,8 @@ export class SessionDocument {
     this.stateVector = withVersion(this.stateVector, writer, count);
     this.#root = this.#encoded = this.#recent = undefined;
   }
+}
+
+function holdsRanges({ raw }: StoredEntry): boolean {
+  return Array.isArray(raw) && raw.length > 2 && isRangesPayload(raw[2]);
 }

@@ -99,8 +99,7 @@ class ParsedEntry {
     this.#rev = context?.rev ?? 0;
     this.#seen = context?.seen;
     const isExact =
-      raw.length === 2 ||
-      (raw.length === (this.role ? 4 : 3) && equalWholes(leafPayload(leaf), raw[2]));
+      raw.length === 2 || (raw.length === (this.role ? 4 : 3) && isPayloadOf(leaf, raw[2]));
     this.#raw = isExact ? undefined : raw;
   }
 
@@ -140,6 +139,11 @@ class ParsedEntry {
   get counter(): undefined {
     return undefined;
   }
+}
+
+function isPayloadOf(leaf: Leaf, payload: unknown): boolean {
+  const isPlain = leaf.kind === "scalar" && leaf.value === payload;
+  return isPlain || equalWholes(leafPayload(leaf), payload);
 }
 
 function nameOf(step: Step): string {
@@ -229,10 +233,11 @@ export class Entries extends Map<string, ParsedEntry> {
     return this.#deleted;
   }
 
-  override set(key: string, entry: ParsedEntry): this {
-    this.#account(this.get(key), -1);
+  /** `rival` is the entry that has the key now. */
+  #put(entry: ParsedEntry, rival: ParsedEntry | undefined): void {
+    this.#account(rival, -1);
     this.#account(entry, 1);
-    return super.set(key, entry);
+    this.set(entry.key, entry);
   }
 
   override delete(key: string): boolean {
@@ -292,7 +297,6 @@ export class Entries extends Map<string, ParsedEntry> {
     }
     const { key, steps, keys } = path;
     const last = steps[steps.length - 1] as Step;
-    const entry = new ParsedEntry(key, last, stored, context);
     let parent = this.#root;
     for (let i = 0; i < steps.length - 1; i++) {
       const step = steps[i] as Step;
@@ -301,8 +305,10 @@ export class Entries extends Map<string, ParsedEntry> {
       if (!parent.isRemoved) continue;
       this.#drop(1);
       if (last.kind !== "field" && last.kind !== "slot") return undefined;
-      return mergeOf(this, entry, parent.parent as Branch, parent, this.get(parent.key));
+      const late = new ParsedEntry(key, last, stored, context);
+      return mergeOf(this, late, parent.parent as Branch, parent, this.get(parent.key));
     }
+    const entry = new ParsedEntry(key, last, stored, context);
     if (last.kind === "field") return this.#addAttribute(entry, parent, last);
     if (last.kind === "slot") return this.#addElement(entry, parent, last);
     if (this.#addToCounter(entry, parent, last)) markStale(parent);
@@ -404,7 +410,7 @@ export class Entries extends Map<string, ParsedEntry> {
       else if (!rival && !branch) (parent.fields ??= []).push(key);
       entry.hasBranch = branch !== undefined;
       if (rival) this.overwrittenBytes += longValueLength(rival.leaf);
-      this.set(key, entry);
+      this.#put(entry, rival);
       if (parent === this.#root && key === SESSION_MARKER_KEY) this.#sessionMarker = entry;
       if (!branch) markFieldStale(parent, entry);
       markStale(branch ?? parent);
@@ -420,7 +426,7 @@ export class Entries extends Map<string, ParsedEntry> {
     const isRemoval = entry.leaf.kind === "cleared";
     const isLater = this.#keepLater(entry, rival) === entry;
     if (element.isRemoved === isRemoval ? isLater : isRemoval) {
-      this.set(entry.key, entry);
+      this.#put(entry, rival);
       element.isRemoved = isRemoval;
       if (isRemoval) this.#dropBeneath(element);
       markStale(element);
@@ -652,7 +658,8 @@ export function counterWriterOf(entry: StoredEntry): WriterId | undefined {
 }
 
 /** The path of an untrusted entry, or undefined if this version does not understand the entry. */
-export function pathOf({ raw, writer }: StoredEntry): Path | undefined {
+export function pathOf({ raw, writer, path: known }: StoredEntry): Path | undefined {
+  if (known) return known;
   if (!Array.isArray(raw)) return undefined;
   const key: unknown = raw[0];
   const hlc: unknown = raw[1];

@@ -61,7 +61,7 @@ export interface Generations {
 
 /**
  * Every read checks expiry, so the fields are parsed only once. The result stays on the map itself,
- * since a WeakMap costs a SET a twentieth (bench: sidecar).
+ * since a WeakMap costs a SET a twentieth (bench: commands).
  */
 class ParsedFields extends Extension {
   readonly #generations: Generations;

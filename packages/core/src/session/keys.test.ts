@@ -8,6 +8,7 @@ import {
   fieldKey,
   floorKey,
   parseKey,
+  parseSlotId,
   slotKey,
   startKey,
   isPosition,
@@ -42,6 +43,30 @@ describe("keys", () => {
       expect(new TextDecoder().decode(encoder.encode(key))).toBe(key);
     });
     fc.assert(property);
+  });
+
+  test("a key's path does not depend on the key that was parsed before it", () => {
+    const pieces = ["/", "/a", "b", "~", "~0", "~@", "~@x", "~=", "~+1", "0"];
+    const tail = fc.array(fc.constantFrom(...pieces), { maxLength: 3 }).map((all) => all.join(""));
+    // Keys of this length are not cached.
+    const start = `/${"n".repeat(100)}`;
+    const property = fc.property(tail, tail, tail, (shared, first, second) => {
+      parseKey(`/other${start}`);
+      const alone = parseKey(start + shared + second);
+      parseKey(start + shared + first);
+      expect(parseKey(start + shared + second)).toEqual(alone);
+    });
+    fc.assert(property, { numRuns: 2_000 });
+  });
+
+  test("an element's id yields its writer and index, and no other spelling does", () => {
+    const writer = (2 ** 50 + 7) as WriterId;
+    for (const index of [0, 61, 62, 3_905, 3_906, 2 ** 40]) {
+      const id = slotIdOf(writer, index);
+      expect(parseSlotId(id)).toEqual({ writer, index });
+      const others = [`${id}0`, id.slice(0, -1), `${id.slice(0, 9)}Zz`, id.slice(0, 9)];
+      expect(others.filter(parseSlotId)).toEqual([]);
+    }
   });
 
   test("elements, cells, floors and starts follow an attribute", () => {

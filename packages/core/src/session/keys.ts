@@ -68,7 +68,8 @@ export function slotKey(parent: string, id: string): string {
 /** The key of the list, if `key` is that of one of its elements. */
 export function listKeyOf(key: string): string | undefined {
   const at = key.lastIndexOf("~@");
-  return at >= 0 && SLOT_ID.test(key.slice(at + 2)) ? key.slice(0, at) : undefined;
+  if (at < 0 || key.includes("/", at)) return undefined;
+  return SLOT_ID.test(key.slice(at + 2)) ? key.slice(0, at) : undefined;
 }
 
 /** The key of the start value of the counter at `parent`. */
@@ -86,14 +87,16 @@ export function floorKey(parent: string, writer: WriterId): string {
   return `${parent}~-${writer.toString(36)}`;
 }
 
-/** Where the step that begins at `from` ends: at the next `/`, or `~` and a sign. */
+/** Whether a step begins at an index: with `/`, or with `~` and a sign. */
+function isStepAt(key: string, at: number): boolean {
+  const char = key[at];
+  return char === "/" || (char === "~" && "@=+-".includes(key[at + 1] ?? ""));
+}
+
 function stepEnd(key: string, from: number): number {
-  for (let i = from; i < key.length; i++) {
-    const char = key[i];
-    if (char === "/") return i;
-    if (char === "~" && "@=+-".includes(key[i + 1] ?? "")) return i;
-  }
-  return key.length;
+  let at = from;
+  while (at < key.length && !isStepAt(key, at)) at++;
+  return at;
 }
 
 function parseWriter(text: string): WriterId | undefined {
@@ -144,30 +147,48 @@ export function parseKey(key: string): Path | undefined {
   const cached = NAMED_PATHS.paths.get(key) ?? NUMBERED_PATHS.paths.get(key);
   if (cached) return cached;
   const path = parsePath(key);
-  if (!path || key.length > CACHED_KEY_LENGTH_MAX) return path;
+  if (!path || key.length > CACHED_KEY_LENGTH_MAX || path.steps.some(isLateSlot)) return path;
   const { paths, sizeMax } = key.includes("@") ? NUMBERED_PATHS : NAMED_PATHS;
   if (paths.size === sizeMax) paths.clear();
   paths.set(key, path);
   return path;
 }
 
+/** Only the ids of a writer's first entries recur. A long list would just churn the cache. */
+function isLateSlot(step: Step): boolean {
+  return step.kind === "slot" && step.id.length > WRITER_DIGITS + 2;
+}
+
+/**
+ * Entries follow the order of their value, so a key mostly differs from the one before in its last
+ * step. The other steps are shared, and their keys are not hashed again (bench: list).
+ */
+let lastPath: Path = { key: ROOT_KEY, steps: [], keys: [] };
+
 function parsePath(key: string): Path | undefined {
   if (key[0] !== "/") return undefined;
-  const steps: Step[] = [];
-  const keys: string[] = [];
-  for (let at = 0; at < key.length;) {
-    const last = steps.at(-1);
+  let { steps, keys } = lastPath;
+  let count = keys.length;
+  while (count > 0 && !isBeneath(key, keys[count - 1] as string)) count--;
+  for (let at = count > 0 ? (keys[count - 1] as string).length : 0; at < key.length; count++) {
+    const last = count > 0 ? steps[count - 1] : undefined;
     const isClosed = last !== undefined && last.kind !== "field" && last.kind !== "slot";
-    if (isClosed || steps.length === STEPS_MAX) return undefined;
+    if (isClosed || count === STEPS_MAX) return undefined;
     const sign = key[at] === "/" ? "/" : key.slice(at, at + 2);
     const end = stepEnd(key, at + sign.length);
     const step = parseStep(sign, key.slice(at + sign.length, end));
     if (!step) return undefined;
-    steps.push(step);
-    keys.push(key.slice(0, end));
+    steps = steps.toSpliced(count, STEPS_MAX, step);
+    keys = keys.toSpliced(count, STEPS_MAX, key.slice(0, end));
     at = end;
   }
-  return { key, steps, keys };
+  return (lastPath = { key, steps, keys });
+}
+
+function isBeneath(key: string, above: string): boolean {
+  return (
+    key.length > above.length && isStepAt(key, above.length) && key.lastIndexOf(above, 0) === 0
+  );
 }
 
 // Positions in a list
@@ -218,11 +239,12 @@ function slotPrefixOf(writer: WriterId): string {
 
 /** The inverse of `slotIdOf`. Returns undefined if a peer chose another kind of id. */
 export function parseSlotId(id: string): { writer: WriterId; index: number } | undefined {
-  const text = id.slice(WRITER_DIGITS);
-  const index = text === "" ? undefined : integerOf(text);
-  if (index === undefined || index < 0 || integerText(index) !== text) return undefined;
+  const length = id.length - WRITER_DIGITS - 1;
+  const isWhole = id.charCodeAt(WRITER_DIGITS) === 96 + length && length > 0;
+  const index = isWhole ? integerOf(id, WRITER_DIGITS) : undefined;
+  if (index === undefined) return undefined;
   let writer = 0;
-  for (let i = 0; i < WRITER_DIGITS; i++) writer = writer * RADIX + DIGITS.indexOf(id[i] as string);
+  for (let i = 0; i < WRITER_DIGITS; i++) writer = writer * RADIX + digitIn(id, i);
   return isWriterId(writer) ? { writer, index } : undefined;
 }
 
@@ -252,15 +274,22 @@ function digits(value: number, length: number): string {
   return text;
 }
 
-/** The integer at the start of a rank, or undefined if a peer chose another kind of position. */
-function integerOf(rank: string): number | undefined {
-  const head = rank.charCodeAt(0);
+/** The value of each ASCII character as a digit, or -1. */
+const DIGIT_VALUES = Int8Array.from({ length: 128 }, (_, code) =>
+  DIGITS.indexOf(String.fromCharCode(code)),
+);
+
+const digitIn = (text: string, at: number): number => DIGIT_VALUES[text.charCodeAt(at)] ?? -1;
+
+/** The integer at an index of a rank, or undefined if a peer chose another kind of position. */
+function integerOf(rank: string, from = 0): number | undefined {
+  const head = rank.charCodeAt(from);
   const isNegative = head >= 65 && head <= 90;
   const length = isNegative ? 91 - head : head - 96;
-  if (length < 1 || length > 7 || rank.length <= length) return undefined;
+  if (length < 1 || length > 7 || rank.length <= from + length) return undefined;
   let value = 0;
   for (let i = 1; i <= length; i++) {
-    const digit = DIGITS.indexOf(rank[i] as string);
+    const digit = digitIn(rank, from + i);
     if (digit < 0) return undefined;
     value = value * RADIX + digit;
   }

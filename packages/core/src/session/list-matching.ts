@@ -6,7 +6,15 @@
  * the same neighbours count as assigned (M14). Everything else is new or removed.
  */
 import type { Content } from "./values.js";
-import { type Base, canonicalContent, canonicalView, equalsView, type View } from "./view.js";
+import {
+  type Base,
+  canonicalContent,
+  canonicalView,
+  equalsView,
+  hashOfContent,
+  hashOfView,
+  type View,
+} from "./view.js";
 
 /**
  * Above this product of lengths, a cheaper search finds a subsequence that may not be the longest.
@@ -114,8 +122,8 @@ export class Matching {
     const views = viewIndexes.slice(prefix, viewIndexes.length - suffix);
     const items = itemIndexes.slice(prefix, itemIndexes.length - suffix);
     const middle = commonSubsequence(
-      views.map((i) => canonicalView(this.#views[i] as View)),
-      items.map((j) => canonicalContent(this.#items[j] as Content)),
+      views.map((i) => this.#views[i] as View),
+      items.map((j) => this.#items[j] as Content),
     );
     for (const [v, t] of middle) pairs.push([v + prefix, t + prefix]);
     for (let i = suffix - 1; i >= 0; i--) pairs.push([lastView - i, lastItem - i]);
@@ -168,8 +176,21 @@ function longestAscent(values: readonly number[]): number[] {
   return ascent.reverse();
 }
 
-function commonSubsequence(a: readonly string[], b: readonly string[]): Pair[] {
-  if (a.length === 0 || b.length === 0) return [];
+function commonSubsequence(views: readonly View[], items: readonly Content[]): Pair[] {
+  if (views.length === 0 || items.length === 0) return [];
+  // Most elements of a new list have no equal, and their hashes show that (bench: list).
+  const [viewHashes, itemHashes] = [views.map(hashOfView), items.map(hashOfContent)];
+  const ofViews = new Set(viewHashes);
+  const shared = new Set(itemHashes.filter((hash) => ofViews.has(hash)));
+  if (shared.size === 0) return [];
+  // No canonical text is empty or a space.
+  return subsequenceOfTexts(
+    views.map((view, i) => (shared.has(viewHashes[i] as number) ? canonicalView(view) : "")),
+    items.map((item, j) => (shared.has(itemHashes[j] as number) ? canonicalContent(item) : " ")),
+  );
+}
+
+function subsequenceOfTexts(a: readonly string[], b: readonly string[]): Pair[] {
   if (a.length * b.length > LCS_CELLS_MAX) return firstFitSubsequence(a, b);
   const width = b.length + 1;
   const lengths = new Uint32Array((a.length + 1) * width);

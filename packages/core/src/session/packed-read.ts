@@ -9,7 +9,7 @@
  * its kind. What some concurrent writes leave behind is for the rules in entries.ts.
  */
 import type { Hlc, Stamp, WriterId } from "../ids.js";
-import { parseUpdate, type StoredEntry, type UpdateFormat } from "./codec.js";
+import { parseUpdate, type StoredEntry, type UpdateFormat, type WriterSpan } from "./codec.js";
 import { type CounterParts, counterView, pathOf, sortBy } from "./entries.js";
 import { type Path, rankOf, type SlotRanges, type Step } from "./keys.js";
 import { SessionDocument } from "./document.js";
@@ -70,12 +70,15 @@ class Part {
 /** Arranges entries as a tree. A method returns false if the document has to be opened instead. */
 class Tree {
   readonly root = new Part(ROOT_PATH, OBJECT);
+  /** The path of each entry, in the order of `add`. */
+  readonly paths: (Path | undefined)[] = [];
   readonly #byKey = new Map<string, Part>();
   #counters: Map<string, CounterParts & { readonly path: Path }> | undefined;
   #ranges: [list: string, removed: SlotRanges][] | undefined;
 
   add(entry: StoredEntry): boolean {
     const path = pathOf(entry);
+    this.paths.push(path);
     if (!path) return true;
     const raw = entry.raw as readonly unknown[];
     const step = path.steps[path.steps.length - 1] as Step;
@@ -169,13 +172,15 @@ function sortIfShown({ parts }: Part, marker: Stamp | undefined, assigned: Stamp
 /** One version of a packed session. */
 export class PackedRead {
   readonly update: Uint8Array;
-  readonly format: UpdateFormat;
   readonly root: Part;
+  readonly #spans: readonly WriterSpan[];
+  readonly #paths: Tree["paths"];
 
-  private constructor(update: Uint8Array, format: UpdateFormat, root: Part) {
+  private constructor(update: Uint8Array, spans: readonly WriterSpan[], tree: Tree) {
     this.update = update;
-    this.format = format;
-    this.root = root;
+    this.root = tree.root;
+    this.#spans = spans;
+    this.#paths = tree.paths;
   }
 
   /** Undefined if only the open document can say what this update shows. */
@@ -184,7 +189,20 @@ export class PackedRead {
     if (!spans) return undefined;
     const tree = new Tree();
     for (const { entries } of spans) for (const entry of entries) if (!tree.add(entry)) return;
-    return tree.arrange() ? new PackedRead(update, format, tree.root) : undefined;
+    return tree.arrange() ? new PackedRead(update, spans, tree) : undefined;
+  }
+
+  /** The open document. Its entries and their keys are not parsed again (bench: list). */
+  open(): SessionDocument {
+    let at = 0;
+    const withPath = ({ writer, index, raw }: StoredEntry): StoredEntry => {
+      return { writer, index, raw, path: this.#paths[at++] };
+    };
+    const document = SessionDocument.create();
+    document.applyParsed(
+      this.#spans.map((span) => ({ ...span, entries: span.entries.map(withPath) })),
+    );
+    return document;
   }
 
   /** What `readSnapshot` gives for the open document. */
@@ -250,9 +268,7 @@ export class PackedBase implements Base {
 
   #open(): Pick<Base, "root" | "identities"> {
     if (this.#opened) return this.#opened;
-    const { update, format } = this.#read;
-    this.#document = SessionDocument.create();
-    this.#document.apply(update, format);
+    this.#document = this.#read.open();
     const { root } = this.#document;
     return (this.#opened = { root, identities: identitiesOf(root, this.handedOut) });
   }

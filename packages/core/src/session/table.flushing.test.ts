@@ -181,3 +181,17 @@ test("the table keeps a session hot only if it is needed again within seconds", 
   expect(writeAll(3)).toBeGreaterThan(300);
   expect(ids.map((id) => node.read(id))).toEqual(ids.map(() => ({ n: 3 })));
 });
+
+test("the table packs a written session of many values at once, unless it is needed again", () => {
+  const node = new TableNode(11, { hotBytesMax: 16_000_000 });
+  const ids = Array.from({ length: 10 }, (_, i) => sessionId(i));
+  const rowsOf = (n: number) => Array.from({ length: 200 }, (_, at) => ({ id: 200 * n + at }));
+  const writeAll = (n: number): number => {
+    for (const id of ids) node.write(id, (value) => (value["rows"] = rowsOf(n)));
+    return node.table.counts.hot;
+  };
+  expect(writeAll(1)).toBeLessThanOrEqual(2);
+  node.nowMs += 1_000;
+  expect(writeAll(2)).toBe(ids.length);
+  expect(ids.map((id) => node.read(id))).toEqual(ids.map(() => ({ rows: rowsOf(2) })));
+});

@@ -95,6 +95,11 @@ const NEWCOMERS_MAX = 256;
 const UNPROVEN_MAX = 32;
 /** Packing several in a row is cheaper, because the code is then in the processor's cache. */
 const UNPROVEN_BATCH = 8;
+/**
+ * With this much overhead, about 300 values, it is packed as soon as it has been written and one more
+ * is unpacked. The garbage collector would otherwise copy all its objects twice (bench: list).
+ */
+const UNPROVEN_OVERHEAD_BYTES_MAX: Bytes = 128 * 1_024;
 
 /** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
 const PACKED_READS_MAX = 6;
@@ -836,6 +841,8 @@ export class SessionTable {
   #putOnTrial(session: Session): void {
     if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
     if (this.#recentUses.isSecondUse(session.id, this.#context.elapsedMs())) return;
+    const large = this.#unproven.findIndex(isLargeAndWritten);
+    if (large >= 0) this.#pack(this.#unproven.splice(large, 1)[0] as Session);
     if (this.#unproven.push(session) <= UNPROVEN_MAX + UNPROVEN_BATCH) return;
     for (const each of this.#unproven.splice(0, UNPROVEN_BATCH)) {
       if (isInHotList(each)) this.#pack(each);
@@ -915,6 +922,12 @@ export class SessionTable {
     }
     return { copies, faults };
   }
+}
+
+function isLargeAndWritten(session: Session): boolean {
+  // Long values count in `hotBytes` too, but they are few objects.
+  const mayBeLarge = session.hotBytes > UNPROVEN_OVERHEAD_BYTES_MAX && session.isHot;
+  return mayBeLarge && session.isDirty && session.overheadBytes > UNPROVEN_OVERHEAD_BYTES_MAX;
 }
 
 function isInHotList(session: Session): boolean {

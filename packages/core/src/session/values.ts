@@ -322,10 +322,15 @@ export function rangesPayload(removed: SlotRanges): unknown {
   return [RANGES, encodeUints(removed.encode())];
 }
 
+/** Whether a payload has the tag of removal ranges. */
+export function isRangesPayload(payload: unknown): payload is readonly unknown[] {
+  return Array.isArray(payload) && payload[0] === RANGES;
+}
+
 /** The inverse of `rangesPayload`. Returns undefined for any other payload. */
 export function rangesOfPayload(payload: unknown): SlotRanges | undefined {
-  const isRanges = Array.isArray(payload) && payload[0] === RANGES;
-  const numbers = isRanges && payload[1] instanceof Uint8Array && parseUints(payload[1]);
+  const numbers =
+    isRangesPayload(payload) && payload[1] instanceof Uint8Array && parseUints(payload[1]);
   return numbers ? SlotRanges.decode(numbers) : undefined;
 }
 

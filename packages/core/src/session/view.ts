@@ -638,6 +638,40 @@ export function canonicalView(view: View): string {
   return canonicalContent(contentOfView(view));
 }
 
+/** A number that equal values share. It is far cheaper than their canonical text. */
+export function hashOfContent(content: Content): number {
+  let sum = 0;
+  if (content.kind === "object") {
+    for (const field of content.fields.values()) sum = (sum + hashOfContent(field)) | 0;
+  } else if (content.kind === "list") {
+    for (const item of content.items) sum = (sum + hashOfContent(item)) | 0;
+  } else if (content.kind === "atomic") sum = hashOfValue(wholeValue(content.whole));
+  else sum = hashOfValue(content.kind === "scalar" ? content.value : content.total);
+  return sum;
+}
+
+/** The {@link hashOfContent} of what `view` shows. */
+export function hashOfView(view: View): number {
+  if (view.shown === "atomic") return hashOfValue(wholeValue(wholeOf(view.own)));
+  if (view.shown !== "object" && view.shown !== "list") return hashOfValue(primitiveOf(view));
+  const parts = view.shown === "list" ? view.items : view.fields.views;
+  let sum = 0;
+  for (const part of parts) sum = (sum + hashOfView(part)) | 0;
+  return sum;
+}
+
+/** Only the texts and numbers in a value count. */
+function hashOfValue(value: unknown): number {
+  let hash = 0;
+  if (typeof value === "number") hash = value * 1_024;
+  else if (typeof value === "string") {
+    for (let i = 0; i < value.length; i++) hash = (Math.imul(hash, 31) + value.charCodeAt(i)) | 0;
+  } else if (typeof value === "object" && value !== null && !(value instanceof Uint8Array)) {
+    return Object.values(value).reduce((sum: number, part) => (sum + hashOfValue(part)) | 0, 0);
+  }
+  return Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b);
+}
+
 function canonicalWhole(part: unknown): string {
   if (part instanceof Uint8Array) return `b${part.join()}`;
   if (!Array.isArray(part)) return JSON.stringify(part);
