@@ -1,8 +1,8 @@
 /** The checkout that is measured: this one, or another that has been built. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Library from "session-mesh";
+import type * as Express from "session-mesh/express";
 import type * as Lmdb from "session-mesh/lmdb";
 
 /** Node's arguments for its sidecar. */
@@ -10,15 +10,18 @@ export function sidecarOf(checkout: string): string[] {
   return [join(checkout, "apps/sidecar/dist/main.js")];
 }
 
-/** The sources of its Tomcat manager. Version 0.6 has them in another folder. */
+/** The sources of its Tomcat manager. */
 export function managerOf(checkout: string): string {
-  const sources = join(checkout, "packages/tomcat/src/main/java");
-  return existsSync(sources) ? sources : join(checkout, "packages/tomcat/java");
+  return join(checkout, "packages/tomcat/src/main/java");
 }
 
 /** The types of this version are near enough, since what was released keeps working. */
 export async function libraryOf(checkout: string): Promise<typeof Library> {
   return (await import(urlOf(checkout, "index.js"))) as typeof Library;
+}
+
+export async function expressOf(checkout: string): Promise<typeof Express> {
+  return (await import(urlOf(checkout, "adapters/express.js"))) as typeof Express;
 }
 
 export async function lmdbOf(checkout: string): Promise<typeof Lmdb> {

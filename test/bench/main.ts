@@ -4,82 +4,70 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
 import { againstBench } from "./against.bench.js";
-import { expressBench } from "./express.bench.js";
-import { filesBench } from "./files.bench.js";
-import { firstKeysBench } from "./first-keys.bench.js";
-import { growthBench } from "./growth.bench.js";
-import { headlineBench } from "./headline.bench.js";
-import { latencyBench } from "./latency.bench.js";
+import { expressBench, listBench, youngBench } from "./express.bench.js";
+import { keysBench } from "./keys.bench.js";
 import { loginBench } from "./login.bench.js";
 import { memoryBench } from "./memory.bench.js";
+import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
-import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
-import { releaseCheckBench } from "./release-check.bench.js";
 import { printResults, type Result } from "./result.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
-import { bulkBench } from "./sidecar-bulk.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
-import { springBootBench } from "./spring-boot.bench.js";
-import { storageBench } from "./storage.bench.js";
-import { tomcatBench, tomcatPeakBench } from "./tomcat.bench.js";
+import { tomcatBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
-import { visualizerBench } from "./visualizer.bench.js";
-import { webRtcBench } from "./webrtc.bench.js";
 
 type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 
-const benches: Record<string, Part> = {
-  headline: async (redis) => (redis ? headlineBench(scale.sessions) : []),
-  reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
-  login: async (redis) => (redis ? loginBench(redis) : []),
-  growth: growthBench,
-  files: filesBench,
-  latency: latencyBench,
-  scale: () => scaleBench(scale, ROOT),
-  reconcile: reconcileBench,
+/** The parts whose figures are in docs/reference/BENCHMARKS.md. */
+const published: Record<string, Part> = {
+  tomcat: () => tomcatBench(crowd(), true),
+  express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
+  list: async (redis) => (redis ? listBench(share(), redis) : []),
+  nodes: () => nodesBench(sized(500)),
+  keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
+  transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
   sizes: sizesBench,
-  storage: storageBench,
+};
+
+/** Comments in the sources name the further parts, where a trick for speed depends on them. */
+const benches: Record<string, Part> = {
+  ...published,
+  "tomcat-peak": () => tomcatBench(crowd(), false),
+  young: async (redis) => (redis ? youngBench(sized(10_000), redis) : []),
+  reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
+  login: async (redis) => (redis ? loginBench(redis) : []),
+  commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
   save: () => saveBench(scale.sessions, ROOT),
-  sidecar: async (redis) => [
-    ...(redis ? await commandsBench(scale.sessions) : []),
-    ...(await bulkBench(scale.sessions, ROOT)),
-  ],
-  "first-keys": firstKeysBench,
-  "tomcat-check": () => releaseCheckBench(scale.sessions),
-  tomcat: (redis) => tomcatBench(crowd(), redis),
-  "tomcat-peak": () => tomcatPeakBench(peakMs()),
-  express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
-  "spring-boot": springBootBench,
-  transfer: async (redis) => (redis ? transferBench(scale.sessions, ROOT) : []),
-  visualizer: visualizerBench,
-  webrtc: webRtcBench,
+  scale: () => scaleBench(scale, ROOT),
 };
 
 /** The parts that can run beside another checkout. */
 const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   library: againstBench,
+  tomcat: (other) => tomcatBench(crowd(), true, other),
+  "tomcat-peak": (other) => tomcatBench(crowd(), false, other),
+  express: (other) => expressBench(crowd(), other),
+  list: (other) => listBench(share(), other),
+  young: (other) => youngBench(sized(10_000), other),
   reads: (other) => readsBench(scale.sessions, ROOT, other),
   commands: (other) => commandsAgainst(scale.sessions, other),
-  sidecar: inTurn((checkout) => bulkBench(scale.sessions, checkout)),
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
-  transfer: inTurn((checkout) => transferBench(scale.sessions, checkout)),
-  tomcat: (other) => tomcatBench(crowd(), other),
-  "tomcat-peak": (other) => tomcatPeakBench(peakMs(), other),
+  transfer: inTurn((checkout) => transferBench(sized(20_000), checkout)),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
 };
+
+/** How `--sessions` relates to its default. */
+const share = (): number => scale.sessions / DEFAULT_SCALE.sessions;
+const sized = (count: number): number => Math.ceil(count * share());
 
 /** By default, they make about 300 requests a second. */
 function crowd(): Crowd {
   return { users: Math.ceil(scale.sessions / 10), readingMs: scale.seconds * 1_000 };
-}
-
-function peakMs(): number {
-  return (scale.seconds * 1_000) / 9;
 }
 
 function inTurn(bench: (checkout: string) => Promise<Result[]>) {
@@ -95,13 +83,13 @@ const BRIEF = ["tomcat", "express"];
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
                  [--seconds N] [--report FILE]
 
-  --only NAME    one part, or several; without it all, which takes half an hour
-  --brief        only the parts ${BRIEF.join(" and ")}, which take about 15 minutes
-  --sessions N   the size of headline, reads, save, scale, sidecar and transfer (${DEFAULT_SCALE.sessions});
-                 tomcat and express have a tenth as many users
+  --only NAME    one part, or several; without it those of the manual, which take 12 minutes
+  --brief        only the parts ${BRIEF.join(" and ")}, which take about 8 minutes
+  --sessions N   the size of reads, commands, save and scale (${DEFAULT_SCALE.sessions}); the other parts,
+                 except login, memory and sizes, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS});
-                 the peak of tomcat-peak lasts a ninth of that
+                 their other phases grow and shrink with it
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON
 
@@ -131,7 +119,7 @@ function readOptions(): Options {
       },
     });
     const { brief = false, against, report } = values;
-    const { only = against ? ["library"] : brief ? BRIEF : Object.keys(benches) } = values;
+    const { only = against ? ["library"] : brief ? BRIEF : Object.keys(published) } = values;
     const unknown = only.find((name) => !(name in (against ? comparisons : benches)));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
     const scale = {

@@ -7,17 +7,21 @@
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
 import { freePort } from "../kit/ports.js";
 import type { RedisServer } from "./redis.js";
-import { atMost, type Result } from "./result.js";
+import { atMost, informative, type Result } from "./result.js";
+import { AS_INIT, startPair } from "./set-ups.js";
 import { sampleSession } from "./workload.js";
 
 const SESSIONS = 100_000;
 const AT_ONCE = 500;
+const IDLE_MS = 20_000;
 const TARGET_BYTES = 600;
 const ORIGIN_TARGET_BYTES = 1_000;
 
@@ -32,7 +36,8 @@ export interface MemoryReport {
 
 /** All figures of this file; without a Redis server, beside the target. */
 export async function memoryBench(redis: RedisServer | undefined): Promise<Result[]> {
-  const { receiver, origin } = await measureNodes();
+  const [{ receiver, origin }, idle] = await Promise.all([measureNodes(), measureIdleSidecar()]);
+  const redisAlone = { name: "Redis", value: residentOf(redis?.pid) };
   const peerBytes = redis ? await measureRedis(redis) : undefined;
   const figure = (name: string, ours: number, limit = TARGET_BYTES): Result => {
     const target = atMost({
@@ -50,7 +55,24 @@ export async function memoryBench(redis: RedisServer | undefined): Promise<Resul
     figure("received by a peer, as counted", receiver.countedBytes),
     figure("made here", origin.usedBytes, ORIGIN_TARGET_BYTES),
     figure("made here, resident, once idle", origin.residentBytes, ORIGIN_TARGET_BYTES),
+    informative({ name: "an empty sidecar, resident", unit: "MB", ours: idle, peer: redisAlone }),
   ];
+}
+
+/** In megabytes. NaN outside Linux. */
+function residentOf(pid: number | undefined): number {
+  if (process.platform !== "linux" || pid === undefined) return Number.NaN;
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  return (Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1]) * 1_024) / 1e6;
+}
+
+/** One of two sidecars with storage, after its usual warm-up. */
+async function measureIdleSidecar(): Promise<number> {
+  const pair = await startPair({ ...AS_INIT, warmUpMs: undefined });
+  await pause(IDLE_MS);
+  const megabytes = residentOf(pair.pids[0]);
+  await pair.stop();
+  return megabytes;
 }
 
 async function measureNodes(): Promise<{ receiver: MemoryReport; origin: MemoryReport }> {

@@ -1,44 +1,39 @@
 /** Starts nodes in processes of their own, so that a peer costs what a peer costs. */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { createMesh, type Mesh } from "session-mesh";
-import { freePort } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+import { Child } from "./children.js";
+
+const JOIN_DEADLINE_MS = 120_000;
 
 /** A mesh in this process and its peers in others. */
 export interface Nodes {
   readonly mesh: Mesh;
-  readonly peers: readonly ChildProcess[];
   /** Of all nodes, this process included. */
   readonly pids: readonly number[];
+  /** Lets peers leave until there are `count` nodes. */
+  shrinkTo(count: number): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** A mesh of `count` nodes, one of them here. */
-export async function startNodes(count: number): Promise<Nodes> {
-  const port = await freePort();
-  const mesh = await createMesh({ listen: { port }, node: "here" });
-  const peers: ChildProcess[] = [];
-  for (let index = 1; index < count; index++) {
-    const script = fileURLToPath(new URL("./peer-node.ts", import.meta.url));
-    const peer = fork(script, [String(await freePort()), `127.0.0.1:${port}`]);
-    await once(peer, "message");
-    peers.push(peer);
-  }
+/** A mesh of `count` nodes, one of them here. Without a secret, their traffic is not encrypted. */
+export async function startNodes(count: number, secret?: string): Promise<Nodes> {
+  const options = { listen: { host: "127.0.0.1", port: 0 }, ...(secret && { secret }) };
+  const mesh = await createMesh({ ...options, node: "here", log: () => {} });
+  const ofPeer = JSON.stringify({ ...options, seeds: [mesh.address] });
+  const peers = Array.from({ length: count - 1 }, () => new Child("peer-node", ofPeer));
+  const shrinkTo = async (left: number): Promise<void> => {
+    await Promise.all(peers.splice(left - 1).map((peer) => peer.stop()));
+  };
+  await Promise.all(peers.map((peer) => peer.said()));
   const isJoined = (): boolean =>
     mesh.status().members.filter((member) => member.isLinked).length === count - 1;
-  while (!isJoined()) await new Promise((resolve) => setTimeout(resolve, 20));
+  await until("all nodes are linked", isJoined, JOIN_DEADLINE_MS);
   return {
     mesh,
-    peers,
-    pids: [process.pid, ...peers.map(({ pid }) => pid as number)],
-    stop: async () => {
-      await mesh.close({ drain: false });
-      for (const peer of peers) {
-        const exit = once(peer, "exit");
-        peer.disconnect();
-        await exit;
-      }
+    get pids() {
+      return [process.pid, ...peers.map(({ pid }) => pid)];
     },
+    shrinkTo,
+    stop: () => shrinkTo(1).then(async () => void (await mesh.close({ drain: false }))),
   };
 }

@@ -1,8 +1,7 @@
-/** Another node of the mesh, in a process of its own: `peer-node PORT SEED…`. */
-import { createMesh } from "session-mesh";
+/** Another node of the mesh, in a process of its own: `peer-node OPTIONS`. */
+import { createMesh, type MeshOptions } from "session-mesh";
 
-const [port, ...seeds] = process.argv.slice(2);
-const mesh = await createMesh({ listen: { port: Number(port) }, seeds, node: `peer-${port}` });
-process.on("disconnect", () => process.exit(0));
-process.on("message", () => process.send?.(mesh.status().sessions));
+const options = JSON.parse(process.argv[2] ?? "") as MeshOptions;
+const mesh = await createMesh({ ...options, node: `peer-${process.pid}`, log: () => {} });
+process.on("disconnect", () => void mesh.close().finally(() => process.exit(0)));
 process.send?.("ready");

@@ -8,11 +8,9 @@ export interface Result {
   readonly peerName: string;
   /** Ours over the peer's, or over the limit where there is no peer. */
   readonly ratio: number;
-  /** What the ratio should reach: `>=` for rates, `<=` for times and sizes. */
+  /** What the figure or its ratio should stay below. */
   readonly target: string;
   readonly met: boolean;
-  /** Processor time of one operation in all processes that take part, in microseconds. */
-  readonly cpuMicros?: { readonly ours: number; readonly peer: number };
 }
 
 interface Measured {
@@ -22,44 +20,10 @@ interface Measured {
   readonly peer: { readonly name: string; readonly value: number };
 }
 
-/** A rate: more is better. */
-export function atLeast(ratioMin: number, measured: Measured): Result {
-  const ratio = measured.ours / measured.peer.value;
-  return result(measured, ratio, `>= ${ratioMin}x`, ratio >= ratioMin);
-}
-
 /** A time or a size against a limit: less is better. */
 export function atMost(measured: Measured): Result {
   const ratio = measured.ours / measured.peer.value;
   return result(measured, ratio, `<= ${measured.peer.value} ${measured.unit}`, ratio <= 1);
-}
-
-/** One run under load. */
-export interface Load {
-  /** Operations a second. */
-  readonly rate: number;
-  /** Processor time of one operation in all processes that take part. */
-  readonly cpuMicros: number;
-}
-
-/** Compares the median rates of two sides, with their processor times. */
-export function compareLoads(
-  name: string,
-  loads: { readonly ours: readonly Load[]; readonly peer: readonly Load[] },
-  { peerName, target }: { readonly peerName: string; readonly target?: number | undefined },
-): Result {
-  const [ours, peer] = [medianLoad(loads.ours), medianLoad(loads.peer)];
-  const rates = { name, unit: "/s", ours: ours.rate, peer: { name: peerName, value: peer.rate } };
-  const compared = target === undefined ? informative(rates) : atLeast(target, rates);
-  return { ...compared, cpuMicros: { ours: ours.cpuMicros, peer: peer.cpuMicros } };
-}
-
-/** The median of each figure. */
-export function medianLoad(loads: readonly Load[]): Load {
-  return {
-    rate: median(loads.map(({ rate }) => rate)),
-    cpuMicros: median(loads.map(({ cpuMicros }) => cpuMicros)),
-  };
 }
 
 /** A cost as a multiple of another: less is better. */
@@ -96,7 +60,7 @@ export function quantile(values: readonly number[], q: number): number {
 /** A table for people. */
 export function printResults(results: readonly Result[]): void {
   console.table(
-    results.map(({ name, unit, ours, peer, peerName, ratio, target, met, cpuMicros }) => ({
+    results.map(({ name, unit, ours, peer, peerName, ratio, target, met }) => ({
       name,
       ours: round(ours),
       peer: peer === null ? "" : round(peer),
@@ -105,7 +69,6 @@ export function printResults(results: readonly Result[]): void {
       ratio: Number.isFinite(ratio) ? `${round(ratio)}x` : "",
       target,
       met,
-      "processor µs": cpuMicros ? `${round(cpuMicros.ours)} / ${round(cpuMicros.peer)}` : "",
     })),
   );
 }

@@ -72,12 +72,12 @@ export async function startPlainRedis(...flags: readonly string[]): Promise<Stor
   return { port: portOf(server.url), pids: [server.pid], stop: () => server.stop().then(remove) };
 }
 
-/** Redis with a replica. With `isDurable`, both have each write on disk before they confirm it. */
-export async function startReplicatedRedis(
-  isDurable: boolean,
-): Promise<Store & { follow(route: Route): Promise<void> }> {
+/** Redis with a replica. Both have each write on disk before they confirm it. */
+export async function startReplicatedRedis(): Promise<
+  Store & { follow(route: Route): Promise<void> }
+> {
   const flags = ["--repl-diskless-sync-delay", "0"];
-  if (isDurable) flags.push("--appendonly", "yes", "--appendfsync", "always");
+  flags.push("--appendonly", "yes", "--appendfsync", "always");
   const [primary, replica] = [await startPlainRedis(...flags), await startPlainRedis(...flags)];
   return {
     port: primary.port,

@@ -1,16 +1,22 @@
 /** The benchmark's shop in Express: `site-app SETTINGS`. A session has 4 KB in six attributes. */
 import { randomBytes, randomUUID } from "node:crypto";
+import { GCProfiler, type GCProfilerResult } from "node:v8";
 import { RedisStore } from "connect-redis";
 import express, { type RequestHandler } from "express";
 import session from "express-session";
 import { createClient } from "redis";
-import { createMesh } from "session-mesh";
-import { meshSession } from "session-mesh/express";
 import { until } from "../kit/until.js";
+import { expressOf, libraryOf } from "./builds.js";
 
 export type Settings =
   | { readonly url: string }
-  | { readonly port: number; readonly seeds: string[] };
+  | { readonly checkout: string; readonly port: number; readonly seeds: string[] };
+
+/** The minor collections since the last question. */
+export interface Collections {
+  readonly promotedBytes: number;
+  readonly pausesMs: readonly number[];
+}
 
 const SECRET = "a secret of thirty-two characters or more";
 const IDLE_MS = 1_800_000;
@@ -22,7 +28,8 @@ async function middlewareOf(settings: Settings): Promise<RequestHandler> {
     const store = new RedisStore({ client, ttl: IDLE_MS / 1_000 });
     return session({ store, secret: SECRET, resave: false, saveUninitialized: false });
   }
-  const { port, seeds } = settings;
+  const { checkout, port, seeds } = settings;
+  const [{ createMesh }, { meshSession }] = [await libraryOf(checkout), await expressOf(checkout)];
   const listen = { host: "127.0.0.1", port };
   const mesh = await createMesh({ listen, seeds, secret: SECRET, idleMs: IDLE_MS, log: () => {} });
   await until("the node is ready", () => mesh.readiness().ready);
@@ -50,7 +57,33 @@ function newSession() {
   };
 }
 
-const app = express().use(await middlewareOf(JSON.parse(process.argv[2] ?? "") as Settings));
+/** Search results of about 90 bytes each. `kind` says how many differ from those of the last page. */
+function resultsOf(kind: string, length: number, page: number): unknown[] {
+  const isNew = (at: number): boolean => kind !== "equal" && (kind !== "one" || at === length >> 1);
+  return Array.from({ length }, (_, at) => itemOf(isNew(at) ? page * length + at : at));
+}
+
+function collectionsIn({ statistics }: GCProfilerResult): Collections {
+  const minor = statistics.filter(({ gcType }) => gcType === "Scavenge");
+  const oldBytes = ({ heapSpaceStatistics }: (typeof minor)[number]["afterGC"]): number =>
+    heapSpaceStatistics.find(({ spaceName }) => spaceName === "old_space")?.spaceUsedSize ?? 0;
+  const moved = minor.map(({ beforeGC, afterGC }) => oldBytes(afterGC) - oldBytes(beforeGC));
+  return {
+    promotedBytes: moved.reduce((sum, bytes) => sum + Math.max(0, bytes), 0),
+    pausesMs: minor.map(({ cost }) => cost / 1_000),
+  };
+}
+
+const settings = JSON.parse(process.argv[2] ?? "") as Settings;
+const atomic = "url" in settings ? undefined : (await libraryOf(settings.checkout)).atomic;
+const app = express().use(await middlewareOf(settings));
+app.get("/list/:kind/:length", ({ params: { kind, length }, session: data }, res) => {
+  const search = data as unknown as { page?: number; results?: unknown };
+  search.page = (search.page ?? 0) + 1;
+  const results = resultsOf(kind, Number(length), search.page);
+  search.results = kind === "atomic" && atomic ? atomic(results) : results;
+  res.send(`<p>${search.page}</p>`);
+});
 app.get("/:action", (req, res) => {
   if (req.params.action === "login") Object.assign(req.session, newSession());
   const { user, csrf, cart } = req.session as unknown as ReturnType<typeof newSession>;
@@ -59,4 +92,10 @@ app.get("/:action", (req, res) => {
 });
 const server = app.listen(0, "127.0.0.1", () => process.send?.(server.address()));
 server.keepAliveTimeout = 0;
+
+let profiler: GCProfiler | undefined;
+process.on("message", () => {
+  process.send?.(profiler ? collectionsIn(profiler.stop()) : { promotedBytes: 0, pausesMs: [] });
+  (profiler = new GCProfiler()).start();
+});
 process.on("disconnect", () => process.exit(0));

@@ -1,22 +1,24 @@
-/** What users feel most: twice the clicks that a site can serve, and a large view as JSF keeps it. */
+/** How many clicks a site can serve, what twice as many do, and a large view as JSF keeps it. */
 import { setTimeout as pause } from "node:timers/promises";
 import { atMostTimes, informative, median, quantile, type Result } from "./result.js";
-import type { Action, Site } from "./site.js";
-import { rate } from "./workload.js";
+import { type Action, homeOf, type Site } from "./site.js";
+import { flatOut } from "./workload.js";
 
-const USERS = 1_000;
-const USERS_WITH_VIEWS = 200;
+const CLIENTS = 32;
 const VIEW_CLICKS_A_SECOND = 30;
 const LARGE = "200 KB at each click";
+
+/** A node packs a session that has not been used for ten seconds. */
+export const REST_MS = 11_000;
 
 type Figure = readonly [name: string, unit: string, value: number];
 
 /** Sticky users, who take turns. */
-function clicksOf(site: Site, users: number, action: Action): () => Promise<number> {
+function clicksOf(site: Site, users: number, action: Action, first = 0): () => Promise<number> {
   let count = 0;
   return () => {
-    const user = count++ % users;
-    return site.visit(user, user % 2, action);
+    const user = first + (count++ % users);
+    return site.visit(user, homeOf(user), action);
   };
 }
 
@@ -48,38 +50,75 @@ async function paced(
   ];
 }
 
-async function measure(site: Site, phaseMs: number): Promise<Figure[]> {
-  const logIn = clicksOf(site, USERS, "login");
-  for (let user = 0; user < USERS; user += 10) await Promise.all(Array.from({ length: 10 }, logIn));
-
-  const write = clicksOf(site, USERS, "write");
-  await rate(4, 2 * phaseMs, write);
-  const capacity = await rate(32, phaseMs / 2, write);
-  const peak = await paced(site, write, 2 * capacity, phaseMs);
-
-  const view = clicksOf(site, USERS_WITH_VIEWS, "view");
-  for (let user = 0; user < USERS_WITH_VIEWS; user += 2) await Promise.all([view(), view()]);
-  await rate(2, phaseMs, view);
-  const viewCapacity = await rate(8, phaseMs / 2, view);
-  const large = await paced(site, view, VIEW_CLICKS_A_SECOND, 2 * phaseMs);
-
-  const under = (title: string, figures: readonly Figure[]): Figure[] =>
-    figures.map(([name, unit, value]) => [`${title}: ${name}`, unit, value]);
-  return [
-    ["small writes: capacity", "/s", capacity],
-    ...under("twice the capacity", peak),
-    ...under(LARGE, [["capacity", "/s", viewCapacity], ...large]),
-    ["pages that lacked a write", "", site.wrongCount],
-  ];
+function under(title: string, figures: readonly Figure[]): Figure[] {
+  return figures.map(([name, unit, value]) => [`${title}: ${name}`, unit, value]);
 }
 
-/** A peak fills the machine, so the sites take turns. It lasts for `phaseMs`. */
-export async function comparePeaks(site: Site, peer: Site, phaseMs: number): Promise<Result[]> {
-  const ours = await measure(site, phaseMs);
-  const peers = await measure(peer, phaseMs);
-  if (site.failedCount + site.wrongCount > 0) process.exitCode = 1;
-  return ours.map(([name, unit, value], at) => {
-    const row = { name, unit, ours: value, peer: { name: peer.name, value: peers[at]![2] } };
-    return name === `${LARGE}: median` ? atMostTimes(3, row) : informative(row);
-  });
+/**
+ * Each step fills the machine, so the two sites take turns. They warm up by count: in equal time, the
+ * faster site would get many more clicks, and only its code would be compiled.
+ */
+export class Peaks {
+  readonly #sites: readonly [ours: Site, peer: Site];
+  /** All counts are multiples of this number of busy users. */
+  readonly #users: number;
+  readonly #warmCapacities = new Map<Site, number>();
+
+  constructor(site: Site, peer: Site, busyUsers: number) {
+    this.#sites = [site, peer];
+    this.#users = busyUsers;
+  }
+
+  /** Call this first. Java's compilers settle after about 35,000 clicks. */
+  warmUp(): Promise<Result[]> {
+    return this.#inTurn(async (site) => {
+      await site.logIn(this.#users);
+      const write = clicksOf(site, this.#users, "write");
+      const cold = await flatOut(CLIENTS, 5 * this.#users, write);
+      // With more clients, the compilers would hardly get to run.
+      await flatOut(CLIENTS / 4, 35 * this.#users, write);
+      const warm = await flatOut(CLIENTS, 10 * this.#users, write);
+      this.#warmCapacities.set(site, warm);
+      return under("capacity", [
+        ["just after a start", "/s", cold],
+        ["warm", "/s", warm],
+      ]);
+    });
+  }
+
+  /** One click of each of `count` users from `first` on, whose sessions must be at rest. */
+  atRest(first: number, count: number): Promise<Result[]> {
+    return this.#inTurn(async (site) => {
+      const capacity = await flatOut(CLIENTS, count, clicksOf(site, count, "write", first));
+      return [[`capacity: ${first + count} sessions at rest`, "/s", capacity]];
+    });
+  }
+
+  overload(durationMs: number): Promise<Result[]> {
+    return this.#inTurn(async (site) => {
+      const perSecond = 2 * (this.#warmCapacities.get(site) as number);
+      const write = clicksOf(site, this.#users, "write");
+      return under("twice the capacity", await paced(site, write, perSecond, durationMs));
+    });
+  }
+
+  largeViews(durationMs: number): Promise<Result[]> {
+    return this.#inTurn(async (site) => {
+      const users = Math.ceil(this.#users / 5);
+      const view = clicksOf(site, users, "view");
+      await flatOut(2, 3 * users, view);
+      const figures = await paced(site, view, VIEW_CLICKS_A_SECOND, durationMs);
+      return under(LARGE, [["capacity", "/s", await flatOut(8, 2 * users, view)], ...figures]);
+    });
+  }
+
+  async #inTurn(measure: (site: Site) => Promise<Figure[]>): Promise<Result[]> {
+    const [site, peer] = this.#sites;
+    const [ours, peers] = [await measure(site), await measure(peer)];
+    return ours.map(([name, unit, value], at) => {
+      console.warn(`  ${name}: ${value.toFixed(1)} ${unit} beside ${peers[at]![2].toFixed(1)}`);
+      const row = { name, unit, ours: value, peer: { name: peer.name, value: peers[at]![2] } };
+      return name === `${LARGE}: median` ? atMostTimes(3, row) : informative(row);
+    });
+  }
 }

@@ -7,8 +7,8 @@
 import { cpus } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { informative, median, quantile, type Result } from "./result.js";
-import type { Action, Site } from "./site.js";
-import { rate } from "./workload.js";
+import { type Action, homeOf, type Site } from "./site.js";
+import { flatOut } from "./workload.js";
 
 /** With more requests at once, the JVMs' compilers would hardly get to run. */
 const AT_ONCE = 3;
@@ -25,8 +25,6 @@ export interface Crowd {
 }
 
 interface Plan extends Crowd {
-  /** How long the users first click without a pause, so that the servers compile their code. */
-  readonly warmUpMs: number;
   /** How long all clicks write. Half of the users take part, so that two cores are not full. */
   readonly writingMs: number;
 }
@@ -43,21 +41,12 @@ interface Sample {
 }
 
 const routingOf = (user: number): Routing => ROUTINGS[user % 2]!;
-const homeOf = (user: number): number => (user >> 1) % 2;
 const thinkMs = (): number => 5_000 + Math.random() * 55_000;
 
 function click(site: Site, user: number, writeShare: number): Promise<number> {
   const server = routingOf(user) === "sticky" ? homeOf(user) : Math.round(Math.random());
   const action: Action = Math.random() < writeShare ? "write" : "read";
   return site.visit(user, server, action);
-}
-
-async function flatOut(count: number, request: (index: number) => Promise<unknown>): Promise<void> {
-  let index = 0;
-  const lane = async (): Promise<void> => {
-    while (index < count) await request(index++);
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, lane));
 }
 
 /** The clicks of each turn, in order. A click moves to the turn of its half, by 5 s at most. */
@@ -126,35 +115,19 @@ function idleMs(): number {
   return cores.reduce((sum, { times }) => sum + times.idle, 0) / cores.length;
 }
 
-async function warmUp(site: Site, { users, warmUpMs }: Plan): Promise<void> {
-  await flatOut(users, (user) => site.visit(user, homeOf(user), "login"));
-  let clicks = 0;
-  await rate(AT_ONCE, warmUpMs, () => click(site, clicks++ % users, 0.2));
-  console.warn(`${site.name}: ${users} users have logged in, and clicked ${clicks} times`);
+/** Both sites get the same number of clicks, so that the servers compile their code. */
+async function warmUp(site: Site, { users }: Plan): Promise<void> {
+  await site.logIn(users);
+  await flatOut(AT_ONCE, 1.5 * users, (at) => click(site, at % users, 0.2));
 }
 
-/** Measures one of `sites` after the other beside `peer`, since three would fill two cores. */
-export async function compareSites(
-  sites: readonly Site[],
-  peer: Site,
-  plan: Plan,
-): Promise<Result[]> {
+export async function compareSites(site: Site, peer: Site, plan: Plan): Promise<Result[]> {
   const { users, readingMs, writingMs } = plan;
   const reading = { users, writeShare: 0.05, durationMs: readingMs };
   const writing = { users: users / 2, writeShare: 1, durationMs: writingMs };
   const settling = { ...reading, durationMs: 2 * TURN_MS };
-  const results: Result[] = [];
+  await warmUp(site, plan);
   await warmUp(peer, plan);
-  for (const site of sites) {
-    await warmUp(site, plan);
-    await Promise.all([play(site, settling), play(peer, settling)]);
-    results.push(...(await compare(site, peer, reading)), ...(await compare(site, peer, writing)));
-  }
-  for (const { name, wrongCount, failedCount } of [peer, ...sites]) {
-    console.warn(
-      `${name}: ${failedCount} pages failed, and ${wrongCount} lacked a write of their user`,
-    );
-    if (wrongCount > 0) process.exitCode = 1;
-  }
-  return results;
+  await Promise.all([play(site, settling), play(peer, settling)]);
+  return [...(await compare(site, peer, reading)), ...(await compare(site, peer, writing))];
 }

@@ -1,13 +1,17 @@
 /** Two app servers that share sessions, and users who check every page against their own writes. */
 import { readdirSync, readFileSync } from "node:fs";
 import { Line } from "./lines.js";
-import { cpuMicrosOf } from "./workload.js";
+import { cpuMicrosOf, flatOut } from "./workload.js";
 
 const PAGE = /<p>\d[^<]*<\/p>$|<\/html>\s*$/;
 
 const COOKIE = /^set-cookie: ([^=]+)=([^;\r]*)(?:.*max-age=(\d+))?/gim;
 
-export type Action = "login" | "read" | "write" | "view";
+/** Only Tomcat's site has `view`, and only Express' has lists. */
+export type Action = "login" | "read" | "write" | "view" | `list/${string}/${number}`;
+
+/** The server of a sticky user. */
+export const homeOf = (user: number): number => (user >> 1) % 2;
 
 export interface SiteOptions {
   /** To each server. */
@@ -71,6 +75,12 @@ export class Site {
     this.#servers = ports.map((port) => new Connections(port, options.connectionsMax ?? 32));
   }
 
+  /** Logs users in until there are `count` of them. */
+  async logIn(count: number): Promise<void> {
+    const first = this.#users.length;
+    await flatOut(8, count - first, (at) => this.visit(first + at, homeOf(first + at), "login"));
+  }
+
   /** Resolves with the page's latency in milliseconds. */
   visit(number: number, server: number, action: Action): Promise<number> {
     const user = (this.#users[number] ??= {
@@ -115,9 +125,19 @@ export class Site {
       user.cookies.set(name, { value, untilMs: endMs + 1_000 * Number(seconds) });
     }
     const shown = Number(/<p>(\d+)/.exec(page)?.[1]);
-    if (shown < user.writes + Number(action === "write" || action === "view")) this.wrongCount += 1;
+    if (shown < user.writes + Number(action !== "login" && action !== "read")) this.wrongCount += 1;
     user.writes = shown;
     return endMs - startMs;
+  }
+}
+
+/** A page that lacked a write fails the run. */
+export function reportFaults(...sites: readonly Site[]): void {
+  for (const { name, wrongCount, failedCount } of sites) {
+    console.warn(
+      `${name}: ${failedCount} pages failed, and ${wrongCount} lacked a write of their user`,
+    );
+    if (wrongCount > 0) process.exitCode = 1;
   }
 }
 

@@ -1,11 +1,10 @@
 /**
- * A site on two Tomcats: ours as `init` and `tomcat install` set it up, Tomcat's DeltaManager, which
- * waits for its peer as well, and Redisson's manager with one Redis.
+ * A site on two Tomcats: ours as `init` and `tomcat install` set it up, and Tomcat's DeltaManager,
+ * which waits for its peer as well.
  */
-import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { tomcatLibraries } from "@session-mesh/tomcat";
 import { freePort } from "../kit/ports.js";
 import { Program } from "../kit/program.js";
@@ -19,14 +18,12 @@ import {
 } from "../systems/tomcat/catalina.js";
 import { missingFor, TomcatFactory } from "../systems/tomcat/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
-import type { RedisServer } from "./redis.js";
 import type { Result } from "./result.js";
 import { AS_INIT, PASSWORD, startPair } from "./set-ups.js";
-import { Site, type SiteOptions } from "./site.js";
-import { comparePeaks } from "./site-peak.js";
+import { reportFaults, Site, type SiteOptions } from "./site.js";
+import { Peaks, REST_MS } from "./site-peak.js";
 import { compareSites, type Crowd } from "./site-traffic.js";
 
-const REDISSON = "3.52.0";
 const TRIBES = "org.apache.catalina.tribes";
 
 /** The last flag keeps the compilers' threads, whose time is left out. */
@@ -90,16 +87,6 @@ class Sites {
     return this.#site("DeltaManager", setUps, []);
   }
 
-  redisson(jars: readonly string[], { url, pid }: RedisServer): Promise<Site> {
-    const setUp = {
-      manager: `<Manager className="org.redisson.tomcat.RedissonSessionManager"
-        configPath="\${catalina.base}/conf/redisson.yaml"/>`,
-      jars,
-      files: { "redisson.yaml": `singleServerConfig:\n  address: "${url}"\n` },
-    };
-    return this.#site("Redisson", [setUp, setUp], [pid]);
-  }
-
   async close(): Promise<void> {
     for (const stop of this.#stops.toReversed()) await stop();
   }
@@ -142,60 +129,40 @@ class Sites {
   }
 }
 
-/** Fetches them once, with Maven. Undefined if that fails. */
-function redissonJars(): string[] | undefined {
-  const cache = join(homedir(), `.cache/session-mesh/redisson-${REDISSON}`);
-  const list = join(cache, "classpath");
-  mkdirSync(cache, { recursive: true });
-  writeFileSync(
-    join(cache, "pom.xml"),
-    `<project><modelVersion>4.0.0</modelVersion>
-      <groupId>bench</groupId><artifactId>bench</artifactId><version>1</version>
-      <dependencies><dependency><groupId>org.redisson</groupId>
-      <artifactId>redisson-tomcat-10</artifactId><version>${REDISSON}</version></dependency></dependencies>
-    </project>`,
-  );
-  const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
-  if (!existsSync(list)) spawnSync("mvn", ["-q", ...goal], { cwd: cache });
-  if (existsSync(list)) return readFileSync(list, "utf8").split(":");
-  console.warn("Redisson is left out: Maven is missing, or could not fetch it");
-  return undefined;
-}
-
 function hasTomcat(): boolean {
   const missing = missingFor("10");
   if (missing !== undefined) console.warn(`Tomcat is left out: ${missing}`);
   return missing === undefined;
 }
 
-/** Beside DeltaManager, or beside another checkout. */
-export async function tomcatPeakBench(peakMs: number, other?: string): Promise<Result[]> {
+/** Beside DeltaManager, or beside another checkout. Without `hasTraffic`, only peaks are measured. */
+export async function tomcatBench(
+  crowd: Crowd,
+  hasTraffic: boolean,
+  other?: string,
+): Promise<Result[]> {
   if (!hasTomcat()) return [];
+  const { users, readingMs } = crowd;
   // One connection for each of a Tomcat's threads.
   const sites = new Sites({ connectionsMax: 200, failedMax: 100_000 });
   try {
     const ours = await sites.ours(ROOT);
-    return await comparePeaks(
-      ours,
-      await (other ? sites.ours(other) : sites.deltaManager()),
-      peakMs,
+    const peer = await (other ? sites.ours(other) : sites.deltaManager());
+    const peaks = new Peaks(ours, peer, Math.ceil(users / 10));
+    const results = await peaks.warmUp();
+    // The second half of these sessions rests until their capacity is measured.
+    for (const site of [ours, peer]) await site.logIn(2 * users);
+    const plan = { ...crowd, writingMs: readingMs / 3 };
+    if (hasTraffic) results.push(...(await compareSites(ours, peer, plan)));
+    else await pause(REST_MS);
+    results.push(
+      ...(await peaks.atRest(users, users)),
+      ...(await peaks.largeViews(readingMs / 6)),
+      ...(await peaks.overload(readingMs / 18)),
     );
-  } finally {
-    await sites.close();
-  }
-}
-
-/** The third site is Redisson on this Redis, or another checkout. Says so if a program is missing. */
-export async function tomcatBench(crowd: Crowd, third?: RedisServer | string): Promise<Result[]> {
-  if (!hasTomcat()) return [];
-  const sites = new Sites();
-  try {
-    const compared = [await sites.ours(ROOT)];
-    if (typeof third === "string") compared.push(await sites.ours(third));
-    const jars = typeof third === "object" && redissonJars();
-    if (jars) compared.push(await sites.redisson(jars, third as RedisServer));
-    const plan = { ...crowd, warmUpMs: (crowd.readingMs * 2) / 3, writingMs: crowd.readingMs / 3 };
-    return await compareSites(compared, await sites.deltaManager(), plan);
+    reportFaults(ours, peer);
+    if (ours.failedCount > 0) process.exitCode = 1;
+    return results;
   } finally {
     await sites.close();
   }

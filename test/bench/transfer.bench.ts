@@ -5,7 +5,7 @@ import { commandText, Lines } from "./lines.js";
 import { atMost, type Result } from "./result.js";
 import { AS_INIT, call, PASSWORD, startPair, startPlainRedis } from "./set-ups.js";
 
-const SECONDS_MAX = 20;
+const KEYS_A_SECOND_MIN = 5_000;
 const VALUE = "x".repeat(300);
 
 /** Each time includes the start of the command. */
@@ -21,7 +21,7 @@ export async function transferBench(keys: number, checkout: string): Promise<Res
     await program.exited;
     const ours = (performance.now() - startMs) / 1_000;
     if (!program.stdout.startsWith(`Copied ${keys} keys`)) throw new Error(program.output);
-    const aim = { name: "aim", value: SECONDS_MAX };
+    const aim = { name: "aim", value: keys / KEYS_A_SECOND_MIN };
     return atMost({ name: `${verb} of ${keys} keys`, unit: "s", ours, peer: aim });
   };
   try {

@@ -1,6 +1,5 @@
 /** What the benchmarks store, and how they keep a number of operations in flight. */
 import { readFileSync } from "node:fs";
-import type { Load } from "./result.js";
 
 /** The unit of /proc/PID/stat. */
 const MICROS_PER_TICK = 10_000;
@@ -47,6 +46,21 @@ export async function rate(
   return (index * 1000) / (performance.now() - startedAtMs);
 }
 
+/** Runs `operation` `count` times with `inFlight` at once; how many were done in a second. */
+export async function flatOut(
+  inFlight: number,
+  count: number,
+  operation: (index: number) => Promise<unknown>,
+): Promise<number> {
+  let index = 0;
+  const startedAtMs = performance.now();
+  const lane = async (): Promise<void> => {
+    while (index < count) await operation(index++);
+  };
+  await Promise.all(Array.from({ length: inFlight }, lane));
+  return (index * 1000) / (performance.now() - startedAtMs);
+}
+
 /** The processor time that these processes or threads have used so far. NaN outside Linux. */
 export function cpuMicrosOf(pids: readonly (number | string)[]): number {
   if (process.platform !== "linux") return Number.NaN;
@@ -56,17 +70,6 @@ export function cpuMicrosOf(pids: readonly (number | string)[]): number {
     ticks += Number(fields[11]) + Number(fields[12]);
   }
   return ticks * MICROS_PER_TICK;
-}
-
-/** Like {@link rate}, with the processor time that an operation takes in the processes `pids`. */
-export async function load(
-  operation: (index: number) => Promise<unknown>,
-  { inFlight, durationMs, pids }: { inFlight: number; durationMs: number; pids: readonly number[] },
-): Promise<Load> {
-  let count = 0;
-  const before = cpuMicrosOf(pids);
-  const perSecond = await rate(inFlight, durationMs, () => operation(++count));
-  return { rate: perSecond, cpuMicros: (cpuMicrosOf(pids) - before) / count };
 }
 
 /** Measures two things in turn, several times, so that noise hits both. */

@@ -130,7 +130,7 @@ export function rawIdOf(id: KeyId, window: number, n: number): Buffer {
 /** Seals and opens the names of keys. */
 export class SealedNames {
   readonly #mac: KeyedHash;
-  /** Encrypts the counter's blocks. A cipher for each name would cost a twentieth (bench: sidecar). */
+  /** Encrypts the counter's blocks. A cipher for each name would cost a twentieth (bench: commands). */
   readonly #blocks: Cipher;
 
   constructor(records: SessionRecords) {

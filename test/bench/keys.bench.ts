@@ -1,16 +1,13 @@
 /**
- * The headline table: what users set up, beside plain Redis and beside Redis with the same guarantee.
+ * GET and SET in the sidecar, beside plain Redis and beside Redis with the same guarantee.
  * Every request is for a session that is drawn at random.
  *
  * The machines first reach each other through relays that add a network's delay. When those close,
  * they connect directly, so that one set of sessions serves both measurements.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { freePort } from "../kit/ports.js";
-import { Child } from "./children.js";
 import { commandText, Lines, type Request } from "./lines.js";
 import { Network } from "./network.js";
-import type { Settings } from "./page-app.js";
 import { informative, median, type Result } from "./result.js";
 import {
   AS_INIT,
@@ -30,7 +27,6 @@ const ROUNDS = 3;
 const LATENCY_ROUNDS = 15;
 const LATENCY_TURN_MS = 120;
 const VALUE_BYTES = 300;
-const PAGE = /^HTTP\/1.1 200 [^]*<p>Ada Lovelace has a cart of 59.9.<\/p>$/;
 const VALUE = /^\$300\r\n[^]{302}$/;
 
 /** A system that holds its sessions. */
@@ -46,7 +42,7 @@ interface Side {
 interface Workload {
   readonly name: string;
   readonly writeShare: number;
-  /** How many requests a turn under load has. Few sessions get two of them. */
+  /** How many requests a turn under load has. */
   readonly count: number;
 }
 
@@ -57,29 +53,13 @@ interface Site {
   own<T extends { stop(): Promise<void> }>(started: T): T;
 }
 
-const pages = (sessions: number): Workload[] => [
-  { name: "Express page, 95 % reads", writeShare: 0.05, count: Math.ceil(sessions / 30) },
-  { name: "Express page that writes", writeShare: 1, count: Math.ceil(sessions / 50) },
-];
 const keys = (sessions: number): Workload[] => [
-  { name: "sidecar, GET", writeShare: 0, count: Math.ceil(sessions / 15) },
-  // Among 100,000 keys, three such turns include a checkpoint.
-  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 15) },
+  { name: "sidecar, GET", writeShare: 0, count: Math.ceil(sessions / 3) },
+  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 3) },
 ];
 
-export async function headlineBench(sessions: number): Promise<Result[]> {
-  return [
-    ...(await measure(sessions, pages(sessions), [
-      pagesOnMesh,
-      pagesOnRedis(false),
-      pagesOnRedis(true),
-    ])),
-    ...(await measure(sessions, keys(sessions), [
-      keysInSidecars,
-      keysInRedis(false),
-      keysInRedis(true),
-    ])),
-  ];
+export function keysBench(sessions: number): Promise<Result[]> {
+  return measure(sessions, keys(sessions), [keysInSidecars, keysInRedis(false), keysInRedis(true)]);
 }
 
 async function measure(
@@ -153,66 +133,17 @@ async function processorMicros(
   return sides.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / rounds / workload.count);
 }
 
-// Express
-
-async function startApp(site: Site, settings: Settings): Promise<{ app: Child; port: number }> {
-  const app = site.own(new Child("page-app", JSON.stringify(settings)));
-  return { app, port: (await app.said<{ port: number }>()).port };
-}
-
-async function usersOf(
-  site: Site,
-  app: Child,
-  port: number,
-): Promise<Pick<Side, "request" | "lines">> {
-  const cookies = await app.ask<string[]>({ logIn: site.sessions });
-  const request = (isWrite: boolean): Request => {
-    const cookie = cookies[Math.floor(Math.random() * cookies.length)];
-    const path = isWrite ? "/write" : "/read";
-    return { text: `GET ${path} HTTP/1.1\r\nHost: shop\r\nCookie: ${cookie}\r\n\r\n`, reply: PAGE };
-  };
-  return { request, lines: await Lines.open(port, CLIENTS) };
-}
-
-async function pagesOnMesh(site: Site): Promise<Side> {
-  const meshPort = await freePort();
-  const { app, port } = await startApp(site, { kind: "mesh", meshPort, seeds: [] });
-  const seeds = [`127.0.0.1:${await site.route(meshPort)}`];
-  const peer = await startApp(site, { kind: "mesh", meshPort: await freePort(), seeds });
-  const leaveNetwork = (): Promise<void> => app.ask({ reconnect: "peer" });
-  await leaveNetwork();
-  const pids = [app.pid, peer.app.pid];
-  return { name: "session-mesh", pids, leaveNetwork, ...(await usersOf(site, app, port)) };
-}
-
-function pagesOnRedis(waits: boolean): (site: Site) => Promise<Side> {
-  return async (site) => {
-    const redis = await redisOf(site, waits, false);
-    const redisPort = await site.route(redis.port);
-    const { app, port } = await startApp(site, { kind: "redis", redisPort, waits });
-    const leaveNetwork = async (): Promise<void> => {
-      await redis.leaveNetwork();
-      await app.ask({ reconnect: redis.port });
-    };
-    const pids = [app.pid, ...redis.pids];
-    return { name: redis.name, pids, leaveNetwork, ...(await usersOf(site, app, port)) };
-  };
-}
-
 async function redisOf(
   site: Site,
   waits: boolean,
-  isDurable: boolean,
 ): Promise<Store & Pick<Side, "name" | "leaveNetwork">> {
   if (!waits)
     return { ...site.own(await startPlainRedis()), name: "Redis", leaveNetwork: async () => {} };
-  const redis = site.own(await startReplicatedRedis(isDurable));
+  const redis = site.own(await startReplicatedRedis());
   await redis.follow(site.route);
-  const name = `Redis, WAIT${isDurable ? ", appendfsync always" : ""}`;
+  const name = "Redis, WAIT, appendfsync always";
   return { ...redis, name, leaveNetwork: () => redis.follow((port) => port) };
 }
-
-// The Redis protocol
 
 async function keysOf(site: Site, lines: Lines, waits: boolean): Promise<Side["request"]> {
   let writes = 0;
@@ -241,7 +172,7 @@ async function keysInSidecars(site: Site): Promise<Side> {
 
 function keysInRedis(waits: boolean): (site: Site) => Promise<Side> {
   return async (site) => {
-    const redis = await redisOf(site, waits, true);
+    const redis = await redisOf(site, waits);
     const lines = await Lines.open(await site.route(redis.port), CLIENTS);
     const side: Side = {
       name: redis.name,
