@@ -27,10 +27,17 @@ export function withCommands(page: string): string {
   return text;
 }
 
+/** The page explains these once, so a command only names them. */
+const COMMON_FLAGS = ["--node NAME", "--json"];
+
 function markdownOf(command: Command): string {
-  const flags = entriesOf(command).map(([term, help]) => `- \`${term}\`: ${help}\n`);
+  const entries = entriesOf(command);
+  const own = entries.filter(([term]) => !COMMON_FLAGS.includes(term));
+  const common = COMMON_FLAGS.filter((flag) => entries.some(([term]) => term === flag));
+  const lines = own.map(([term, help]) => `- \`${term}\`: ${help}\n`);
+  if (common.length > 0) lines.push(`- \`${common.join("`, `")}\`\n`);
   const usage = `\`${usageOf(command)}\`: ${sentenceOf(command)}`;
-  return `## ${command.name}\n\n${usage}\n\n${flags.join("")}`;
+  return `## ${command.name}\n\n${usage}\n\n${lines.join("")}`;
 }
 
 export function manPage(version: string): string {
