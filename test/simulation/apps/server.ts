@@ -107,6 +107,8 @@ export class Server {
         records: this.#records,
         problems: { addSource: ignore },
         inspector: { prefixes: new Set<string>() },
+        // There are no HTTP responses for a store to watch.
+        closed: Promise.resolve(),
         nowMs: () => run.wallMs(),
         health: () => run.replica.health(),
         note: ignore,
