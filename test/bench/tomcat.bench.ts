@@ -2,7 +2,7 @@
  * A site on two Tomcats: ours as `init` and `tomcat install` set it up, and Tomcat's DeltaManager,
  * which waits for its peer as well.
  */
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { tomcatLibraries } from "@session-mesh/tomcat";
