@@ -15,8 +15,6 @@ export class TcpLink {
   hostBehind = "127.0.0.1";
   /** How late everything arrives, each way. The order is kept. */
   delayMs = 0;
-  /** Changes each chunk on its way to the port behind. */
-  rewrite = (chunk: Buffer): Buffer => chunk;
   /** How many chunks have passed. */
   chunkCount = 0;
   readonly #server = createServer({ noDelay: true }, (near) => this.#accept(near));
@@ -95,7 +93,7 @@ export class TcpLink {
     if (this.portBehind === undefined) return void near.destroy();
     const far = connect({ port: this.portBehind, host: this.hostBehind, noDelay: true });
     this.#watch(far, "back");
-    this.#forward(near, far, this.rewrite);
+    this.#forward(near, far);
     this.#forward(far, near);
   }
 
@@ -106,7 +104,7 @@ export class TcpLink {
     socket.on("close", () => this.#sockets.delete(socket));
   }
 
-  #forward(from: Socket, to: Socket, rewrite = (chunk: Buffer) => chunk): void {
+  #forward(from: Socket, to: Socket): void {
     const chunks: Buffer[] = [];
     this.#recorded?.push(chunks);
     let queue = Promise.resolve();
@@ -119,7 +117,7 @@ export class TcpLink {
     from.on("data", (chunk) => {
       this.chunkCount += 1;
       if (this.#recorded) chunks.push(chunk);
-      inOrder(() => to.write(rewrite(chunk)));
+      inOrder(() => to.write(chunk));
     });
     from.on("close", () =>
       inOrder(() => (this.#stalled.length > 0 ? this.#orphans.push(to) : to.destroySoon())),
