@@ -76,3 +76,10 @@ test("a file that is cut short, empty or of another cluster is damaged", () => {
   }
   expect(read(file, [1, 2])).toMatchObject({ names: [], damagedCount: 1 });
 });
+
+test("zeros in the first entry, or in one that other bytes follow, are damage", () => {
+  const { file, starts } = journal();
+  expect(read(journal().file.fill(0, 50))).toMatchObject({ isTorn: false, damagedCount: 1 });
+  file.fill(0, starts[2]! - 20, starts[2]! + 20);
+  expect(read(file)).toMatchObject({ names: [0], isTorn: false, damagedCount: 1 });
+});

@@ -42,7 +42,8 @@ function replay(writes: readonly Write[], stored: [SessionId, Uint8Array][] = []
   replica.restore(Array.from(records, ([session, bytes]) => ({ session, bytes })));
   const read = replica.read(ID);
   const views = read.status === "found" ? read.value["views"] : read.status;
-  return { records, damagedCount, views };
+  const expiresAtMs = read.status === "found" ? read.expiresAtMs : 0;
+  return { records, damagedCount, views, expiresAtMs };
 }
 
 test.each([
@@ -55,14 +56,17 @@ test.each([
   expect(replay(kept.map((at) => writes[at]!))).toMatchObject(expected);
 });
 
-test("P10: a touch that follows a lost change is damage", () => {
+test("P10: a touch is replayed, and is damage if it follows a lost change", () => {
   const touch = (node: TestNode) => {
     node.nowMs += node.config.limits.idleMs / 2;
     node.replica.touch(ID);
     node.pass(5_000);
   };
-  const [first, , touched] = writesOf(view(1), touch).writes;
-  expect(replay([first!, touched!])).toMatchObject({ views: 0, damagedCount: 1 });
+  const [first, change, touched] = writesOf(view(1), touch).writes as [Write, Write, Write];
+  const [before, after] = [replay([first, change]), replay([first, change, touched])];
+  expect(after).toMatchObject({ views: 1, damagedCount: 0 });
+  expect(after.expiresAtMs).toBeGreaterThan(before.expiresAtMs);
+  expect(replay([first, touched])).toMatchObject({ views: 0, damagedCount: 1 });
 });
 
 test("P10: changes apply to the stored record if the journal has none", () => {
@@ -104,4 +108,14 @@ test.each([
   expect(decodeMembers(records.get(MEMBERS_RECORD)!, KEY)).toMatchObject({
     history: { horizonMs, deletionHorizonMs: horizonMs },
   });
+});
+
+test("P3: the changes of a later session with the same id leave an earlier one alone", () => {
+  const [first, change] = writesOf(view(1)).writes;
+  if (!change || "record" in change) throw new Error("no change was appended");
+  const changes = change.changes.map(({ envelope, commit }) => ({
+    commit,
+    envelope: { ...envelope, createdAtMs: envelope.createdAtMs + 1 },
+  }));
+  expect(replay([first!, { name: ID, changes }])).toMatchObject({ views: 0, damagedCount: 0 });
 });
