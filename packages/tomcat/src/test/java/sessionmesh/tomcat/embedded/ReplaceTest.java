@@ -3,10 +3,15 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.servlet.ServletException;
 import org.apache.catalina.Lifecycle;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.valves.rewrite.RewriteValve;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -57,6 +62,34 @@ class ReplaceTest {
     reload.result();
     assertEquals("ready", server.check());
     assertEquals(List.of(), server.ended);
+  }
+
+  @Test
+  void aRunningRequestThatIsRewrittenDuringAReloadIsNotHeld() throws Exception {
+    Server server = site.prepare(manager -> {});
+    StandardContext shop = server.add("/shop");
+    Gate gate = new Gate();
+    RewriteValve rewrite =
+        new RewriteValve() {
+          @Override
+          public void invoke(Request request, Response response)
+              throws IOException, ServletException {
+            if (request.getRequestURI().endsWith("/old")) gate.pass();
+            super.invoke(request, response);
+          }
+        };
+    shop.getPipeline().addValve(rewrite);
+    server.start();
+    rewrite.setConfiguration("RewriteRule ^/old$ /new");
+    Server.Code path = (request, response) -> request.getPathInfo();
+    Task<Browser.Page> running = server.begin(user, "/shop/old", gate, path);
+    Gate start = gateStart(shop);
+    Task<?> reload = Task.run(shop::reload);
+    reload.awaitSleep();
+    gate.open();
+    assertEquals("/new", running.result().toString());
+    start.open();
+    reload.result();
   }
 
   @Test
