@@ -1,4 +1,4 @@
-/** The table of commands as a man page, as bash's completion, and as the beginning of each section of CLI.md. */
+/** The table of commands as a man page, as the completion of bash, and as the sections of CLI.md. */
 import { CONFIG_KEYS } from "../apps/sidecar/src/config/keys.js";
 import {
   allCommands,

@@ -32,7 +32,7 @@ describe.each(Object.entries(APPS))("%s", (_, start) => {
     await ada.get(`${origin}/add`);
     await new Browser().get(`${origin}/add`);
     const reads = vi.spyOn(PackedRead, "of");
-    const openings = vi.spyOn(SessionDocument.prototype, "apply");
+    const openings = vi.spyOn(SessionDocument.prototype, "applyParsed");
     whenOver(() => void vi.restoreAllMocks());
 
     expect((await ada.get(`${origin}/read`)).text).toBe('[{"sku":"A"}]');

@@ -37,8 +37,8 @@ const ADD_STAFF = `
   mkdir -p /srv/staff; cd /srv/staff; mkdir -p conf/Catalina/localhost logs webapps work
   cp /usr/share/tomcat10/etc/*.xml /usr/share/tomcat10/etc/*.properties conf
   sed -i s/8080/8081/ conf/server.xml; cp /root/shop-2.war webapps/ROOT.war; chown -R tomcat: .
-  sed 's|/var/lib/tomcat10|/srv/staff|; /^ProtectSystem/d; /^ExecStartPre/d' /lib/systemd/system/tomcat10.service \\
-    >/etc/systemd/system/staff.service
+  sed 's|/var/lib/tomcat10|/srv/staff|; /^ProtectSystem/d; /^ExecStartPre/d' \\
+    /lib/systemd/system/tomcat10.service >/etc/systemd/system/staff.service
   systemctl daemon-reload`;
 
 const scratch = scratchDirectory();
