@@ -190,3 +190,48 @@ test("on the way back, a read copies a session that began in the mesh, once", as
   await stores.adopted.destroy("another");
   expect(writeCount).toBe(0);
 });
+
+test("P1: a session that began in the mesh is not taken for one that the old store ended", async () => {
+  const { stores } = await start();
+  await stores.plain.set("id", sessionWith({ user: "ada" }));
+  expect(await stores.adopting.get("id")).toMatchObject({ user: "ada" });
+});
+
+test("P3: a running server notices that the old store has decided again", async () => {
+  const { old, clock, stores } = await start();
+  await stores.adopting.set("id", sessionWith({ user: "ada" }));
+  await clock.advance(1_000);
+  await stores["old decides"].get("another");
+  old.destroy("id");
+  await until("the logout counts", async () => (await stores.adopting.get("id")) === null);
+});
+
+test.each([
+  { event: "a logout", isHeld: false, expected: undefined },
+  { event: "a write", isHeld: false, expected: "bob" },
+  { event: "a write", isHeld: true, expected: "bob" },
+])("P1, P3: $event outlasts an adoption's late answer (held: $isHeld)", async (row) => {
+  const { old, stores } = await start();
+  if (row.isHeld) await stores["old decides"].set("id", sessionWith({ user: "ada" }));
+  else old.set("id", sessionWith({ user: "ada" }));
+  const get = old.get.bind(old);
+  old.get = (sid, done) => {
+    old.get = get;
+    get(sid, async (error, data) => {
+      if (row.event === "a logout") await stores.adopted.destroy(sid);
+      else await stores.plain.set(sid, sessionWith({ user: "bob" }));
+      done(error, data);
+    });
+  };
+  const found = (await stores.adopting.get("id")) as { user?: string } | null;
+  expect(found?.user).toBe(row.expected);
+});
+
+test("a session without a lifetime of its own is adopted and renewed", async () => {
+  const { old, clock, stores, isFailing } = await start();
+  old.set("id", { user: "ada", cookie: { originalMaxAge: null } } as unknown as SessionData);
+  await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
+  await clock.advance(HOUR_MS);
+  expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
+  expect(isFailing()).toBe(false);
+});
