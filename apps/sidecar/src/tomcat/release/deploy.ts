@@ -56,11 +56,17 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
   refuseRisky({ page, trial }, flags);
   // It asks last, because another Tomcat may have stopped during the check.
-  if (stopsApp && !flags.force) await requireTurn(app, page, flags, signal);
+  const needsTurn = stopsApp && !flags.force;
+  if (needsTurn) await requireTurn(app, page, flags, signal);
 
-  signal.addEventListener("abort", () => say("Going on until one release serves."));
+  const beforeChange = async (hasOwnFiles: boolean): Promise<void> => {
+    // Copying uploads can take minutes, in which another deploy may have begun.
+    if (needsTurn && hasOwnFiles) await requireTurn(app, page, flags, signal);
+    signal.addEventListener("abort", () => say("Going on until one release serves."));
+  };
   const holdsUsers = stopsApp && !turnsUsersAway;
-  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs: app.facts?.startMs };
+  const lastStartMs = app.facts?.startMs;
+  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs, beforeChange };
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const tomcat = localTomcat(app);

@@ -54,6 +54,7 @@ function machineWith(old: string | undefined) {
       page,
       holdsUsers: true,
       lastStartMs: 0,
+      beforeChange: async () => {},
       ...options,
       flags: { rollback: true, ...options },
     };
@@ -156,6 +157,18 @@ test.each([false, true])(
     ]);
   },
 );
+
+test("a refusal after the copy of uploads names the copy, and leaves the old release", async () => {
+  const { tomcat, war, deploy } = machineWith("old");
+  write(join(tomcat.folder, "uploads/photo"), "photo");
+  const beforeChange = async (hasOwnFiles: boolean): Promise<void> => {
+    if (hasOwnFiles) throw new Error("another deploy has begun");
+  };
+  const output = await deploy("new", { beforeChange });
+  expect(output).toMatch(/A copy of them is in .*\nanother deploy has begun$/);
+  expect([tomcat.release, war.isKept()]).toEqual(["old", false]);
+  expect(textOf(tomcat.folder, "uploads/photo")).toBe("photo");
+});
 
 test("a WAR that Tomcat has not noticed does not count as serving", async () => {
   const { tomcat, deploy } = machineWith("old");

@@ -58,6 +58,8 @@ export interface Plan {
   /** Whether requests will wait in this Tomcat while the release starts. */
   readonly holdsUsers: boolean;
   readonly lastStartMs: number | undefined;
+  /** Runs after the copy of the own files, and before Tomcat notices anything. It may refuse. */
+  beforeChange(hasOwnFiles: boolean): Promise<void>;
 }
 
 /** A start to wait for. */
@@ -130,6 +132,7 @@ export class Rollout {
     } finally {
       this.#nameCopies();
     }
+    await this.#plan.beforeChange(this.#files.hasOwnFiles());
     const before = await this.#tomcat.standing();
     const mayLoseUploads =
       before.state === "serving" && !isPausable(before) && this.#files.hasOwnFiles();
