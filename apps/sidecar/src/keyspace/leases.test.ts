@@ -114,8 +114,10 @@ test("P3: a lease that has run out is not reported, and cannot be extended", () 
 
 test("P3: an extended lease is reported for as long as it was extended", () => {
   const { leases, ended, change, grant } = start();
-  nowMs += grant(1, 7) - 1;
-  nowMs += leases.extend(keyOf("s"), { port: 1, number: 7 }) - 1;
+  const durationMs = grant(1, 7);
+  nowMs += durationMs - 1;
+  expect(leases.extend(keyOf("s"), { port: 1, number: 7 })).toBe(durationMs);
+  nowMs += durationMs - 1;
   change("s");
   expect(ended(1)).toEqual([7]);
 });
