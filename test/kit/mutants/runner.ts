@@ -10,7 +10,7 @@ import { ROOT } from "../sources.js";
 import type { Mutant, Verdict } from "./mutant.js";
 
 /** How often a file is run when its first failure has nothing to do with the defect. */
-const ATTEMPTS_MAX = 3;
+const ATTEMPTS_MAX = 6;
 
 /** One Vitest for all mutants, so that unchanged files are compiled once. */
 export class MutantRunner {
