@@ -158,7 +158,8 @@ export const LOG_LINES = {
   },
   SM_KEYS_FILL_NODE: {
     problem: "These keys fill {node}: {prefixes}.",
-    remedy: "Raise the limit. If some are a cache and hold no sessions, list those in `keys.cache`.",
+    remedy:
+      "Raise the limit. If some are a cache and hold no sessions, list those in `keys.cache`.",
   },
   SM_LIMIT_REACHED: {
     problem: "Refused {count} writes or waits at the limit {name}.",
