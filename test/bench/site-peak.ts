@@ -33,7 +33,8 @@ async function paced(
   const startMs = performance.now();
   const pages: Promise<number>[] = [];
   for (let dueMs = startMs; dueMs < startMs + durationMs; dueMs += 1_000 / perSecond) {
-    if (dueMs > performance.now()) await pause(dueMs - performance.now());
+    const earlyMs = dueMs - performance.now();
+    if (earlyMs > 0) await pause(earlyMs);
     const page = click().then(() => performance.now() - dueMs);
     // A failure is thrown at the end.
     page.catch(() => {});
