@@ -3,11 +3,12 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static sessionmesh.kit.Patience.untilEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.servlet.http.HttpSession;
+import org.apache.catalina.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
+import sessionmesh.kit.Patience;
 import sessionmesh.kit.Task;
 
 /** P3: a logout is final, and so is the end of an id. */
@@ -40,7 +42,7 @@ class LogoutTest {
     assertEquals("1", two.get(user, "x"));
     assertEquals("ok", two.use(user, HttpSession::invalidate).toString());
     assertEquals(List.of(user.id()), two.ended);
-    untilEquals(List.of(user.id()), () -> one.ended);
+    Patience.untilEquals(List.of(user.id()), () -> one.ended);
     assertGone(user);
   }
 
@@ -112,6 +114,59 @@ class LogoutTest {
     one.serve(user, NEW_ID);
     aside.get().invalidate();
     assertGone(user);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"invalidate", "expire", "write and invalidate"})
+  void reachesASessionThatWasListedBeforeItsIdChangedTwice(String how) throws Exception {
+    Session listed = listedElsewhere();
+    one.serve(user, NEW_ID);
+    one.serve(user, NEW_ID);
+    // The write finds the old id gone, and leaves the listed copy invalid.
+    if (how.startsWith("write")) listed.getSession().setAttribute("x", 2);
+    if ("expire".equals(how)) listed.expire();
+    else listed.getSession().invalidate();
+    assertFalse(listed.isValid());
+    assertGone(user);
+  }
+
+  @Test
+  void ofAListedSessionTellsTheListenersOnceIfItsUserHasComeWithTheNewId() throws Exception {
+    Session listed = listedElsewhere();
+    one.serve(user, NEW_ID);
+    assertEquals("1", two.get(user, "x"));
+    listed.getSession().invalidate();
+    assertGone(user);
+    Patience.untilEquals(List.of(user.id()), () -> two.ended);
+  }
+
+  /** A copy that `two` does not hold, even if its start has come upon the session. */
+  private Session listedElsewhere() {
+    Session listed = two.manager().findSessions()[0];
+    two.manager().remove(listed);
+    return listed;
+  }
+
+  @Test
+  void byARunningRequestHoldsAlthoughAnotherTomcatHasChangedTheId() throws Exception {
+    Browser tab = user.copy();
+    Server.Use logout =
+        session -> {
+          one.serve(user, NEW_ID);
+          session.invalidate();
+          assertThrows(IllegalStateException.class, session::invalidate);
+        };
+    assertEquals("ok", two.use(tab, logout).toString());
+    assertEquals(List.of(tab.id()), two.ended);
+    assertGone(user);
+  }
+
+  @Test
+  void byARequestThatComesWithTheOldIdEndsNothing() throws Exception {
+    Browser late = user.copy();
+    one.serve(user, NEW_ID);
+    assertEquals("ok", two.use(late, HttpSession::invalidate).toString());
+    assertEquals("1", two.get(user, "x"));
   }
 
   @Test

@@ -74,6 +74,11 @@ public final class HeldSessions {
     if (forget(session)) leaving.put(session.getIdInternal(), session);
   }
 
+  /** Returns whether it was leaving. If so, the caller has to tell the listeners. */
+  boolean takeLeaving(MeshSession session) {
+    return leaving.remove(session.getIdInternal(), session);
+  }
+
   /** Ends a session that is leaving, or follows it to its new id. Call it without any lock. */
   void settle(MeshSession session, MeshClient client) {
     String id = session.getIdInternal();

@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.session;
 import java.security.Principal;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.catalina.Manager;
 import sessionmesh.tomcat.MeshUnavailableException;
@@ -263,7 +264,11 @@ public final class MeshSession extends LocalSession {
 
   @Override
   public void invalidate() {
-    if (!isValidInternal()) super.invalidate();
+    if (!isValidInternal()) {
+      // Tomcat's method throws, which is right only if the session has really ended.
+      if (!logOutUnderNewId(true)) super.invalidate();
+      return;
+    }
     if (map.isAside()) return;
     look();
     // Its id may have changed since the application put it aside.
@@ -289,8 +294,21 @@ public final class MeshSession extends LocalSession {
       sync.on(Event.DESTROY);
       return;
     }
+    if (logOutUnderNewId(notify) || !orFailRequest(sync::logOut)) return;
+    held.forget(this);
+    tellEnd(notify);
+  }
+
+  private boolean logOutUnderNewId(boolean notify) {
+    if (!orFailRequest(sync::logOutUnderNewId)) return false;
+    // If this Tomcat holds another copy, the watcher tells the listeners through that one.
+    if (held.takeLeaving(this) && sync.on(Event.END)) tellEnd(notify);
+    return true;
+  }
+
+  private boolean orFailRequest(BooleanSupplier logout) {
     try {
-      if (!sync.logOut()) return;
+      return logout.getAsBoolean();
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
       // A logout that was not done must not look like one, whatever `onError` says.
@@ -298,8 +316,6 @@ public final class MeshSession extends LocalSession {
       if (exchange != null) exchange.fail(error);
       throw error;
     }
-    held.forget(this);
-    tellEnd(notify);
   }
 
   /** Tells this Tomcat's listeners that the session has expired, or was logged out elsewhere. */

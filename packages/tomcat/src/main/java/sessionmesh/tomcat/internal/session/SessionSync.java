@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
@@ -371,6 +372,28 @@ final class SessionSync {
     if (life.cameAs != null) destroy(life.cameAs, false);
     if (life.isShared() && !id().equals(life.cameAs)) destroy(id(), false);
     return on(Event.END);
+  }
+
+  /**
+   * If the session has got another id that this copy has not followed, destroys it under that one,
+   * and returns true. The copy keeps its id, so that its requests never see the new one (M13).
+   */
+  boolean logOutUnderNewId() {
+    return lock.call(this::logOutUnderNewIdLocked);
+  }
+
+  private boolean logOutUnderNewIdLocked() {
+    // A request that only came with the old id has an empty copy, and ends nothing.
+    if (!life.isShared() && !life.isGone()) return false;
+    // The search for a link that does not exist asks all machines, which a usual logout is spared.
+    Loaded.Status status = client.load(id(), version, Collections.emptyMap(), false, null).status;
+    if (status != Loaded.Status.REPLACED && status != Loaded.Status.DESTROYED) return false;
+    Set<String> laterIds = Renames.laterIdsOf(client, id());
+    if (laterIds.isEmpty()) return false;
+    endSignOn();
+    for (String each : laterIds) destroy(each, false);
+    loseId(Event.DESTROY);
+    return true;
   }
 
   /** Ends its single sign-on, if it has one, and the other sessions of that. */

@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
@@ -12,7 +14,7 @@ import sessionmesh.tomcat.internal.value.Sealer;
  *
  * <p>A session lists its former ids, for a Tomcat that first sees a request with the new id. A
  * short-lived key leads from the old id to the new one, for a Tomcat that first sees the old id
- * end. Requests with the old id never follow it (M13).
+ * end. A logout follows it too, but no request with the old id reads or writes through it (M13).
  */
 public final class Renames {
   public static final String FORMER_IDS = "f";
@@ -41,6 +43,14 @@ public final class Renames {
     options.idleMs = KEPT_MS;
     options.change.set.put(NEW_ID, newId.getBytes(StandardCharsets.UTF_8));
     sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
+  }
+
+  /** The ids that a session is known to have had after this one, oldest first. */
+  public static Set<String> laterIdsOf(MeshClient sessions, String oldId) {
+    Set<String> ids = new LinkedHashSet<>();
+    String id = newIdOf(sessions, oldId);
+    while (id != null && ids.add(id)) id = newIdOf(sessions, id);
+    return ids;
   }
 
   /** Null if none is known. */
