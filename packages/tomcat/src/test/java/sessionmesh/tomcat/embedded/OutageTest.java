@@ -90,6 +90,32 @@ class OutageTest {
     assertEquals("1 2", server.get(user, "x") + " " + server.get(user, "y"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theFirstRequestOfEachOutageWaits(boolean hadOutage) throws Exception {
+    int reconnectMs = 500;
+    link = Link.to(Sidecar.shared(0).port);
+    Server server =
+        site.start(
+            manager -> {
+              manager.setPort(link.port());
+              manager.setReconnectMs(reconnectMs);
+            });
+    server.set(user, "x", 1);
+    if (hadOutage) {
+      link.cut();
+      assertEquals(503, server.set(user, "x", 2).status());
+      link.leadTo(Sidecar.shared(0).port);
+    }
+    Patience.until("a health check passes", server.manager()::isSidecarReady);
+
+    link.cut();
+    assertFalse(server.manager().isSidecarReady());
+    long start = System.nanoTime();
+    assertEquals(503, server.set(user, "x", 3).status());
+    assertTrue(Patience.msSince(start) >= reconnectMs, "The request did not wait");
+  }
+
   /** Starts an empty sidecar on the port of the killed one. */
   private static void succeed(Pair pair) throws Exception {
     Sidecar.start(

@@ -31,6 +31,11 @@ final class Patience {
 
   void onAnswer() {
     answeredAtNanos = clock.nanos();
+    onUp();
+  }
+
+  /** The sidecar has answered, perhaps only a health check. Its next restart is waited for. */
+  void onUp() {
     isDown = false;
   }
 

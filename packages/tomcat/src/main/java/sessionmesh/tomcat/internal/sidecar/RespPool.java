@@ -54,14 +54,26 @@ final class RespPool implements Commands {
   private final Clock clock = new Clock();
   private final Turns turns = new Turns(clock);
   private final Patience patience;
+  private final Runnable onUp;
   private final AtomicLong nextWarningNanos = new AtomicLong(clock.nanos());
   private volatile boolean isClosed;
 
   RespPool(InetSocketAddress address, String password, Timeouts timeouts) {
+    this(address, password, timeouts, () -> {});
+  }
+
+  private RespPool(InetSocketAddress address, String password, Timeouts timeouts, Runnable onUp) {
+    this.onUp = onUp;
     this.address = address;
     this.password = password;
     this.timeouts = timeouts;
     patience = new Patience(timeouts, clock);
+  }
+
+  /** A pool that waits for no restart. Its answers tell this one that an outage is over. */
+  RespPool impatient() {
+    Timeouts brief = new Timeouts(timeouts.connectMs, timeouts.replyMs, 0);
+    return new RespPool(address, password, brief, patience::onUp);
   }
 
   @Override
@@ -144,11 +156,11 @@ final class RespPool implements Commands {
     try {
       Object reply = send(connection, command, isTimed, queuedAtNanos);
       isGood = true;
-      patience.onAnswer();
+      onAnswer();
       return reply;
     } catch (RespConnection.ErrorReply error) {
       isGood = true;
-      patience.onAnswer();
+      onAnswer();
       throw error;
     } catch (IOException error) {
       // What broke one connection broke them all, most likely: the next try shall not meet another.
@@ -158,6 +170,11 @@ final class RespPool implements Commands {
       if (isGood) giveBack(connection);
       else connection.close();
     }
+  }
+
+  private void onAnswer() {
+    patience.onAnswer();
+    onUp.run();
   }
 
   private Object send(

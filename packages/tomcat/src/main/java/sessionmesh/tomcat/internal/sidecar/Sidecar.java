@@ -25,12 +25,14 @@ public final class Sidecar implements AutoCloseable {
       boolean isLeasing) {
     this(
         new RespPool(address, password, timeouts),
-        new RespPool(address, password, new Timeouts(timeouts.connectMs, timeouts.replyMs, 0)),
         new SignalSocket(address, password),
-        new Clock(),
         prefix,
         sealer,
         isLeasing);
+  }
+
+  private Sidecar(RespPool pool, Signals signals, String prefix, Sealer sealer, boolean isLeasing) {
+    this(pool, pool.impatient(), signals, new Clock(), prefix, sealer, isLeasing);
   }
 
   Sidecar(
