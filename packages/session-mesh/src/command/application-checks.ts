@@ -69,7 +69,7 @@ function sharingChecks(node: string, rows: readonly ApplicationRow[]): Check[] {
   if (rows.some(hasEnded)) return [warning(`${states} Read Tomcat's log there.`), ...local];
   if (rows.some((row) => row.node !== node && row.state === "serving"))
     return [{ result: "ok", text: states }, ...local];
-  const remedy = "Deploy it on another, and run `session-mesh doctor` there.";
+  const remedy = "If another has it, run `session-mesh doctor` there. Otherwise deploy it on one.";
   return [warning(`${states} It is shared with no other machine. ${remedy}`), ...local];
 }
 
