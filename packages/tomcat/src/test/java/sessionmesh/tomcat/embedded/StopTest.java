@@ -182,6 +182,8 @@ class StopTest {
     assertFalse(http.get("/").contains("Connection: close"));
     assertEquals("200 reuse", proxy.getByAjp());
     idle.get("/");
+    Wire late = new Wire(server.port());
+    late.get("/");
     Gate running = server.block("/");
     Logs logs = new Logs();
 
@@ -191,8 +193,11 @@ class StopTest {
     Patience.untilEquals("200 close", proxy::getByAjp);
     assertThrows(ConnectException.class, () -> new Wire(server.port()));
     drain.assertWaits(LONG_MS);
+    assertTrue(late.get("/").endsWith("ok"));
+    long start = System.nanoTime();
     running.open();
     drain.result();
+    assertTrue(Patience.msSince(start) >= 500, "A kept connection may bring another request");
     assertEquals(-1, idle.in.read());
     assertEquals(List.of(), logs.with("Exception"));
   }
@@ -211,6 +216,21 @@ class StopTest {
     assertThrows(IOException.class, kept::head);
     assertFalse(hasRun.get());
     // One that has begun may come through the valves again.
+    gate.open();
+    assertEquals("ok", page.result().toString());
+  }
+
+  @Test
+  void leavesTheConnectionOfARequestOpenThatOutlastsTheDrain() throws Exception {
+    Server server = withClosablePort(manager -> manager.setDrainMs(1)).start();
+    Gate gate = new Gate();
+    Server.Code slow =
+        (request, response) -> {
+          gate.pass();
+          return "ok";
+        };
+    Task<Browser.Page> page = server.begin(user, "/", gate, slow);
+    Task.run(() -> Readiness.drain(server.context(""))).result();
     gate.open();
     assertEquals("ok", page.result().toString());
   }

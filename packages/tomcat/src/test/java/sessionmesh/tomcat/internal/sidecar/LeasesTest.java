@@ -76,6 +76,7 @@ class LeasesTest {
         "the sidecar has closed         | hangUp | false",
         "the sidecar sends an error     | say -ERR | false",
         "the sidecar sends no number    | say :x | false",
+        "the list has another type      | change; say *1 $100 | false",
         "the application has stopped    | close | false",
       })
   void holdsOnlyWithoutDoubt(String name, String steps, boolean holds) {
@@ -129,6 +130,15 @@ class LeasesTest {
     clock.pass(answerMs);
     own.grant(durationMs);
     assertEquals(holds, holds(own));
+  }
+
+  @Test
+  void aFirstLeaseThatIsRefusedDoesNotHold() {
+    try (Sidecar sidecar = new ScriptedSidecar(this::onReport).open(true)) {
+      Lease first = sidecar.leases.next(null, NO_COOKIES);
+      first.grant(0);
+      assertFalse(sidecar.leases.use("id", first, NO_COOKIES));
+    }
   }
 
   @Test
