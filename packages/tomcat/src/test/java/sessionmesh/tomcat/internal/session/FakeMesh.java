@@ -106,7 +106,7 @@ final class FakeMesh {
     if (!last.contains("NOTOUCH")) stored.idleMs = Long.parseLong(last.get(2));
     if (!change.isEmpty()) stored.revision++;
     String status = change.isEmpty() ? "unchanged" : "committed";
-    String version = key + ":" + stored.revision;
+    String version = "behind".equals(how) ? "" : key + ":" + stored.revision;
     return asList(
         status,
         "mesh-token-a",

@@ -57,6 +57,12 @@ class LifeTest {
   }
 
   @Test
+  void lateNewsUndoesNeitherANewIdNorALogout() {
+    assertEquals(Stage.RENAMED, after(Life.shared(), Event.RENAME, Event.SUPERSEDE).stage());
+    assertEquals(Stage.DESTROYED, after(Life.shared(), Event.DESTROY, Event.EXPIRE).stage());
+  }
+
+  @Test
   void noOrderOfEventsRevivesASessionOrLeavesItsStageUnclear() {
     Set<Stage> reached = EnumSet.noneOf(Stage.class);
     Random random = new Random(1);

@@ -4,14 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.realm.GenericPrincipal;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Gate;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Task;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.Moment;
@@ -24,14 +31,17 @@ import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.users.Logins;
 
 /** Plays the rows of session-sync.csv, which explains its columns. */
+@ExtendWith(Cleanup.class)
 class SessionSyncTest {
   private final FakeMesh mesh = new FakeMesh();
   private final Server other = new Server(mesh, Collections.emptyList());
   private Server server;
   private MeshClient client;
   private MeshSession session;
+  private MeshSession another;
   private String cookies = "";
   private long markNanos;
+  private int nameReads;
   private Object result;
   private RuntimeException failure;
 
@@ -44,7 +54,7 @@ class SessionSyncTest {
   @ParameterizedTest(name = "{0}")
   @CsvFileSource(resources = "/session-sync.csv", delimiter = '|')
   void decides(String name, String given, String steps, String asked, String facts)
-      throws ReflectiveOperationException {
+      throws Exception {
     start(Arrays.asList(given.split(" ")));
     for (String step : steps.split("; ")) play(step.split(" "));
 
@@ -73,6 +83,7 @@ class SessionSyncTest {
     original.setAttribute("x", "1");
     original.save(null, null, Moment.END);
     if (given.contains("adopted")) mesh.sessions.get("s1").fields.put(Adoption.IDLE_MS, "90000");
+    if (given.contains("oddIdle")) mesh.sessions.get("s1").idleMs = 60_500;
     if (given.contains("signOn")) {
       mesh.sessions.get("s1").fields.put("s", "on");
       mesh.sessions.put("t-sso:h:on", new FakeMesh.Stored());
@@ -81,7 +92,7 @@ class SessionSyncTest {
     mesh.asked.clear();
   }
 
-  private void play(String... words) throws ReflectiveOperationException {
+  private void play(String... words) throws Exception {
     String[] rest = Arrays.copyOfRange(words, 1, words.length);
     try {
       switch (words[0]) {
@@ -114,6 +125,9 @@ class SessionSyncTest {
         case "elsewhere":
           elsewhere(rest);
           break;
+        case "leaveToWatcher":
+          leaveToWatcher();
+          break;
         case "signal":
           server.script.signalChange();
           break;
@@ -144,12 +158,19 @@ class SessionSyncTest {
         break;
       case "mark":
         markNanos = session.usage.usedAtNanos();
+        nameReads = 0;
         break;
       case "whileEncoding":
         whileEncoding(Arrays.copyOfRange(words, 1, words.length));
         break;
       case "logOut":
         result = session.sync.logOut();
+        break;
+      case "logOutMoved":
+        result = session.sync.logOutUnderNewId();
+        break;
+      case "rest":
+        session.sync.rest();
         break;
       case "watch":
         result = session.refresh(null, client);
@@ -191,6 +212,21 @@ class SessionSyncTest {
       case "provider":
         session.user.link(Logins.identityOf(words[1]));
         break;
+      case "invalidate":
+        invalidate();
+        break;
+      case "invalidateInListener":
+        session.map.aside(new HashMap<>(), session::invalidate);
+        break;
+      case "expire":
+        session.expire();
+        break;
+      case "drop":
+        server.held.forget(session);
+        break;
+      case "holdAnother":
+        another = server.hold(Life.shared(), "s1");
+        break;
       case "later":
         mesh.nowMs++;
         break;
@@ -202,6 +238,15 @@ class SessionSyncTest {
     }
   }
 
+  private void invalidate() {
+    try {
+      session.invalidate();
+      result = "returns";
+    } catch (IllegalStateException error) {
+      result = "throws";
+    }
+  }
+
   /** Logs in with a principal that plays a step when a save first asks for its name. */
   private void whileEncoding(String... words) {
     AtomicBoolean isPlayed = new AtomicBoolean();
@@ -210,12 +255,30 @@ class SessionSyncTest {
           @Override
           public String getName() {
             if (!isPlayed.getAndSet(true)) useSession(words);
+            nameReads++;
             return name;
           }
         });
   }
 
-  private void begin() throws ReflectiveOperationException {
+  /** Changes an object in place, which another thread then keeps locked. */
+  private void leaveToWatcher() throws Exception {
+    Collection<String> list = Collections.synchronizedCollection(new ArrayList<>());
+    session.setAttribute("list", list);
+    Patience.until(
+        "it is saved",
+        () -> {
+          Exchange.current().save(false);
+          return !session.content.hasDue();
+        });
+    list.add("item");
+    Gate gate = new Gate();
+    Task.run(() -> list.forEach(any -> gate.pass()));
+    gate.awaitArrival();
+    session.save(Exchange.current().visit(session), null, Moment.RETRY);
+  }
+
+  private void begin() throws Exception {
     result = session.refresh(server.beginRequest(cookies), client);
     if (result == Verdict.FOUND) session.access();
   }
@@ -231,7 +294,7 @@ class SessionSyncTest {
   }
 
   /** Plays a step on this server, while its request waits. */
-  private void meanwhile(String... words) throws ReflectiveOperationException {
+  private void meanwhile(String... words) throws Exception {
     if (Exchange.current() != null) Exchange.current().stopRunning();
     Request waiting = Exchange.serve(null);
     play(words);
@@ -239,7 +302,7 @@ class SessionSyncTest {
   }
 
   /** Plays a click on the other server, whose commands are not written down. */
-  private void elsewhere(String... words) throws ReflectiveOperationException {
+  private void elsewhere(String... words) throws Exception {
     Server ownServer = server;
     MeshSession ownSession = session;
     int count = mesh.asked.size();
@@ -269,6 +332,8 @@ class SessionSyncTest {
         return server.held.leaving().contains(session);
       case "spoiled":
         return session.sync.isSpoiled();
+      case "due":
+        return session.content.hasDue();
       case "done":
         return Exchange.current().visit(session).isDone;
       case "registered":
@@ -302,6 +367,16 @@ class SessionSyncTest {
 
   private Object factOutsideOfSession(String name) {
     switch (name) {
+      case "nameReads":
+        return nameReads;
+      case "held":
+        return server.held.all().contains(session);
+      case "another":
+        return another.life.stage();
+      case "ends":
+        return session.getManager().getExpiredSessions();
+      case "failsRequest":
+        return Exchange.current().failure() != null;
       case "storedIdle":
         return mesh.sessions.get(session.getIdInternal()).idleMs / 1000;
       case "formerIds":
