@@ -35,7 +35,7 @@ function start() {
   const signalled: number[] = [];
   const ended = (port: number) => leases.watch(port, port, () => signalled.push(port), "long");
   for (const port of [1, 2]) ended(port);
-  const change = (session: string, to: object = { status: "destroyed" }): void => {
+  const change = (session: string | undefined, to: object = { status: "destroyed" }): void => {
     copy = to;
     report(session as SessionId);
   };
@@ -87,6 +87,7 @@ test.each([
   { event: "a logout", session: "s", copy: { ...COPY, status: "destroyed" }, reported: [7] },
   { event: "an earlier end", session: "s", copy: { ...COPY, exactEndMs: 5 }, reported: [7] },
   { event: "any change of a session that it rests on", session: "t", copy: COPY, reported: [7] },
+  { event: "a change of the members", session: undefined, copy: COPY, reported: [7] },
   { event: "a change of another session", session: "u", copy: COPY, reported: [] },
 ])("P3, P5: $event ends the leases $reported", ({ session, copy, reported }) => {
   const { ended, change, grant } = start();
@@ -116,6 +117,7 @@ test("P3: an extended lease is reported for as long as it was extended", () => {
   const { leases, ended, change, grant } = start();
   const durationMs = grant(1, 7);
   nowMs += durationMs - 1;
+  expect(leases.extend(keyOf("s"), { port: 1, number: 6 })).toBe(0);
   expect(leases.extend(keyOf("s"), { port: 1, number: 7 })).toBe(durationMs);
   nowMs += durationMs - 1;
   change("s");
@@ -169,4 +171,10 @@ test("a session without an exact end keeps its lease through a renewal", () => {
   expect(grant(1, 7)).toBe(300_000);
   change("s", { ...COPY, expiresAtMs: 3 * IDLE_MS });
   expect(ended(1)).toEqual([]);
+});
+
+test("P3: a short lease lasts half of the time that peers wait for this sidecar", () => {
+  const { leases, grant } = start();
+  leases.watch(3, 3, () => {}, "short");
+  expect(grant(3, 7)).toBe(50);
 });

@@ -31,6 +31,15 @@ test("P4: the renewal of a short idle time never waits", () => {
   expect(new Renewals().add(sessionId(0), TOUCH, short, 0)).toBe(false);
 });
 
+test.each([
+  { usedAtMs: 18_000, waits: true },
+  { usedAtMs: 18_001, waits: false },
+])("P4: a renewal that is $usedAtMs ms overdue waits: $waits", ({ usedAtMs, waits }) => {
+  const renewals = new Renewals();
+  expect(renewals.add(sessionId(0), { ...TOUCH, usedAtMs }, ENDING, 0)).toBe(waits);
+  expect([renewals.take(sessionId(0)) !== undefined, renewals.ids()]).toEqual([waits, []]);
+});
+
 test("P4: renewals are due after the first has waited, however many follow it", () => {
   const renewals = new Renewals();
   renewals.add(sessionId(0), TOUCH, ENDING, 10_000);
