@@ -226,3 +226,23 @@ test.each([
     expect(node.replica.status().storage.waiting === 0).toBe(isStored);
   },
 );
+
+test.each([
+  { disk: "has everything", end: "persisted", isStored: true },
+  { disk: "fails", end: "persistFailed", isStored: false },
+] as const)("P7: the last flush ends at once if the disk $disk", ({ end, isStored }) => {
+  const node = new TestNode("a", { durability: "disk" });
+  node.write(0);
+  node.pass(0);
+  node.replica[end]("full");
+  expect(node.wait((ticket) => node.replica.store(ticket))()).toEqual({ kind: "stored", isStored });
+  expect(node.batches).toHaveLength(1);
+});
+
+test("P7: the last flush waits for all batches, although no request waits for them", () => {
+  const node = new TestNode("a", { durability: "memory", limits: { persistBatchBytesMax: 1 } });
+  for (const n of [0, 1, 2]) node.write(n);
+  const outcome = node.wait((ticket) => node.replica.store(ticket));
+  while (!outcome()) node.replica.persisted();
+  expect(node.replica.status().storage.waiting).toBe(0);
+});

@@ -83,3 +83,15 @@ test("zeros in the first entry, or in one that other bytes follow, are damage", 
   file.fill(0, starts[2]! - 20, starts[2]! + 20);
   expect(read(file)).toMatchObject({ names: [0], isTorn: false, damagedCount: 1 });
 });
+
+test("an entry that lacks a sector is damage if a later write had begun", () => {
+  const { file, end } = journal();
+  file.fill(0, 1_024, 1_536).fill(1, end, end + 20);
+  expect(read(file)).toMatchObject({ names: [0, 1], isTorn: false, damagedCount: 1 });
+});
+
+test("an entry whose write has no name is damage", () => {
+  const { file, end } = journal();
+  file.set(encodeEntry([{ name: 7 as never, record: undefined }], end, KEY), end);
+  expect(read(file)).toMatchObject({ names: [0, 1, 2], damagedCount: 1 });
+});

@@ -1,11 +1,19 @@
 /** What a replay makes of a journal from which something is missing. */
 import { expect, test } from "vitest";
 import type { SessionId } from "../ids.js";
+import type { StateItem } from "../messages.js";
 import { sessionId, TestNode, TestRuntime } from "../model/node.suite.js";
+import { documentWithGap } from "../model/trio.suite.js";
 import { Replica } from "../replica.js";
 import { encodeEntry, readJournal, type Write } from "./journal-format.js";
 import { checkpointOf } from "./journal-replay.js";
-import { decodeMembers, encodeMembers, MEMBERS_RECORD } from "./stored-records.js";
+import {
+  decodeMembers,
+  decodeRecord,
+  encodeMembers,
+  encodeRecord,
+  MEMBERS_RECORD,
+} from "./stored-records.js";
 
 const KEY = [7, 9] as const;
 const ID = sessionId(0);
@@ -78,6 +86,24 @@ test("P10: a stored record that cannot be read is left as it is", () => {
   const [, ...changes] = writesOf(view(1)).writes;
   const unreadable = new Uint8Array([1, 2, 3]);
   expect(replay(changes, [[ID, unreadable]]).records.get(ID)).toBe(unreadable);
+});
+
+test.each([
+  ["malformed", Uint8Array.of(1, 2, 3)],
+  ["incomplete", documentWithGap()],
+])("P10: a stored document that is %s does not become an empty one", (_name, update) => {
+  const [first, change] = writesOf(view(1)).writes;
+  const state = decodeRecord(recordOf(first), { session: ID, key: KEY }) as StateItem;
+  const record = encodeRecord({ ...state, update }, KEY);
+  expect(replay([change!], [[ID, record]]).records.get(ID)).toEqual(record);
+});
+
+test.each([
+  ["cannot be read", Uint8Array.of(1, 2, 3)],
+  ["has no history", encodeMembers({ members: [] }, KEY)],
+])("a record of members that %s is left as it is after damage", (_name, record) => {
+  const [, change] = writesOf(view(1)).writes;
+  expect(replay([change!], [[MEMBERS_RECORD, record]]).records.get(MEMBERS_RECORD)).toBe(record);
 });
 
 test("P3: changes do not revive a session whose stored record is its tombstone", () => {

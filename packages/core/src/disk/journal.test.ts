@@ -73,11 +73,11 @@ test("P10: the journal of a crash is stored at once, and a stop begins no other"
 });
 
 test.each(["a stop", "nothing"])("P10: after a failed end and %s, only an end follows", (event) => {
-  const { journal, run } = start({ namesMax: 1 });
-  run("a");
-  expect(run("", "failed")).toBe("a|end");
+  const { journal, run } = start({ namesMax: 3 });
+  run("abc");
+  expect(run("ab", "failed")).toBe("abc|end");
   if (event === "a stop") journal.close();
-  expect(run("b")).toBe("ba|end");
+  expect(run("d")).toBe("dabc|end");
 });
 
 test("a large record bypasses the journal, unless the journal has its name", () => {
@@ -113,4 +113,19 @@ test.each([
   if (row.isStopping) journal.close();
   run("", "failed");
   expect([journal.holdsWrites, journal.hasWork]).toEqual([false, row.isCheckpointDue]);
+});
+
+test("P10: if the end of a journal that was given up fails, no append follows", () => {
+  const { run } = start();
+  for (const _ of [1, 2]) run("a", "failed");
+  expect([run("", "failed"), run("")]).toEqual(["a|end", "a|end"]);
+});
+
+test("P11: a stop ends the journal, and later removals reach the records", () => {
+  const { journal, run } = start();
+  run("a");
+  journal.close();
+  expect(run("")).toBe("a|end");
+  const removal = { ...whole("a"), record: undefined };
+  expect(journal.plan([removal])).toEqual({ puts: [], removals: ["a"] });
 });

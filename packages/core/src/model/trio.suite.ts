@@ -14,6 +14,14 @@ export function copyAt(rev: number): WholeItem {
   return author.table.toItem(S)!;
 }
 
+/** A document that lacks its beginning. It is older than any session of a test. */
+export function documentWithGap(): Uint8Array {
+  const author = new TableNode(B);
+  author.nowMs -= 1_000;
+  for (const name of "abc") author.write(S, (value) => (value[name] = name.repeat(500)));
+  return author.table.toParts(S, 600).at(-1)!.update;
+}
+
 /** Answers the pulls that a peer was sent, and returns their count. */
 export function answer(node: TestNode, peer: string, item?: WholeItem): number {
   const pulls = node.take(peer, "pull");
