@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import session, { type SessionData } from "express-session";
 import type { MeshOptions } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { startCluster, until } from "../../../kit/index.js";
 
 const HOUR_MS = 3_600_000;
@@ -48,11 +48,13 @@ describe.each(STEPS)("in the step %s", (step) => {
   });
 
   test("P3: a late write does not undo a logout in either store", async () => {
-    const { inOld, stores } = await start();
+    const { old, inOld, stores, isFailing } = await start();
     await stores[step].set("id", sessionWith({ user: "ada" }));
     const read = (await stores[step].get("id"))!;
     await stores[step].destroy("id");
+    const set = vi.spyOn(old, "set");
     await stores[step].set("id", Object.assign(read, { views: 1 })).catch(() => {});
+    expect([set.mock.calls, isFailing()]).toEqual([[], false]);
     expect([await inOld("id"), await stores.plain.get("id")]).toEqual([undefined, null]);
   });
 
@@ -114,13 +116,38 @@ describe.each(STEPS)("in the step %s", (step) => {
     expect((await inOld("id"))?.cookie.expires).toBe(expires.toISOString());
   });
 
+  test("a touch fails with the old store only while that decides", async () => {
+    const { old, stores } = await start();
+    old.touch = (_sid, _data, done?: (error: Error) => void) => done?.(new Error("READONLY"));
+    const [{ status }] = await Promise.allSettled([stores[step].touch("id", sessionWith({}))]);
+    expect(status).toBe(step === "old decides" ? "rejected" : "fulfilled");
+  });
+
+  test("the mesh's sessions are listed if the old store cannot list its own", async () => {
+    const { old, stores } = await start();
+    await stores[step].set("id", sessionWith({ n: 1 }));
+    Object.assign(old, { all: undefined });
+    expect(await stores[step].all()).toMatchObject([{ n: 1 }]);
+  });
+
+  test("the old store keeps bytes in the form that the app gave them", async () => {
+    const { old, stores } = await start();
+    await stores[step].set("id", sessionWith({ a: Buffer.of(1), b: Uint8Array.of(2) }));
+    const set = vi.spyOn(old, "set");
+    await stores[step].set("id", Object.assign((await stores[step].get("id"))!, { n: 1 }));
+    const written: unknown = JSON.parse(JSON.stringify(set.mock.calls[0]?.[1]));
+    expect(written).toMatchObject({ a: { type: "Buffer", data: [1] }, b: { 0: 2 } });
+  });
+
   test("an id that the mesh cannot hold is no session, and no problem", async () => {
     const { old, stores, isFailing } = await start();
     const sid = "x".repeat(5_000);
     expect(await stores[step].get(sid)).toBeNull();
+    await stores["old decides"].set(sid, sessionWith({}));
     await stores[step].touch(sid, sessionWith({}));
     old.set(sid, sessionWith({ n: 1 }));
     expect(await stores[step].all()).toEqual([]);
+    expect(await stores.adopting.get(sid)).toBeNull();
     expect(isFailing()).toBe(false);
   });
 });
@@ -147,17 +174,25 @@ test("P4: a copy in the old store is not adopted after the session's absolute en
   expect(await stores.adopting.get("id")).toBeNull();
 });
 
-test.each([true, false])(
-  "P4: an adopted session gets its whole idle time back if used: %s",
-  async (isUsed) => {
+test.each(["touch", "set", undefined] as const)(
+  "P4: an adopted session gets its whole idle time back only if it is used (%s)",
+  async (use) => {
     const { clock, old, stores } = await start();
     old.set("id", sessionWith({ user: "ada" }, { expires: new Date(Date.now() + HOUR_MS / 6) }));
     const read = (await stores.adopting.get("id"))!;
-    if (isUsed) await stores.adopting.touch("id", read);
+    if (use) await stores.adopting[use]("id", read);
     await clock.advance(HOUR_MS / 2);
-    expect((await stores.plain.get("id")) !== null).toBe(isUsed);
+    expect((await stores.plain.get("id")) !== null).toBe(use !== undefined);
   },
 );
+
+test("P4: a touch does not shorten the time that an adopted session had left", async () => {
+  const { clock, old, stores } = await start();
+  old.set("id", sessionWith({ user: "ada" }, { originalMaxAge: 1_000 }));
+  await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
+  await clock.advance(2_000);
+  expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
+});
 
 test("P14: a full node fails an adoption, and leaves the session in the old store", async () => {
   const { old, inOld, stores } = await start({ limits: { sessionsMax: 1 } });
@@ -173,6 +208,7 @@ test("a failed copy is a problem for a minute, and names the old store's reason"
   await stores.adopting.set("id", sessionWith({ user: "ada" }));
   await until("it is reported", isFailing);
   expect(JSON.stringify(mesh.problems.list())).toContain("READONLY");
+  expect(JSON.stringify(mesh.problems.list())).not.toContain("SM_OLD_STORE");
   await clock.advance(61_000);
   expect(isFailing()).toBe(false);
 });
@@ -227,11 +263,132 @@ test.each([
   expect(found?.user).toBe(row.expected);
 });
 
-test("a session without a lifetime of its own is adopted and renewed", async () => {
-  const { old, clock, stores, isFailing } = await start();
-  old.set("id", { user: "ada", cookie: { originalMaxAge: null } } as unknown as SessionData);
-  await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
-  await clock.advance(HOUR_MS);
-  expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
-  expect(isFailing()).toBe(false);
+test.each([{ originalMaxAge: null }, undefined])(
+  "a session with the cookie %j is adopted and renewed",
+  async (cookie) => {
+    const { mesh, old, clock, stores, isFailing } = await start();
+    old.set("id", { user: "ada", cookie } as unknown as SessionData);
+    await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
+    expect(mesh.sessions.open("sess:id")).toMatchObject({ session: { idleMs: 24 * HOUR_MS } });
+    await clock.advance(HOUR_MS);
+    expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
+    expect(isFailing()).toBe(false);
+  },
+);
+
+test("P14: a full node serves from the old store while that decides, and reports why", async () => {
+  const { mesh, old, stores } = await start({ limits: { sessionsMax: 1 } });
+  await stores.plain.set("first", sessionWith({ n: 1 }));
+  old.set("id", sessionWith({ user: "ada" }));
+  expect(await stores["old decides"].get("id")).toMatchObject({ user: "ada" });
+  const problem = mesh.problems.list().find(({ id }) => id === "migration-failing");
+  expect(JSON.stringify(problem)).toContain("sessionsMax");
+});
+
+test("P3: a write and a logout on a server without a migration reach the old store", async () => {
+  const { inOld, stores } = await start();
+  await stores.adopted.set("id", sessionWith({ user: "ada" }));
+  await stores.plain.set("id", Object.assign((await stores.plain.get("id"))!, { views: 1 }));
+  await until("the write is copied", async () => "views" in (await inOld("id"))!);
+  await stores.plain.destroy("id");
+  await until("the logout is copied", async () => !(await inOld("id")));
+});
+
+test("on the way back, a read restores a copy that the old store has lost", async () => {
+  const { old, inOld, stores } = await start();
+  await stores.adopted.set("id", sessionWith({ user: "ada" }));
+  old.clear();
+  await stores.adopted.get("id");
+  expect(await until("it is copied", () => inOld("id"))).toMatchObject({ user: "ada" });
+});
+
+test("a logout mark that was removed is read again once the old store has it again", async () => {
+  const { old, stores } = await start();
+  await stores.adopting.destroy(MARK);
+  old.set(MARK, sessionWith({ n: 1 }));
+  expect(await stores.adopting.get(MARK)).toMatchObject({ n: 1 });
+});
+
+test("an adopted session is used without reading the old store", async () => {
+  const { old, stores } = await start();
+  old.set("id", sessionWith({ user: "ada" }));
+  await stores.adopting.get("id");
+  const get = vi.spyOn(old, "get");
+  await stores.adopting.set("id", (await stores.adopting.get("id"))!);
+  expect(get).not.toHaveBeenCalled();
+});
+
+test("P1: an adoption takes a write that overtook the old store's first answer", async () => {
+  const { old, stores } = await start();
+  old.set("id", sessionWith({ n: 2 }));
+  vi.spyOn(old, "get").mockImplementationOnce((_sid, done) => done(null, sessionWith({ n: 1 })));
+  expect(await stores.adopting.get("id")).toMatchObject({ n: 2 });
+});
+
+test("P3: an attribute that is removed while the old store decides leaves the mesh", async () => {
+  const { stores } = await start();
+  await stores["old decides"].set("id", sessionWith({ user: "ada" }));
+  await stores["old decides"].set("id", sessionWith({ n: 1 }));
+  expect(await stores.plain.get("id")).not.toHaveProperty("user");
+});
+
+test("P3: a session that ends while its bytes are compared is not copied", async () => {
+  const { old, inOld, stores, isFailing } = await start();
+  old.get = (sid, done) => void stores.plain.destroy(sid).then(() => done(null));
+  await stores.adopted.set("id", sessionWith({ key: Buffer.of(1) }));
+  expect([await inOld("id"), isFailing()]).toEqual([undefined, false]);
+});
+
+test("M1, M5: two servers that copy one session merge its fields, and double no list", async () => {
+  const cluster = await startCluster({ nodes: 2 });
+  await cluster.cut(cluster.nodes[0]);
+  for (const mesh of cluster.nodes) {
+    const migration = { store: new session.MemoryStore(), decides: "old" } as const;
+    const cart = { items: ["book"], [mesh.node]: true };
+    await new MeshStore(mesh, { migration }).set("id", sessionWith({ cart }));
+  }
+  await cluster.heal();
+  const cart = { items: ["book"], n1: true, n2: true };
+  expect(await new MeshStore(cluster.nodes[0]).get("id")).toMatchObject({ cart });
+});
+
+test.each(["set", "touch"] as const)(
+  "%s gives the old store the whole cookie of a session that meshSession began",
+  async (call) => {
+    const { mesh, inOld, stores } = await start();
+    const began = mesh.sessions.create();
+    began.value["user"] = "ada";
+    await began.commit();
+    const read = (await stores.adopted.get(began.id))!;
+    await until("it is copied", () => inOld(began.id));
+    session({
+      store: stores.adopted,
+      secret: "s",
+      resave: false,
+      saveUninitialized: false,
+      cookie: { secure: true },
+    });
+    const built = stores.adopted.createSession({ sessionID: began.id, headers: {} } as never, read);
+    await stores.adopted[call](began.id, built);
+    await until("the cookie is copied", async () => (await inOld(began.id))?.cookie.secure);
+    expect(await stores.plain.get(began.id)).toMatchObject({ cookie: { secure: true } });
+  },
+);
+
+test("P9: a stand-in gets no cookie that could replace the original's", async () => {
+  const { mesh, stores } = await start();
+  const standIn = mesh.sessions.createUnder("sess:id");
+  standIn.value["views"] = 1;
+  await standIn.commit();
+  await stores.adopted.touch("id", (await stores.adopted.get("id"))!);
+  expect(mesh.sessions.peek(mesh.sessions.nameOf("sess:id"))!.value).not.toHaveProperty("cookie");
+});
+
+test("a session is adopted from a store of koa-session", async () => {
+  const { mesh } = await start();
+  const store = { get: async () => ({ user: "ada" }), set: () => {}, destroy: () => {} };
+  const migration = { store, decides: "mesh", adoptUntil: "2999-01-01" } as const;
+  const adopting = new MeshStore(mesh, { migration });
+  const found: unknown = await Reflect.apply(adopting.get, adopting, ["id", HOUR_MS, { ctx: {} }]);
+  expect(found).toMatchObject({ user: "ada" });
 });
