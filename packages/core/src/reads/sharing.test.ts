@@ -1,8 +1,9 @@
 /** Which revisions a user carries to the next node. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DEFAULT_LIMITS } from "../config.js";
 import { silentForMsMax } from "../members/membership.js";
 import { factOf, TestNode, writerOf } from "../model/node.suite.js";
+import { Arrivals } from "../session/arrivals.js";
 import { TableNode } from "../session/model/table.suite.js";
 import { arrive, B, S, trio } from "../model/trio.suite.js";
 
@@ -124,9 +125,59 @@ describe("P5: a version cookie", () => {
     expect(unshared(node).revisions).toEqual([twin.writer, 1]);
   });
 
+  /** Gives the node the first revision of the session. */
+  function writeAs(node: TestNode, author: string): void {
+    if (author === "this node" || author === "a stand-in") {
+      return void node.write(1, { n: 1 }, { isStandIn: author === "a stand-in" });
+    }
+    const table = new TableNode(author === "a peer" ? B : 7);
+    table.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [table.table.toItem(S)!] });
+  }
+
+  test.each(["this node", "a peer"])("costs a new node no audit for a write of %s", (author) => {
+    const node = trio();
+    writeAs(node, author);
+    node.pass(500);
+    expect([...node.take("b", "audit"), ...node.take("c", "audit")]).toEqual([]);
+  });
+
+  test.each([
+    ["an ended process", false],
+    ["a peer", true],
+    ["a stand-in", true],
+  ])("with too many writes to remember, names %s for a newcomer: %s", (author, isNamed) => {
+    const overflow = vi.spyOn(Arrivals.prototype, "isSpreadingIn").mockReturnValue(true);
+    onTestFinished(() => overflow.mockRestore());
+    const node = trio();
+    writeAs(node, author);
+    node.pass(SETTLED_MS * 2);
+    expect(unshared(node.meet("d")).revisions.length > 0).toBe(isNamed);
+  });
+
+  test("omits the revisions of a process that ended before any member can have left", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    node.pass(10_000 + SETTLED_MS + 1);
+    writeAs(node, "an ended process");
+    expect(unshared(node).revisions).toEqual([]);
+  });
+
+  test("omits the only peer's revision, until a member without a link is heard of", () => {
+    const node = new TestNode().meet("b");
+    arrive(node, 1);
+    expect(unshared(node).revisions).toEqual([]);
+    node.hear("b", { type: "members", members: [factOf("c")] });
+    expect(unshared(node).revisions).toEqual([B, 1]);
+  });
+
+  test("names nothing of a session that the node lacks", () => {
+    expect(trio().replica.unshared(S, [B, 1]).revisions).toEqual([]);
+  });
+
   test("names every revision while the node knows no members", () => {
     const node = new TestNode("a", { seeds: ["b:1"] });
     node.write(1);
+    node.pass(20_000);
     expect(unshared(node)).toMatchObject({ revisions: [writerOf("a"), 1], isCut: true });
   });
 });

@@ -1,0 +1,198 @@
+/** P3: after which events a node may have missed a logout, and what ends its doubt. */
+import { expect, test } from "vitest";
+import { createContext } from "../context.js";
+import type { NodeId } from "../ids.js";
+import { DOUBTS } from "../messages.js";
+import { sessionId, TestRuntime } from "../model/node.suite.js";
+import { InStep } from "../replication/repair/in-step.js";
+import { MissedChanges } from "./missed-changes.js";
+
+const S = sessionId(1);
+
+/** A membership in which each member is a set of traits, such as "linked". */
+function membershipOf(members: ReadonlyMap<string, ReadonlySet<string>>) {
+  const is = (peer: string, trait: string) => members.get(peer)?.has(trait) === true;
+  const all = () => [...members.keys()];
+  return {
+    canVouch: false,
+    apartness: undefined as string | undefined,
+    stallMs: 0,
+    callersLeftMs: 0,
+    isAlone: false,
+    clock: { hasJumped: false },
+    get mayHavePeers() {
+      return members.size > 0;
+    },
+    isPrompt: (peer: string) => !is(peer, "suspect"),
+    isComparable: (peer: string) => !is(peer, "incomparable"),
+    roster: {
+      listing: "complete",
+      expectedNodes: all,
+      linked: () => all().filter((peer) => is(peer, "linked")),
+      unlinked: () => all().filter((peer) => !is(peer, "linked") && !is(peer, "lost")),
+      isLinked: (peer: string) => is(peer, "linked"),
+      isTrusted: (peer: string) => is(peer, "linked") && !is(peer, "suspect"),
+      get: (peer: string) => ({
+        isFilled: !is(peer, "starting"),
+        hasDisk: is(peer, "with-disk"),
+        doubts: is(peer, "doubting") ? DOUBTS.missed : 0,
+      }),
+    },
+  };
+}
+
+/** Plays steps such as "link b doubting". The first one says how the node has started. */
+function after(script: string) {
+  const [start = "", ...steps] = script.split(", ");
+  const runtime = new TestRuntime("a", { durability: start.includes("disk") ? "disk" : "none" });
+  const context = createContext(runtime.config, runtime);
+  const members = new Map<string, Set<string>>();
+  const membership = membershipOf(members);
+  const inStep = new InStep(context, membership as never);
+  const requested: NodeId[] = [];
+  const audits = { inStep, require: (peer: NodeId) => requested.push(peer) };
+  const filling = { filledForMs: start.includes("filled") ? 1 : 0 };
+  const missed = new MissedChanges(context, membership as never, audits as never, filling as never);
+  let epoch = 0;
+  const actions: Record<string, (peer: NodeId, ...more: NodeId[]) => unknown> = {
+    know: (peer, ...traits) => members.set(peer, new Set(traits)),
+    link: (peer, ...traits) => {
+      members.set(peer, new Set(["linked", ...traits]));
+      missed.peerUp(peer);
+    },
+    lose: (peer) => (members.set(peer, new Set(["lost"])), missed.peerDown(peer)),
+    forget: (peer) => members.delete(peer),
+    audit: (peer) => (inStep.proved(peer, ["theirs"], inStep.nowMs), missed.audited(peer)),
+    "end-earlier-audit": (peer) => missed.audited(peer),
+    ask: () => (epoch = missed.startAsking()),
+    answer: (...peers) => missed.answered(S, new Set(peers), epoch),
+    create: () => missed.created(S),
+    read: () => missed.mayLack(S),
+    progress: () => missed.progressed(),
+    stall: () => (membership.stallMs = context.limits.suspectFloorMs),
+    "set-back": () => missed.wasSetBack(),
+    "jump-clock": () => (membership.clock.hasJumped = true),
+    tick: () => (missed.tick(), (membership.stallMs = 0)),
+    "stay-apart": () => (membership.apartness = "undecided"),
+    "be-alone": () => (membership.isAlone = true),
+    "lack-member-list": () => (membership.roster.listing = "none"),
+    "expect-callers": () => (membership.callersLeftMs = 1),
+  };
+  for (const step of steps) {
+    const [action, ...words] = step.split(" ") as [string, NodeId];
+    actions[action]!(...words);
+  }
+  return { missed, mayLack: missed.mayLack(S), canVouch: membership.canVouch, requested };
+}
+
+/** Up to date, with the peers b and c. */
+const SERVING = "filled, link b, link c, audit b, audit c, tick";
+/** Back from its disk, while the member c is out of reach. */
+const RETURNING = "filled from disk, know c lost";
+/** Neither this node nor b is up to date. */
+const BOTH_STALL = "stall, tick, know b linked doubting";
+
+test.each([
+  ["starting", false],
+  ["starting, know b", true],
+  ["starting, tick, know b", true],
+  ["starting, know b lost", false],
+  ["starting, link b starting", true],
+  ["starting, link b, audit b", false],
+  ["starting from disk", false],
+  ["starting from disk, link b, audit b", true],
+  ["filled, link b starting", false],
+  ["filled, link b starting with-disk", true],
+  ["filled, link b with-disk, lose b", false],
+  ["filled, know b lost, stall", false],
+  ["filled from disk, tick, link b starting", false],
+  ["starting from disk, tick, know b lost, tick", true],
+  [`${RETURNING}, tick`, true],
+  [`${RETURNING}, link b, audit b`, false],
+  [`${RETURNING}, link b doubting, audit b`, true],
+  [SERVING, false],
+  [`${SERVING}, lose b`, false],
+  [`${SERVING}, know d, link e starting with-disk`, false],
+  [`${SERVING}, know d, link e incomparable`, false],
+  [`${SERVING}, link d, tick`, true],
+  [`${SERVING}, link d suspect`, false],
+  [`${SERVING}, stay-apart`, true],
+  [`${SERVING}, set-back`, true],
+  [`${SERVING}, link d, link d starting`, false],
+  [`${SERVING}, jump-clock`, true],
+  [`${SERVING}, stall`, true],
+  [`${SERVING}, stall, read, audit b, audit c`, true],
+  [`${SERVING}, stall, tick, audit b, audit c`, false],
+  [`${SERVING}, stall, tick, audit b, end-earlier-audit c`, true],
+  [`${SERVING}, stall, lose b, lose c, tick`, true],
+])("P3: after %s, a node is behind: %s", (script, isBehind) => {
+  expect(after(script).mayLack).toBe(isBehind);
+});
+
+test.each([
+  ["starting, know b, ask, answer", false],
+  ["starting, know c, link b doubting, ask, answer b", true],
+  [`${SERVING}, stall, read, ask, answer b c, tick`, true],
+  [`${SERVING}, stall, read, ask, answer b`, false],
+  [`${SERVING}, ask, stall, read, answer b c`, false],
+  [`${RETURNING}, link b, ask, answer b`, true],
+  [`${RETURNING}, link b doubting, ask, answer b`, false],
+  [`${RETURNING}, link b starting, ask, answer b`, false],
+  [`${RETURNING}, link b doubting, link c doubting, ask, answer b c`, true],
+  [`${RETURNING}, create, tick`, true],
+  [`${RETURNING}, create, link b`, false],
+  [`${SERVING}, create, stay-apart`, false],
+  [`${SERVING}, link d, create, audit d, tick, stay-apart`, false],
+])("P3: after %s, the session is known to be current: %s", (script, isCurrent) => {
+  const { missed, mayLack } = after(script);
+  expect([missed.isBehind, !mayLack]).toEqual([true, isCurrent]);
+});
+
+test.each([
+  ["filled, tick", false],
+  ["filled, be-alone, tick", true],
+  ["filled, be-alone, stay-apart, tick", false],
+  ["filled, link b doubting, audit b", true],
+  ["filled, lack-member-list, link b doubting, audit b", false],
+  [`${RETURNING}, link b doubting, audit b, forget c, tick`, true],
+  [`${RETURNING}, link b starting, forget c, tick`, false],
+  [`${SERVING}, lose c, ${BOTH_STALL}, audit b`, true],
+  [`${SERVING}, lose c, ${BOTH_STALL}, link c, audit b`, false],
+  [`${SERVING}, stall, lose c, ${BOTH_STALL}, audit b`, false],
+  [`${SERVING}, ${BOTH_STALL}, lose c, audit b`, false],
+])("P3: after %s, a node vouches for its copies: %s", (script, canVouch) => {
+  expect(after(script).canVouch).toBe(canVouch);
+});
+
+test.each([
+  [`${SERVING}, ask, stall, tick`, ["b", "c"]],
+  [`${SERVING}, link d, tick`, []],
+  [`${SERVING}, link d, link e suspect, ask, tick, tick`, ["d"]],
+  [`${SERVING}, link d, ask, progress, tick`, []],
+  [`${RETURNING}, link b doubting, audit b, ask, tick`, []],
+  [`${RETURNING}, link b doubting, audit b, know b linked, ask, tick`, ["b"]],
+  ["filled, know c lost, link b starting, know b linked, ask, tick", []],
+])("after %s, a node has asked %j for an audit", (script, peers) => {
+  expect(after(script).requested).toEqual(peers);
+});
+
+test.each([
+  ["filled, link b", true],
+  ["filled, link b suspect", false],
+  ["filled, link b suspect, stall", true],
+  ["filled, expect-callers", true],
+])("after %s, a read waits for the peers: %s", (script, canAsk) => {
+  expect(after(script).missed.canAsk).toBe(canAsk);
+});
+
+test("no read waits for a peer that is lost", () => {
+  expect(after("filled, link b, link c, lose b").missed.peersAhead).toEqual(["c"]);
+});
+
+test("at most 200,000 sessions are remembered as current", () => {
+  const { missed } = after(`${SERVING}, stay-apart, create`);
+  for (let n = 2; n <= 200_000; n++) missed.created(n as never);
+  expect(missed.mayLack(S)).toBe(false);
+  missed.created(sessionId(0));
+  expect(missed.mayLack(S)).toBe(true);
+});
