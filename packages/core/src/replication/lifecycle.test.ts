@@ -29,6 +29,8 @@ describe("a starting node", () => {
 
   test("is filled after an audit with every filled peer, and tells them", () => {
     const node = joined("ab");
+    expect(node.take("a", "hello")).toMatchObject([{ filledForMs: 0 }]);
+    expect(node.replica.status().filling.share).toBe(0);
     while (node.answerAudit("a"));
     expect(node.replica.status().filling).toMatchObject({ isFilled: false, share: 0.95 });
     node.answerAudit("b");
@@ -94,6 +96,7 @@ describe("P7: a drain", () => {
     node.pass(30_000);
     expect([first(), second()]).toEqual([CONFIRMED, CONFIRMED]);
     expect(node.eventsOf("drain-started")).toHaveLength(1);
+    expect(node.eventsOf("drain-finished")).toHaveLength(2);
   });
 
   test("repeats an audit that began before it or was abandoned", () => {
@@ -131,10 +134,11 @@ describe("P7: a drain", () => {
     expect(outcome()).toEqual(CONFIRMED);
   });
 
-  test("does not wait for a peer that drains too", () => {
+  test.each(["drains too", "is suspected"])("does not wait for a peer that %s", (state) => {
     const node = new TestNode().meet("b").meet("c");
     const outcome = drain(node);
-    node.hearDraining("c");
+    if (state === "drains too") node.hearDraining("c");
+    else node.lose("c");
     node.answerAudit("b");
     expect(outcome()).toEqual({ ...CONFIRMED, peers: 1 });
   });

@@ -87,12 +87,12 @@ describe("P1: a wait for acknowledgements", () => {
     expect(awaitAcks(node.meet("b"), node.write(2), 1)()).toBeUndefined();
   });
 
-  test("keeps its own deadline beside a longer wait", () => {
+  test("keeps its own deadline beside a longer wait, which then skips the late peer too", () => {
     const node = pushedTo(["b"]);
-    awaitAcks(node, 1, 1, 300);
+    const longer = awaitAcks(node, 1, 1, 300);
     const outcome = awaitAcks(node, 1, 1, 50);
     node.pass(50);
-    expect(outcome()).toMatchObject({ degraded: true });
+    expect([outcome(), longer()]).toMatchObject([{ degraded: true }, { degraded: true }]);
   });
 
   test("shares one timer with any number of other waits", () => {
@@ -115,9 +115,9 @@ describe("P1: a wait for acknowledgements", () => {
     expect(outcome()).toMatchObject({ acks: 1, degraded: false });
   });
 
-  test("P7: does not count a draining peer", () => {
+  test.each([true, false])("P7: does not count a draining peer (confirmed: %s)", (hasAcked) => {
     const node = pushedTo(["b"]);
-    node.hear("b", ACK);
+    if (hasAcked) node.hear("b", ACK);
     node.hearDraining("b");
     expect(awaitAcks(node, 1, 1)()).toMatchObject({ acks: 0, degraded: true });
   });
@@ -148,6 +148,23 @@ describe("P1: a wait for acknowledgements", () => {
     for (const outcome of waits) expect(outcome()).toMatchObject({ degraded: false });
   });
 
+  test("P10: still waits for the disk after a peer was late", () => {
+    const node = pushedTo(["b"], { durability: "disk" });
+    node.replica.persisted();
+    awaitAcks(node, 1, 1);
+    node.pass(100);
+    expect(awaitAcks(node, node.write(2), 0)()).toBeUndefined();
+  });
+
+  test.each([
+    { acks: 0, pushCount: 0 },
+    { acks: 2, pushCount: 1 },
+  ])("sends the change before it ends only if it is degraded ($acks)", ({ acks, pushCount }) => {
+    const node = new TestNode().meet("b");
+    awaitAcks(node, node.write(1), acks);
+    expect(node.take("b", "push")).toHaveLength(pushCount);
+  });
+
   test("P10: skips a late disk until it stores again", () => {
     const node = pushedTo(["b"], { durability: "disk" });
     node.hear("b", ACK);
@@ -157,6 +174,26 @@ describe("P1: a wait for acknowledgements", () => {
     expect(awaitAcks(node, 1, 1)()).toMatchObject({ degraded: true });
     node.replica.persisted();
     expect(awaitAcks(node, node.write(2), 0)()).toBeUndefined();
+  });
+
+  test.each([
+    { peer: "lost", isLogout: true, degraded: true },
+    { peer: "lost", isLogout: false, degraded: false },
+    { peer: "confirming", isLogout: true, degraded: false },
+    { peer: "draining", isLogout: true, degraded: false },
+  ])("P3: with a $peer peer and isLogout $isLogout, is degraded: $degraded", (row) => {
+    const node = pushedTo(["b"]);
+    if (row.peer === "lost") node.lose("b");
+    else node.hear("b", ACK);
+    if (row.peer === "draining") node.hearDraining("b");
+    const outcome = node.replica.acknowledged({ seq: 1, acks: "all", isLogout: row.isLogout });
+    expect(outcome?.degraded).toBe(row.degraded);
+  });
+
+  test.each([false, true])("is reported unless it is uncounted (%s)", (isUncounted) => {
+    const node = pushedTo([]);
+    node.wait((ticket) => node.replica.awaitAcks(ticket, { seq: 1, acks: 1, isUncounted }));
+    expect(node.eventsOf("acks-settled")).toHaveLength(isUncounted ? 0 : 1);
   });
 
   test("is degraded at once beyond ackWaitersMax", () => {
@@ -549,9 +586,14 @@ describe("P1: zones", () => {
   });
 
   test("a write that only its own zone confirms in time is degraded", () => {
-    const { node, outcome } = written(1);
+    const { node, seq, outcome } = written(1);
     node.pass(100);
     expect(outcome()).toEqual({ kind: "acks", acks: 1, degraded: true });
+    expect(awaitAcks(node, seq, 1)()).toEqual(outcome());
+  });
+
+  test("a write waits for its own zone if there is no other", () => {
+    expect(written(2, { zone: "here" }).outcome()).toBeUndefined();
   });
 
   test("a node of the same zone counts once no other zone is reachable", () => {
