@@ -26,6 +26,8 @@ const asRead = (fields: ReadonlyMap<string, { readonly value: unknown }>): Field
 test("a login and a cutoff are read as they were written", () => {
   const login = { user: ADA, sinceMs: 1_000 };
   expect(loginIn(asRead(fieldsOfLogin(login)), LATEST_MS)).toEqual(login);
+  const aliased = { ...login, aliases: [ADA] };
+  expect(loginIn(asRead(fieldsOfLogin(aliased)), LATEST_MS)).toEqual(aliased);
   const cutoff = { user: ADA, atMs: 1_000 };
   expect(cutoffIn(asRead(fieldsOfCutoff(cutoff)), LATEST_MS)).toEqual(cutoff);
 });

@@ -27,6 +27,8 @@ function randomIds(count: number): SessionId[] {
   return Array.from({ length: count }, () => sessionIdFrom(words()));
 }
 
+const inOnePartition = (id: SessionId) => `AA${id.slice(2)}` as SessionId;
+
 const before = (tombstones: Tombstones, horizonMs: number): SessionId[] =>
   Array.from({ length: PARTITION_COUNT }, (_, each) => tombstones.before(each, horizonMs)).flat();
 
@@ -83,6 +85,15 @@ test("takes no more memory than its budget counts, and finds the oldest from a s
   expect(before(tombstones, horizonMs).sort()).toEqual(ids.slice(0, horizonMs).sort());
 });
 
+test("gives memory back when tombstones are removed", () => {
+  const tombstones = new Tombstones();
+  const ids = randomIds(200).map(inOnePartition);
+  for (const id of ids) tombstones.add(id, at(0.5));
+  for (const id of [...ids, S]) tombstones.remove(id);
+  expect([tombstones.count, tombstones.pinnedCount, tombstones.horizonFor(1)]).toEqual([0, 0, 0]);
+  expect(tombstones.bytes).toBeLessThan(10 * TOMBSTONE_BYTES);
+});
+
 test("P3: a tombstone can go twice the margin after its end, and not before", () => {
   const tombstones = new Tombstones();
   tombstones.add(S, at(9_999, 1_000));
@@ -100,4 +111,27 @@ test("P11: a tombstone that numbers a key of version 0.5 lies before no horizon"
   tombstones.add(sessionId(2), at(2, 119_999));
   expect(tombstones.pinnedCount).toBe(1);
   expect(before(tombstones, tombstones.horizonFor(1))).toEqual([sessionId(2)]);
+  tombstones.remove(S);
+  expect(tombstones.pinnedCount).toBe(0);
+});
+
+test("P3: a tombstone that is due takes no other of its partition with it", () => {
+  const tombstones = new Tombstones();
+  const all = [at(1, 1_000), at(2, 1_000.5), at(2, 2_000), at(1, 120_000)];
+  const ids = randomIds(all.length).map(inOnePartition);
+  ids.forEach((id, i) => tombstones.add(id, all[i]!));
+  expect(tombstones.forgettable(partitionOf(ids[0]!), 1_000, 0)).toEqual([ids[0]]);
+  expect(before(tombstones, 2)).toEqual([ids[0]]);
+  tombstones.remove(ids[0]!);
+  expect(before(tombstones, 3).sort()).toEqual([ids[1], ids[2]].sort());
+});
+
+test.each([
+  { kind: "a logout", given: at(5), isCompact: true },
+  { kind: "a regeneration", given: { ...at(5), regeneratedAtMs: 5 }, isCompact: true },
+  { kind: "a fraction of a millisecond", given: at(5.5), isCompact: false },
+])("M13: keeps $kind exactly, and without extra memory: $isCompact", ({ given, isCompact }) => {
+  const tombstones = new Tombstones();
+  tombstones.add(S, given);
+  expect([tombstones.get(S), tombstones.bytes < 4 * TOMBSTONE_BYTES]).toEqual([given, isCompact]);
 });
