@@ -62,6 +62,14 @@ test.each([
   expect(await askOften(here, "HGETALL", key)).toBe("*0\r\n");
 });
 
+test("a kept reply does not overtake that of a write which waits for its peer", async () => {
+  await ask(here, ["SET", "kept", "1"]);
+  await askOften(here, "GET", "kept");
+  const from = here.received.length;
+  here.send(frame("SET", "awaited", "1") + frame("GET", "kept") + frame("PING", "after kept"));
+  expect((await here.until("after kept\r\n")).slice(from)).toContain("+OK\r\n$1\r\n1\r\n");
+});
+
 test("WATCH notices a write on another node", async () => {
   await ask(here, ["SET", "watched", "1"]);
   await ask(here, ["WATCH", "watched"]);

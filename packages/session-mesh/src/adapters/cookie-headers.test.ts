@@ -2,7 +2,7 @@
 import { parseCookie } from "cookie";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { requestCookies } from "./cookie-headers.js";
+import { addCookies, isForSharedCaches, requestCookies, SignedIds } from "./cookie-headers.js";
 import { isVersionCookieName } from "./version-cookies.js";
 
 const NAME = "sid";
@@ -39,4 +39,39 @@ describe("the cookies of a request", () => {
     const header = "sid=a; x=1; sid=%20b; sid=; sid=d; sid=e";
     expect(requestCookies(header, NAME).sessions).toEqual(["a", " b", "", "d"]);
   });
+});
+
+const signed = (id: string, secret: string): string => new SignedIds([secret]).sign(id);
+
+test.each([
+  ["the first secret", signed("id", "new"), { id: "id", isStale: false }],
+  ["an older secret", signed("id", "old"), { id: "id", isStale: true }],
+  ["another secret", signed("id", "other"), undefined],
+  ["another id", signed("id", "new").replace("id", "di"), undefined],
+  ["another prefix", signed("id", "new").replace("s:", "j:"), undefined],
+  ["an empty id", signed("", "new"), undefined],
+])("P12: a cookie with %s gets the same verdict each time", (_name, value, expected) => {
+  const ids = new SignedIds(["new", "old"]);
+  const verdict = ids.verify(value);
+  expect(verdict).toEqual(expected);
+  expect(ids.verify(value)).toBe(verdict);
+});
+
+test("invalid cookies do not evict a verified one", () => {
+  const ids = new SignedIds(["new"]);
+  const verdict = ids.verify(ids.sign("id"));
+  for (let n = 0; n < 40_000; n++) ids.verify(String(n));
+  expect(ids.verify(ids.sign("id"))).toBe(verdict);
+});
+
+test.each([
+  ["60", true],
+  ["0", false],
+  ["off", false],
+])("X-Accel-Expires: %s is an offer to nginx, which a cookie withdraws: %s", (value, isOffer) => {
+  const headers = new Headers({ "x-accel-expires": value });
+  addCookies(headers, []);
+  expect(isForSharedCaches(headers)).toBe(isOffer);
+  addCookies(headers, ["sid=a"]);
+  expect(headers.has("x-accel-expires")).toBe(!isOffer);
 });

@@ -1,6 +1,7 @@
 /** Ids that record their creation time and their creator. */
-import { expect, test } from "vitest";
-import { RawIds, rawIdKeys } from "./session-ids.js";
+import { createHmac } from "node:crypto";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
 
 const ID_KEY = new Uint8Array(32).fill(7);
 const ids = new RawIds(rawIdKeys(ID_KEY, ["an old secret of the cluster"]));
@@ -14,7 +15,10 @@ test("every node of the cluster can read an id's creation time, to the second", 
 });
 
 test("generated ids are unique", () => {
-  expect(new Set(Array.from({ length: 100 }, () => ids.create(BORN_MS))).size).toBe(100);
+  // Leftovers in memory must not pass for randomness.
+  const zeroed = vi.spyOn(Buffer, "allocUnsafe").mockImplementation((size) => Buffer.alloc(size));
+  onTestFinished(() => zeroed.mockRestore());
+  expect(new Set(Array.from({ length: 300 }, () => ids.create(BORN_MS))).size).toBe(300);
 });
 
 test("an id is not recognized when it is altered, invented or made with another secret", () => {
@@ -23,6 +27,12 @@ test("an id is not recognized when it is altered, invented or made with another 
   later.writeUInt32BE(later.readUInt32BE(24) + 1, 24);
   const foreign = new RawIds(rawIdKeys(ID_KEY, ["another secret"])).create(BORN_MS);
   for (const other of [later.toString("base64url"), foreign, "", "x".repeat(48), "é".repeat(48)]) {
-    expect(ids.bornAtMs(other)).toBeUndefined();
+    expect([ids.bornAtMs(other), ids.isOwn(other)]).toEqual([undefined, false]);
   }
+  expect([ids.isOwn(id), ids.isOwn(`x${id}`)]).toEqual([true, false]);
+});
+
+test.each(["an id", "another"])("P12: the name of %j is its keyed hash", (id) => {
+  const hash = createHmac("sha256", ID_KEY).update(id).digest("base64url");
+  expect(rawIdHasher(ID_KEY)(id)).toBe(hash.slice(0, 22));
 });

@@ -26,6 +26,7 @@ function run(
   const last: { dialer?: HandshakeStep; acceptor?: HandshakeStep } = {};
   const replyOf = (step: HandshakeStep): Uint8Array | undefined =>
     step.status === "malformed" ? undefined : step.reply;
+  expect(acceptor.start()).toBeUndefined();
   let frame = dialer.start();
   while (frame) {
     last.acceptor = acceptor.receive(tamper(frame, "dialer"));
@@ -97,10 +98,18 @@ describe("P12: strangers", () => {
     expect(dialer).toMatchObject({ status: "refused", code: "proof", byPeer: true });
   });
 
+  test("a secret seals the link, with a key that differs from all others", () => {
+    expect([shop().isSealed, shop(OLD).isSealed]).toEqual([false, true]);
+    expect(shop("shop").keys).not.toEqual(shop().keys);
+    expect(shop(OLD).keys).not.toEqual(shop(NEW).keys);
+  });
+
   test("a recorded handshake does not reveal the keys when the secret leaks later", () => {
     const recorded: Uint8Array[] = [];
     const credentials = shop(OLD);
-    const { dialer } = run(credentials, credentials, (frame) => {
+    const own = nodeCrypto.createShare();
+    const dialling = { ...credentials, crypto: { ...nodeCrypto, createShare: () => own } };
+    const { dialer } = run(dialling, credentials, (frame) => {
       recorded.push(Uint8Array.from(frame));
       return frame;
     });
@@ -115,6 +124,7 @@ describe("P12: strangers", () => {
     };
     const guesses = [derive(), derive(shares[0]), derive(shares[1]), derive(...shares)];
     expect(guesses).not.toContain(keyOf(dialer));
+    expect(derive(own.combine(shares[1])!), "with the private share").toBe(keyOf(dialer));
   });
 
   test.each([
@@ -219,6 +229,31 @@ describe("P12: a malformed handshake frame is refused without an exception", () 
     ["the acceptor's own kind", Uint8Array.of(4, ...new Uint8Array(32))],
   ])("after the opening: %s", (_name, frame) => {
     expect(opened().receive(frame).status).toBe("malformed");
+  });
+
+  test.each([
+    ["opening", 1, "acceptor"],
+    ["challenge", 2, "dialer"],
+    ["dialer's proof", 3, "acceptor"],
+    ["acceptor's proof", 4, "dialer"],
+  ] as const)("the %s, cut short or of an unknown kind", (_name, kind, receiver) => {
+    const stepAfter = (change: (frame: Uint8Array) => Uint8Array) =>
+      run(shop(OLD), shop(OLD), (frame) => (frame[0] === kind ? change(frame) : frame))[receiver];
+    const reason = expect.stringMatching(/too short|cut off/);
+    expect(stepAfter((frame) => frame.subarray(0, -1))).toEqual({ status: "malformed", reason });
+    expect(stepAfter((frame) => frame.subarray(0, 5))?.status).toBe("malformed");
+    expect(stepAfter((frame) => frame.with(0, 9))?.status).toBe("malformed");
+  });
+
+  test.each([
+    ["an opening of another program", 1, 1, "acceptor", { status: "malformed" }],
+    ["a challenge of another program", 2, 1, "dialer", { status: "malformed" }],
+    ["a challenge of another version", 2, 5, "dialer", { code: "protocol" }],
+  ] as const)("%s", (_name, kind, at, receiver, step) => {
+    const ends = run(shop(OLD), shop(OLD), (frame) =>
+      frame[0] === kind ? flip(frame, at) : frame,
+    );
+    expect(ends[receiver]).toMatchObject(step);
   });
 
   test("a refusal's text is truncated and made printable before it is logged", () => {

@@ -103,6 +103,17 @@ describe("the token", () => {
     }
   });
 
+  test.each([
+    { options: { token: TOKEN }, isRefused: false },
+    { options: {}, isRefused: true },
+  ])("must be set for a preflight through a proxy (refused: $isRefused)", async (row) => {
+    const origins = ["https://ops.example.com"];
+    const { origin } = await startAdmin(await startNode(), { ...row.options, origins });
+    const headers = { via: "proxy", origin: origins[0]!, "access-control-request-method": "GET" };
+    const { status } = await ask(`${origin}/members`, { method: "OPTIONS", headers });
+    expect(status).toBe(row.isRefused ? 403 : 204);
+  });
+
   test("each of several tokens is accepted", async () => {
     const token = [TOKEN, `${TOKEN}-new`];
     for (const one of token) {
