@@ -186,13 +186,16 @@ test.each(["touch", "set", undefined] as const)(
   },
 );
 
-test("P4: a touch does not shorten the time that an adopted session had left", async () => {
-  const { clock, old, stores } = await start();
-  old.set("id", sessionWith({ user: "ada" }, { originalMaxAge: 1_000 }));
-  await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
-  await clock.advance(2_000);
-  expect(await stores.plain.get("id")).toMatchObject({ user: "ada" });
-});
+test.each([1_000, undefined])(
+  "P4: an age of %s leaves an adopted session its time",
+  async (age) => {
+    const { mesh, old, stores } = await start();
+    old.set("id", sessionWith({ user: "ada" }, { originalMaxAge: age }));
+    await stores.adopting.touch("id", (await stores.adopting.get("id"))!);
+    const opened = mesh.sessions.open("sess:id");
+    expect(opened.status === "found" && Math.round(opened.session.idleMs / HOUR_MS)).toBe(1);
+  },
+);
 
 test("P14: a full node fails an adoption, and leaves the session in the old store", async () => {
   const { old, inOld, stores } = await start({ limits: { sessionsMax: 1 } });
