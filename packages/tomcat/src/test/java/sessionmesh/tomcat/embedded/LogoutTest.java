@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
+import sessionmesh.kit.Logs;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Task;
 
@@ -138,6 +139,18 @@ class LogoutTest {
     listed.getSession().invalidate();
     assertGone(user);
     Patience.untilEquals(List.of(user.id()), () -> two.ended);
+  }
+
+  @Test
+  void ofAListedSessionWarnsIfItsNewIdIsForgotten() throws Exception {
+    Logs logs = new Logs();
+    Session listed = listedElsewhere();
+    String link = "renamed-" + site.keyOf(user);
+    one.serve(user, NEW_ID);
+    two.sidecar.ask("MESH.DESTROY", link);
+    listed.getSession().invalidate();
+    assertEquals(1, logs.with("SM_TOMCAT_LOGOUT_MISSED").size());
+    assertEquals("1", one.get(user, "x"));
   }
 
   /** A copy that `two` does not hold, even if its start has come upon the session. */

@@ -47,6 +47,10 @@ public final class Outcomes {
     LOG.error(Problem.SM_TOMCAT_CHANGE_LOST.message(), error);
   }
 
+  public void onMissedLogout(String application) {
+    LOG.warn(Problem.SM_TOMCAT_LOGOUT_MISSED.message(application));
+  }
+
   public long saves() {
     return saves.get();
   }

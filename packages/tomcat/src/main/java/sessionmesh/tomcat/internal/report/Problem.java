@@ -70,6 +70,9 @@ public enum Problem {
   SM_TOMCAT_SESSIONS_MAX(
       "This server holds more than {max} sessions, so its oldest copies lose their local attributes, and its listeners are not told when those sessions end.",
       "Raise `localSessionsMax` of the Manager."),
+  SM_TOMCAT_LOGOUT_MISSED(
+      "A logout in {application} has ended nothing: the session had ended already, or got a new id more than two minutes ago.",
+      "List sessions just before you end them, or use `MeshUsers.logOut`."),
   SM_TOMCAT_USER_LIST(
       "A list of a user's sessions in {application} may be incomplete: a machine is out of reach, or there are more than 10,000.",
       "To end all of them, use `MeshUsers.logOut` or `session-mesh logout --user`."),

@@ -389,7 +389,11 @@ final class SessionSync {
     Loaded.Status status = client.load(id(), version, Collections.emptyMap(), false, null).status;
     if (status != Loaded.Status.REPLACED && status != Loaded.Status.DESTROYED) return false;
     Set<String> laterIds = Renames.laterIdsOf(client, id());
-    if (laterIds.isEmpty()) return false;
+    if (laterIds.isEmpty()) {
+      // Under a request, this is a second click on "log out".
+      if (!copy.usage.hasRequests()) services.outcomes.onMissedLogout(services.application.name);
+      return false;
+    }
     endSignOn();
     for (String each : laterIds) destroy(each, false);
     loseId(Event.DESTROY);
