@@ -1,9 +1,13 @@
 package sessionmesh.tomcat;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.catalina.Context;
 import org.apache.catalina.Session;
 import sessionmesh.tomcat.internal.report.Problem;
@@ -14,16 +18,19 @@ import sessionmesh.tomcat.internal.users.UserIndex;
 final class ClusterUsers implements MeshUsers {
   private final UserIndex index;
   private final Function<String, Session> sessions;
+  private final Supplier<UnaryOperator<String>> currentIds;
   private final BiConsumer<String, List<String>> onLoggedOut;
   private final BooleanSupplier hasSignOn;
 
   ClusterUsers(
       UserIndex index,
       Function<String, Session> sessions,
+      Supplier<UnaryOperator<String>> currentIds,
       BiConsumer<String, List<String>> onLoggedOut,
       BooleanSupplier hasSignOn) {
     this.index = index;
     this.sessions = sessions;
+    this.currentIds = currentIds;
     this.onLoggedOut = onLoggedOut;
     this.hasSignOn = hasSignOn;
   }
@@ -44,7 +51,9 @@ final class ClusterUsers implements MeshUsers {
   @Override
   public Sessions sessionsOf(String user) {
     UserCommands.Listed listed = index.sessionsOf(user);
-    return new Sessions(listed.ids, listed.isComplete);
+    List<String> ids =
+        listed.ids.stream().map(currentIds.get()).distinct().collect(Collectors.toList());
+    return new Sessions(ids, listed.isComplete);
   }
 
   @Override
@@ -54,7 +63,7 @@ final class ClusterUsers implements MeshUsers {
     // A single sign-on would log the user in again. Only a logout through Tomcat ends it at once.
     if (hasSignOn.getAsBoolean()) {
       for (String id : ids) {
-        if (end(id)) ended++;
+        if (expire(id)) ended++;
       }
     }
     UserCommands.Revoked rest = index.logOut(user);
@@ -64,6 +73,10 @@ final class ClusterUsers implements MeshUsers {
 
   @Override
   public boolean end(String id) {
+    return Objects.equals(id, currentIds.get().apply(id)) && expire(id);
+  }
+
+  private boolean expire(String id) {
     Session session = sessions.apply(id);
     if (session != null) session.expire();
     return session != null;

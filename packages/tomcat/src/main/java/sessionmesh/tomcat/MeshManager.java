@@ -127,6 +127,7 @@ public final class MeshManager extends ManagerOptions {
         new ClusterUsers(
             userIndex,
             this::peek,
+            store::currentIds,
             store::onLoggedOut,
             () -> MeshSingleSignOn.above(getContext()) != null);
     users.offerTo(getContext());

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.catalina.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,6 +55,31 @@ class UsersTest {
     assertTrue(two.users().end(desk.id()));
     assertFalse(two.users().end(desk.id()));
     assertEquals("nobody ada", one.who(desk) + " " + one.who(phone));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"findSessions", "sessionsOf", "an earlier list"})
+  void aRequestThatChangesItsIdAndEndsTheOtherSessionsKeepsItsOwn(String source) throws Exception {
+    Browser phone = one.logIn("ada");
+    Browser desk = one.logIn("ada");
+    Server.Code endOthers =
+        (request, response) -> {
+          List<String> earlier = listed("ada");
+          String ownId = request.changeSessionId();
+          if ("findSessions".equals(source)) {
+            for (Session each : two.manager().findSessions()) {
+              if (!ownId.equals(each.getId())) each.expire();
+            }
+          } else {
+            for (String id : "sessionsOf".equals(source) ? listed("ada") : earlier) {
+              if (!ownId.equals(id)) two.users().end(id);
+            }
+          }
+          return String.join(" ", listed("ada"));
+        };
+    String left = two.serve(phone, endOthers).toString();
+    assertEquals("nobody ada", one.who(desk) + " " + one.who(phone));
+    assertEquals(phone.id(), left);
   }
 
   @Test

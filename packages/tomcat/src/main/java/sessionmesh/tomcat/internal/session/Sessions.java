@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.session;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.catalina.Session;
 import org.apache.catalina.session.ManagerBase;
 import sessionmesh.tomcat.MeshUnavailableException;
@@ -148,6 +149,14 @@ public final class Sessions {
     Exchange exchange = Exchange.current();
     Session own = exchange == null ? null : exchange.ownSession();
     return own != null && manager.equals(own.getManager()) ? (MeshSession) own : null;
+  }
+
+  /** Maps the mesh's ids to those that this request sees: it may have an unsaved new id. */
+  public UnaryOperator<String> currentIds() {
+    MeshSession own = ofRequest();
+    String formerId = own == null ? null : own.life.formerId();
+    if (formerId == null) return UnaryOperator.identity();
+    return id -> formerId.equals(id) ? own.getIdInternal() : id;
   }
 
   /** Ends this Tomcat's copies of sessions that a user's logout has ended in the mesh. */
