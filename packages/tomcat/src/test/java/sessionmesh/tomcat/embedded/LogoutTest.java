@@ -174,6 +174,25 @@ class LogoutTest {
     assertGone(user);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLaterOfTwoOverlappingChangesOfTheIdSetsNoCookie(boolean flushes) throws Exception {
+    Browser tab = user.copy();
+    String oldId = user.id();
+    Server.Code later =
+        (request, response) -> {
+          request.getSession();
+          one.serve(user, NEW_ID);
+          request.changeSessionId();
+          if (flushes) response.flushBuffer();
+          return "ok";
+        };
+    assertEquals("ok", two.serve(tab, later).toString());
+    assertEquals(oldId, tab.id());
+    assertNotEquals("1", two.get(tab, "x"));
+    assertEquals("1", two.get(user, "x"));
+  }
+
   @Test
   void byARequestThatComesWithTheOldIdEndsNothing() throws Exception {
     Browser late = user.copy();

@@ -347,9 +347,17 @@ public final class Exchange implements ActionHook {
 
   /** An id that only this server knows would take the place of one that is good elsewhere. */
   private void withholdCookie() {
-    StoredSession session = ownSession();
-    if (session == null || session.isShared()) return;
-    String cookie = SessionConfig.getSessionCookieName(session.getManager().getContext()) + "=";
+    StoredSession own = ownSession();
+    if (own != null && !own.isShared()) removeCookie(own, "");
+    // Such a session is invalid, so Tomcat no longer calls it the request's own.
+    for (StoredSession each : visits().keySet()) {
+      if (each.refusedId() != null) removeCookie(each, each.refusedId());
+    }
+  }
+
+  private void removeCookie(StoredSession session, String valuePrefix) {
+    String name = SessionConfig.getSessionCookieName(session.getManager().getContext());
+    String cookie = name + "=" + valuePrefix;
     MimeHeaders headers = response.getCoyoteResponse().getMimeHeaders();
     for (int at = headers.size() - 1; at >= 0; at--) {
       boolean isCookie = headers.getName(at).equalsIgnoreCase("Set-Cookie");

@@ -12,6 +12,9 @@ public interface StoredSession extends Session {
   /** Whether the mesh has it, so that its user may have a cookie for it. */
   boolean isShared();
 
+  /** A new id that was never saved, because the former one had ended by then; else null. */
+  String refusedId();
+
   /** Whether a response that shows this session lets its user see what another server may lack. */
   boolean needsVersionCookie(Visit visit);
 

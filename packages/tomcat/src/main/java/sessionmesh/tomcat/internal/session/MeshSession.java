@@ -88,6 +88,11 @@ public final class MeshSession extends LocalSession {
   }
 
   @Override
+  public String refusedId() {
+    return sync.refusedId();
+  }
+
+  @Override
   public boolean needsVersionCookie(Visit visit) {
     return sync.needsVersionCookie(visit);
   }

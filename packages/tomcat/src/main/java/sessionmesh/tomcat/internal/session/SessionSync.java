@@ -82,6 +82,8 @@ final class SessionSync {
   /** The id that another Tomcat has given it; null while none is known. */
   private volatile String newId;
 
+  private volatile String refusedId;
+
   /** While it holds, `version` is what the sidecar has. */
   private Leases.Lease lease;
 
@@ -266,6 +268,7 @@ final class SessionSync {
     Saved saved = client.save(formerId, MeshClient.Mode.UPDATE, nothing);
     if (saved.status != Saved.Status.GONE) return false;
     health.set(Health.SPOILED);
+    if (life.isUnsaved()) refusedId = id();
     // Another Tomcat may have changed the id first. Nothing is known under this one's new id.
     newId = Renames.newIdOf(client, formerId);
     loseId(Event.EXPIRE);
@@ -456,6 +459,10 @@ final class SessionSync {
 
   boolean has(Version other) {
     return version.matches(other);
+  }
+
+  String refusedId() {
+    return refusedId;
   }
 
   String name() {
