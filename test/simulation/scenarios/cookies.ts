@@ -69,6 +69,15 @@ export const COOKIES: readonly Script[] = [
     },
   },
   {
+    name: "P5: a burst of writes on all running nodes sets few enough cookies for a proxy",
+    play: (begin) => {
+      const mesh = begin({ nodes: 4 }).write("n1", "ada", {}).settle().crash("n4");
+      const writes = ["n1", "n2", "n3"].flatMap((node) => times(33, node));
+      const ada = new Visitor(mesh, "ada").load({ writes }).load({ reads: ["n1"] });
+      expectCosts(mesh, ada, { cookiesMax: 31, bytesMax: 2_000 });
+    },
+  },
+  {
     name: "P5: however many parallel writes the other side of a cut lacks, it says so",
     play: (begin) => {
       for (const count of [5, 28, 60]) {

@@ -19,7 +19,13 @@ describe("P5: a version cookie", () => {
       const { revisions } = node.replica.describe(S)!;
       node.pass(0);
       node.hear("b", { type: "ack", seq });
-      expect(unshared(node)).toEqual({ revisions, writer: revisions[0], seq, isCut: false });
+      expect(unshared(node)).toEqual({
+        revisions,
+        writer: revisions[0],
+        seq,
+        isCut: false,
+        nodeCount: 3,
+      });
       node.hear("c", { type: "ack", seq });
       expect(unshared(node).revisions).toEqual([]);
     },

@@ -22,6 +22,8 @@ export interface Unshared {
   readonly seq: number;
   /** Whether a member that may lack a revision is suspected or unreachable. */
   readonly isCut: boolean;
+  /** How many nodes may be setting cookies for the user. The default is this one alone. */
+  readonly nodeCount?: number;
 }
 
 /**
@@ -91,7 +93,8 @@ export class Sharing {
       unshared.push(author, revisions[i + 1] as number);
       isCut ||= !lacking?.every((member) => this.#membership.roster.isTrusted(member));
     }
-    return { revisions: unshared, writer, seq, isCut };
+    const nodeCount = 1 + (members ?? this.#membership.roster.expectedNodes()).length;
+    return { revisions: unshared, writer, seq, isCut, nodeCount };
   }
 
   tick(isFilled: boolean): void {

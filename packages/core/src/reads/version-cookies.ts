@@ -140,7 +140,9 @@ export class VersionCookies {
 
   /** While a member is missing, `more` makes every response stale, even those of this node. */
   #lastResort(id: string, shown: Shown, untold: VersionVector): VersionCookie {
-    return this.#slots.issueSpare(id, this.#came, this.#maker(id, shown, untold)) ?? this.more;
+    const { nodeCount = 1 } = shown.unshared;
+    const make = this.#maker(id, shown, untold);
+    return this.#slots.issueSpare(id, this.#came, make, nodeCount) ?? this.more;
   }
 
   #maker(id: string, shown: Shown, news: VersionVector): MakeValue {
@@ -216,6 +218,12 @@ const SLOTS = 4;
  */
 export const VERSION_COOKIES_MAX = 28;
 
+/**
+ * The names of all nodes together, including the spare ones. So many cookies still fit into a
+ * proxy's 8 KB beside 5 KB of others.
+ */
+const SHARED_NAMES_MAX = 40;
+
 /** A response that went out longer ago than this is not expected to arrive any more. */
 const UNDER_WAY_MS_MAX: Millis = 60_000;
 
@@ -268,7 +276,7 @@ export interface SlotOptions {
  * Chooses the name of each version cookie, so that no response undoes another. Responses can
  * overtake each other, and the last cookie of a name wins. A name therefore belongs to one process
  * and one session, and is reused only if the request brought its latest value. Overlapping
- * responses get other names: `SLOTS` usual ones, and spare ones for as long as the client has space.
+ * responses get other names: `SLOTS` usual ones, and spare ones in a small cluster.
  */
 export class CookieSlots {
   /** The cookie that marks a client which has seen revisions that its cookies do not list. */
@@ -298,13 +306,18 @@ export class CookieSlots {
     return this.#issue({ id, from: 0, to: SLOTS }, came, make);
   }
 
-  /** The same among the spare names. A response takes one at most. */
+  /**
+   * The same among the spare names. A response takes one at most. No node sees the cookies that the
+   * others have under way, so each keeps to an equal share of the names.
+   */
   issueSpare(
     id: string,
     came: ReadonlyMap<string, string>,
     make: MakeValue,
+    nodeCount: number,
   ): VersionCookie | undefined {
-    return this.#issue({ id, from: SLOTS, to: VERSION_COOKIES_MAX }, came, make);
+    const to = Math.floor(SHARED_NAMES_MAX / nodeCount);
+    return this.#issue({ id, from: SLOTS, to }, came, make);
   }
 
   #issue(

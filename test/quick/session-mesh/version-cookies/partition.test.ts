@@ -118,3 +118,23 @@ test("P5: a write that died with its writer is marked once, and costs one wait",
     expect((await browser.get(`${b.origin}/read`)).isStale).toBe(false);
   expect(countOf(b, "token-waited")).toBe(waits);
 });
+
+test("P5: overlapping writes on both sides of a cut set 40 version cookies at most", async () => {
+  const { cluster, a, b } = await startApps({ routes, session });
+  const browser = new Browser();
+  await browser.get(`${a.origin}/set/before`);
+  await cluster.settle();
+  await cluster.cut(b.mesh);
+  // Overlapping requests lack each other's cookies.
+  const headers = { cookie: `sm.sid=${browser.cookies.get("sm.sid")}` };
+  const names = new Set(browser.cookies.keys());
+  for (let i = 0; i < VERSION_COOKIES_MAX; i += 1) {
+    for (const { origin } of [a, b]) {
+      const response = await fetch(`${origin}/set/key${i}`, { headers });
+      await response.text();
+      for (const cookie of response.headers.getSetCookie()) names.add(cookie.split("=")[0]!);
+    }
+  }
+  expect([...names].filter((name) => /^sm\.sid-\d/.test(name))).toHaveLength(40);
+  expect(names).toContain("sm.sid-more");
+});
