@@ -147,7 +147,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/disk/journal.ts",
     find: "if (taken.has(name) || this.#diskQueue.has(name)) continue;",
     replace: "",
-    tests: ["packages/core/src/disk/journal.property.test.ts"],
+    tests: ["packages/core/src/disk/journal.test.ts"],
   },
   {
     name: "a batch for the disk has no size limit",

@@ -70,13 +70,14 @@ test("a kept reply does not overtake that of a write which waits for its peer", 
   expect((await here.until("after kept\r\n")).slice(from)).toContain("+OK\r\n$1\r\n1\r\n");
 });
 
-test("WATCH notices a write on another node", async () => {
+// A transaction that watches one key runs at its decider. With several, it runs on this node.
+test.each(["watched", "watched other"])("WATCH %s notices another node's write", async (keys) => {
   await ask(here, ["SET", "watched", "1"]);
-  await ask(here, ["WATCH", "watched"]);
+  await ask(here, ["WATCH", ...keys.split(" ")]);
   await ask(there, ["SET", "watched", "2"]);
   const from = here.received.length;
-  here.send(frame("MULTI") + frame("EXEC") + frame("PING", "after EXEC"));
-  expect((await here.until("after EXEC\r\n")).slice(from)).toContain("+OK\r\n*-1\r\n");
+  here.send(frame("MULTI") + frame("EXEC") + frame("PING", `after ${keys}`));
+  expect((await here.until(`after ${keys}\r\n`)).slice(from)).toContain("+OK\r\n*-1\r\n");
 });
 
 test("a key is no longer readable after it ends", async () => {
