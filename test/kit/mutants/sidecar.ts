@@ -231,6 +231,6 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/protocols/resp/transaction.ts",
     find: "new Map(watched)",
     replace: "new Map()",
-    tests: ["test/systems/sidecar/interop/claims.test.ts"],
+    tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
 ];

@@ -93,6 +93,41 @@ describe("while one link stalls", () => {
     }
   });
 
+  /** For each key, a client of a and one of b. */
+  function rivalsFor(name: string) {
+    const keys = Array.from({ length: 4 * KEY_COUNT }, (_, n) => `:${name}:${n}`);
+    return Promise.all(
+      keys.map((key) => Promise.all([machines.client(0, key), machines.client(1, key)])),
+    );
+  }
+
+  test("a client that polls for a lock sees what its holder wrote through a third node", async () => {
+    // In turn, because one release that waits would hold back the others.
+    for (const [holder, next] of await rivalsFor("polled")) {
+      await holder("SET data# old", "SET lock# holder NX");
+      await expect.poll(() => next("GET data#"), { timeout: 20_000 }).toBe("old");
+      machines.stall("cb");
+      const healed = sleep(STALL_MS).then(() => machines.heal());
+      const released = holder(`EVAL ${WRITE} 1 data# new`, "DEL lock#");
+      while (!(await next("SET lock# next NX"))) await sleep(5);
+      const [data] = await Promise.all([next("GET data#"), released, healed]);
+      expect(data).toBe("new");
+    }
+  });
+
+  test("of two transactions that watch one key, one runs", async () => {
+    const rivals = await rivalsFor("watched");
+    for (const send of rivals.flat()) await send("WATCH count#");
+    machines.stall("ba");
+    const winners = rivals.map(async (pair) => {
+      const replies = await Promise.all(pair.map((send) => send("MULTI", "INCR count#", "EXEC")));
+      return replies.filter(Array.isArray).length;
+    });
+    await sleep(STALL_MS);
+    machines.heal();
+    expect(await Promise.all(winners)).toEqual(rivals.map(() => 1));
+  });
+
   test("DEL, SADD, SREM and INCR of other keys do not wait for it", async () => {
     const send = await machines.client(0, "");
     const keys = Array.from({ length: KEY_COUNT }, (_, n) => `plain${n}`);
