@@ -194,8 +194,8 @@ describe("an installed server.xml that is edited by hand", () => {
   });
 });
 
-// Only root may run the command, which gives files to other users.
-describe.skipIf(process.getuid?.() !== 0)("tomcat install", () => {
+// Only root on Linux may run the command, which gives files to other users.
+describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomcat install", () => {
   async function install(context: string): Promise<{ sealed: unknown; output: string }> {
     const base = tomcatWith({
       "conf/server.xml": "<Server/>",
