@@ -1,6 +1,7 @@
 /** P15: the next holder of a lock sees what the last one wrote, whichever link stalls. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { until } from "../../kit/until.js";
 import { StallingDoors } from "./stalling-doors.js";
 
 /** With this many locks, each node decides some. */
@@ -109,7 +110,7 @@ describe("while one link stalls", () => {
       machines.stall("cb");
       const healed = sleep(STALL_MS).then(() => machines.heal());
       const released = holder(`EVAL ${WRITE} 1 data# new`, "DEL lock#");
-      while (!(await next("SET lock# next NX"))) await sleep(5);
+      await until("the lock is free", () => next("SET lock# next NX"));
       const [data] = await Promise.all([next("GET data#"), released, healed]);
       expect(data).toBe("new");
     }
