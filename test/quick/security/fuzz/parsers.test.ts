@@ -73,7 +73,8 @@ function problemsOf(bytes: string | Uint8Array): string | undefined {
     loadConfig({ file, environment: {}, flags: {} });
     return undefined;
   } catch (error) {
-    if (error instanceof ConfigError) return error.message;
+    // The random name of the directory can look like a part of the secret.
+    if (error instanceof ConfigError) return error.message.replaceAll(directory, "");
     throw error;
   }
 }
