@@ -1,9 +1,10 @@
-/** Ends a run with what it has not shown: the tests that did not run, and those that needed a retry. */
+/** Ends a run with what it has not shown: the tests that did not run, needed a retry or failed. */
 import { appendFileSync } from "node:fs";
-import type { Reporter, TestCase, TestModule } from "vitest/node";
+import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/node";
 import { IS_EXHAUSTIVE } from "./repetition.js";
 
 const ERROR_LENGTH_MAX = 1_000;
+const REASON_LENGTH_MAX = 300;
 
 /** The only skips that `npm run test:all` accepts, by "file > test". */
 const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
@@ -11,14 +12,19 @@ const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[
 ];
 
 export const gapsReporter: Reporter = {
-  onTestRunEnd(modules: readonly TestModule[]): void {
+  onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
     const tests = modules.flatMap((module) => [...module.children.allTests()]);
     const skipped = tests.filter((test) => test.result().state === "skipped");
     const retried = tests.filter((test) => test.diagnostic()?.flaky && !test.options.fails);
     // `.ci/run` prints this file after its last step.
     const file = process.env["SESSION_MESH_GAPS_FILE"];
     if (file === undefined) return;
-    const lines = [...skipped.map(skipLine), ...retried.flatMap(retryLines)];
+    const lines = [
+      ...skipped.map(skipLine),
+      ...retried.flatMap(retryLines),
+      ...modules.flatMap(failureLines),
+      ...unhandled.map((error) => failureLine("outside any test", error)),
+    ];
     const unlisted = skipped.filter((test) => listedReason(test) === undefined);
     if (IS_EXHAUSTIVE && unlisted.length > 0) {
       lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);
@@ -38,6 +44,21 @@ function skipLine(test: TestCase): string {
   const result = test.result();
   const reason = (result.state === "skipped" && result.note) || listedReason(test);
   return `Not run: ${nameOf(test)}${reason ? ` (${reason})` : ""}`;
+}
+
+function failureLines(module: TestModule): string[] {
+  const inHooks = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
+  const tests = [...module.children.allTests("failed")];
+  return [
+    ...inHooks.map((error) => failureLine(module.relativeModuleId, error)),
+    ...tests.map((test) => failureLine(nameOf(test), test.result().errors?.[0])),
+  ];
+}
+
+function failureLine(where: string, error: SerializedError | undefined): string {
+  const place = /[\w.-]+\.test\.\w+:\d+/.exec(error?.stack ?? "")?.[0];
+  const reason = error?.message?.replaceAll(/\s+/g, " ").slice(0, REASON_LENGTH_MAX);
+  return `Failed: ${where}${place ? ` (${place})` : ""}: ${reason}`;
 }
 
 function retryLines(test: TestCase): string[] {

@@ -1,4 +1,4 @@
-/** Skips and retries, as a real run of Vitest reports them. */
+/** Skips, retries and failures, as a real run of Vitest reports them. */
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ async function run(tests: string, exhaustive = "") {
   symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
   writeFileSync(
     join(cwd, "a.test.js"),
-    `import { describe, test, expect } from "vitest";
+    `import { afterAll, describe, test, expect } from "vitest";
     import { retryIfBusy } from "${join(ROOT, "test/kit/retry.ts")}"; ${tests}`,
   );
   writeFileSync(
@@ -55,5 +55,19 @@ test("a test that gives no reason, or may not ask, fails the run if it fails onc
     failsOnce("gives no reason", "{ retry: 1 }"),
     ...names.map((name) => failsOnce(name)),
   ];
-  expect(await run(tests.join(""))).toEqual({ code: 1, gaps: "" });
+  const { code, gaps } = await run(tests.join(""));
+  expect(code).toBe(1);
+  expect(gaps.match(/^\w+/gm)).toEqual(tests.map(() => "Failed"));
+});
+
+test("a run names each failure of a test, of a hook, and outside both", async () => {
+  const { gaps } = await run(`test("sum", () => expect(1).toBe(2));
+    test.fails("known", () => expect(1).toBe(2));
+    test("careless", () => void Promise.reject(new Error("not awaited")));
+    afterAll(() => { throw new Error("still\\nrunning"); });`);
+  expect(gaps.trim().split("\n")).toEqual([
+    "Failed: a.test.js (a.test.js:5): still running",
+    expect.stringContaining("Failed: a.test.js > sum (a.test.js:2): expected 1 to be 2"),
+    "Failed: outside any test (a.test.js:4): not awaited",
+  ]);
 });
