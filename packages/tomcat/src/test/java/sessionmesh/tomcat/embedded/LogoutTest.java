@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
@@ -191,6 +192,30 @@ class LogoutTest {
     assertEquals(oldId, tab.id());
     assertNotEquals("1", two.get(tab, "x"));
     assertEquals("1", two.get(user, "x"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, logout", "false, click", "false, pause", "false, new id and pause",
+    "true, logout", "true, click", "true, pause", "true, new id and click"
+  })
+  void isHeardByATomcatWhoseSaveCameAfterAChangeOfTheId(boolean changesId, String next)
+      throws Exception {
+    two.serve(
+        user.copy(),
+        (request, response) -> {
+          request.getSession().setAttribute("x", 2);
+          one.serve(user, NEW_ID);
+          if (changesId) request.changeSessionId();
+          return "ok";
+        });
+    if (next.startsWith("new id")) one.serve(user, NEW_ID);
+    if (next.endsWith("pause")) Patience.untilEquals(List.of(user.id()), () -> two.live);
+    if (!"logout".equals(next)) assertEquals("1", two.get(user, "x"));
+    assertEquals(List.of(), two.ended);
+    one.use(user, HttpSession::invalidate);
+    Patience.untilEquals(List.of(), () -> two.live);
+    assertEquals(1, two.ended.size());
   }
 
   @Test

@@ -22,6 +22,7 @@ import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpServletResponse;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionEvent;
+import javax.servlet.http.HttpSessionIdListener;
 import javax.servlet.http.HttpSessionListener;
 import org.apache.catalina.Container;
 import org.apache.catalina.Context;
@@ -70,6 +71,9 @@ final class Server {
   final Tomcat tomcat = new Tomcat();
   final Sidecar sidecar;
   final Path base = Cleanup.directory();
+
+  /** The ids of the sessions that are live, as far as its listeners have heard. */
+  final List<String> live = new CopyOnWriteArrayList<>();
 
   /** The ids of the sessions whose end its listeners have heard of. */
   final List<String> ended = new CopyOnWriteArrayList<>();
@@ -138,10 +142,19 @@ final class Server {
     context.addApplicationLifecycleListener(
         new HttpSessionListener() {
           @Override
+          public void sessionCreated(HttpSessionEvent event) {
+            live.add(event.getSession().getId());
+          }
+
+          @Override
           public void sessionDestroyed(HttpSessionEvent event) {
             ended.add(event.getSession().getId());
+            live.remove(event.getSession().getId());
           }
         });
+    HttpSessionIdListener renaming =
+        (event, oldId) -> live.replaceAll(id -> id.equals(oldId) ? event.getSession().getId() : id);
+    context.addApplicationEventListener(renaming);
     Wrapper servlet = Tomcat.addServlet(context, "code", new Runner());
     servlet.setAsyncSupported(true);
     context.addServletMappingDecoded("/*", "code");

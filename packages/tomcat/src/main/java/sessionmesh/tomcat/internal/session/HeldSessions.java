@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
+import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 
@@ -85,7 +86,10 @@ public final class HeldSessions {
     if (leaving.get(id) != session) return;
     String newId = session.sync.findNewId(client);
     // Requests with the old id must not reach the new session (M13).
-    if (newId != null && session.usage.hasRequests()) return;
+    if (newId != null && session.usage.hasRequests()) {
+      if (session.isAbandoned()) replace(session, newId, client);
+      return;
+    }
     if (newId == null) {
       if (leaving.remove(id, session)) session.end();
       return;
@@ -98,6 +102,16 @@ public final class HeldSessions {
       if (kept != session) kept.succeed(session);
     }
     kept.tellMoved(id);
+  }
+
+  /** Another copy takes the place of one that can never follow, unless the session has ended. */
+  private void replace(MeshSession abandoned, String newId, MeshClient client) {
+    String lastId = newId;
+    for (String each : Renames.laterIdsOf(client, newId)) lastId = each;
+    MeshSession successor = abandoned.copyUnder(lastId);
+    Verdict verdict = successor.refresh(null, client);
+    if (verdict == Verdict.FOUND) admit(successor);
+    if (verdict == Verdict.NONE) abandoned.callListeners(() -> abandoned.endIfLeaving(true));
   }
 
   /**
@@ -124,10 +138,17 @@ public final class HeldSessions {
   }
 
   private MeshSession takeFormer(MeshSession session) {
-    for (String id : Renames.formerIds(session.content.field(Renames.FORMER_IDS))) {
+    List<String> formerIds = Renames.formerIds(session.content.field(Renames.FORMER_IDS));
+    for (String id : formerIds) {
       MeshSession former = live.remove(id);
       if (former == null) former = leaving.remove(id);
       if (former != null) return former;
+    }
+    // The later of two changes of an id leaves a copy under an id that the mesh never had.
+    for (MeshSession each : leaving.values()) {
+      String newId = each.sync.knownNewId();
+      boolean isFormer = session.getIdInternal().equals(newId) || formerIds.contains(newId);
+      if (isFormer && takeLeaving(each)) return each;
     }
     return null;
   }

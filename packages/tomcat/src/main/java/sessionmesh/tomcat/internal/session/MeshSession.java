@@ -43,6 +43,13 @@ public final class MeshSession extends LocalSession {
     sync = new SessionSync(this, services, () -> held.leave(this));
   }
 
+  /** Another copy, not loaded yet. */
+  MeshSession copyUnder(String otherId) {
+    MeshSession copy = new MeshSession(manager, services, held, Life.shared());
+    copy.takeId(otherId);
+    return copy;
+  }
+
   /** Loads, and then tells the application what has arrived. `exchange` may be null. */
   Verdict refresh(Exchange exchange, MeshClient client) {
     Verdict verdict = sync.load(exchange, client);
@@ -219,6 +226,11 @@ public final class MeshSession extends LocalSession {
     }
   }
 
+  /** Tomcat drops an invalid session without `endAccess`, so its requests stay counted. */
+  boolean isAbandoned() {
+    return life.isGone() && content.visits().stream().allMatch(each -> each.isOver.getAsBoolean());
+  }
+
   private void endVisit(Visit visit) {
     try {
       // What is left now came after the response.
@@ -307,8 +319,12 @@ public final class MeshSession extends LocalSession {
   private boolean logOutUnderNewId(boolean notify) {
     if (!orFailRequest(sync::logOutUnderNewId)) return false;
     // If this Tomcat holds another copy, the watcher tells the listeners through that one.
-    if (held.takeLeaving(this) && sync.on(Event.END)) tellEnd(notify);
+    endIfLeaving(notify);
     return true;
+  }
+
+  void endIfLeaving(boolean notify) {
+    if (held.takeLeaving(this) && sync.on(Event.END)) tellEnd(notify);
   }
 
   private boolean orFailRequest(BooleanSupplier logout) {

@@ -461,6 +461,10 @@ final class SessionSync {
     return version.matches(other);
   }
 
+  String knownNewId() {
+    return newId;
+  }
+
   String refusedId() {
     return refusedId;
   }
