@@ -1,3 +1,4 @@
+import type { EventBody } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { Symptoms } from "./symptoms.js";
 
@@ -10,4 +11,19 @@ test("a refused caller is a problem only if it keeps calling", () => {
   expect(symptoms.refusals([])).toEqual([]);
   symptoms.hear({ type: "peer-refused", ...refusal });
   expect(symptoms.refusals([])).toMatchObject([{ address: "10.0.0.5" }]);
+});
+
+test.each([
+  { degraded: false, seconds: 30, alarms: 0 },
+  { degraded: true, seconds: 9, alarms: 0 },
+  { degraded: true, seconds: 10, alarms: 1 },
+])("only degraded writes that go on are a problem: %j", ({ degraded, seconds, alarms }) => {
+  let nowMs = 0;
+  const symptoms = new Symptoms(() => nowMs);
+  for (; nowMs <= seconds * 1_000; nowMs += 1_000) {
+    symptoms.hear({ type: "acks-settled", degraded } as EventBody);
+  }
+  expect(symptoms.current()).toHaveLength(alarms);
+  nowMs += 15_000;
+  expect(symptoms.current()).toEqual([]);
 });

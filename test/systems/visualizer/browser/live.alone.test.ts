@@ -37,7 +37,25 @@ async function startDemo() {
 
 const headline = (page: Page, within = SOON) =>
   expect.poll(() => page.locator(".sentence").innerText(), within);
-const lines = (page: Page) => page.locator(".marks .when + span").allInnerTexts();
+
+/**
+ * A cut, a kill or a busy machine can make nodes miss deadlines, and the page rightly says so.
+ * symptoms.test.ts shows that writes in time raise no such alarm.
+ */
+const LATENESS =
+  /has recently|too little processor|alarm (acks-degraded|stale-reads|peer-behind) is/;
+
+/** Reads the timeline without the alarms about lateness, and prints their number after the test. */
+function timelineOf(page: Page): () => Promise<string[]> {
+  let alarmCount = 0;
+  whenOver(() => process.stderr.write(`Lines about lateness on the live page: ${alarmCount}\n`));
+  return async () => {
+    const all = await page.locator(".marks .when + span").allInnerTexts();
+    const others = all.filter((line) => !LATENESS.test(line));
+    alarmCount = all.length - others.length;
+    return others;
+  };
+}
 
 describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
   test("reports a cut that began before it opened, and the audit finds no loss", async () => {
@@ -49,9 +67,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     // Without the supervisor, as in production.
     await page.goto(address.replace(/&demo=.*/, ""));
     await headline(page).toMatch(/^Parted since .*: app-1 \| app-2, app-3\..* \d+ sessions differ/);
-    // Users cross the cut, so alarms about stale reads and degraded writes may join this line.
-    const events = async () => (await lines(page)).filter((line) => !line.includes("has recently"));
-    await expect.poll(events, SOON).toEqual(["parted: app-1 | app-2, app-3"]);
+    await expect.poll(timelineOf(page), SOON).toEqual(["parted: app-1 | app-2, app-3"]);
     await page.getByLabel("Details").check();
     const selected = await page.locator("#session-title").innerText();
     await act({ do: "heal" });
@@ -68,10 +84,11 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
   test("reports a deploy and a kill once each, and the audit finds a real loss", async () => {
     const { address, page, faults, act, printed } = await startDemo();
     await page.goto(address);
-    await headline(page).toContain("No problem found: 3");
+    await headline(page, AFTER_ALARMS).toContain("No problem found: 3");
+    const lines = timelineOf(page);
     await act({ do: "deploy", node: "app-2" });
     const deploy = [expect.stringMatching(/^app-2 is up/), "app-2 has shut down", "app-2 drains"];
-    await expect.poll(() => lines(page), SOON).toEqual(deploy);
+    await expect.poll(lines, SOON).toEqual(deploy);
     await page
       .getByRole("button", { name: /^app-1/ })
       .first()
@@ -79,12 +96,12 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     await page.getByRole("button", { name: "Kill" }).click();
     await page.getByRole("button", { name: "app-1, out of reach" }).waitFor();
     await page.locator('[data-mood="unwell"]', { hasText: "app-1" }).waitFor();
-    await expect.poll(() => lines(page), SOON).toEqual(["app-1 is out of reach", ...deploy]);
+    await expect.poll(lines, SOON).toEqual(["app-1 is out of reach", ...deploy]);
     await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));
     await headline(page).toContain("No node answers this page");
     await act({ do: "start", node: "app-2" });
     await expect.poll(printed, SOON).toMatch(/audit of .*: [1-9]\d* sessions and [1-9]/);
-    expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual([
+    expect((await lines()).filter((line) => line.includes("app-1"))).toEqual([
       "app-1 is out of reach",
     ]);
     expect(faults).toEqual([]);
