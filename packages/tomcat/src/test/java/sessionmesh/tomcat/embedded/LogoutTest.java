@@ -219,6 +219,71 @@ class LogoutTest {
   }
 
   @Test
+  void isHeardOnceIfTheNewIdOvertakesTheSecondOfTwoLogins() throws Exception {
+    two.serve(
+        user.copy(),
+        (request, response) -> {
+          request.getSession();
+          one.serve(user, NEW_ID);
+          two.get(user, "x");
+          return request.changeSessionId();
+        });
+    one.use(user, HttpSession::invalidate);
+    awaitWatcher();
+    assertEquals(List.of(user.id()), two.ended);
+  }
+
+  /** Returns when `two` has dealt with all sessions that have ended so far. */
+  private void awaitWatcher() throws Exception {
+    for (int round = 0; round < 2; round++) {
+      Browser other = new Browser();
+      two.set(other, "x", 1);
+      one.use(other, HttpSession::invalidate);
+      Patience.until("the watcher has run", () -> two.ended.remove(other.id()));
+    }
+  }
+
+  @Test
+  void reachesASessionThatWasPutAsideBeforeTheSecondOfTwoLogins() throws Exception {
+    AtomicReference<HttpSession> aside = new AtomicReference<>();
+    two.serve(
+        user.copy(),
+        (request, response) -> {
+          aside.set(request.getSession());
+          one.serve(user, NEW_ID);
+          return request.changeSessionId();
+        });
+    aside.get().invalidate();
+    assertGone(user);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoRequestsThatOverlapALoginReplaceItsCookieOnlyAfterALogout(boolean logsOut)
+      throws Exception {
+    Browser tab = user.copy();
+    String oldId = user.id();
+    Server.Use overtaken =
+        session -> {
+          session.setAttribute("x", 2);
+          one.serve(user, NEW_ID);
+        };
+    Server.Code slow =
+        (request, response) -> {
+          HttpSession session = request.getSession();
+          two.use(user.copy(), overtaken);
+          two.get(user, "x");
+          if (logsOut) session.invalidate();
+          request.getSession().setAttribute("x", 3);
+          return "ok";
+        };
+    assertEquals("ok", two.serve(tab, slow).toString());
+    assertEquals(logsOut ? "no session" : "1", one.get(user, "x"));
+    if (logsOut) assertEquals("3", one.get(tab, "x"));
+    else assertEquals(oldId, tab.id());
+  }
+
+  @Test
   void byARequestThatComesWithTheOldIdEndsNothing() throws Exception {
     Browser late = user.copy();
     one.serve(user, NEW_ID);

@@ -56,7 +56,7 @@ public final class HeldSessions {
   }
 
   public void put(MeshSession session) {
-    live.put(session.getIdInternal(), session);
+    if (!session.hasSuccessor()) live.put(session.getIdInternal(), session);
   }
 
   /** Returns the copy that is held under its id now: this one, or an earlier one. */

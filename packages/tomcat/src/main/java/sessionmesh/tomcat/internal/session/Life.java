@@ -175,6 +175,10 @@ final class Life {
     return Stage.BETWEEN_IDS.contains(stage) ? givenUp : null;
   }
 
+  String givenUpId() {
+    return givenUp;
+  }
+
   /** Whether it only fills in for another session, and is not saved. */
   boolean isEmpty() {
     return Stage.EMPTY.contains(stage);

@@ -56,6 +56,9 @@ abstract class LocalSession extends StandardSession implements StoredSession {
   /** Whether listeners on this Tomcat have heard it begin. */
   private final transient AtomicBoolean isAnnounced = new AtomicBoolean();
 
+  /** Whether another copy has taken its place, so that listeners hear of that one only. */
+  private transient volatile boolean hasSuccessor;
+
   LocalSession(Manager manager, Services services, Life life) {
     super(manager);
     this.life = life;
@@ -165,6 +168,17 @@ abstract class LocalSession extends StandardSession implements StoredSession {
   void succeed(LocalSession former) {
     if (former.isAnnounced.get()) isAnnounced.set(true);
     bindings.takeOver(former.bindings);
+    former.hasSuccessor = true;
+  }
+
+  boolean hasSuccessor() {
+    return hasSuccessor;
+  }
+
+  @Override
+  public void tellChangedSessionId(
+      String newId, String oldId, boolean tellsApplication, boolean tellsContainer) {
+    super.tellChangedSessionId(newId, oldId, tellsApplication && !hasSuccessor, tellsContainer);
   }
 
   @Override

@@ -255,6 +255,8 @@ public final class MeshSession extends LocalSession {
 
   @Override
   public void setId(String newId, boolean notify) {
+    // Tomcat holds it again under the new id, and nothing would remove the old entry.
+    if (life.stage() == Stage.SUPERSEDED) held.takeLeaving(this);
     sync.setId(newId);
     if (notify) tellNew();
   }
@@ -318,6 +320,9 @@ public final class MeshSession extends LocalSession {
 
   private boolean logOutUnderNewId(boolean notify) {
     if (!orFailRequest(sync::logOutUnderNewId)) return false;
+    Exchange exchange = Exchange.current();
+    // The request may now begin another session.
+    if (exchange != null) exchange.remember(services.application.context, id, null);
     // If this Tomcat holds another copy, the watcher tells the listeners through that one.
     endIfLeaving(notify);
     return true;

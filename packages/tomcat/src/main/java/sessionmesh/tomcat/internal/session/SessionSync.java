@@ -388,10 +388,12 @@ final class SessionSync {
   private boolean logOutUnderNewIdLocked() {
     // A request that only came with the old id has an empty copy, and ends nothing.
     if (!life.isShared() && !life.isGone()) return false;
+    String knownId = id().equals(refusedId) ? life.givenUpId() : id();
     // The search for a link that does not exist asks all machines, which a usual logout is spared.
-    Loaded.Status status = client.load(id(), version, Collections.emptyMap(), false, null).status;
+    Loaded.Status status =
+        client.load(knownId, version, Collections.emptyMap(), false, null).status;
     if (status != Loaded.Status.REPLACED && status != Loaded.Status.DESTROYED) return false;
-    Set<String> laterIds = Renames.laterIdsOf(client, id());
+    Set<String> laterIds = Renames.laterIdsOf(client, knownId);
     if (laterIds.isEmpty()) {
       // Under a request, this is a second click on "log out".
       if (!copy.usage.hasRequests()) services.outcomes.onMissedLogout(services.application.name);

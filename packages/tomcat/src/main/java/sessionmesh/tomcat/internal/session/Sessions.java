@@ -49,7 +49,12 @@ public final class Sessions {
     if (Exchange.isPeeking() || !isId(id)) return null;
     Exchange exchange = Exchange.begin();
     if (exchange != null && exchange.hasFound(app.context, id)) {
-      Session known = exchange.found(app.context, id);
+      MeshSession known = (MeshSession) exchange.found(app.context, id);
+      if (known != null && known.life.isGone()) {
+        // After a login elsewhere, the cookie of a new session would replace the login's.
+        known = hasMoved(known) ? placeholder(id, exchange) : null;
+        exchange.remember(app.context, id, known);
+      }
       return known == null || !known.isValid() ? null : known;
     }
     MeshSession session;
@@ -63,6 +68,15 @@ public final class Sessions {
     if (exchange == null) return session != null && app.serves(session.madeBy()) ? session : null;
     exchange.remember(app.context, id, session);
     return session;
+  }
+
+  private boolean hasMoved(MeshSession session) {
+    try {
+      return session.sync.findNewId(client) != null;
+    } catch (MeshUnavailableException error) {
+      services.outcomes.onOutage();
+      return false;
+    }
   }
 
   private MeshSession load(String id, Exchange exchange) {
