@@ -101,7 +101,9 @@ function javaSources(directory: string): readonly string[] {
 }
 
 function run(program: string, options: readonly string[]): void {
-  const { error, status, stderr } = spawnSync(program, options, { encoding: "utf8" });
+  // Java reads file names in the locale's encoding, which in many containers is ASCII.
+  const env = { ...process.env, LC_ALL: "C.UTF-8" };
+  const { error, status, stderr } = spawnSync(program, options, { encoding: "utf8", env });
   if (error) {
     throw new TomcatJarError(jarMessage("SM_JAR_NO_JDK", { program }));
   }

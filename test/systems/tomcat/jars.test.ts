@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   compileJar,
   librariesOf,
@@ -33,6 +33,15 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
       expect(ten.get(name)?.equals(bytes), name).toBe(true);
       expect(bytes.readUInt16BE(6), name).toBe(52);
     }
+  });
+
+  test("are compiled in a path with an umlaut, even under an ASCII locale", () => {
+    vi.stubEnv("LC_ALL", "C");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const sources = mkdtempSync(join(directory, "Büro"));
+    writeFileSync(join(sources, "A.java"), "class A {}");
+    compileJar(join(sources, "a.jar"), tomcatLibraries("10"), sources);
+    expect(readdirSync(sources)).toContain("a.jar");
   });
 
   test("are refused with a one-line error when the target is a file", () => {
