@@ -18,6 +18,8 @@ import { encodeFrame, type Frame } from "../../kit/resp-frame.js";
 const START_MS = Date.UTC(2030, 0, 1);
 const TICK_MS = 250;
 const RANDOM_REPLY = /^(randomkey|hrandfield|srandmember)$/i;
+/** Both happen at random moments and change replies: an audit shows that a session is shared. */
+const NO_RANDOM_WORK = { collectIntervalMs: 3_600_000, auditIntervalMs: 3_600_000 };
 
 type Turn = Step | "cut" | "heal";
 
@@ -48,8 +50,7 @@ async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string>
       seeds: meshes.map(({ address }) => address),
       secret: "s".repeat(32),
       idKey: "k".repeat(32),
-      // Nothing is collected, because the moment for that is random.
-      limits: { clockMarginMs: 2_000, collectIntervalMs: 3_600_000, regenerateGraceMs: 1_000 },
+      limits: { clockMarginMs: 2_000, regenerateGraceMs: 1_000, ...NO_RANDOM_WORK },
       log: () => {},
     });
     const merge = [{ keys: "json:*", format: "json" }] as const;
