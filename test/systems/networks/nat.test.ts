@@ -4,7 +4,6 @@
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { Program } from "../../kit/program.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
@@ -14,15 +13,13 @@ import { type Nat, putBehindNat, removeHome } from "./nat.js";
 
 const SLOW_MACHINE_MS = 180_000;
 const LINKED_WITHIN_MS = 60_000;
-const CUT_MS = 6_000;
 
-/** Short, so that a cut of some seconds outlasts every suspicion. */
 const LIMITS = {
   heartbeatIntervalMs: 300,
-  suspectFloorMs: 1_000,
   suspicionMs: 1_000,
   redialDelayMsMax: 1_000,
-  // A read through the relay can miss the default deadline on a busy machine.
+  // On a busy machine a link can pause for seconds, and a read does not wait for a suspect.
+  suspectFloorMs: 10_000,
   pullDeadlineMs: 10_000,
 };
 
@@ -82,8 +79,13 @@ class Homes {
     }, LINKED_WITHIN_MS);
   }
 
-  /** What one writes the other reads. */
+  /** What one writes the other reads. The public node is killed, so that it cannot help. */
   async areOne(): Promise<void> {
+    this.hub.kill("SIGKILL");
+    await vi.waitFor(
+      async () => expect(await ask(this.first, {})).toEqual(["second"]),
+      LINKED_WITHIN_MS,
+    );
     const session = await ask(this.first, { write: "behind two routers" });
     expect(await ask(this.second, { read: session })).toBe("behind two routers");
   }
@@ -108,20 +110,16 @@ describe.skipIf(reason !== undefined)("nodes behind NAT", { timeout: SLOW_MACHIN
   });
 
   test("nodes connect through a public node, also after a partition, then work without it", async () => {
-    const { hub, first, second, network } = homes;
+    const { first, second, network } = homes;
     await homes.areLinked();
 
     await network.unplug(1);
-    await sleep(CUT_MS);
-    expect(await ask(second, {})).toEqual(["hub"]);
+    await vi.waitFor(async () => {
+      expect(await ask(first, {})).toEqual([]);
+      expect(await ask(second, {})).toEqual(["hub"]);
+    }, LINKED_WITHIN_MS);
     await network.plugIn(1);
     await homes.areLinked();
-
-    hub.kill("SIGKILL");
-    await vi.waitFor(
-      async () => expect(await ask(first, {})).toEqual(["second"]),
-      LINKED_WITHIN_MS,
-    );
     await homes.areOne();
   });
 });
