@@ -23,13 +23,7 @@ class LateLossTest {
   @BeforeEach
   void start() throws Exception {
     link = Link.to(Sidecar.shared(0).port);
-    server =
-        new Site()
-            .start(
-                manager -> {
-                  manager.setPort(link.port());
-                  manager.setReconnectMs(0);
-                });
+    server = new Site().start(Site.behind(link, "fail"));
     server.set(user, "x", 1);
   }
 

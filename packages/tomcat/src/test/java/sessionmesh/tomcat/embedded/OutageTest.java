@@ -32,15 +32,9 @@ class OutageTest {
   private final Browser user = new Browser();
   private Link link;
 
-  /** A Tomcat that gives up at once when the test cuts `link`. */
   private Server startLinked(String onError) throws Exception {
     link = Link.to(Sidecar.shared(0).port);
-    return site.start(
-        manager -> {
-          manager.setPort(link.port());
-          manager.setReconnectMs(0);
-          manager.setOnError(onError);
-        });
+    return site.start(Site.behind(link, onError));
   }
 
   @Test

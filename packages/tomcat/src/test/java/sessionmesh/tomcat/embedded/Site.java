@@ -3,6 +3,7 @@ package sessionmesh.tomcat.embedded;
 import java.util.UUID;
 import java.util.function.Consumer;
 import sessionmesh.kit.Browser;
+import sessionmesh.kit.Link;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
@@ -31,6 +32,15 @@ final class Site {
     Server server = prepare(own);
     server.add("");
     return server.start();
+  }
+
+  /** The options of a Tomcat that gives up at once when the test cuts `link`. */
+  static Consumer<MeshManager> behind(Link link, String onError) {
+    return manager -> {
+      manager.setPort(link.port());
+      manager.setReconnectMs(0);
+      manager.setOnError(onError);
+    };
   }
 
   /** The sidecar's key of a user's session in the root application. */

@@ -1,0 +1,163 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.servlet.AsyncContext;
+import javax.servlet.http.Cookie;
+import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpSession;
+import org.apache.tomcat.util.threads.ThreadPoolExecutor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Gate;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Pair;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.kit.Task;
+
+/** What a response says about its session: the status, the cookies and the stale mark. */
+@ExtendWith(Cleanup.class)
+class ResponseTest {
+  private static final String STALE = "Session-Mesh-Stale";
+
+  private final Site site = new Site();
+  private final Browser user = new Browser();
+  private Link link;
+
+  private Server startLinked(String onError) throws Exception {
+    link = Link.to(Sidecar.shared(0).port);
+    return site.start(Site.behind(link, onError));
+  }
+
+  @Test
+  void onlyAUserWhoHasSeenAChangeBeyondACutGetsTheStaleMark() throws Exception {
+    Pair pair = new Pair();
+    Server near = site.start(manager -> manager.setPort(pair.near.port));
+    Server far = site.start(manager -> manager.setPort(pair.far.port));
+    near.set(user, "x", "old");
+    assertEquals("old", far.get(user, "x"));
+    pair.cut();
+    for (Way way : Way.values()) {
+      Browser writer = user.copy();
+      Browser reader = user.copy();
+      near.serve(writer, way.after(session -> session.setAttribute("x", way.name())));
+      near.serve(reader, way.after(session -> session.getAttribute("x")));
+      assertEquals("1", far.serve(writer, Server.reading("x")).header(STALE), way.name());
+      assertEquals("1", far.serve(reader, Server.reading("x")).header(STALE), way.name());
+    }
+    assertNull(far.serve(user, Server.reading("x")).header(STALE));
+  }
+
+  @Test
+  void aVersionCookieWithoutAValueIsIgnored() throws Exception {
+    Server server = site.start();
+    server.set(user, "x", 1);
+    String url = server.url("/" + Server.query(Server.reading("x")));
+    String cookies = "mesh-token-a; " + user.cookieHeader();
+    assertEquals("1", new Browser().get(url, "Cookie", cookies).toString());
+  }
+
+  @Test
+  void theApplicationsCookiesStayWhenTheSessionsIsWithheld() throws Exception {
+    Server server = startLinked("empty");
+    link.cut();
+    Server.Code code =
+        (request, response) -> {
+          response.addCookie(new Cookie("theme", "dark"));
+          return request.getSession().isNew();
+        };
+    server.serve(user, code);
+    assertEquals(Map.of("theme", "dark"), user.cookies);
+  }
+
+  @Test
+  void aValueThatCannotBeStoredIsA500WithItsStackTrace() throws Exception {
+    Logs logs = new Logs();
+    Server server = site.start(manager -> manager.setUnserializable("fail"));
+    Browser.Page page = server.set(user, "x", new ArrayList<>(List.of(new Object())));
+    assertEquals(500, page.status());
+    assertNull(page.header("Retry-After"));
+    assertTrue(logs.await("GET /").contains("\tat "));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SMALL_BODY", "LARGE_BODY", "FLUSH", "REDIRECT"})
+  void aLostChangeGetsOneErrorPageAndOneLineInTheLog(Way way) throws Exception {
+    Logs logs = new Logs();
+    Server server = startLinked("fail");
+    Browser.Page page = server.serve(user, way.after(session -> link.cut()));
+    assertEquals(503, page.status());
+    assertTrue(page.text().contains("Sessions are not available"), page.text());
+    assertEquals(1, logs.with("[session-mesh] GET /").size());
+  }
+
+  @Test
+  void aChangeOnAnotherThreadIsSavedWhenItsRequestCompletes() throws Exception {
+    Server server = site.start();
+    assertEquals("page", changeOnAnotherThread(server, () -> {}).toString());
+    assertEquals("[late]", site.start().get(user, "list"));
+  }
+
+  @Test
+  void ifThatChangeIsLostTheResponseIsA503WithoutThePage() throws Exception {
+    Browser.Page page = changeOnAnotherThread(startLinked("fail"), () -> link.cut());
+    assertEquals("503", page.toString());
+    assertEquals("close", page.header("Connection"));
+  }
+
+  /** The change comes after `meanwhile`, when the request has given up its first thread. */
+  @SuppressWarnings("unchecked") // reason: the first line puts the list there
+  private Browser.Page changeOnAnotherThread(Server server, Task.Action meanwhile)
+      throws Exception {
+    server.set(user, "list", new ArrayList<>());
+    CompletableFuture<AsyncContext> begun = new CompletableFuture<>();
+    Server.Code code =
+        (request, response) -> {
+          AsyncContext async = request.startAsync();
+          async.setTimeout(0);
+          begun.complete(async);
+          return "page";
+        };
+    Task<Browser.Page> page = Task.call(() -> server.serve(user, code));
+    AsyncContext async = begun.get(Patience.MS, TimeUnit.MILLISECONDS);
+    ThreadPoolExecutor threads =
+        (ThreadPoolExecutor) server.tomcat.getConnector().getProtocolHandler().getExecutor();
+    Patience.untilEquals(0, threads::getActiveCount);
+    HttpSession session = ((HttpServletRequest) async.getRequest()).getSession();
+    List<String> list = (List<String>) session.getAttribute("list");
+    meanwhile.run();
+    list.add("late");
+    async.complete();
+    return page.result();
+  }
+
+  @Test
+  void aLaterFlushSavesToo() throws Exception {
+    Server there = site.start();
+    there.set(user, "x", 0);
+    Gate gate = new Gate();
+    Server.Code stream =
+        (request, response) -> {
+          response.flushBuffer();
+          request.getSession().setAttribute("x", 1);
+          response.flushBuffer();
+          gate.pass();
+          return "ok";
+        };
+    site.start().begin(user, "/", gate, stream);
+    Patience.untilEquals("1", () -> there.get(user, "x"));
+  }
+}

@@ -1,0 +1,143 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sessionmesh.kit.Patience.untilEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.servlet.http.HttpSession;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.session.StandardManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Pair;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.MeshManager;
+import sessionmesh.tomcat.MeshSingleSignOn;
+
+/** Whom a single sign-on lets in, for how long, and what its logout ends. */
+@ExtendWith(Cleanup.class)
+class SignOnTest {
+  private static final String COOKIE = "JSESSIONIDSSO";
+
+  private final Site site = new Site();
+
+  /** The root application and /shop share their sessions. /plain has Tomcat's own Manager. */
+  private Server start(Consumer<MeshManager> options) throws Exception {
+    Server server = site.prepare(options);
+    server.tomcat.getHost().getPipeline().addValve(new MeshSingleSignOn());
+    server.add("");
+    server.add("/shop").setSessionCookieName("SHOP");
+    StandardContext plain = server.add("/plain");
+    plain.setSessionCookieName("PLAIN");
+    plain.setManager(new StandardManager());
+    return server.start();
+  }
+
+  private Server start() throws Exception {
+    return start(manager -> {});
+  }
+
+  /** A browser with the sign-on's cookie, and without a session. */
+  private static Browser holderOf(Browser user) {
+    Browser holder = new Browser();
+    holder.cookies.put(COOKIE, user.cookies.get(COOKIE));
+    return holder;
+  }
+
+  private static String join(Server server, Browser user, String application) throws Exception {
+    Server.Code name = (request, response) -> Objects.toString(request.getRemoteUser());
+    return server.serve(user, application + "/secure", name).toString();
+  }
+
+  private static String keyOfSignOn(Server server, Browser user) throws Exception {
+    Object keys = server.sidecar.ask("KEYS", "*" + user.cookies.get(COOKIE));
+    return ((List<?>) keys).get(0).toString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogoutEndsTheSessionsOfOtherApplicationsWithoutARequest(boolean isSealed) throws Exception {
+    Path key = Files.writeString(Cleanup.directory().resolve("key"), "the key of this year");
+    Consumer<MeshManager> options =
+        manager -> {
+          manager.setKeyFile(key.toString());
+          manager.setSealed(isSealed);
+        };
+    Server one = start(options);
+    Server two = start(options);
+    Browser ada = one.logIn("ada");
+    Browser bob = one.logIn("bob");
+    Browser holder = holderOf(ada);
+    assertEquals("ada", join(two, ada, "/shop"));
+    String stored = one.sidecar.ask("HGETALL", keyOfSignOn(one, ada)).toString();
+    assertEquals(isSealed, !stored.contains(ada.id()), stored);
+
+    assertEquals("ok", one.use(ada, HttpSession::invalidate).toString());
+    untilEquals(true, () -> two.ended.contains(ada.cookies.get("SHOP")));
+    assertEquals("nobody", two.who(holder));
+    assertFalse(holder.cookies.containsKey(COOKIE));
+    assertEquals("bob", two.who(holderOf(bob)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({",nobody", "/shop,ada", "/plain,ada"})
+  void itIsValidOnlyWhileOneOfItsSessionsLives(String joined, String expected) throws Exception {
+    Server server = start();
+    Browser ada = server.logIn("ada");
+    if (joined != null) assertEquals("ada", join(server, ada, joined));
+    server.sidecar.ask("MESH.DESTROY", site.keyOf(ada));
+    assertEquals(expected, server.who(holderOf(ada)));
+    assertEquals(expected, server.who(holderOf(ada)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600,900,1800000", "7200,600,7200000", "-1,7200,0"})
+  void itMayBeIdleForAsLongAsAnyOfItsSessions(int first, int second, String idleMs)
+      throws Exception {
+    Server server = start();
+    Browser ada = server.logIn("ada");
+    server.use(ada, session -> session.setMaxInactiveInterval(first));
+    server.use(ada, session -> session.setMaxInactiveInterval(second));
+    List<?> loaded = (List<?>) server.sidecar.ask("MESH.LOAD", keyOfSignOn(server, ada));
+    assertEquals(idleMs, loaded.get(1).toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"fail,503", "empty,200"})
+  void anOutageLetsNobodyInAndKeepsTheCookie(String onError, int status) throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server server = start(Site.behind(link, onError));
+    Browser holder = holderOf(server.logIn("ada"));
+    link.cut();
+    Browser.Page page =
+        server.serve(holder, (request, response) -> "user " + request.getRemoteUser());
+    assertEquals(status, page.status());
+    assertFalse(page.text().contains("user ada"));
+    assertTrue(holder.cookies.containsKey(COOKIE));
+  }
+
+  @Test
+  void aSessionThatJoinedBeyondACutEndsWhenTheLogoutArrives() throws Exception {
+    Pair pair = new Pair();
+    Server near = start(manager -> manager.setPort(pair.near.port));
+    Server far = start(manager -> manager.setPort(pair.far.port));
+    Browser ada = near.logIn("ada");
+    pair.cut();
+    assertEquals("ada", join(far, ada, "/shop"));
+    near.use(ada.copy(), HttpSession::invalidate);
+    pair.heal();
+    untilEquals("log in, please", () -> ada.get(far.url("/shop/secure")).toString());
+  }
+}
