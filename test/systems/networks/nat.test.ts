@@ -9,7 +9,7 @@ import { Program } from "../../kit/program.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
 import { type Machine, NamespaceNetwork, whyNoNamespaces } from "../../kit/namespaces.js";
-import { type Nat, putBehindNat, removeHome } from "./nat.js";
+import { HOME, type Nat, putBehindNat, removeHome } from "./nat.js";
 
 const SLOW_MACHINE_MS = 180_000;
 const LINKED_WITHIN_MS = 60_000;
@@ -137,6 +137,8 @@ describe.skipIf(!hasAll)("nodes behind routers that hide their ports", () => {
       const { namespace, address } = homes.public;
       const user = `${turn.username}:${turn.credential}`;
       const place = ["--listening-ip", address, "--relay-ip", address, "--listening-port", "3479"];
+      // There is no route to that address, and coturn ends a working relay when a send to it fails.
+      place.push("--denied-peer-ip", HOME);
       const login = ["--lt-cred-mech", "--realm", "mesh", "--user", user];
       const quiet = ["--no-tls", "--no-dtls", "--no-cli", "--log-file", "stdout", "--pidfile", ""];
       const args = ["netns", "exec", namespace, "turnserver", "-n", ...place, ...login, ...quiet];

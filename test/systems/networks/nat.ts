@@ -8,7 +8,8 @@ import { ip } from "../../../apps/demo/src/tomcat/namespaces.js";
 import type { Machine } from "../../kit/namespaces.js";
 
 const ROUTER = "192.168.7.1";
-const HOME = "192.168.7.2";
+/** The address of every machine behind a router. */
+export const HOME = "192.168.7.2";
 
 /** What the router passes on: answers, and whatever leaves. */
 const rulesOf = (ports: string): string => `
