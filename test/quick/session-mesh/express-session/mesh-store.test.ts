@@ -235,13 +235,15 @@ test("a cookie's attributes merge one by one, and a request that only read undoe
   } as unknown as SessionData);
   const [remember, secure, reader] = await Promise.all([1, 2, 3].map(() => load(node, "one")));
   remember!.cookie.maxAge = 6_000_000;
+  // express-session reads the clock twice, and may lose a millisecond.
+  const { originalMaxAge } = remember!.cookie;
   await node.store.touch("one", remember!);
   secure!.cookie.secure = true;
   await save(secure!);
   reader!.touch();
   await node.store.touch("one", reader!);
   const cookie = (await node.store.get("one"))?.cookie;
-  expect(cookie).toMatchObject({ originalMaxAge: 6_000_000, path: "/", secure: true });
+  expect(cookie).toMatchObject({ originalMaxAge, path: "/", secure: true });
   secure!.cookie.secure = true;
   reader!.cookie.secure = false;
   reader!.cookie.path = "/app";
@@ -254,7 +256,7 @@ test("a cookie's attributes merge one by one, and a request that only read undoe
   await save(secure!);
   expect((await node.store.get("one"))?.cookie.secure).toBe(false);
   const [found] = node.mesh.sessions.names().map((name) => node.mesh.sessions.peek(name));
-  expect(found?.idleMs).toBe(6_000_000);
+  expect(found?.idleMs).toBe(originalMaxAge);
   expect(JSON.stringify(found?.value)).not.toMatch(/expires/);
 });
 
