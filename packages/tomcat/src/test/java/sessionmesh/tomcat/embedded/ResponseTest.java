@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import javax.servlet.AsyncContext;
 import javax.servlet.http.Cookie;
 import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpSession;
+import javax.servlet.http.HttpSessionActivationListener;
+import javax.servlet.http.HttpSessionEvent;
 import org.apache.tomcat.util.threads.ThreadPoolExecutor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -159,5 +162,69 @@ class ResponseTest {
         };
     site.start().begin(user, "/", gate, stream);
     Patience.untilEquals("1", () -> there.get(user, "x"));
+  }
+
+  @Test
+  void tomcatExpiresNoSessionOnTheGroundsOfAStaleCopy() throws Exception {
+    Pair pair = new Pair();
+    Server near = site.start(manager -> manager.setPort(pair.near.port));
+    Server far = site.start(manager -> manager.setPort(pair.far.port));
+    Browser other = new Browser();
+    Browser current = new Browser();
+    for (Browser each : List.of(user, other, current)) far.set(each, "x", 1);
+    pair.cut();
+    near.set(user, "x", 2);
+    far.use(user, session -> far.manager().findSession(user.id()).expire());
+    far.use(user, session -> far.manager().findSession(other.id()).expire());
+    far.use(current, session -> far.manager().findSession(current.id()).expire());
+    assertEquals("1", far.get(user, "x"));
+    assertEquals("no session", far.get(other, "x"));
+    assertEquals("no session", far.get(current, "x"));
+  }
+
+  @Test
+  void aConnectionOutlivesTheErrorOfALostChangeAndPassesNothingOn() throws Exception {
+    Server server = startLinked("fail");
+    Server.Code late =
+        (request, response) -> {
+          HttpSession session = request.getSession();
+          response.setContentLength(2);
+          response.flushBuffer();
+          link.cut();
+          session.setAttribute("x", 1);
+          return "ok";
+        };
+    Wire wire = new Wire(server.port());
+    wire.get("/" + Server.query(late));
+    assertTrue(wire.get("/").startsWith("HTTP/1.1 200"));
+  }
+
+  @Test
+  void anObjectIsPackedWhenTheApplicationHasReturnedAndNotAtAFlush() throws Exception {
+    Packable value = new Packable();
+    Server.Code code =
+        (request, response) -> {
+          request.getSession().setAttribute("x", value);
+          response.flushBuffer();
+          return value.toString();
+        };
+    assertEquals("never packed", site.start().serve(user, code).toString());
+    Server there = site.start();
+    Patience.untilEquals("packed", () -> there.get(user, "x"));
+  }
+
+  private static final class Packable implements HttpSessionActivationListener, Serializable {
+    private static final long serialVersionUID = 1;
+    private volatile String state = "never packed";
+
+    @Override
+    public void sessionWillPassivate(HttpSessionEvent event) {
+      state = "packed";
+    }
+
+    @Override
+    public String toString() {
+      return state;
+    }
   }
 }

@@ -22,6 +22,7 @@ import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Link;
 import sessionmesh.kit.Pair;
+import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.MeshSingleSignOn;
@@ -136,8 +137,41 @@ class SignOnTest {
     Browser ada = near.logIn("ada");
     pair.cut();
     assertEquals("ada", join(far, ada, "/shop"));
+    String joined = ada.cookies.get("SHOP");
     near.use(ada.copy(), HttpSession::invalidate);
     pair.heal();
     untilEquals("log in, please", () -> ada.get(far.url("/shop/secure")).toString());
+    untilEquals(true, () -> far.ended.contains(joined));
+  }
+
+  @Test
+  void aSessionThatMayLiveBeyondACutKeepsItValid() throws Exception {
+    Pair pair = new Pair();
+    Server near = start(manager -> manager.setPort(pair.near.port));
+    Browser ada = near.logIn("ada");
+    pair.cut();
+    near.use(ada, session -> session.setMaxInactiveInterval(1));
+    Patience.until(
+        "it is idle here",
+        () ->
+            pair.near
+                .ask("MESH.LOAD", site.keyOf(ada), "NOTOUCH")
+                .toString()
+                .startsWith("[unknown"));
+    assertEquals("ada", near.who(holderOf(ada)));
+  }
+
+  @Test
+  void aLogoutInAnApplicationWithAnotherManagerEndsTheSharedSessions() throws Exception {
+    Server server = start();
+    Browser ada = server.logIn("ada");
+    assertEquals("ada", join(server, ada, "/plain"));
+    Server.Code logOut =
+        (request, response) -> {
+          request.logout();
+          return "ok";
+        };
+    assertEquals("ok", server.serve(ada, "/plain/", logOut).toString());
+    assertEquals("nobody", server.who(ada));
   }
 }
