@@ -257,7 +257,7 @@ function mixedTests(): void {
   let old: App;
   beforeAll(async () => {
     old = await start(1, {}, await builder.withRelease(jar, PREVIOUS));
-    expect(old.program.output).toContain("(jar 0.10.0)");
+    expect(old.program.output).toContain("(jar 0.11.0)");
     return () => old.program.stop();
   }, 10 * MINUTES);
 

@@ -22,7 +22,7 @@ export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspac
   typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "bfe78925";
+export const PREVIOUS = "58d7e855";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";

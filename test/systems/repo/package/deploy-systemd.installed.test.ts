@@ -353,7 +353,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       two.upload(await previousPackage());
       await two.run("dpkg -i /tmp/old.pkg");
       await untilPasses(two, "curl -fs localhost:9464/readyz");
-      expect(await runningVersions()).toEqual(["0.10.0", version].sort());
+      expect(await runningVersions()).toEqual(["0.11.0", version].sort());
       await two.run("session-mesh tomcat install --restart");
       await untilPasses(two, "curl -fs localhost:8080/shop/cart");
       const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
