@@ -8,6 +8,7 @@
  * 'finish' event come late, because a closing server drops finished connections as idle.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { errorText } from "../messages/mesh-error.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
@@ -37,12 +38,13 @@ export function serveSession(
 ): undefined | Promise<void> {
   if (adapter.starting) return adapter.starting.then(() => serveSession(adapter, host));
   const { req, res } = host;
+  const socket = req.socket ?? res.socket;
   let isGated = false;
   const { session, loading } = Session.load(adapter, {
     cookies: requestCookies(req.headers.cookie, adapter.settings.name),
     isSecure: () =>
       adapter.isSecure({
-        isSecure: (req.socket as Partial<TLSSocket>).encrypted === true || host.isSecure(),
+        isSecure: isSecureOn(socket, host),
         forwardedProto: req.headers["x-forwarded-proto"],
       }),
     publish: host.publish,
@@ -63,6 +65,19 @@ export function serveSession(
   if (loading !== undefined) return loading.then(() => holdResponse(res, gates));
   holdResponse(res, gates);
   return undefined;
+}
+
+/** A failed `pipeline(req, …)` sets `req.socket` to null, but the frameworks need it to answer. */
+function isSecureOn(socket: Socket | null, host: FrameworkHost): boolean {
+  if (!socket) return false;
+  if ((socket as Partial<TLSSocket>).encrypted === true) return true;
+  if (host.req.socket) return host.isSecure();
+  host.req.socket = socket;
+  try {
+    return host.isSecure();
+  } finally {
+    Object.assign(host.req, { socket: null });
+  }
 }
 
 /** Express aborts a response on an error after `writeHead`. If nothing has left, this sends a 500. */

@@ -1,4 +1,5 @@
 /** P7: leaving on a signal, with a real server and clients that keep their connections. */
+import { hasSubscribers } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { Agent, createServer, get, type IncomingMessage, type Server } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
@@ -312,6 +313,23 @@ describe("draining on a signal without peers", () => {
     finishSlow();
     await slow;
   });
+});
+
+test("nothing stays subscribed after the node has closed", async () => {
+  const server = createServer();
+  const subscriptions = (): unknown[] => [
+    hasSubscribers("http.server.request.start"),
+    server.listenerCount("request"),
+    process.listenerCount(SIGNAL),
+    process.listenerCount("newListener"),
+  ];
+  const before = subscriptions();
+  const starting = node("a");
+  undo.push(drainOnSignal(starting, { signals: [SIGNAL] }));
+  undo.push(drainOnSignal(await starting, server, { signals: [SIGNAL] }));
+  expect(subscriptions()).not.toEqual(before);
+  await (await starting).close();
+  expect(subscriptions()).toEqual(before);
 });
 
 test("options that leave no time for requests are refused with the remedy", async () => {

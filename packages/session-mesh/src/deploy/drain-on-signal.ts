@@ -127,11 +127,16 @@ export function drainOnSignal(
   });
   for (const signal of settled.signals) process.prependListener(signal, onSignal);
   const others = new OtherListeners(settled.signals);
-  return () => {
+  const release = (): void => {
     for (const signal of settled.signals) process.off(signal, onSignal);
     others.close();
     if (closer instanceof ServerCloser || closer instanceof FrameworkServers) closer.release();
   };
+  // A shutdown closes the node itself, and goes on after that.
+  void whenStarted(given, "drainOnSignal", ({ closed }) => {
+    void closed.then(() => isLeaving || release());
+  });
+  return release;
 }
 
 function isOptions(value: unknown): value is DrainOnSignalOptions {

@@ -4,6 +4,7 @@
  */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 
 const STARTED = "http.server.request.start";
 const FINISHED = "http.server.response.finish";
@@ -13,7 +14,8 @@ const SWEEP_FROM_COUNT = 64;
 
 /** The unfinished responses of this process, for as long as a store may need them. */
 export class OpenResponses {
-  readonly #responses = new Set<ServerResponse>();
+  /** Each with its connection, since a failed `pipeline(req, …)` sets `req.socket` to null. */
+  readonly #responses = new Map<ServerResponse, Socket | undefined>();
   #sweepAtCount = SWEEP_FROM_COUNT;
   #isWatching = false;
   #isNeeded: boolean | undefined;
@@ -37,7 +39,7 @@ export class OpenResponses {
 
   /** The request whose session is `data`, if it is too late for the application's error page. */
   answeredRequestOf(data: object): IncomingMessage | undefined {
-    for (const { headersSent, req } of this.#responses) {
+    for (const { headersSent, req } of this.#responses.keys()) {
       // The application chooses the name of the session's property.
       if (headersSent && "oidc" in req && Object.values(req).includes(data)) return req;
     }
@@ -55,9 +57,11 @@ export class OpenResponses {
   }
 
   readonly #onStarted = (message: unknown): void => {
-    const responses = this.#responses.add((message as { response: ServerResponse }).response);
+    const started = message as { response: ServerResponse; socket?: Socket };
+    const responses = this.#responses.set(started.response, started.socket);
     if (responses.size < this.#sweepAtCount) return;
-    for (const response of responses) if (response.req.socket.destroyed) responses.delete(response);
+    for (const [response, socket] of responses)
+      if (socket?.destroyed ?? true) responses.delete(response);
     this.#sweepAtCount = Math.max(SWEEP_FROM_COUNT, 2 * responses.size);
   };
 
