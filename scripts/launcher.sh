@@ -12,4 +12,18 @@ home=$(readlink -f -- "$0")
 home=${home%/bin/*}
 # For `init`: the service runs this path, so that it follows a link which an upgrade repoints.
 export _SESSION_MESH_LAUNCHER="$0"
-exec "$home/runtime/node" "$home/dist/main.js" "$@"
+node=$home/runtime/node
+
+# A busy sidecar needs about 100 MiB less with a small young generation. In a small container, Node's
+# own choice is smaller still, and stays. So does the operator's.
+young=--max-semi-space-size=8
+heap_limit() { NODE_OPTIONS='' "$node" "$@" --print 'String(v8.getHeapStatistics().heap_size_limit)'; }
+case "$1 $NODE_OPTIONS" in
+  *semi[-_]space[-_]size*) ;;
+  "serve "*)
+    if [ "$(heap_limit "$young")" -lt "$(heap_limit)" ]; then
+      exec "$node" "$young" "$home/dist/main.js" "$@"
+    fi
+    ;;
+esac
+exec "$node" "$home/dist/main.js" "$@"

@@ -41,6 +41,28 @@ test.each([
   expect([status, stderr]).toEqual([code, expect.stringMatching(said)]);
 });
 
+test.each([
+  ["shrinks a sidecar's large young generation", "serve", 64, "", true],
+  ["keeps the young generation of a small container", "serve", 1, "", false],
+  ["keeps the operator's young generation", "serve", 64, "--max_semi_space_size=32", false],
+  ["leaves other commands alone", "status", 64, "", false],
+])("the launcher %s", (_name, command, ownMiB, NODE_OPTIONS, isShrunk) => {
+  const home = tempFolder();
+  for (const folder of ["bin", "runtime", "dist"]) mkdirSync(join(home, folder));
+  const mode = 0o755;
+  // The first flag stands for Node's own choice on a machine of that size.
+  const node = `#!/bin/sh\nexec "${process.execPath}" --max-semi-space-size=${ownMiB} "$@"`;
+  writeFileSync(join(home, "runtime/node"), node, { mode });
+  writeFileSync(join(home, "bin/session-mesh"), launcherText(17), { mode });
+  const main = "console.log(JSON.stringify([process.execArgv.slice(1), process.argv.slice(2)]))";
+  writeFileSync(join(home, "dist/main.js"), main);
+  const env = { PATH: `${home}/bin:${process.env["PATH"]}`, NODE_OPTIONS, FORCE_COLOR: "1" };
+  const words = [command, "a b"];
+  const { stdout, stderr } = spawnSync("session-mesh", words, { env, encoding: "utf8" });
+  expect(stderr).toBe("");
+  expect(JSON.parse(stdout)).toEqual([isShrunk ? ["--max-semi-space-size=8"] : [], words]);
+});
+
 test("a download of Tomcat's API with other content is refused, and not kept", async () => {
   const cache = tempFolder();
   await expect(fetchTomcatApi("data:,a proxy's login page", cache)).rejects.toThrow("checksum");
