@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { Packr, Unpackr } from "msgpackr";
 import { expect, test } from "vitest";
-import { isWellFormed, NESTING_MAX } from "./message-pack.js";
+import { isWellFormed, KEPT_BUFFER_BYTES_MAX, NESTING_MAX, pack } from "./message-pack.js";
 import { PLAIN } from "./model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });
@@ -70,4 +70,13 @@ test(`values nest ${NESTING_MAX} deep and no deeper`, () => {
 
 test("the scan rejects an empty frame", () => {
   expect(isWellFormed(new Uint8Array())).toBe(false);
+});
+
+test.each([100_000, 300_000, 8_000_000])("a value of %i bytes leaves no large buffer", (length) => {
+  const large = Buffer.alloc(length, 7);
+  const later = [8, "é".repeat(3_000), 0.5];
+  const [first, second] = [pack(large), pack(later)];
+  expect(second.buffer.byteLength).toBeLessThanOrEqual(KEPT_BUFFER_BYTES_MAX);
+  expect(large.equals(unpackr.unpack(first))).toBe(true);
+  expect(unpackr.unpack(second)).toEqual(later);
 });

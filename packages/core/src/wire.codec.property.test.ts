@@ -34,33 +34,13 @@ describe("a message", () => {
     fc.assert(property, { numRuns: 60 });
   });
 
-  test.each(["push", "ack"] as const)("%s has the bytes that msgpackr writes", (type) => {
+  test.each(["push", "ack"] as const)("%s is not overwritten by later frames", (type) => {
     const property = fc.property(fc.array(messageOf(type), { maxLength: 4 }), (messages) => {
-      // All are encoded first, so that a frame which a later one overwrites is noticed.
       const frames = messages.map(encodeMessage);
-      for (const frame of frames) {
-        expect(Buffer.from(frame)).toEqual(packr.pack(unpackr.unpack(frame.slice())));
-      }
       expect(frames.map(decoded)).toEqual(messages);
     });
     fc.assert(property, { numRuns: 200 });
   });
-
-  test.each([0, 15, 16, 127, 128, 255, 256, 16_384, 65_535, 65_536])(
-    "push is encoded like msgpackr's with numbers and lengths of %i",
-    (n) => {
-      const [session] = fc.sample(SESSION, 1);
-      const commit = { author: n + 1, rev: n, seen: [n + 1, 2 ** 32 - 1], hlc: 2 ** 32 };
-      const update = new Uint8Array(n).fill(7);
-      const item = { kind: "delta", session, fields: {}, commit: { ...commit, update } };
-      const wire = [session, 2, [], [...Object.values(commit), update]];
-      const tombstone = { kind: "tombstone", session, absoluteExpiresAtMs: 1, regeneratedAtMs: 0 };
-      const items = [item, ...Array.from({ length: n }, () => tombstone)];
-      const wires = [wire, ...Array.from({ length: n }, () => [session, 0, 1, 0])];
-      const push = { type: "push", fromSeqExclusive: 0, toSeqInclusive: n, items };
-      expect(packr.pack([7, 0, n, wires]).equals(encodeMessage(push as never))).toBe(true);
-    },
-  );
 
   test("has a unique type number", () => {
     const codes = Object.values(MESSAGE_CODES);

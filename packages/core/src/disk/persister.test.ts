@@ -1,7 +1,7 @@
 /** What a starting node makes of each kind of stored record, whether it loads at once or in slices. */
 import { describe, expect, test } from "vitest";
 import { partitionOf, type SessionId } from "../ids.js";
-import { packr } from "../message-pack.js";
+import { pack } from "../message-pack.js";
 import { type Item, NO_UPGRADE, type StateItem } from "../messages.js";
 import { factOf, START_MS, TestRuntime } from "../model/node.suite.js";
 import { copyAt, documentWithGap, S } from "../model/trio.suite.js";
@@ -35,7 +35,7 @@ const WITH_GAP = encodeRecord({ ...STATE, update: documentWithGap() }, KEY);
 
 /** The record of a copy that an earlier version could not read. Without `item`, no version can. */
 function onceUnreadable(item?: Item): Uint8Array {
-  const bytes = item ? new Uint8Array(packr.pack(itemToWire(item))) : JUNK;
+  const bytes = item ? new Uint8Array(pack(itemToWire(item))) : JUNK;
   const copy = { session: S, isChange: false, isPassedOn: true, reason: "new", bytes };
   return encodeUnreadable([{ kind: "unreadable", ...copy }], KEY);
 }

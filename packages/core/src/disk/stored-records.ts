@@ -4,7 +4,7 @@
  */
 import { assert } from "../errors.js";
 import type { SessionId } from "../ids.js";
-import { isWellFormed, packr, unpackr } from "../message-pack.js";
+import { isWellFormed, pack, unpackr } from "../message-pack.js";
 import type {
   HistoryFacts,
   Item,
@@ -51,7 +51,7 @@ export function encodeRecord(item: StateItem | TombstoneItem, key: RecordKey): U
 }
 
 export function packRecord(body: readonly unknown[], key: RecordKey): Uint8Array {
-  const packed = packr.pack(body);
+  const packed = pack(body);
   assert(packed.length > 0, "a record encoded to nothing");
   return sealRecord(packed, { version: RECORD_VERSION, key });
 }
