@@ -8,7 +8,7 @@ import type { Limits, ReplicaConfig } from "./config.js";
 import type { EventBody } from "./events.js";
 import type { Bytes, LinkId, Millis, NodeId, SessionId } from "./ids.js";
 import type { Message, VersionVector } from "./messages.js";
-import { encodeMessage } from "./wire.js";
+import { encodeMessage } from "./wire/frames.js";
 
 declare const ticketBrand: unique symbol;
 

@@ -121,7 +121,7 @@ export { END_IDLE, EXACT_END } from "./session/field-names.js";
 export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";
 export { baseAfter, keepBase } from "./session/advance.js";
-export type { InspectedCopy, Inspection } from "./session/table.js";
+export type { InspectedCopy, Inspection } from "./session/inspection.js";
 export {
   asCopyOf,
   atomic,
@@ -155,5 +155,5 @@ export {
 export { type Checkpoint, checkpointOf } from "./disk/journal-replay.js";
 export { namesIn } from "./session/packed-read.js";
 export { sealRecord } from "./disk/stored-records.js";
-export { decodeFrame, encodeMessage } from "./wire.js";
+export { decodeFrame, encodeMessage } from "./wire/frames.js";
 export { GROWN_DEADLINE_MS_MAX } from "./members/deadlines.js";

@@ -4,7 +4,7 @@ import type { Hlc, SessionId } from "./ids.js";
 import { type Item, itemBytes, type NamedField } from "./messages.js";
 import { createEnvelope } from "./session/envelope.js";
 import { NO_STAMP } from "./session/named-fields.js";
-import { encodeMessage } from "./wire.js";
+import { encodeMessage } from "./wire/frames.js";
 
 const session = "s".repeat(22) as SessionId;
 const bytes = new Uint8Array(10_000);

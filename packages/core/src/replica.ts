@@ -88,10 +88,11 @@ import { Pusher } from "./replication/pusher.js";
 import type { CapacityLimit } from "./budgets/capacity.js";
 import { isExpected } from "./members/facts.js";
 import type { Member } from "./members/roster.js";
-import type { Inspection, TableCounts } from "./session/table.js";
+import { type Inspection, inspectTable } from "./session/inspection.js";
+import type { TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { DiskQueue, type StorageStatus } from "./disk/disk-queue.js";
-import { decodeFrame } from "./wire.js";
+import { decodeFrame } from "./wire/frames.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
 const AUDITS_AFTER_LOSS = 2;
@@ -969,7 +970,7 @@ export class Replica {
 
   /** Recomputes what is kept incrementally, and compares. For simulations and tests. */
   inspect(): Inspection {
-    return this.#sessions.table.inspect();
+    return inspectTable(this.#sessions.table);
   }
 }
 

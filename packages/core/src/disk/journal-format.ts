@@ -10,15 +10,8 @@
  * a power cut interrupts therefore leaves zeros, and any other fault in an entry is damage.
  */
 import type { Bytes, SessionId } from "../ids.js";
-import {
-  commitToWire,
-  envelopeToWire,
-  Malformed,
-  readArray,
-  readBytes,
-  readCommit,
-  readWholeEnvelope,
-} from "../wire.js";
+import { Malformed, readArray, readBytes } from "../wire/fields.js";
+import { commitToWire, envelopeToWire, readCommit, readWholeEnvelope } from "../wire/items.js";
 import type { Change } from "./disk-queue.js";
 import { openRecord, packRecord, type RecordKey, scramble } from "./stored-records.js";
 

@@ -1,12 +1,12 @@
 /** What a starting node makes of each kind of stored record, whether it loads at once or in slices. */
 import { describe, expect, test } from "vitest";
 import { partitionOf, type SessionId } from "../ids.js";
-import { pack } from "../message-pack.js";
+import { pack } from "../wire/message-pack.js";
 import { type Item, NO_UPGRADE, type StateItem } from "../messages.js";
 import { factOf, START_MS, TestRuntime } from "../model/node.suite.js";
 import { copyAt, documentWithGap, S } from "../model/trio.suite.js";
 import { TableNode } from "../session/model/table.suite.js";
-import { itemToWire } from "../wire.js";
+import { itemToWire } from "../wire/items.js";
 import { encodeEntry, type Write } from "./journal-format.js";
 import {
   encodeMembers,

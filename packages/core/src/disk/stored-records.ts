@@ -4,7 +4,7 @@
  */
 import { assert } from "../errors.js";
 import type { SessionId } from "../ids.js";
-import { isWellFormed, pack, unpackr } from "../message-pack.js";
+import { isWellFormed, pack, unpackr } from "../wire/message-pack.js";
 import type {
   HistoryFacts,
   Item,
@@ -16,20 +16,14 @@ import type {
 } from "../messages.js";
 import {
   historyToWire,
-  isPresent,
-  ITEM_CODES,
-  itemToWire,
-  Malformed,
   memberToWire,
-  readArray,
   readHistory,
-  readItem,
-  readItems,
   readMemberFact,
   readUpgrade,
   upgradeToWire,
-  withoutTail,
-} from "../wire.js";
+} from "../wire/facts.js";
+import { isPresent, Malformed, readArray, withoutTail } from "../wire/fields.js";
+import { ITEM_CODES, itemToWire, readItem, readItems } from "../wire/items.js";
 
 /** The version that this build writes. Fields appended to items need no new one. */
 const RECORD_VERSION = 1;

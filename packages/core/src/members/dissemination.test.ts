@@ -7,7 +7,7 @@ import type { MemberFact, MembersMessage } from "../messages.js";
 import { TestRuntime } from "../model/node.suite.js";
 import { Dissemination } from "./dissemination.js";
 import type { Roster } from "./roster.js";
-import { decodeFrame } from "../wire.js";
+import { decodeFrame } from "../wire/frames.js";
 
 describe("dissemination", () => {
   const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left"];

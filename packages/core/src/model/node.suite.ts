@@ -31,7 +31,7 @@ import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";
 import { DiskQueue } from "../disk/disk-queue.js";
-import { decodeFrame, encodeMessage } from "../wire.js";
+import { decodeFrame, encodeMessage } from "../wire/frames.js";
 
 type Of<Union, Type> = Extract<Union, { type: Type }>;
 type Options = Partial<Omit<ReplicaConfig, "limits">> & { limits?: Partial<Limits> };

@@ -30,7 +30,7 @@ import { hasLives, outlived } from "../session/lives.js";
 import { SessionTable } from "../session/table.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { nameOfReplaced, nameOfUnreadable } from "../disk/stored-records.js";
-import { packItem } from "../wire.js";
+import { packItem } from "../wire/items.js";
 
 /** How an item arrived. */
 export type MergePath = "push" | "catch-up" | "audit" | "pull" | "join";

@@ -5,7 +5,7 @@ import type { Hlc, SessionId, WriterId } from "../ids.js";
 import type { Envelope, Join, NamedField } from "../messages.js";
 import { ENVELOPE } from "../model/arbitraries.suite.js";
 import { createEnvelope, joinEnvelopes } from "./envelope.js";
-import { decodeFrame, encodeMessage } from "../wire.js";
+import { decodeFrame, encodeMessage } from "../wire/frames.js";
 
 const stamp = (hlc: number, writer: number) => ({ hlc: hlc as Hlc, writer: writer as WriterId });
 

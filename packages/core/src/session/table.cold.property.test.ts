@@ -67,7 +67,7 @@ class Pair {
   #act(node: TableNode, what: string, session: (typeof SESSIONS)[number], n: number): void {
     const stored = node.table.get(session);
     if (what === "wait") node.nowMs += n;
-    else if (what === "collect") node.table.collect(node.nowMs, () => n % 2 === 0);
+    else if (what === "collect") node.sweeper.collect(node.nowMs, () => n % 2 === 0);
     else if (what === "destroy" && n % 3 === 0) node.destroy(session);
     else if (what === "touch" && stored) node.table.touch(stored, node.nowMs);
     else if (what === "read" && stored) node.table.use(stored);

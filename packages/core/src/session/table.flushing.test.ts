@@ -1,6 +1,7 @@
 /** When the table computes digests and packs sessions. */
 import { expect, test, vi } from "vitest";
 import { hexOf } from "./digests.js";
+import { inspectTable } from "./inspection.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { DIRTY_SESSIONS_MAX } from "./table.js";
 
@@ -116,7 +117,7 @@ test("the table packs idle sessions, except those that a user or a peer still wr
   for (let i = 0; i < 5; i++) write(i);
   expect(hotAfter(1_000)).toEqual([5, 5]);
   expect(writer.read(sessionId(9))).toEqual({ at: writer.nowMs - 10_000 });
-  expect(writer.table.inspect().faults).toEqual([]);
+  expect(inspectTable(writer.table).faults).toEqual([]);
 });
 
 test("the table keeps idle sessions hot while they take little memory", () => {
@@ -151,8 +152,8 @@ test("P4: the table collects a session by its shortened idle time, hot or packed
   for (const { table } of nodes) table.tick();
   expect(peer.table.get(S)?.envelope).toEqual(writer.table.get(S)?.envelope);
   expect(peer.table.get(S)?.isRecorded).toBe(true);
-  for (const { table, nowMs, limits } of nodes) {
-    table.collect(nowMs + limits.clockMarginMs + 3_000, () => true);
+  for (const { table, sweeper, nowMs, limits } of nodes) {
+    sweeper.collect(nowMs + limits.clockMarginMs + 3_000, () => true);
     expect([...table.ids()]).toEqual([sessionId(2)]);
   }
 });

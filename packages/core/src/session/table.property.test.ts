@@ -50,7 +50,7 @@ class Run {
       if (item) this.news.push({ from: node, item });
     };
     if (step.do === "wait") for (const each of this.nodes) each.nowMs += step.which;
-    else if (step.do === "collect") node.table.collect(node.nowMs, () => step.which % 2 === 0);
+    else if (step.do === "collect") node.sweeper.collect(node.nowMs, () => step.which % 2 === 0);
     else if (step.do === "sync") node.syncFrom(this.nodes[step.which % 3] as TableNode);
     else if (step.do === "deliver") this.#deliver(node, step.which);
     else if (step.do === "destroy") say(node.destroy(session));

@@ -212,9 +212,9 @@ describe("collecting", () => {
 
   test("P4: an idle-expired session stays until no member can revive it", () => {
     const node = aged(DAY);
-    node.table.collect(node.nowMs, nowhere);
+    node.sweeper.collect(node.nowMs, nowhere);
     expect(node.table.get(S)).toBeDefined();
-    node.table.collect(node.nowMs, everywhere);
+    node.sweeper.collect(node.nowMs, everywhere);
     expect(node.table.get(S)).toBeUndefined();
     expect(node.sums.count).toBe(0);
     const collected = { type: "session-collected", session: S, reason: "idle" };
@@ -224,10 +224,10 @@ describe("collecting", () => {
   test("P4: within the clock margin of its idle time nothing is dropped", () => {
     const lifeMs = 60_000 + limits.clockMarginMs;
     const node = aged(lifeMs - 1);
-    node.table.collect(node.nowMs, everywhere);
+    node.sweeper.collect(node.nowMs, everywhere);
     expect(node.table.get(S)).toBeDefined();
     // Touches are rounded up to a quantum of 3 s.
-    node.table.collect(node.nowMs + 3_001, everywhere);
+    node.sweeper.collect(node.nowMs + 3_001, everywhere);
     expect(node.table.get(S)).toBeUndefined();
   });
 
@@ -235,9 +235,9 @@ describe("collecting", () => {
     const node = aged(10 * DAY);
     const stored = node.table.get(S);
     if (stored) node.table.touch(stored, node.nowMs);
-    node.table.collect(node.nowMs + limits.clockMarginMs - 1, nowhere);
+    node.sweeper.collect(node.nowMs + limits.clockMarginMs - 1, nowhere);
     expect(node.table.get(S)).toBeDefined();
-    node.table.collect(node.nowMs + limits.clockMarginMs, nowhere);
+    node.sweeper.collect(node.nowMs + limits.clockMarginMs, nowhere);
     expect(node.table.get(S)).toBeUndefined();
     const collected = { type: "session-collected", session: S, reason: "absolute" };
     expect(node.events).toContainEqual(collected);
@@ -248,15 +248,15 @@ describe("collecting", () => {
     const copy = node.table.toItem(S);
     node.destroy(S);
     const endMs = START_MS + 10 * DAY;
-    node.table.collect(endMs + 2 * limits.clockMarginMs - 1, everywhere);
+    node.sweeper.collect(endMs + 2 * limits.clockMarginMs - 1, everywhere);
     expect(node.table.counts.tombstones).toBe(1);
-    node.table.collect(endMs + 2 * limits.clockMarginMs, everywhere);
+    node.sweeper.collect(endMs + 2 * limits.clockMarginMs, everywhere);
     expect(node.table.counts.tombstones).toBe(0);
     expect(node.sums.count).toBe(0);
     expect(node.sums.root()).toEqual(new TableNode(1).sums.root());
     // A copy that comes back now is dead by its own envelope.
     if (copy) node.integrate(copy);
-    node.table.collect(endMs + 2 * limits.clockMarginMs, nowhere);
+    node.sweeper.collect(endMs + 2 * limits.clockMarginMs, nowhere);
     expect(node.table.get(S)).toBeUndefined();
   });
 

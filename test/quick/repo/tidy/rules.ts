@@ -37,7 +37,7 @@ export function pureCore(files: readonly Source[]): Findings {
  * records for the disk, and what is loaded from the disk is merged like data from a peer.
  */
 const CORE_LAYERS = `
-  errors ids config events messages message-pack wire context
+  errors ids config events messages wire/message-pack wire/fields wire/facts wire/items wire context
   disk/stored-records disk/disk-queue
   session
   members/wall-clock members/facts members/peer-clocks members/namesakes members/roster-sums
@@ -113,8 +113,8 @@ const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
   },
   {
     module: /^msgpackr/,
-    owner: /^packages\/core\/src\/message-pack\.ts$/,
-    said: "core/message-pack",
+    owner: /^packages\/core\/src\/wire\/message-pack\.ts$/,
+    said: "core/wire/message-pack",
   },
   { module: /^@session-mesh\/sim$/, owner: /^(packages\/sim|apps|test)\//, said: "apps and tests" },
   { module: /^(apps|test)\//, owner: /^(apps|test)\//, said: "its own app or tests" },

@@ -12,6 +12,7 @@ import { DOUBTS } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
 import type { AuditElement } from "../../session/digests.js";
 import { lifetimeAt } from "../../session/expiry.js";
+import { Sweeper } from "../../session/sweeper.js";
 import type { SessionSummary } from "../../session/table.js";
 
 /** How many settled sessions one collection checks for having been dropped. */
@@ -37,6 +38,7 @@ export class Retention {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
+  readonly #sweeper: Sweeper;
   /** The last comparison with each member, and when the partitions that differed were last equal. */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
@@ -54,6 +56,7 @@ export class Retention {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
+    this.#sweeper = new Sweeper(sessions.table, context.limits);
   }
 
   /** All partitions except `differing` are equal on `peer` now. */
@@ -135,7 +138,7 @@ export class Retention {
 
   /** Drops the dead sessions of one slice of the table. Returns whether more slices are due. */
   collect(): boolean {
-    const { table, unreadable, replaced } = this.#sessions;
+    const { unreadable, replaced } = this.#sessions;
     const members = this.#membership.expected();
     const isSettled = (summary: SessionSummary): boolean =>
       (members?.every((member) => this.#cannotRevive(member, summary)) ?? false) &&
@@ -144,7 +147,12 @@ export class Retention {
     // A peer that doubts its clock keeps its tombstones, and every audit would bring them back.
     const peers = this.#membership.roster.trusted();
     const keepsTombstones = peers.some(({ doubts }) => (doubts & DOUBTS.clock) !== 0);
-    const hasMore = table.collect(this.now().earliestMs, isSettled, keptBeforeMs, keepsTombstones);
+    const hasMore = this.#sweeper.collect(
+      this.now().earliestMs,
+      isSettled,
+      keptBeforeMs,
+      keepsTombstones,
+    );
     if (hasMore) return true;
     unreadable.collect();
     replaced.collect();

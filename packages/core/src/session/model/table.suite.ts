@@ -15,6 +15,7 @@ import { sessionId, START_MS, TestRuntime } from "../../model/node.suite.js";
 import { diff } from "../diff.js";
 import { PartitionSums, SessionDigester } from "../digests.js";
 import { createEnvelope } from "../envelope.js";
+import { Sweeper } from "../sweeper.js";
 import type { SessionTable } from "../table.js";
 
 export { sessionId, START_MS };
@@ -28,6 +29,7 @@ export class TableNode {
   readonly digester = new SessionDigester([7, 9]);
   readonly events: EventBody[];
   readonly table: SessionTable;
+  readonly sweeper: Sweeper;
   nowMs: Millis = START_MS;
   #hlc: Hlc = HLC_ZERO;
 
@@ -38,6 +40,7 @@ export class TableNode {
     this.limits = runtime.config.limits;
     this.events = runtime.events;
     this.table = runtime.machines().sessions.table;
+    this.sweeper = new Sweeper(this.table, this.limits);
   }
 
   get sums(): PartitionSums {

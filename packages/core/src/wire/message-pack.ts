@@ -1,6 +1,6 @@
 /** MessagePack: msgpackr as it is set up here, and a check before decoding. */
 import { Packr, Unpackr } from "msgpackr";
-import type { Bytes } from "./ids.js";
+import type { Bytes } from "../ids.js";
 
 const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
 

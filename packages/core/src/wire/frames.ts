@@ -5,49 +5,51 @@
  * and `null` if absent. A newer version appends fields, which older ones ignore. Decoding validates
  * every field, so no later code checks a shape again.
  */
-import { type KeyHashes, LIFE_MS_MAX } from "./config.js";
-import { assert } from "./errors.js";
-import type { MemberState, RefusalCode } from "./events.js";
-import {
-  type Hlc,
-  isHlc,
-  isNodeId,
-  isSessionId,
-  isWriterId,
-  type NodeId,
-  PARTITION_COUNT,
-  type SessionId,
-  type Stamp,
-  type WriterId,
-} from "./ids.js";
+import type { KeyHashes } from "../config.js";
+import { assert } from "../errors.js";
+import type { RefusalCode } from "../events.js";
+import { PARTITION_COUNT } from "../ids.js";
 import {
   CELL_BYTES,
   CELLS_MAX,
-  type ChangedFields,
-  type Commit,
-  type DeltaItem,
   type DigestEntry,
-  type Envelope,
   type HelloMessage,
-  type HistoryFacts,
   type HistoryMessage,
-  type Item,
-  type Join,
   type ListMessage,
-  type MemberFact,
   type Message,
   type PulledMessage,
   type PullMessage,
   PULLS_PER_BATCH_MAX,
   DECISION_STATUSES,
-  type ReadableItem,
   SIGNAL_LENGTH_MAX,
-  type NamedField,
-  type UnreadableItem,
-  type UpgradeFacts,
-  type WholeItem,
-} from "./messages.js";
-import { frameUnpackr, isWellFormed, pack, unpackr } from "./message-pack.js";
+} from "../messages.js";
+import {
+  historyToWire,
+  memberToWire,
+  readHistory,
+  readMemberFact,
+  readUpgrade,
+  upgradeToWire,
+} from "./facts.js";
+import {
+  isCount,
+  isPresent,
+  Malformed,
+  readArray,
+  readBytes,
+  readCount,
+  readCounts,
+  readHlc,
+  readNode,
+  readSession,
+  readText,
+  readTime,
+  readVector,
+  type Wire,
+  withoutTail,
+} from "./fields.js";
+import { isWhole, itemToWire, readItem, readItems, readWholeItems } from "./items.js";
+import { frameUnpackr, isWellFormed, pack } from "./message-pack.js";
 
 /** The number of each message type on the wire. Numbers are never reused. */
 export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
@@ -85,21 +87,7 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   decided: 42,
 };
 
-/** The number of each kind of item on the wire. */
-export const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
-  tombstone: 0,
-  state: 1,
-  delta: 2,
-  // 3 and 5 are stored records: the members, and a replaced copy.
-  unreadable: 4,
-};
-
-/** The order in which member states are numbered on the wire. */
-const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
-
 const HISTORY_STEPS: readonly HistoryMessage["step"][] = ["none", "ask", "offered"];
-
-type Wire = readonly unknown[];
 
 // Encoding
 
@@ -207,92 +195,6 @@ function decisionToWire(message: Extract<Message, { afterSeq: number }>): Wire {
     return [message.request, message.key, message.command, message.mayRelay, message.firstOpen];
   }
   return [message.request, DECISION_STATUSES.indexOf(message.status), message.answer];
-}
-
-export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
-  return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
-}
-
-export function historyToWire(history: HistoryFacts): Wire {
-  const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
-  return [
-    horizonMs,
-    deletionHorizonMs,
-    beganAtMs,
-    contacts.map(({ writer, atMs }) => [writer, atMs]),
-    vanished.map(({ node, address, sinceMs, goneAtMs, hasLeft }) =>
-      withoutTail([node, address, sinceMs, goneAtMs, hasLeft || null]),
-    ),
-  ];
-}
-
-export function memberToWire(member: MemberFact): Wire {
-  const state = MEMBER_STATES.indexOf(member.state);
-  const { node, incarnation, draining, writer, address } = member;
-  return [node, incarnation, state, draining, writer, address];
-}
-
-export function itemToWire(item: Item): Wire {
-  const code = ITEM_CODES[item.kind];
-  switch (item.kind) {
-    case "tombstone": {
-      const { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs = null } = item;
-      return withoutTail([item.session, code, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs]);
-    }
-    case "state":
-      return withoutTail([
-        item.session,
-        code,
-        envelopeToWire(item.envelope),
-        item.hlcMax,
-        item.update,
-        item.spreading ?? null,
-      ]);
-    case "delta": {
-      const commit = item.commit ? commitToWire(item.commit) : null;
-      return [item.session, code, envelopeToWire(item.fields), commit];
-    }
-    case "unreadable":
-      return [item.session, code, item.reason, item.bytes];
-  }
-}
-
-/** An item by itself, as it would stand in a message. */
-export function packItem(item: Item): Uint8Array {
-  return new Uint8Array(pack(itemToWire(item)));
-}
-
-export function envelopeToWire(
-  fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>,
-): Wire {
-  return withoutTail([
-    fields.createdAtMs ?? null,
-    fields.absoluteExpiresAtMs ?? null,
-    fields.idleMs ?? null,
-    fields.idleStamp?.hlc ?? null,
-    fields.idleStamp?.writer ?? null,
-    fields.touchedAtMs ?? null,
-    fields.revisions ?? null,
-    fields.named && fields.named.size > 0 ? namedToWire(fields.named) : null,
-  ]);
-}
-
-/** Absent fields at the end are not sent. */
-export function withoutTail(wire: unknown[]): Wire {
-  while (wire.length > 0 && wire.at(-1) === null) wire.pop();
-  return wire;
-}
-
-function namedToWire(named: Envelope["named"]): Wire {
-  const wire = [];
-  for (const [name, { join, value, stamp }] of named) {
-    wire.push([name, join, value, stamp.hlc, stamp.writer]);
-  }
-  return wire;
-}
-
-export function commitToWire(commit: Commit): Wire {
-  return [commit.author, commit.rev, commit.seen, commit.hlc, commit.update ?? null];
 }
 
 // Decoding. Each `read…` returns a value of its type, or throws `Malformed`.
@@ -471,39 +373,6 @@ function readSeen(value: unknown): readonly number[] | undefined {
   return value === undefined ? undefined : readVector(value);
 }
 
-export function readUpgrade(value: unknown): UpgradeFacts {
-  const w = readArray(value, "upgrade");
-  return {
-    sinceMs: readTime(w[0], "sinceMs"),
-    foundedAtMs: readTime(w[1], "foundedAtMs"),
-    hasSeenOld: w[2] === true,
-    isFinal: w[3] === true,
-  };
-}
-
-export function readHistory(value: unknown): HistoryFacts {
-  const [horizon, deletionHorizon, beganAt, contacts, vanished] = readArray(value, "history");
-  return {
-    horizonMs: readTime(horizon, "horizonMs"),
-    deletionHorizonMs: readTime(deletionHorizon, "deletionHorizonMs"),
-    beganAtMs: readTime(beganAt, "beganAtMs"),
-    contacts: readArray(contacts, "contacts").map((contact) => {
-      const [writer, at] = readArray(contact, "contact");
-      return { writer: readWriter(writer), atMs: readTime(at, "atMs") };
-    }),
-    vanished: readArray(vanished, "vanished").map((member) => {
-      const [node, address, since, goneAt, hasLeft] = readArray(member, "vanished member");
-      return {
-        node: readNode(node),
-        address: readText(address, "address"),
-        sinceMs: readTime(since, "sinceMs"),
-        goneAtMs: readTime(goneAt, "goneAtMs"),
-        ...(hasLeft === true && { hasLeft }),
-      };
-    }),
-  };
-}
-
 function readKeyHashes(value: unknown): KeyHashes {
   const [exact, plain] = readArray(value, "idKeyHashes");
   return { exact: readText(exact, "hash"), plain: readText(plain, "hash") };
@@ -604,253 +473,4 @@ function readMemberSums(value: unknown): readonly number[] {
   const isSums = sums.length <= MEMBER_SUMS_MAX && sums.every((sum) => sum <= 0xffff_ffff);
   if (!isSums) throw new Malformed("memberSums must be at most 1,024 integers below 2^32");
   return sums;
-}
-
-export function readMemberFact(value: unknown): MemberFact {
-  const w = readArray(value, "member");
-  const state = MEMBER_STATES[readCount(w[2], "state")];
-  if (!state) throw new Malformed("unknown member state");
-  return {
-    node: readNode(w[0]),
-    incarnation: readCount(w[1], "incarnation"),
-    state,
-    draining: w[3] === true,
-    writer: readWriter(w[4]),
-    address: readText(w[5], "address"),
-  };
-}
-
-/** Items of a kind that this version does not know are left out. */
-export function readItems(value: unknown): Item[] {
-  return readArray(value, "items")
-    .map(readItem)
-    .filter((known) => known !== undefined);
-}
-
-/** Skips deltas as well. */
-function readWholeItems(value: unknown): WholeItem[] {
-  return readItems(value).filter(isWhole);
-}
-
-function isWhole(item: Item): item is WholeItem {
-  return item.kind === "unreadable" ? !item.isChange : item.kind !== "delta";
-}
-
-/** Returns undefined for an unknown kind. A malformed item affects only its own session. */
-export function readItem(value: unknown): Item | undefined {
-  const w = readArray(value, "item");
-  const id = readSession(w[0]);
-  if (w[1] === ITEM_CODES.unreadable) return readPassedOn(id, w);
-  try {
-    return readableItem(id, w);
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : "undecodable";
-    const isChange = w[1] === ITEM_CODES.delta;
-    const kind = { kind: "unreadable", isChange, isPassedOn: false } as const;
-    return { ...kind, session: id, reason, bytes: new Uint8Array(pack(w)) };
-  }
-}
-
-/** An item that another node could not read. This one may be able to. */
-function readPassedOn(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
-  const packed = readBytes(inner).slice();
-  const unreadable: UnreadableItem = {
-    kind: "unreadable",
-    session: id,
-    isChange: false,
-    isPassedOn: true,
-    reason: readText(reason, "reason"),
-    bytes: packed,
-  };
-  if (!isWellFormed(packed)) return unreadable;
-  try {
-    // Another view of the bytes: the decoder leaves its own property on what it reads.
-    const w = readArray(unpackr.unpack(packed.subarray()), "item");
-    return (w[0] === id ? readableItem(id, w) : undefined) ?? unreadable;
-  } catch {
-    return unreadable;
-  }
-}
-
-function readableItem(id: SessionId, w: readonly unknown[]): ReadableItem | undefined {
-  switch (w[1]) {
-    case ITEM_CODES.tombstone: {
-      const absoluteExpiresAtMs = readTime(w[2], "absoluteExpiresAt");
-      const regeneratedAtMs = readTime(w[3], "regeneratedAt");
-      const kind = "tombstone";
-      if (typeof w[4] !== "number")
-        return { kind, session: id, absoluteExpiresAtMs, regeneratedAtMs };
-      const destroyedAtMs = readTime(w[4], "destroyedAt");
-      return { kind, session: id, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs };
-    }
-    case ITEM_CODES.state: {
-      const envelope = readWholeEnvelope(w[2]);
-      const [hlcMax, update, spreading] = [readHlc(w[3]), readBytes(w[4]), w[5]];
-      return Array.isArray(spreading) && spreading.every(isWriterId)
-        ? { kind: "state", session: id, envelope, hlcMax, update, spreading }
-        : { kind: "state", session: id, envelope, hlcMax, update };
-    }
-    case ITEM_CODES.delta: {
-      const commit = w[3] === null ? undefined : readCommit(w[3]);
-      return { kind: "delta", session: id, fields: readEnvelopeFields(w[2]), commit };
-    }
-    default:
-      return undefined;
-  }
-}
-
-const NO_FIELDS: DeltaItem["fields"] = {};
-
-function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
-  const w = readArray(value, "envelope");
-  if (w.length === 0) return NO_FIELDS;
-  const [createdAt, absoluteExpiresAt, idle, idleHlc, idleWriter, touchedAt, , named] = w;
-  // Assign the fields one by one, because V8 gives each spread object a shape of its own.
-  const fields: ChangedFields = {};
-  if (isPresent(createdAt)) fields.createdAtMs = readTime(createdAt, "createdAt");
-  if (isPresent(absoluteExpiresAt)) {
-    fields.absoluteExpiresAtMs = readTime(absoluteExpiresAt, "absoluteExpiresAt");
-  }
-  if (isPresent(idle)) {
-    fields.idleMs = readIdleTime(idle);
-    fields.idleStamp = readStamp(idleHlc, idleWriter);
-  }
-  if (isPresent(touchedAt)) fields.touchedAtMs = readTime(touchedAt, "touchedAt");
-  if (isPresent(named)) fields.named = readNamedFields(named);
-  return fields;
-}
-
-export function readWholeEnvelope(value: unknown): Envelope {
-  const w = readArray(value, "envelope");
-  return {
-    createdAtMs: readTime(w[0], "createdAt"),
-    absoluteExpiresAtMs: readTime(w[1], "absoluteExpiresAt"),
-    idleMs: readIdleTime(w[2]),
-    idleStamp: readStamp(w[3], w[4]),
-    touchedAtMs: readTime(w[5], "touchedAt"),
-    revisions: readVector(w[6]),
-    named: isPresent(w[7]) ? readNamedFields(w[7]) : new Map(),
-  };
-}
-
-/** Release b2f7650 sends what an app gave it, including Infinity and NaN. */
-function readIdleTime(value: unknown): number {
-  return Number.isNaN(value) || value === Infinity ? LIFE_MS_MAX : readTime(value, "idle");
-}
-
-const JOINS: readonly Join[] = ["max", "min", "or", "last"];
-
-function readNamedFields(value: unknown): ReadonlyMap<string, NamedField> {
-  const fields = new Map<string, NamedField>();
-  for (const field of readArray(value, "unknown fields")) {
-    const w = readArray(field, "unknown field");
-    const join = JOINS[JOINS.indexOf(w[1] as Join)];
-    if (!join) throw new Malformed("an unknown field has an unknown join");
-    const name = readText(w[0], "field name");
-    fields.set(name, { join, value: withOwnBytes(w[2]), stamp: readStamp(w[3], w[4]) });
-  }
-  return fields;
-}
-
-/** Replaces views of the frame in a decoded value with copies. */
-function withOwnBytes(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return value.slice();
-  if (Array.isArray(value)) return value.map(withOwnBytes);
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withOwnBytes(part)]));
-}
-
-export function readCommit(value: unknown): Commit {
-  const [author, rev, seen, commitHlc, update] = readArray(value, "commit");
-  return {
-    author: readWriter(author),
-    rev: readCount(rev, "rev"),
-    seen: readVector(seen),
-    hlc: readHlc(commitHlc),
-    update: update === null ? undefined : readBytes(update),
-  };
-}
-
-/** Longest address, detail or field name in a message. */
-const TEXT_LENGTH_MAX = 1_024;
-
-/** An untrusted value did not have the shape that its message needs. */
-export class Malformed extends Error {}
-
-/** A version vector: sorted pairs of writer and count. */
-function readVector(value: unknown): readonly number[] {
-  const flat = readCounts(value, "vector");
-  if (flat.length % 2 !== 0) throw new Malformed("a version vector has pairs");
-  for (let i = 0; i < flat.length; i += 2) {
-    const isAscending = i === 0 || (flat[i] as number) > (flat[i - 2] as number);
-    if (!isWriterId(flat[i]) || !isAscending) throw new Malformed("a version vector is sorted");
-    // A count of 0 is refused, so that equal vectors have only one encoding.
-    if (flat[i + 1] === 0) throw new Malformed("a version vector counts from 1");
-  }
-  return flat;
-}
-
-/** The zero stamp is allowed, since only the join `last` needs one. */
-function readStamp(hlcValue: unknown, writerValue: unknown): Stamp {
-  if (hlcValue === 0 && writerValue === 0) return { hlc: 0 as Hlc, writer: 0 as WriterId };
-  return { hlc: readHlc(hlcValue), writer: readWriter(writerValue) };
-}
-
-export const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
-
-const isCount = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;
-
-export function readArray(value: unknown, what: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Malformed(`${what} must be an array`);
-  return value;
-}
-
-function readCount(value: unknown, what: string): number {
-  if (!isCount(value)) throw new Malformed(`${what} must be an integer from 0`);
-  return value;
-}
-
-function readCounts(value: unknown, what: string): readonly number[] {
-  const all = readArray(value, what);
-  for (const each of all) readCount(each, what);
-  return all as readonly number[];
-}
-
-/** Milliseconds, finite and from 0. */
-function readTime(value: unknown, what: string): number {
-  const isTime = typeof value === "number" && Number.isFinite(value) && value >= 0;
-  if (!isTime) throw new Malformed(`${what} must be a time in milliseconds`);
-  return value;
-}
-
-function readText(value: unknown, what: string, lengthMax: number = TEXT_LENGTH_MAX): string {
-  const isText = typeof value === "string" && value.length <= lengthMax;
-  if (!isText) throw new Malformed(`${what} must be a text of at most ${lengthMax}`);
-  return value;
-}
-
-export function readBytes(value: unknown): Uint8Array {
-  if (!(value instanceof Uint8Array)) throw new Malformed("an update must be bytes");
-  return value;
-}
-
-function readSession(value: unknown): SessionId {
-  if (!isSessionId(value)) throw new Malformed("not a session id");
-  return value;
-}
-
-function readNode(value: unknown): NodeId {
-  if (!isNodeId(value)) throw new Malformed("not a node id");
-  return value;
-}
-
-function readWriter(value: unknown): WriterId {
-  if (!isWriterId(value)) throw new Malformed("not a writer id");
-  return value;
-}
-
-function readHlc(value: unknown): Hlc {
-  if (!isHlc(value)) throw new Malformed("not a hybrid logical clock");
-  return value;
 }

@@ -2,8 +2,8 @@
 import * as fc from "fast-check";
 import { Packr, Unpackr } from "msgpackr";
 import { describe, expect, test } from "vitest";
-import type { Message } from "./messages.js";
-import { decodeFrame, encodeMessage, MESSAGE_CODES } from "./wire.js";
+import type { Message } from "../messages.js";
+import { decodeFrame, encodeMessage, MESSAGE_CODES } from "./frames.js";
 import {
   ENVELOPE,
   MESSAGE,
@@ -11,7 +11,7 @@ import {
   messageOf,
   PLAIN,
   SESSION,
-} from "./model/arbitraries.suite.js";
+} from "../model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });

@@ -5,10 +5,10 @@
 import * as fc from "fast-check";
 import { Packr } from "msgpackr";
 import { describe, expect, test } from "vitest";
-import { LIFE_MS_MAX } from "./config.js";
-import type { Item, Message } from "./messages.js";
-import { decodeFrame, encodeMessage } from "./wire.js";
-import { MESSAGE } from "./model/arbitraries.suite.js";
+import { LIFE_MS_MAX } from "../config.js";
+import type { Item, Message } from "../messages.js";
+import { decodeFrame, encodeMessage } from "./frames.js";
+import { MESSAGE } from "../model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });
 const pack = (value: unknown): Uint8Array => packr.pack(value);

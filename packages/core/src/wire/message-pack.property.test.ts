@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { Packr, Unpackr } from "msgpackr";
 import { expect, test } from "vitest";
 import { isWellFormed, KEPT_BUFFER_BYTES_MAX, NESTING_MAX, pack } from "./message-pack.js";
-import { PLAIN } from "./model/arbitraries.suite.js";
+import { PLAIN } from "../model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });
 // Maps with any keys: messages have none, but the scan knows nothing of that.

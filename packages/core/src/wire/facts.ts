@@ -1,0 +1,87 @@
+/** What is known of members and of the cluster's past, as it stands in messages and on the disk. */
+import type { MemberState } from "../events.js";
+import type { HistoryFacts, MemberFact, UpgradeFacts } from "../messages.js";
+import {
+  Malformed,
+  readArray,
+  readCount,
+  readNode,
+  readText,
+  readTime,
+  readWriter,
+  type Wire,
+  withoutTail,
+} from "./fields.js";
+
+/** The order in which member states are numbered on the wire. */
+const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
+
+export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
+  return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
+}
+
+export function historyToWire(history: HistoryFacts): Wire {
+  const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
+  return [
+    horizonMs,
+    deletionHorizonMs,
+    beganAtMs,
+    contacts.map(({ writer, atMs }) => [writer, atMs]),
+    vanished.map(({ node, address, sinceMs, goneAtMs, hasLeft }) =>
+      withoutTail([node, address, sinceMs, goneAtMs, hasLeft || null]),
+    ),
+  ];
+}
+
+export function memberToWire(member: MemberFact): Wire {
+  const state = MEMBER_STATES.indexOf(member.state);
+  const { node, incarnation, draining, writer, address } = member;
+  return [node, incarnation, state, draining, writer, address];
+}
+
+export function readUpgrade(value: unknown): UpgradeFacts {
+  const w = readArray(value, "upgrade");
+  return {
+    sinceMs: readTime(w[0], "sinceMs"),
+    foundedAtMs: readTime(w[1], "foundedAtMs"),
+    hasSeenOld: w[2] === true,
+    isFinal: w[3] === true,
+  };
+}
+
+export function readHistory(value: unknown): HistoryFacts {
+  const [horizon, deletionHorizon, beganAt, contacts, vanished] = readArray(value, "history");
+  return {
+    horizonMs: readTime(horizon, "horizonMs"),
+    deletionHorizonMs: readTime(deletionHorizon, "deletionHorizonMs"),
+    beganAtMs: readTime(beganAt, "beganAtMs"),
+    contacts: readArray(contacts, "contacts").map((contact) => {
+      const [writer, at] = readArray(contact, "contact");
+      return { writer: readWriter(writer), atMs: readTime(at, "atMs") };
+    }),
+    vanished: readArray(vanished, "vanished").map((member) => {
+      const [node, address, since, goneAt, hasLeft] = readArray(member, "vanished member");
+      return {
+        node: readNode(node),
+        address: readText(address, "address"),
+        sinceMs: readTime(since, "sinceMs"),
+        goneAtMs: readTime(goneAt, "goneAtMs"),
+        ...(hasLeft === true && { hasLeft }),
+      };
+    }),
+  };
+}
+
+export function readMemberFact(value: unknown): MemberFact {
+  const w = readArray(value, "member");
+  const state = MEMBER_STATES[readCount(w[2], "state")];
+  if (!state) throw new Malformed("unknown member state");
+  return {
+    node: readNode(w[0]),
+    incarnation: readCount(w[1], "incarnation"),
+    state,
+    draining: w[3] === true,
+    writer: readWriter(w[4]),
+    address: readText(w[5], "address"),
+  };
+}
