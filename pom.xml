@@ -19,6 +19,7 @@
 
   <modules>
     <module>packages/tomcat</module>
+    <module>packages/tomcat/tomcat10</module>
     <module>packages/spring-boot-starter</module>
   </modules>
 
@@ -28,6 +29,7 @@
     <maven.compiler.release>8</maven.compiler.release>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <tomcat.version>9.0.98</tomcat.version>
+    <tomcat10.version>10.1.55</tomcat10.version>
     <security.version>6.5.11</security.version>
     <junit.version>5.11.4</junit.version>
     <!-- An agent such as JaCoCo sets it. -->
