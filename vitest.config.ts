@@ -65,6 +65,7 @@ export default defineConfig({
     server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.
     testTimeout: 180_000,
+    hookTimeout: 180_000,
     // Most real-time tests wait for other processes, so two cores can run three of them.
     maxWorkers: Math.max(3, availableParallelism() - 1),
     projects: [

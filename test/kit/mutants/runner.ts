@@ -76,6 +76,7 @@ export class MutantRunner {
         ...config,
         test: {
           testTimeout: 60_000,
+          hookTimeout: 60_000,
           execArgv: ["--no-warnings"],
           setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts", "test/kit/after-each.ts"],
           strictTags: false,

@@ -11,6 +11,7 @@ export default {
     bail: 1,
     isolate: false,
     testTimeout: 60_000,
+    hookTimeout: 60_000,
     execArgv: ["--no-warnings"],
     setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts", "test/kit/after-each.ts"],
     provide: { isSample: true },

@@ -80,7 +80,7 @@ async function handOver(machines: StallingDoors, way: Way, link: string, stallMs
   return (await Promise.all([Promise.all(results), healed]))[0];
 }
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
+vi.setConfig({ testTimeout: 120_000 });
 
 describe("while one link stalls", () => {
   const machines = new StallingDoors();

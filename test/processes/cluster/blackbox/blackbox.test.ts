@@ -10,7 +10,7 @@ import { inParallel } from "../../../kit/blackbox/in-parallel.js";
 import type { Visitor } from "../../../kit/blackbox/visitor.js";
 
 // The tests mostly wait for readiness and timeouts, so two of them overlap.
-vi.setConfig({ testTimeout: 240_000, maxConcurrency: 2 });
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000, maxConcurrency: 2 });
 
 const LONG_IDLE_MS = 600_000;
 

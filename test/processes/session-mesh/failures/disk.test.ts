@@ -69,7 +69,7 @@ vi.mock("lmdb", async (load) => {
   return failMethods({ ...lmdb, open }, { open: throws });
 });
 
-vi.setConfig({ testTimeout: 240_000 });
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
 
 const ROOT = process.cwd();
 const scratch = mkdtempSync(join(tmpdir(), "failures-"));

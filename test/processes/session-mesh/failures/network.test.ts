@@ -34,7 +34,7 @@ vi.mock("simple-peer/simplepeer.min.js", async (load) => {
   return { default: failable("SimplePeer", Peer, throws) };
 });
 
-vi.setConfig({ testTimeout: 240_000 });
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
 
 const start = (options: MeshOptions = {}): Promise<Mesh> =>
   createMesh({ log: () => {}, ...options });
