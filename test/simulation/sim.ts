@@ -3,7 +3,9 @@
  * measures membership.
  */
 import { UsageError, USAGE, type Command, parseCommand } from "./arguments.js";
+import { bundleSimulation, type Simulation } from "./bundle.js";
 import { compareBuilds } from "./comparison/compare.js";
+import { checkOverrideNames } from "./override-names.js";
 import { replayApps } from "./run-apps.js";
 import { huntAll, isInApps } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
@@ -13,6 +15,10 @@ import { runYear } from "./run-year.js";
 
 /** Returns whether everything passed. */
 async function execute(command: Command): Promise<boolean> {
+  if ("override" in command && command.override) {
+    using bundle = await bundleSimulation();
+    checkOverrideNames(command, (await import(bundle.url)) as Simulation);
+  }
   switch (command.kind) {
     case "seeds":
       return runSeeds(command);

@@ -75,6 +75,7 @@ export class Scenario {
       this.cluster.add(`n${i}`, { offsetMs: clocks[`n${i}`] ?? 0 });
       this.cluster.install(`n${i}`, options.version);
     }
+    this.#requireNodes(Object.keys(clocks));
     for (const name of this.cluster.names) this.cluster.start(name);
     this.run("3s");
   }
@@ -215,18 +216,24 @@ export class Scenario {
 
   /** Cuts every path between nodes of different groups. */
   partition(...groups: readonly (readonly string[])[]): this {
+    this.#requireNodes(groups.flat());
+    if (groups.length < 2) {
+      throw new Error('A partition needs two groups, as in `partition(["n1"], ["n2", "n3"])`.');
+    }
     for (const [from, to] of pathsBetween(groups)) this.network.cut(from, to);
     return this;
   }
 
   /** Cuts one path in one direction. */
   cut(from: string, to: string): this {
+    this.#requireNodes([from, to]);
     this.network.cut(from, to);
     return this;
   }
 
   /** Breaks the links between two nodes: what is in flight is lost. */
   reset(a: string, b: string): this {
+    this.#requireNodes([a, b]);
     this.network.reset(a, b);
     return this;
   }
@@ -338,6 +345,14 @@ export class Scenario {
   that(says: string, isMet: boolean): this {
     if (!isMet) this.#simulator.fail("expectation", `expected that ${says}`);
     return this;
+  }
+
+  /** The network takes any name, so a misspelt one would inject no fault. */
+  #requireNodes(nodes: readonly string[]): void {
+    const { names } = this.cluster;
+    const unknown = nodes.filter((node) => !names.includes(node));
+    if (unknown.length === 0) return;
+    throw new Error(`There is no node "${unknown[0]}". The nodes are ${names.join(", ")}.`);
   }
 
   #run(node: string): NodeRun {

@@ -125,11 +125,11 @@ export const LIFETIMES: readonly Script[] = [
       const limits = { clockMarginMs: 200, collectIntervalMs: 200, goneAfterMs: 60_000 };
       const mesh = begin({ nodes: 2, limits });
       mesh.write("n1", "ada", { user: "ada" }, "3s").settle().write("n2", "ada", { cart: "" });
-      mesh.settle().partition(["n1"], ["n2", "twin"]).write("n2", "ada", { cart: "tea" });
+      mesh.settle().partition(["n1"], ["n2"]).write("n2", "ada", { cart: "tea" });
       for (let second = 0; second < 12; second++) {
         if (second === 4) {
           mesh.cluster.add("twin", {}, "n1");
-          mesh.cluster.start("twin");
+          mesh.partition(["n1"], ["twin"]).restart("twin");
         }
         mesh.touch("n1", "ada").run("1s");
       }

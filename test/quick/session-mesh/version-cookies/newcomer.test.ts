@@ -10,8 +10,8 @@ test("P5: a write gets a version cookie while a joining node is unreachable from
   const untold: number[] = [];
   for (let seed = 1; seed <= 40; seed += 1) {
     const mesh = scenario({ nodes: 3, seed }).write("n1", SESSION, { user: "ada" }).settle();
-    mesh.cut("n1", "n4").cut("n4", "n1");
     mesh.cluster.add("n4");
+    mesh.cut("n1", "n4").cut("n4", "n1");
     mesh.cluster.start("n4");
     for (let ms = 0; ms < 1_000 && revisionsOn(mesh, "n4", SESSION).length === 0; ms += 1) {
       mesh.run("1ms");
