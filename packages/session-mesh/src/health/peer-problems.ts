@@ -11,6 +11,9 @@ export const RESTART_MS: Millis = 300_000;
 /** A member that has been alive for this long is back, whatever the list says. */
 const ENROL_MS: Millis = 5_000;
 
+/** A member that is heard of again has this long to link: by default, a node dials every 5 s. */
+const CONNECT_MS: Millis = 6_000;
+
 /** How many addresses the problem of a node that is alone names. */
 const ADDRESSES_SHOWN_MAX = 3;
 
@@ -76,8 +79,7 @@ export function linkProblems(state: NodeState): Finding[] {
   const ofAway = overdue.map(({ node: peer, address, state: listed, seenAtMs }) => {
     const forMs = nowMs - seenAtMs;
     if (listed === "running") return downProblem(state, peer, address, forMs);
-    const about = { id: "node-down", node: peer, end: `${peer} is back.` } as const;
-    return finding(about, "SM_NODE_STAYS_AWAY", { peer, age: duration(forMs) });
+    return finding(aboutDown(peer), "SM_NODE_STAYS_AWAY", { peer, age: duration(forMs) });
   });
   return [...members.flatMap((member) => memberProblem(state, member) ?? []), ...ofAway];
 }
@@ -96,7 +98,11 @@ function memberProblem(state: NodeState, member: MemberStatus): Finding | undefi
     const about = { id: "link-cut", node: peer, end: `${peer} is connected again.` } as const;
     const lookup = lookupFailure(state.unreached.get(address));
     if (lookup) return finding(about, "SM_NAME_UNRESOLVED", { node, peer, ...lookup });
-    const values = { node, peer, age: duration(forMs) };
+    // The time in which the peer may not have run says nothing about a firewall.
+    const { stateForMs: aliveForMs = 0 } = member;
+    if (aliveForMs < CONNECT_MS)
+      return finding(aboutDown(peer), "SM_NODE_CONNECTING", { node, peer });
+    const values = { node, peer, age: duration(Math.min(forMs, aliveForMs)) };
     const isWebRtc = [address, state.health.members[0]?.address].every(isWebRtcAddress);
     return isWebRtc
       ? finding(about, "SM_WEBRTC_BLOCKED", values)
@@ -109,9 +115,12 @@ function memberProblem(state: NodeState, member: MemberStatus): Finding | undefi
 
 const isWebRtcAddress = (address = ""): boolean => address.startsWith("webrtc:");
 
+const aboutDown = (peer: string) =>
+  ({ id: "node-down", node: peer, end: `${peer} is back.` }) as const;
+
 function downProblem(state: NodeState, peer: string, address: string, forMs: Millis): Finding {
   const { node } = state.health;
-  const about = { id: "node-down", node: peer, end: `${peer} is back.` } as const;
+  const about = aboutDown(peer);
   const lookup = lookupFailure(state.unreached.get(address));
   return lookup
     ? finding(about, "SM_NAME_UNRESOLVED", { node, peer, ...lookup })

@@ -25,6 +25,10 @@ export const LOG_LINES = {
     remedy:
       "Run `session-mesh doctor` on {peer}, and start it. If it is gone for good, run `session-mesh forget {peer}`.",
   },
+  SM_NODE_CONNECTING: {
+    problem: "{peer} runs, and is still connecting to {node}.",
+    remedy: "After a restart or a network failure, this takes a few seconds.",
+  },
   SM_NODE_RESTARTING: {
     problem: "{node} is restarting: it was told to stop, and is not back yet.",
     remedy:
@@ -318,6 +322,10 @@ export const LOG_LINES = {
       "The session cookie was withheld: its options require HTTPS, and the request used HTTP.",
     remedy:
       "Behind a proxy that ends TLS, {trust} and send X-Forwarded-Proto; otherwise remove those options.",
+  },
+  SM_TEST_NOTHING_CUT: {
+    problem: "`cluster.{call}({nodes})` separates nothing, because one side has no running node.",
+    remedy: "Name the nodes of one side only: `cluster.{call}(b)` separates b from all others.",
   },
   SM_LIMIT_ABOVE_MEMORY: {
     problem:
