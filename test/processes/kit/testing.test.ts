@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import type { Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { createTestCluster } from "session-mesh/testing";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   Browser,
   dataOf,
@@ -50,6 +50,21 @@ describe("a test cluster", () => {
     expect(statusesOf([b, c], id)).toEqual(["found", "unknown"]);
     await cluster.heal();
     expect(opened(c, id).value).toEqual({ n: 1 });
+  });
+
+  test.each(["cut", "stall"] as const)("warns of a %s that has an empty side", async (call) => {
+    const cluster = await startCluster({ nodes: 3 });
+    const [a, b, c] = cluster.nodes;
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    await cluster[call](a, b);
+    await cluster.heal();
+    await cluster.crash(c);
+    expect(warn).not.toHaveBeenCalled();
+    await cluster[call](a, b);
+    await cluster[call](c);
+    const remedy = expect.stringContaining(`cluster.${call}(b)`);
+    expect(warn.mock.calls.map(([line]) => line)).toEqual([remedy, remedy]);
   });
 
   test("holds a write back during a stall, and delivers it over the same link", async () => {

@@ -4,6 +4,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMeshOn } from "../node/create-mesh.js";
+import { logLine } from "../messages/log-lines.js";
 import { meshError } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
 import type { MeshOptions } from "../settings/options.js";
@@ -128,12 +129,14 @@ export class TestCluster {
   /** Cuts these nodes off from all others. Resolves when each side regards the other as down. */
   async cut(...side: readonly Mesh[]): Promise<void> {
     this.#network.cut(this.#addressesOf(side));
+    this.#warnIfOneSided("cut", side);
     await this.settle();
   }
 
   /** Holds back all messages between these nodes and the others: a cut that no node has noticed yet. */
   stall(...side: readonly Mesh[]): void {
     this.#network.stall(this.#addressesOf(side));
+    this.#warnIfOneSided("stall", side);
   }
 
   /** Ends every cut and stall. Resolves when all nodes hold the same sessions. */
@@ -181,9 +184,20 @@ export class TestCluster {
 
   #addressesOf(side: readonly Mesh[]): string[] {
     if (side.length === 0 || !side.every((node) => this.#nodes.includes(node))) {
-      throw invalid("nodes", "must be one or more of `cluster.nodes`, as in `cluster.cut(a, b)`");
+      throw invalid("nodes", "must be one or more of `cluster.nodes`, as in `cluster.cut(b)`");
     }
     return side.map(({ address }) => address);
+  }
+
+  /** It is no error, because a node that is added later starts on the other side. */
+  #warnIfOneSided(call: "cut" | "stall", side: readonly Mesh[]): void {
+    const named = [...this.#running].filter((node) => side.includes(node));
+    if (named.length > 0 && named.length < this.#running.size) return;
+    const nodes = side.map(({ node }) => node).join(", ");
+    process.emitWarning(logLine("SM_TEST_NOTHING_CUT", { call, nodes }), {
+      type: "SessionMeshWarning",
+      code: "SESSION_MESH_NOTHING_CUT",
+    });
   }
 
   /** What has yet to happen before the cluster has settled. */
