@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { constantVersion } from "./constant-version.js";
 import { licencesOf } from "./licences.js";
+import { spellOutDeadLinks } from "./packed-manual.js";
 import { repositoryFields } from "./repository-fields.js";
 
 process.chdir(fileURLToPath(new URL("../apps/sidecar", import.meta.url)));
@@ -66,6 +67,7 @@ writeFileSync(
   `${OUT}/README.md`,
   guide.replaceAll(/(?<=\]\()(?!#|https?:)[^)]+/g, (link) => posix.join("docs/guides", link)),
 );
+spellOutDeadLinks(OUT);
 const { name, description, license, bin, type, peerDependencies, peerDependenciesMeta, engines } =
   read("package.json");
 const { version } = read("../../package.json");

@@ -8,6 +8,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { spellOutDeadLinks } from "./packed-manual.js";
 import { repositoryFields } from "./repository-fields.js";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
@@ -21,6 +22,7 @@ for (const name of ["dist", "docs", "deploy", "CHANGELOG.md", "LICENSE"]) {
 }
 const readme = readFileSync("packages/session-mesh/README.md", "utf8");
 writeFileSync(`${OUT}/README.md`, readme.replaceAll("](../../", "]("));
+spellOutDeadLinks(OUT);
 const manifest = { ...JSON.parse(readFileSync("package.json", "utf8")), ...repositoryFields() };
 for (const name of ["scripts", "devDependencies", "devEngines"]) delete manifest[name];
 writeFileSync(`${OUT}/package.json`, `${JSON.stringify(manifest, undefined, 2)}\n`);

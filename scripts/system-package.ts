@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "nod
 import { basename, dirname, join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { bashCompletion, manPage } from "./manual.js";
+import { spellOutDeadLinks } from "./packed-manual.js";
 import { pathsIn, type Standalone, writeTree } from "./standalone.js";
 import { ROOT } from "./tools.js";
 
@@ -32,6 +33,7 @@ export function writeFiles(root: string, apache: "apache2" | "httpd", parts: Sta
   for (const [from, to] of Object.entries(copies)) {
     cpSync(join(ROOT, from), at(to), { recursive: true });
   }
+  spellOutDeadLinks(at("share/doc/session-mesh"));
   const written = {
     "share/doc/session-mesh/copyright": copyrightFile(root),
     "share/man/man1/session-mesh.1.gz": gzipSync(manPage(parts.version), { level: 9 }),

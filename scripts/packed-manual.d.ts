@@ -1,0 +1,1 @@
+export function spellOutDeadLinks(folder: string): void;
