@@ -128,6 +128,8 @@ export interface HelloMessage {
   readonly idKeyHashes?: KeyHashes | undefined;
   /** The sender understands ranges of removed list elements, and allows its peers to write them. */
   readonly readsRanges?: true | undefined;
+  /** The sender follows the notes in a document. Version 0.11 and earlier only pass them on. */
+  readonly readsNotes?: true | undefined;
   /** The sender has no storage, so none of its copies outlives its process. */
   readonly isDiskless?: true | undefined;
   /** Undefined from version 0.5 and earlier. */

@@ -307,6 +307,58 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [{ file: `${CORE}/session/wholes.ts`, find: "role === PART && ", replace: "false && " }],
   },
   {
+    name: "revived-field",
+    says: "a change to a field of a deleted object brings that field back",
+    checkers: ["M1-M12"],
+    seedsMax: 60,
+    override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
+    edits: [
+      {
+        file: `${CORE}/session/entries.ts`,
+        find: "if (!note) return fields;",
+        replace: "return fields;",
+      },
+    ],
+  },
+  {
+    name: "lost-new-field",
+    says: "a deletion also hides the fields that it never saw",
+    checkers: ["M1-M12"],
+    seedsMax: 60,
+    override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
+    edits: [
+      {
+        file: `${CORE}/session/entries.ts`,
+        find: " && seen.has(view.key.slice(key.length))",
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "restarted-list",
+    says: "a commit adds the list that its node already shows",
+    checkers: ["M1-M12"],
+    seedsMax: 60,
+    override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
+    edits: [
+      {
+        file: `${CORE}/session/overlaps.ts`,
+        find: "isStarted(operation, operations, entries, present)",
+        replace: "false",
+      },
+    ],
+  },
+  {
+    name: "doubled-list",
+    says: "equal lists that two nodes begin both show",
+    checkers: ["M1-M12"],
+    seedsMax: 60,
+    override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
+    edits: [
+      { file: `${CORE}/session/wholes.ts`, find: "isNote(element.role) && ", replace: "false && " },
+    ],
+  },
+  {
     name: "greedy-range",
     says: "a range of removals also covers the live elements between them",
     checkers: ["M1-M12", "M7", "P1", "P5"],

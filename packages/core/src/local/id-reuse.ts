@@ -36,6 +36,7 @@ export interface Wanted extends Writes {
 
 /** What a commit writes, and under which stamp. */
 export type CommitPlan = Omit<LocalChange, "nowMs" | "removalsMax"> & {
+  readonly isNewLife: boolean;
   readonly counterWriter: WriterId;
 };
 
@@ -120,6 +121,7 @@ function planCommit(session: Session, wanted: Wanted, circumstances: Circumstanc
   }
   return {
     operations: writes.operations,
+    isNewLife,
     idleMs: writes.idleMs,
     fields,
     counterWriter: counterWriterIn(life, { author, own }),

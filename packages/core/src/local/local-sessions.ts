@@ -22,7 +22,7 @@ import type { Envelope, Item, ShellFields, VersionVector } from "../messages.js"
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
 import { Capacity, type CapacityLimit } from "../budgets/capacity.js";
-import { fieldsToForget } from "../session/deleted-names.js";
+import { fieldsToForget, FORGOT } from "../session/deleted-names.js";
 import type { Operation } from "../session/diff.js";
 import { withLazyDigest } from "../session/digests.js";
 import { createEnvelope, withTouch } from "../session/envelope.js";
@@ -44,7 +44,7 @@ import { SessionDocument } from "../session/document.js";
 import type { Session } from "../session/session.js";
 import { type Base, readSnapshot, type Snapshot, type View } from "../session/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
-import { IdReuse } from "./id-reuse.js";
+import { type CommitPlan, IdReuse } from "./id-reuse.js";
 import { isSuperseded, rankOf, type Renewal, Renewals, type RenewedEnd } from "./renewals.js";
 
 /** A copy of a live session, or the reason why there is none. */
@@ -411,13 +411,13 @@ export class LocalSessions {
     // The commit can write the session's record, so its numbers are set first.
     session.pushedSeq = this.#pusher.log.headSeq + 1;
     session.firstSeq ||= session.pushedSeq;
-    const isWrite = plan.operations.length > 0;
+    const writes = plan.operations.length > 0 ? this.#fit(session, plan, nowMs) : plan;
     const item = table.commit(session, {
-      operations: plan.operations,
+      operations: writes.operations,
       removalsMax: limits.listRemovalsMax,
       counterWriter: plan.counterWriter,
       idleMs: plan.idleMs,
-      fields: isWrite ? this.#withForgottenNames(session, plan.fields, nowMs) : plan.fields,
+      fields: writes.fields,
       nowMs,
       stamp: plan.stamp,
       rank,
@@ -575,16 +575,25 @@ export class LocalSessions {
     return seq;
   }
 
-  /** A commit also tells all nodes to forget the session's oldest deleted names, if it has many. */
-  #withForgottenNames(
+  /**
+   * Fits a commit to the session as it is now. The commit also tells all nodes to forget the
+   * session's oldest deleted names, if it has many.
+   */
+  #fit(
     session: Session,
-    fields: ShellFields | undefined,
+    plan: CommitPlan,
     nowMs: Millis,
-  ): ShellFields | undefined {
+  ): Pick<CommitPlan, "operations" | "fields"> {
+    const { fields, isNewLife } = plan;
     const { deletedNames } = this.#sessions.table.use(session);
     const sureMs = this.#membership.clock.earliest(nowMs);
     const forgot = fieldsToForget(deletedNames, sureMs, this.#context.limits);
-    return forgot ? new Map([...forgot, ...(fields ?? [])]) : fields;
+    const operations = session.fit(plan.operations, {
+      shown: () => (isNewLife ? undefined : session.shown),
+      mayWriteNotes: () => this.#membership.roster.readsNotes,
+      forgetsUpTo: forgot?.get(FORGOT)?.value as Hlc | undefined,
+    });
+    return { operations, fields: forgot ? new Map([...forgot, ...(fields ?? [])]) : fields };
   }
 
   #missing(session: SessionId): SessionLookup {

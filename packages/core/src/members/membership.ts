@@ -467,6 +467,7 @@ export class Membership {
       filledForMs,
       idKeyHashes: config.idKeyHashes,
       readsRanges: true,
+      readsNotes: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
       upgrade: NO_UPGRADE,
       zone: config.zone,
@@ -516,6 +517,7 @@ export class Membership {
     member.isFilled = hello.filledForMs !== 0;
     member.adminUrl = hello.adminUrl;
     member.hasDisk = hello.isDiskless !== true;
+    member.ignoresNotes = hello.readsNotes !== true;
     roster.heardClock(member, hello.wallMs);
     this.#hearDoubts(member, link, hello);
 

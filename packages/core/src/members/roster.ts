@@ -35,6 +35,8 @@ export interface Member {
   isElder: boolean;
   /** It said in its hello that it has storage. */
   hasDisk: boolean;
+  /** Its hello was that of version 0.11 or earlier. */
+  ignoresNotes: boolean;
   /** The {@link DOUBTS} that the member last reported. */
   doubts: number;
 }
@@ -101,6 +103,14 @@ export class Roster {
 
   members(): Iterable<Member> {
     return this.#members.values();
+  }
+
+  /** Whether no member that may still run is known to ignore the notes in a document. */
+  get readsNotes(): boolean {
+    for (const { ignoresNotes, fact } of this.#members.values()) {
+      if (ignoresNotes && isExpected(fact)) return false;
+    }
+    return true;
   }
 
   isLinked(node: NodeId): boolean {
@@ -360,6 +370,7 @@ export class Roster {
       isFilled: false,
       isElder: false,
       hasDisk: false,
+      ignoresNotes: false,
       doubts: 0,
     };
     assert(fact.node !== this.self.node, "this node is no member of its own roster");

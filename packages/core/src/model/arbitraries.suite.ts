@@ -191,6 +191,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     filledForMs: TIME,
     idKeyHashes: fc.record({ exact: TEXT, plain: TEXT }),
     readsRanges: fc.constant(true as const),
+    readsNotes: fc.constant(true as const),
     isDiskless: fc.constant(true as const),
     upgrade: UPGRADE,
     doubts: fc.integer({ min: 1, max: 7 }),

@@ -13,7 +13,7 @@ import {
   startKey,
 } from "./keys.js";
 import { type Content, contentPayload, leafPayload, slotPayload, totalsPayload } from "./values.js";
-import { PART, type Role } from "./wholes.js";
+import { isNote, PART, type Role } from "./wholes.js";
 
 export type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown, role?: Role];
 
@@ -83,8 +83,8 @@ export class CommitBuilder {
 
   #push(key: string, payload?: unknown, role?: Role): void {
     const { hlc } = this.#stamp;
-    if (payload === undefined) this.entries.push([key, hlc]);
-    else this.entries.push(role ? [key, hlc, payload, role] : [key, hlc, payload]);
+    if (role) this.entries.push([key, hlc, payload, role]);
+    else this.entries.push(payload === undefined ? [key, hlc] : [key, hlc, payload]);
   }
 
   /** Writes a value at the attribute `key`. */
@@ -96,7 +96,7 @@ export class CommitBuilder {
       return;
     }
     this.#push(key, contentPayload(content), role);
-    this.#parts(key, content, role && PART);
+    this.#parts(key, content, isNote(role) ? role : role && PART);
   }
 
   #parts(key: string, content: Content, role?: Role): void {

@@ -16,7 +16,7 @@ import { type Hlc, hlcFromMillis, isHlc, type Millis } from "../ids.js";
 import type { Envelope, ShellFields } from "../messages.js";
 import { NO_FIELDS } from "./named-fields.js";
 
-const FORGOT = "forgot";
+export const FORGOT = "forgot";
 
 /**
  * Forgetting rebuilds the document, so it waits until this share of the period can be forgotten.

@@ -10,7 +10,8 @@
  * An entry with removal ranges stands for the removal of many elements of one list. It supersedes
  * their entries, and other ranges that it contains.
  *
- * An assignment hides entries, and supersedes none but those with its own keys (M14, M15).
+ * An assignment hides entries, and supersedes none but those with its own keys (M14, M15). The
+ * notes of a deletion and of a new list also only hide (M4, M5).
  */
 import { assert } from "../errors.js";
 import type { Law } from "../events.js";
@@ -43,7 +44,18 @@ import {
   type UpdateContext,
   type View,
 } from "./view.js";
-import { ASSIGNED, isHidden, PART, type Role, SESSION_MARKER_KEY } from "./wholes.js";
+import {
+  ASSIGNED,
+  hasLaterCopy,
+  isHidden,
+  isNote,
+  isSameCommit,
+  namesInNote,
+  type Role,
+  roleIn,
+  SEEN_STEP,
+  SESSION_MARKER_KEY,
+} from "./wholes.js";
 
 /** Measured heap use after a read. An object, list, list element or counter adds `BRANCH_BYTES`. */
 const DOCUMENT_BYTES = 1_500;
@@ -93,8 +105,7 @@ class ParsedEntry {
     this.writer = stored.writer;
     this.index = stored.index;
     this.leaf = leaf;
-    const role = raw.length === 4 ? raw[3] : undefined;
-    this.role = role === ASSIGNED || role === PART ? role : undefined;
+    this.role = roleIn(raw);
     this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
     this.#rev = context?.rev ?? 0;
     this.#seen = context?.seen;
@@ -221,6 +232,7 @@ export class Entries extends Map<string, ParsedEntry> {
   #unknown: StoredEntry[] | undefined;
   /** The values that assignments hide, as of the last `view`. */
   #hidden: Set<ParsedEntry> | undefined;
+  #lateChanges: Map<string, readonly View[]> | undefined;
   #sessionMarker: ParsedEntry | undefined;
 
   /** An estimate of the memory in use, without the values. */
@@ -325,6 +337,23 @@ export class Entries extends Map<string, ParsedEntry> {
   hides(entry: ParsedEntry): boolean {
     this.view();
     return this.#hidden?.has(entry) === true;
+  }
+
+  /** The keys of the hidden values, as of the last `view`. */
+  get hiddenKeys(): string[] {
+    return Array.from(this.#hidden ?? [], keyIn);
+  }
+
+  /** For each deleted object, the fields that hold a change but are not shown (M4). */
+  get lateChanges(): ReadonlyMap<string, readonly View[]> | undefined {
+    this.view();
+    return this.#lateChanges;
+  }
+
+  /** The note of the deletion of the object at `key`. It is empty while the object exists. */
+  seenByDeletion(key: string): string {
+    const note = this.get(key + SEEN_STEP)?.role;
+    return isNote(note) && this.get(key)?.leaf.kind !== "object" ? note : "";
   }
 
   /** All kept entries, in no particular order. */
@@ -493,6 +522,7 @@ export class Entries extends Map<string, ParsedEntry> {
     const branch = this.#branches?.get(key);
     if (branch) this.#dropBeneath(branch);
     this.#branches?.delete(key);
+    this.#lateChanges?.delete(key);
   }
 
   #dropBeneath(branch: Branch): void {
@@ -575,7 +605,10 @@ export class Entries extends Map<string, ParsedEntry> {
       own = own.content;
     }
     if (own?.kind === "cleared" || own?.kind === "unknown") own = undefined;
-    const fields = this.#fieldViews(branch);
+    let fields = this.#fieldViews(branch);
+    this.#lateChanges?.delete(key);
+    if (own?.kind !== "object" && fields.size > 0 && branch.parent)
+      fields = this.#withoutLateChanges(key, fields);
     const items = branch.slots ? this.#itemViews(branch, branch.slots) : NO_ITEMS;
     const counter = counterView(branch);
     const inList = latestOf(items);
@@ -585,12 +618,39 @@ export class Entries extends Map<string, ParsedEntry> {
       laterEntry(inList, inCounter),
     );
     if (!latest) return undefined;
+    // A copy that has been edited stays, so that no change is lost.
+    if (
+      rank &&
+      entry &&
+      hasLaterCopy(entry, branch.parent?.marker) &&
+      isSameCommit(entry, latest)
+    ) {
+      (this.#hidden ??= new Set()).add(entry);
+      return undefined;
+    }
     let shown: Kind = "object";
     if (latest === entry) shown = own?.kind as Kind;
     else if (latest === inList) shown = "list";
     else if (latest === inCounter) shown = "counter";
-    const hidden = branch.parent || !this.#hidden?.size ? undefined : [...this.#hidden].map(keyIn);
+    const hidden = branch.parent || !this.#hidden?.size ? undefined : this.hiddenKeys;
     return { key, shown, own, rank, fields, items, counter, latest, hidden, memo: undefined };
+  }
+
+  /** Of a deleted object, only the fields that the deletion did not see are shown, at any depth. */
+  #withoutLateChanges(key: string, fields: Fields): Fields {
+    const note = this.seenByDeletion(key);
+    if (!note) return fields;
+    const seen = namesInNote(note);
+    const isLate = (view: View): boolean => {
+      const holdsNewFields = view.shown === "object" && !view.own;
+      return !holdsNewFields && seen.has(view.key.slice(key.length));
+    };
+    (this.#lateChanges ??= new Map()).set(key, fields.views.filter(isLate));
+    const kept = [...fields].filter(([, view]) => !isLate(view));
+    return Fields.of(
+      kept.map(([name]) => name),
+      kept.map(([, view]) => view),
+    );
   }
 
   #fieldViews(branch: Branch): Fields {
@@ -793,7 +853,8 @@ function mergeOf(
   parent.lastWritten = entry;
   const isElement = branch?.isElement === true;
   if (rival && areConcurrent(entry, rival)) {
-    const isWhole = (entry.role ?? rival.role) !== undefined && entry.leaf.kind === rival.leaf.kind;
+    const isAssigned = typeof entry.role === "number" || typeof rival.role === "number";
+    const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
     const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
     return report(law, entry, rival, entries.get(entry.key) === entry);
   }

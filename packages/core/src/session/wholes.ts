@@ -17,7 +17,53 @@ export const ASSIGNED = 1;
  */
 export const PART = 2;
 
-export type Role = typeof ASSIGNED | typeof PART;
+/**
+ * A role that is a text is a note, which version 0.11 passes on without reading it:
+ *
+ * - On a list that began with several elements, and on each of those, it is a hash of that list (M5).
+ * - At {@link SEEN_STEP}, it names the fields that the deletion of an object saw (M4).
+ */
+export type Role = typeof ASSIGNED | typeof PART | string;
+
+/** The role of an untrusted entry. */
+export function roleIn(raw: readonly unknown[]): Role | undefined {
+  const role = raw.length === 4 ? raw[3] : undefined;
+  return role === ASSIGNED || role === PART || isNote(role) ? role : undefined;
+}
+
+export function isNote(role: unknown): role is string {
+  return typeof role === "string";
+}
+
+/** Leads from a deleted object to its note. That entry is a deletion, and is forgotten like one. */
+export const SEEN_STEP: string = fieldKey(ROOT_KEY, "\0seen");
+
+/** A note such as `/id/role` holds each name as the last step of its key. */
+export function namesInNote(note: string): Set<string> {
+  return new Set(note.match(/\/[^/]*/g));
+}
+
+/** The note of a list with this canonical text. It has 52 bits, from two multiplicative hashes. */
+export function noteOfList(text: string): string {
+  let [high, low] = [1, 1];
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    high = Math.imul(high ^ (high >>> 15) ^ unit, 0x85eb_ca6b);
+    low = Math.imul(low ^ (low >>> 13) ^ unit, 0xc2b2_ae35);
+  }
+  return ((high >>> 12) * 2 ** 32 + (low >>> 0)).toString(36);
+}
+
+type Written = Stamp & { readonly role: Role | undefined };
+
+/** Whether a later commit has begun the list of this element again, with equal elements. */
+export function hasLaterCopy(element: Written, list: Written | undefined): boolean {
+  return isNote(element.role) && element.role === list?.role && !isSameCommit(element, list);
+}
+
+export function isSameCommit(a: Stamp, b: Stamp): boolean {
+  return a.hlc === b.hlc && a.writer === b.writer;
+}
 
 /** The session has no marker of its own. If it is one group, this entry stands above its parts. */
 export const SESSION_MARKER_KEY: string = fieldKey(ROOT_KEY, "\0whole");
@@ -44,10 +90,7 @@ export interface Above {
   readonly assigned: Stamp | undefined;
 }
 
-export function isHidden(
-  { hlc, writer, role }: Stamp & { readonly role: Role | undefined },
-  { marker, assigned }: Above,
-): boolean {
+export function isHidden({ hlc, writer, role }: Written, { marker, assigned }: Above): boolean {
   if (role === PART && (hlc !== marker?.hlc || writer !== marker.writer)) return true;
   return assigned !== undefined && (hlc - assigned.hlc || writer - assigned.writer) < 0;
 }

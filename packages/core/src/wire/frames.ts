@@ -180,7 +180,7 @@ function helloToWire(message: HelloMessage): Wire {
   const { readsRanges = null, isDiskless = null } = message;
   const optional = [memberSums, adminUrl, filledForMs, hashes, readsRanges, isDiskless];
   const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
-  return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
+  return withoutTail([...wire, wallMs, hlc, ...optional, upgrade, message.readsNotes ?? null]);
 }
 
 function listToWire(list: ListMessage): Wire {
@@ -325,6 +325,7 @@ function readHello(w: readonly unknown[]): Message {
     readsRanges: w[12] === true ? true : undefined,
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
+    readsNotes: w[15] === true ? true : undefined,
     zone: typeof zone === "string" ? readText(zone, "zone") : undefined,
     ...doubtsIn(doubts),
   };

@@ -85,11 +85,11 @@ export class Users {
     const [outermost = ""] = this.#parts.path;
     const isGrouped = groups !== "all" && groups.some((group) => group.includes(outermost));
     return operations.some((operation) => {
-      // A request repeats only the marker of a session that is one group.
-      if (operation.kind === "repeat") return true;
+      // The only value that a request repeats is the marker of a session that is one group.
+      if (operation.kind === "repeat") return operation.payload !== undefined;
       // The draft may have held a login.
       if (dropsDraft(operation)) return true;
-      const isAssigned = operation.kind === "set" && operation.role !== undefined;
+      const isAssigned = operation.kind === "set" && typeof operation.role === "number";
       return (isAssigned || isGrouped) && this.#keys.includes(operation.key);
     });
   }

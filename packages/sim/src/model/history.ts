@@ -153,6 +153,11 @@ class SessionHistory {
    * given clock on. Undefined if nothing is visible.
    */
   view(run: NodePort, revisions: VersionVector, since = 0): ModelView | undefined {
+    return this.model(run, revisions).viewSince(since);
+  }
+
+  /** The facts of exactly these commits. The next call for this node changes the result. */
+  model(run: NodePort, revisions: VersionVector): ModelSession {
     let copy = this.#copies.get(run);
     // A session that was dropped and fetched again may have fewer commits than before.
     if (!copy || !dominates(revisions, copy.have)) {
@@ -169,7 +174,7 @@ class SessionHistory {
       copy.model.add(facts, { hlc, writer, life });
     }
     copy.have = revisions;
-    return since > 0 ? copy.model.viewSince(since) : copy.model.view();
+    return copy.model;
   }
 
   #lastOf(revisions: VersionVector): Known[] {

@@ -66,6 +66,18 @@ export function factsFor(
   return [...writing.facts.values()];
 }
 
+/** The facts that delete these fields of the object at `path`. */
+export function erasing(
+  path: Path,
+  fields: ReadonlyMap<string, ModelView>,
+  overruled: readonly Path[],
+): Fact[] {
+  const intents: Intents = { counters: new Map(), atomics: new Set(), moved: new Set() };
+  const writing = new Writing({ intents, commit: "", wholes: undefined }, overruled);
+  writing.fields(path, fields, {});
+  return [...writing.facts.values()];
+}
+
 class Writing {
   /** By subject. Of two facts about one subject in a commit, the second counts. */
   readonly facts = new Map<string, Fact>();
@@ -98,7 +110,7 @@ class Writing {
   #assign(path: Path, view: ModelView | undefined, value: JsonValue | undefined): true {
     for (const [about, fact] of this.facts) if (isWithin(fact.path, path)) this.facts.delete(about);
     this.#eraseOverruled(path);
-    if (view) this.#erase(path, view);
+    if (view) this.#erase(path, view, value);
     if (value !== undefined) this.#state(path, value, "assigned");
     return true;
   }
@@ -107,7 +119,8 @@ class Writing {
   #state(path: Path, value: JsonValue, as: Standing | undefined): void {
     const kind = kindOf(value);
     this.#say("own", { t: "own", path, value: kind === "scalar" ? scalarOf(value) : { kind }, as });
-    const inner = as && !path.at(-1)?.startsWith("#") ? "part" : undefined;
+    const ofParts = as === "assigned" ? "part" : as;
+    const inner = path.at(-1)?.startsWith("#") ? undefined : ofParts;
     if (kind === "object") {
       for (const [name, part] of Object.entries(value as JsonObject)) {
         this.#state([...path, `.${name}`], part, inner);
@@ -247,7 +260,9 @@ class Writing {
       return true;
     }
     if (kindOf(value) !== "object") {
-      this.#state(path, value, undefined);
+      const isFilled = this.#wholes && Array.isArray(value) && value.length > 1;
+      const as = isFilled ? { text: canonical(value), unordered: unordered(value) } : undefined;
+      this.#state(path, value, as);
       return true;
     }
     const fields = Object.entries(value as JsonObject);
@@ -257,16 +272,27 @@ class Writing {
     return true;
   }
 
-  /** Clears everything that lives at and beneath a path, and nothing else. */
-  #erase(path: Path, view: ModelView): void {
+  /** Clears everything that lives at and beneath a path, and nothing else. `next` takes its place. */
+  #erase(path: Path, view: ModelView, next?: JsonValue): void {
     if (path.at(-1)?.startsWith("#") === true) {
       this.#say("gone", { t: "gone", path });
       return;
     }
     if (view.own) this.#own(path, undefined);
-    for (const [name, each] of view.fields) this.#erase([...path, `.${name}`], each);
+    const stays = view.shown === "object" && next !== undefined && kindOf(next) === "object";
+    if (view.shown === "object" && !stays) this.#saw(path, view);
+    const nextFields = new Map(stays ? Object.entries(next as JsonObject) : []);
+    for (const [name, each] of view.fields)
+      this.#erase([...path, `.${name}`], each, nextFields.get(name));
     this.#eraseItems(path, view);
     this.#eraseCounter(path, view);
+  }
+
+  /** A group is always written whole, and an object of lists keeps their new elements. */
+  #saw(path: Path, { fields }: ModelView): void {
+    if (this.#wholes?.group.includes((path[0] as string).slice(1)) !== false) return;
+    const isOfLists = [...fields.values()].every(({ shown }) => shown === "list");
+    this.#say("saw", { t: "saw", path, names: isOfLists ? [] : [...fields.keys()] });
   }
 
   #eraseItems(path: Path, { items }: ModelView): void {
@@ -297,7 +323,7 @@ class Writing {
   }
 }
 
-function isWithin(path: Path, above: Path): boolean {
+export function isWithin(path: Path, above: Path): boolean {
   return above.every((part, i) => path[i] === part);
 }
 

@@ -24,7 +24,13 @@ export type Own =
 /**
  * An assigned value overrules older facts within it. Its parts count only while it stands (M14).
  */
-export type Standing = "assigned" | "part";
+export type Standing = "assigned" | "part" | FirstElements;
+
+/** The list of several elements that a request put under an absent key (M5). */
+interface FirstElements {
+  readonly text: string;
+  readonly unordered: string;
+}
 
 /** One effect of a commit. */
 export type Fact =
@@ -34,6 +40,8 @@ export type Fact =
       readonly value: Own | undefined;
       readonly as?: Standing | undefined;
     }
+  /** The fields that a request saw in the object that it deleted (M4). */
+  | { readonly t: "saw"; readonly path: Path; readonly names: readonly string[] }
   | { readonly t: "gone"; readonly path: Path }
   | { readonly t: "start"; readonly path: Path; readonly value: number | undefined }
   | { readonly t: "increment"; readonly path: Path; readonly by: number; readonly id: string }
@@ -47,6 +55,7 @@ export interface ModelView {
   readonly shown: Kind;
   readonly latest: FactStamp;
   readonly own: Own | undefined;
+  readonly as: Standing | undefined;
   readonly fields: ReadonlyMap<string, ModelView>;
   readonly items: ReadonlyMap<string, ModelView>;
   readonly counter: ModelCounter | undefined;
@@ -77,15 +86,28 @@ interface Scope {
   readonly assigned: FactStamp | undefined;
 }
 
-interface Built {
+/** An object that is deleted, the fields that went with it, and later changes to those. */
+interface Deletion {
+  readonly path: Path;
+  readonly names: readonly string[];
+  readonly late: ReadonlyMap<string, ModelView>;
+}
+
+/** What does not show at a path and beneath it. */
+interface Unshown {
+  readonly overruled: Path[];
+  readonly deletions: Deletion[];
+}
+
+export interface Built extends Unshown {
   readonly view: ModelView | undefined;
-  readonly overruled: readonly Path[];
 }
 
 /** All facts about one path. */
 class Place {
   own: Register<Own | undefined> | undefined;
   start: Register<number | undefined> | undefined;
+  saw: Register<readonly string[]> | undefined;
   isGone = false;
   readonly increments = new Map<string, { by: number; stamp: FactStamp }>();
   readonly forgotten = new Set<string>();
@@ -130,19 +152,14 @@ export class ModelSession {
     }
   }
 
-  /** The visible value; undefined for an empty session. */
-  view(): ModelView | undefined {
-    return this.viewSince(0);
-  }
-
   /** The visible value if only facts from this clock on count. */
   viewSince(since: number): ModelView | undefined {
-    const { view, overruled } = builtOf(this.#root, {
-      since,
-      holder: undefined,
-      assigned: undefined,
-    });
+    const { view, overruled } = this.built(since);
     return view && { ...view, overruled };
+  }
+
+  built(since = 0): Built {
+    return builtOf(this.#root, { since, holder: undefined, assigned: undefined });
   }
 }
 
@@ -156,6 +173,9 @@ function state(place: Place, fact: Fact, stamp: FactStamp): void {
       if (!place.start || isLater(stamp, place.start.stamp)) {
         place.start = { value: fact.value, stamp };
       }
+      return;
+    case "saw":
+      if (!place.saw || isLater(stamp, place.saw.stamp)) place.saw = { value: fact.names, stamp };
       return;
     case "gone":
       place.isGone = true;
@@ -191,18 +211,20 @@ function writtenSince<T>(
 function build(place: Place, scope: Scope): Built {
   const { since } = scope;
   const isElement = place.path.at(-1)?.startsWith("#") === true;
-  const overruled: Path[] = [];
+  const unshown: Unshown = { overruled: [], deletions: [] };
   let latestOwn = place.isGone ? undefined : writtenSince(place.own, since);
   if (latestOwn?.value && isOverruled(latestOwn, scope)) {
-    overruled.push(place.path);
+    unshown.overruled.push(place.path);
     latestOwn = undefined;
   }
-  if (isElement && !latestOwn) return { view: undefined, overruled };
+  if (isElement && !latestOwn) return { view: undefined, ...unshown };
   const inherited = isElement ? undefined : scope.assigned;
   const assigned = latestOwn?.as === "assigned" ? latestOwn.stamp : inherited;
   const inner = { since, holder: latestOwn?.stamp, assigned };
-  const fields = viewsOf(place.fields, inner, overruled);
-  const items = viewsOf(place.items, inner, overruled);
+  const fields = viewsOf(place.fields, inner, unshown);
+  const items = viewsOf(place.items, inner, unshown);
+  unshown.deletions.push(...takeLateChanges(place, fields, since));
+  if (latestOwn) unshown.overruled.push(...takeCopies(place, items, latestOwn));
   const own = latestOwn?.value;
   let shown: Kind | undefined;
   let latest: FactStamp | undefined;
@@ -215,16 +237,44 @@ function build(place: Place, scope: Scope): Built {
   for (const field of fields.values()) offer("object", field.latest);
   for (const item of items.values()) offer("list", item.latest);
   const counter = counterOf(place, since, (stamp) => offer("counter", stamp));
-  if (!shown || !latest) return { view: undefined, overruled };
-  return { view: { shown, latest, own, fields, items, counter }, overruled };
+  if (!shown || !latest) return { view: undefined, ...unshown };
+  return { view: { shown, latest, own, as: latestOwn?.as, fields, items, counter }, ...unshown };
 }
 
-function viewsOf(places: Place["fields"], scope: Scope, overruled: Path[]): Map<string, ModelView> {
+/** While an object is deleted, a field that went with it shows only for new fields within it. */
+function takeLateChanges(place: Place, fields: Map<string, ModelView>, since: number): Deletion[] {
+  const names = writtenSince(place.saw, since)?.value;
+  if (!names || writtenSince(place.own, since)?.value?.kind === "object") return [];
+  const late = new Map(
+    [...fields].filter(
+      ([name, { own, shown }]) => names.includes(name) && (own || shown !== "object"),
+    ),
+  );
+  for (const name of late.keys()) fields.delete(name);
+  return [{ path: place.path, names, late }];
+}
+
+/** Of equal first elements, those of the latest start show, and any other that was edited. */
+function takeCopies(place: Place, items: Map<string, ModelView>, list: Register<unknown>): Path[] {
+  const copies: Path[] = [];
+  if (typeof list.as !== "object") return copies;
+  for (const [uid, { as, latest }] of items) {
+    const { own, path } = place.at(`#${uid}`);
+    if (!own || typeof as !== "object" || as.text !== list.as.text) continue;
+    if (!isLater(list.stamp, own.stamp) || isLater(latest, own.stamp)) continue;
+    items.delete(uid);
+    copies.push(path);
+  }
+  return copies;
+}
+
+function viewsOf(places: Place["fields"], scope: Scope, unshown: Unshown): Map<string, ModelView> {
   const views = new Map<string, ModelView>();
   for (const [name, place] of places) {
     const built = builtOf(place, scope);
     if (built.view) views.set(name, built.view);
-    overruled.push(...built.overruled);
+    unshown.overruled.push(...built.overruled);
+    unshown.deletions.push(...built.deletions);
   }
   return views;
 }

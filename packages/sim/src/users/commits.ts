@@ -28,6 +28,7 @@ import { type MergeChecker, sinceOn } from "../checks/merging.js";
 import type { Birth, History } from "../model/history.js";
 import type { Ledger, Mark, SessionRecord } from "../model/ledger.js";
 import { factsFor } from "../model/merge-facts.js";
+import { factsOnTopOf } from "../model/merge-overlaps.js";
 import { type Fact, type ModelView, textOf } from "../model/merge-model.js";
 import { type Draft, GROUP, type Mutation } from "./mutations.js";
 import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
@@ -198,7 +199,7 @@ export class Commits {
       isClocked: boolean;
     },
   ): void {
-    const { change, stamp, rev, held, facts = [], before, isClocked } = made;
+    const { change, stamp, rev, held, before, isClocked } = made;
     const { writer, hlc } = stamp;
     const { history, laws, counts } = this.#parts;
     counts.commits += 1;
@@ -209,6 +210,10 @@ export class Commits {
     const fields = change.commit?.fields;
     const birth = before ? undefined : birthAt(meshMs(run), times.absoluteMs);
     const since = sinceOn(run, session);
+    const model = made.facts && history.of(session)?.model(run, held);
+    const facts = model
+      ? factsOnTopOf(made.facts ?? [], model.built(), model.viewSince(since ?? 0))
+      : [];
     history.add(session, {
       writer,
       rev,

@@ -31,6 +31,8 @@ export interface Draft {
   whole?: JsonValue;
   /** Equal elements, never removed (M5). */
   same?: string[];
+  /** Loaded by any request that misses it, then changed and deleted (M5). */
+  menu?: ListItem[];
   /** Names and texts that break careless code, such as `__proto__`. */
   hostile?: Record<string, JsonValue>;
   /** Objects in objects, which come and go (M1, M4). */
@@ -147,7 +149,7 @@ class Mutating {
         return;
       case "same":
         (draft.same ??= []).push("same");
-        return;
+        return this.#menu(name, step);
       case "overwrite":
         draft.hot = this.#number;
         return;
@@ -191,6 +193,20 @@ class Mutating {
       if (index > 0) this.moved.add("things");
     } else if (random.chance(0.5)) thing.size = random.range(0, 100);
     else thing.colour = random.pick(["red", "green", "blue"]);
+  }
+
+  /** The first element always stays, because the model cannot tell lists apart by their order. */
+  #menu(name: string, step: number): void {
+    if (step > 0) return;
+    const draft = this.#draft;
+    const { menu } = draft;
+    const turn = this.#number % 7;
+    const isDoubled = new Set(menu?.map(({ id }) => id)).size !== menu?.length;
+    if (!menu) draft.menu = [{ id: "tea" }, { id: turn === 0 ? "bun" : "jam" }];
+    else if (isDoubled || turn < 4) delete draft.menu;
+    else if (turn === 4) menu.push({ id: name });
+    else if (turn === 5 && menu.at(-1)?.id !== "tea") menu.pop();
+    else if (menu[0]) menu[0].size = this.#number;
   }
 
   #scratch(): void {
