@@ -207,6 +207,16 @@ const CASES: readonly Case[] = [
     },
   },
   {
+    title: "M13: a second click logs in after the response to the first was dropped",
+    check: async ({ a, b, browser }) => {
+      await browser.get(`${a}/login`);
+      await browser.copy().get(`${a}/regenerate`);
+      await browser.get(`${b}/regenerate`);
+      await browser.get(`${a}/add?file=x`, { redirect: "manual" });
+      expect(await browser.json(`${b}/read`)).toEqual({ user: "bea", files: { x: 1 } });
+    },
+  },
+  {
     title: "reading keeps a session alive, and with `rolling` its cookie",
     options: {
       mesh: { userAttribute: "user" },

@@ -83,6 +83,36 @@ describe.runIf(released).each([[[["cart", "total", "coupon"]]], ["all"]] as cons
       expect(old.digest()).toEqual(next.digest());
     });
 
+    test("both versions show one value after a change to a deleted object", async () => {
+      const old = await start(released!, "old");
+      const now = await start(CURRENT, "now", { seeds: [old.mesh.address] });
+      await untilLinked(old.mesh, now.mesh);
+      await overlap(now);
+      const late = await old.get();
+      await now.change((session) => delete session["user"]);
+      late["user"].id = 4;
+      await old.store.set("s", late);
+      expect(await now.read()).toEqual(await old.read());
+    });
+
+    test("the previous release passes on what a deletion saw", async () => {
+      const now = await start(CURRENT, "now");
+      await overlap(now);
+      const late = await now.get();
+      await now.change((session) => Object.assign(session, { user: null, menu: [1, 2] }));
+      late["user"].id = 4;
+      await now.store.set("s", late);
+      const left = await now.read();
+      const old = await start(released!, "old", { seeds: [now.mesh.address] });
+      await untilLinked(old.mesh, now.mesh);
+      await old.change((session) => (session["total"] = 9));
+      expect(old.digest()).toEqual(now.digest());
+      await now.mesh.close();
+      const next = await start(CURRENT, "next", { seeds: [old.mesh.address] });
+      await untilLinked(old.mesh, next.mesh);
+      expect(await next.read()).toEqual({ ...left, total: 9 });
+    });
+
     test("a rollback loses nothing, and neither does the next upgrade", async () => {
       const directory = scratchDirectory();
       whenOver(() => directory.remove());
