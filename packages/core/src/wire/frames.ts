@@ -173,6 +173,7 @@ function helloToWire(message: HelloMessage): Wire {
     ...memberToWire(member),
     message.zone ?? null,
     message.doubts || null,
+    message.readsNotes ?? null,
   ]);
   const wire = [protocolMin, protocolMax, digestVersion, cluster, sender];
   const { memberSums = null, adminUrl = null, filledForMs = null, idKeyHashes } = message;
@@ -180,7 +181,7 @@ function helloToWire(message: HelloMessage): Wire {
   const { readsRanges = null, isDiskless = null } = message;
   const optional = [memberSums, adminUrl, filledForMs, hashes, readsRanges, isDiskless];
   const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
-  return withoutTail([...wire, wallMs, hlc, ...optional, upgrade, message.readsNotes ?? null]);
+  return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
 }
 
 function listToWire(list: ListMessage): Wire {
@@ -308,7 +309,7 @@ const DECODERS_BY_CODE: ReadonlyMap<number, Decoder> = new Map(
 );
 
 function readHello(w: readonly unknown[]): Message {
-  const [zone, doubts] = readArray(w[5], "member").slice(6);
+  const [zone, doubts, readsNotes] = readArray(w[5], "member").slice(6);
   return {
     type: "hello",
     protocolMin: readCount(w[1], "protocolMin"),
@@ -325,7 +326,7 @@ function readHello(w: readonly unknown[]): Message {
     readsRanges: w[12] === true ? true : undefined,
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
-    readsNotes: w[15] === true ? true : undefined,
+    readsNotes: readsNotes === true ? true : undefined,
     zone: typeof zone === "string" ? readText(zone, "zone") : undefined,
     ...doubtsIn(doubts),
   };
