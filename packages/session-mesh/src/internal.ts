@@ -5,6 +5,7 @@
 export * from "./records.js";
 export { ALIASES_MAX, fieldsOfLogin, type Login, loginIn } from "@session-mesh/core";
 export { unconfirmedMembers } from "./node/control-handler.js";
+export { defaultReadinessDelayMs } from "./deploy/drain-on-signal.js";
 export { processMemory } from "./runtime/process-memory.js";
 export type { Users } from "./sessions/users.js";
 export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";

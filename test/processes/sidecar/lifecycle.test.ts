@@ -164,8 +164,11 @@ describe("a sidecar that is stopped", PATIENCE, () => {
     const client = await RawClient.open(placeOf(leaves.redis[0]));
     client.send("SET greeting hello\r\nGET greeting\r\n");
     expect(await client.until("hello\r\n")).toBe("+OK\r\n$5\r\nhello\r\n");
-    expect(await leaving.stop("SIGTERM")).toBe(0);
-    expect(client.received).toBe("+OK\r\n$5\r\nhello\r\n");
+    const stopped = leaving.stop("SIGTERM");
+    await leaving.untilAnswers(`${leaves.admin}/readyz`, 503);
+    client.send("QUIT\r\n");
+    expect(await client.untilClosed()).toBe("+OK\r\n$5\r\nhello\r\n+OK\r\n");
+    expect(await stopped).toBe(0);
     expect(await ask(placeOf(stays.redis[0]), "GET", "greeting")).toBe("$5\r\nhello\r\n");
   });
 

@@ -49,7 +49,7 @@ export interface Config {
   readonly memcached?: MemcachedConfig | undefined;
   readonly keys: Required<Omit<KeyspaceOptions, "localKeys">> & Pick<KeyspaceOptions, "localKeys">;
   readonly drain: {
-    readonly readinessDelayMs: number;
+    readonly readinessDelayMs?: number | undefined;
     readonly deadlineMs: number;
     readonly awaitSuccessor?: boolean | undefined;
   };

@@ -1,5 +1,5 @@
 /** Finds ports that a configuration would leave open to strangers, or hidden from peers. */
-import { errorMessage } from "session-mesh/internal";
+import { defaultReadinessDelayMs, errorMessage } from "session-mesh/internal";
 import type { DoorAddress } from "../protocols/door/door.js";
 import { isLoopbackAddress, isLoopbackHost } from "../runtime/loopback.js";
 import type { Config } from "./config.js";
@@ -55,7 +55,8 @@ function openHosts(addresses: readonly DoorAddress[]): string[] {
     .filter((host) => !isLoopbackHost(host));
 }
 
-function drainProblems({ drain: { readinessDelayMs, deadlineMs } }: Config): string[] {
+function drainProblems({ drain }: Config): string[] {
+  const { deadlineMs, readinessDelayMs = defaultReadinessDelayMs(deadlineMs) } = drain;
   if (deadlineMs >= readinessDelayMs + 5_000) return [];
   return [errorMessage("SM_CONFIG_DRAIN_TOO_SHORT", { deadlineMs, readinessDelayMs })];
 }

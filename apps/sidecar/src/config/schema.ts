@@ -313,9 +313,11 @@ const drain = object({
       ),
     ),
   readinessDelayMs: durationMs(0)
-    .default(5_000)
+    .optional()
     .meta(
-      notes("how long the node keeps serving after SIGTERM, so that the load balancer can notice"),
+      notes(
+        "how long the load balancer gets to notice a stop; default: 7000, or 5000 with a shortened `drain.deadlineMs`",
+      ),
     ),
   deadlineMs: durationMs()
     .default(25_000)

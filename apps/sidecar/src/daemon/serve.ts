@@ -51,6 +51,9 @@ export interface ServingPlaces {
  */
 const VALUE_BYTES_MAX = 8_388_608;
 
+/** How long the last commands get for their replies, if the ports have served until the deadline. */
+const LAST_REPLIES_MS = 250;
+
 /** Closes a port or the mesh. Closers run in the reverse order of opening. */
 type Closer = () => Promise<unknown>;
 
@@ -144,11 +147,13 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   };
 }
 
-function together(doors: readonly Door[]): Door {
+function together(doors: readonly SocketDoor[]): Door {
   return {
     announce: () => doors.forEach((door) => door.announce()),
-    close: async (deadlineMs) =>
-      void (await Promise.all(doors.map((door) => door.close(deadlineMs)))),
+    mayHaveRequests: (clients) => doors.some((door) => door.mayHaveRequests(clients)),
+    close: async (deadlineMs) => {
+      await Promise.all(doors.map((door) => door.close(Math.max(deadlineMs, LAST_REPLIES_MS))));
+    },
   };
 }
 

@@ -35,13 +35,21 @@ import { hasLivePeers, Successor } from "./successor.js";
 export interface Door {
   /** Begins to tell clients that they should reconnect elsewhere, if the protocol can say so. */
   announce(): void;
+  /**
+   * @internal For a port whose clients are app servers: whether one of their requests may still
+   * come back to save its session. The port stays open for that long, within the deadline.
+   */
+  mayHaveRequests?(clients: "connected" | "all"): boolean;
   /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
 
 /** The options of `drainOnSignal`. */
 export interface DrainOnSignalOptions {
-  /** How long a balancer may take to notice that the node is not ready. @default 5_000 */
+  /**
+   * How long a balancer may take to notice that the node is not ready. Default: 7_000, or 5_000 with
+   * a shortened `deadlineMs`.
+   */
   readonly readinessDelayMs?: Millis;
   /** How long the whole shutdown may take, including the delay. @default 25_000 */
   readonly deadlineMs?: Millis;
@@ -68,8 +76,16 @@ const NAMES: readonly (keyof DrainOnSignalOptions)[] = [
   "log",
 ];
 
-const READINESS_DELAY_MS: Millis = 5_000;
+/** HAProxy's default check takes up to 6 s, and Docker kills a container after 10 s. */
+const READINESS_DELAY_MS: Millis = 7_000;
+/** The default delay where time is short: under a shortened deadline, or after a late successor. */
+const SHORT_DELAY_MS: Millis = 5_000;
 const DEADLINE_MS: Millis = 25_000;
+const POLL_MS: Millis = 50;
+
+export function defaultReadinessDelayMs(deadlineMs: Millis = DEADLINE_MS): Millis {
+  return deadlineMs < DEADLINE_MS ? SHORT_DELAY_MS : READINESS_DELAY_MS;
+}
 
 /** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
@@ -81,6 +97,8 @@ const LISTENERS_GRACE_MS: Millis = 2_000;
 
 type Settled = Required<Omit<DrainOnSignalOptions, "awaitSuccessor">> & {
   readonly awaitSuccessor: boolean | undefined;
+  /** The part of the delay that a wait for a successor must leave. */
+  readonly delayMsMin: Millis;
 };
 
 /**
@@ -179,18 +197,26 @@ async function leave(
   const endsAtMs = performance.now() + options.deadlineMs;
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
   const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
-  const untilDelayMs = (): Millis => forRequestsMs() - options.readinessDelayMs;
+  const untilDelayMs = (): Millis => forRequestsMs() - options.delayMsMin;
   // A successor has this pod's settings, so without seeds it does not look for this node.
   const isAwaited = options.awaitSuccessor ?? (isInKubernetes() && mesh.hasRemotePeers);
   const successor = isAwaited && !mesh.hasStorage ? new Successor(mesh, say) : undefined;
   // The node stays ready meanwhile: a Service without other pods uses one that is terminating.
   if (successor?.isNeeded) await successor.awaitLink(untilDelayMs);
+  // So does the last node, whose users have no other. Only its disk can keep what they still write.
+  const isLastInUse = (): boolean =>
+    mesh.hasStorage && closer.mayHaveRequests?.("connected") === true && !hasLivePeers(mesh);
+  if (isLastInUse()) await waitWhile(isLastInUse, forRequestsMs);
   mesh.startLeaving();
   await awaitSuccessor(mesh, () => hasLivePeers(mesh), untilDelayMs());
   if (hasLivePeers(mesh)) {
-    await sleep(options.readinessDelayMs / 2);
+    const delayMs = Math.min(options.readinessDelayMs, forRequestsMs());
+    await sleep(delayMs / 2);
     closer.announce();
-    await sleep(options.readinessDelayMs / 2);
+    await sleep(delayMs / 2);
+    // A delay of 0 says that the app has stopped, so a client that has left does not come back.
+    const clients = delayMs > 0 ? "all" : "connected";
+    await serveRequests(mesh, () => closer.mayHaveRequests?.(clients) === true, forRequestsMs);
   }
   const hooks = others.release((error) =>
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
@@ -203,6 +229,21 @@ async function leave(
   const isFinished = await others.awaitWork(LISTENERS_GRACE_MS, leftMs());
   if (!isFinished) say(logLine("SM_SHUTDOWN_WORK_CUT_OFF", { deadlineMs: options.deadlineMs }));
   return isSafe ? others.exitCode : 1;
+}
+
+/** Hands the sessions over at once, because the requests may outlast the supervisor's patience. */
+async function serveRequests(
+  mesh: Mesh,
+  mayRun: () => boolean,
+  leftMs: () => Millis,
+): Promise<void> {
+  if (!mayRun()) return;
+  mesh.drain({ deadlineMs: leftMs() }).catch(() => {});
+  await waitWhile(mayRun, leftMs);
+}
+
+async function waitWhile(holds: () => boolean, leftMs: () => Millis): Promise<void> {
+  while (leftMs() > 0 && holds()) await sleep(Math.min(POLL_MS, leftMs()));
 }
 
 /** Keeps the node open for work that other listeners began, since that may use sessions. */
@@ -248,7 +289,8 @@ function verdictOn(
 
 function settle(options: DrainOnSignalOptions): Settled {
   const settled: Settled = {
-    readinessDelayMs: options.readinessDelayMs ?? READINESS_DELAY_MS,
+    readinessDelayMs: options.readinessDelayMs ?? defaultReadinessDelayMs(options.deadlineMs),
+    delayMsMin: options.readinessDelayMs ?? SHORT_DELAY_MS,
     deadlineMs: options.deadlineMs ?? DEADLINE_MS,
     awaitSuccessor: options.awaitSuccessor ?? flagFrom(process.env, "drain.awaitSuccessor"),
     signals: options.signals ?? ["SIGTERM", "SIGINT"],

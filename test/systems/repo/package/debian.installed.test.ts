@@ -33,7 +33,8 @@ const sidecars = new Map<Server, Program>();
 let startCommand = "";
 
 async function startSidecar(server: Server, command = startCommand): Promise<void> {
-  const sidecar = server.start(command);
+  // No load balancer has to notice these stops.
+  const sidecar = server.start(`${command.trim()} --drain.readinessDelayMs 0`);
   sidecars.set(server, sidecar);
   await sidecar.untilPrinted(/"redis"/, 2 * MINUTES);
 }

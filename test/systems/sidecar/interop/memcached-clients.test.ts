@@ -109,7 +109,9 @@ describe.skipIf(noPython !== "")(`Python${noPython}`, () => {
       start: (machine) =>
         startPython(
           "django_app.py",
-          recipe("Django", "python", machine).replace("PyMemcacheCache", backend),
+          recipe("Django", "python", machine)
+            .replace("PyMemcacheCache", backend)
+            .replace(/"OPTIONS".*/, backend === "PyLibMCCache" ? "" : "$&"),
         ),
     });
   }

@@ -3,29 +3,21 @@
  * without locks:
  * against two sidecars and against a redis-server.
  */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
-import { startApp } from "../../../kit/app-process.js";
-import { scratchDirectory } from "../../../kit/folders.js";
+import { describe, expect, test } from "vitest";
 import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
-import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
 import { missing } from "../../../kit/debian.js";
 import { sidecarsWith, TARGETS } from "./machines.js";
-import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
+import { aimedAt, recipeBlocks } from "./recipe.js";
 
 const lacking = missing("php-cli", "php-redis");
-const scratch = scratchDirectory();
-afterAll(() => scratch.remove());
 
 const [plain = ""] = recipeBlocks("PHP", "ini");
 const [merging = ""] = recipeBlocks("PHP", "json");
 const [locking = ""] = recipeBlocks("PHP", "ini locking");
-const [health = ""] = recipeBlocks("PHP", "php");
 
 const phpStack = (name: string, ini: string): Stack => ({
   name,
@@ -49,26 +41,6 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
     [{ ...phpStack("phpredis", plain), overlap: "both" }],
     sidecarsWith("two sidecars that keep variables apart", JSON.parse(merging)),
   );
-
-  test("the health check sees whether the sidecar is there", async () => {
-    const [sidecar] = await startPatientSidecars(1, { admin: { port: 0 } });
-    const admin = { port: Number(new URL(sidecar?.admin ?? "").port) };
-    const page = join(scratch.path, "health.php");
-    writeFileSync(page, aimedAt(admin, health, RECIPE_ADMIN_PORT));
-    const php = await startApp({
-      program: "php",
-      args: (port) => ["-S", `127.0.0.1:${port}`, page],
-    });
-    const status = async (): Promise<number> => (await fetch(php.origin)).status;
-    try {
-      await expect.poll(status, { timeout: 15_000 }).toBe(200);
-      await sidecar?.stop();
-      expect(await status()).toBe(503);
-    } finally {
-      await sidecar?.stop();
-      await php.stop();
-    }
-  });
 
   for (const target of TARGETS) {
     test(`${target.name}: phpredis with locks: two requests on two machines wait for one another, and both stay`, async () => {

@@ -93,7 +93,15 @@ export class Machine {
     await this.sidecar.stop("SIGTERM");
     const redis = { listen: `127.0.0.1:${portOf(this.sidecar)}` };
     const seeds = [peer.sidecar.mesh];
-    this.sidecar = await startSidecar({ listen: { port: 0 }, admin: { port: 0 }, seeds, redis });
+    // Only a machine's first stop takes the default delay.
+    const drain = { readinessDelayMs: 2_000 };
+    this.sidecar = await startSidecar({
+      listen: { port: 0 },
+      admin: { port: 0 },
+      seeds,
+      redis,
+      drain,
+    });
     // As systemd waits. These sidecars have no storage, so the peer must not stop before this.
     const url = `${this.sidecar.admin}/readyz`;
     await until("the sidecar is ready", async () => (await fetch(url)).ok, MINUTES);

@@ -17,6 +17,11 @@ const SWEEP_MS = 500;
 const BACKLOG = 4_096;
 /** How long a refused client may take to disconnect. */
 const REFUSED_LINGER_MS = 1_000;
+/**
+ * How long a request may still be running after its last use of a key. By default, nginx waits that
+ * long for a response.
+ */
+const REQUEST_SILENCE_MS_MAX = 60_000;
 
 /** The limit for which a connection was closed. */
 export type Bound =
@@ -62,6 +67,8 @@ interface DoorConnection {
   /** Whether its handshake is over. */
   readonly isWelcome: boolean;
   readonly heldBytes: number;
+  /** When it last used a key, in `performance.now()`; -Infinity if never, and for a Tomcat. */
+  readonly keyUsedAtMs: number;
   /** Closes once all received commands are answered. */
   end(): void;
   destroy(): void;
@@ -85,6 +92,8 @@ export abstract class SocketDoor<
   protected abstract readonly fullReply: string;
   readonly #servers: Server[] = [];
   #sweeper: NodeJS.Timeout | undefined;
+  /** The latest `keyUsedAtMs` of the connections that have closed. */
+  #closedKeyUsedAtMs = -Infinity;
 
   constructor(options: DoorOptions<Settings>) {
     this.settings = options.settings;
@@ -115,6 +124,16 @@ export abstract class SocketDoor<
   /** Neither protocol can ask a client to leave, but other sidecars can take over the keys. */
   announce(): void {
     void this.keyspace.exclusive.withdraw();
+  }
+
+  /**
+   * Neither protocol shows where a request ends. Its connection is idle between its read and its
+   * write, or even closed, as after PHP's `session_write_close`.
+   */
+  mayHaveRequests(clients: "connected" | "all"): boolean {
+    const sinceMs = performance.now() - REQUEST_SILENCE_MS_MAX;
+    if (clients === "all" && this.#closedKeyUsedAtMs > sinceMs) return true;
+    return [...this.clients.values()].some(({ keyUsedAtMs }) => keyUsedAtMs > sinceMs);
   }
 
   /** Stops accepting, answers pending commands and closes. At the deadline it drops them. */
@@ -149,6 +168,7 @@ export abstract class SocketDoor<
     const connection = this.connect(clientId, socket);
     this.clients.set(clientId, connection);
     socket.once("close", () => {
+      this.#closedKeyUsedAtMs = Math.max(this.#closedKeyUsedAtMs, connection.keyUsedAtMs);
       this.clients.delete(clientId);
       this.keyspace.left(clientId);
     });

@@ -175,6 +175,7 @@ class MemcachedConnection {
   readonly db: number = MEMCACHED_DB;
   unfinishedSince: number | undefined;
   lateSince: number | undefined;
+  keyUsedAtMs: number = -Infinity;
   /** There is no handshake: pools connect long before their first command. */
   readonly isWelcome = true;
   readonly #socket: Socket;
@@ -282,6 +283,7 @@ class MemcachedConnection {
   }
 
   #startOnItem(request: ItemRequest): void {
+    this.keyUsedAtMs = performance.now();
     const slot = this.#add("");
     let outcome: Outcome;
     try {

@@ -71,6 +71,7 @@ export class Connection {
   isNoTouch = false;
   lastCommandName = "NULL";
   lastCommandAt: number;
+  keyUsedAtMs: number = -Infinity;
   /** Exists from WATCH or MULTI on. */
   transaction: Transaction | undefined;
   readonly keyspace: Keyspace;
@@ -88,6 +89,9 @@ export class Connection {
   #isClosing = false;
   #hasEnded = false;
   #isResumeDue = false;
+  /** A command of the current turn has used a key. The clock is read once for a whole pipeline. */
+  #hasUsedKey = false;
+  #isTomcat = false;
   /** How many of the next commands have had their keys prefetched. */
   #prefetchedCount = 0;
 
@@ -221,6 +225,8 @@ export class Connection {
     }
     this.#flush();
     if (started > 0) this.lastCommandAt = Date.now();
+    if (this.#hasUsedKey) this.keyUsedAtMs = performance.now();
+    this.#hasUsedKey = false;
     this.#noteUnfinished(started > 0);
     if (this.#hasEnded) this.#endWhenAnswered();
   }
@@ -259,6 +265,7 @@ export class Connection {
     this.#decoder.skip();
     this.door.counts.commandCount++;
     this.lastCommandName = cached.commandName;
+    this.#noteUse(cached.commandName, true);
     this.door.encoder.repeat(cached.text);
     return true;
   }
@@ -278,6 +285,7 @@ export class Connection {
         ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
         : NOT_AUTHENTICATED;
     if (refusal) return this.#reject(args, refusal);
+    this.#noteUse(found.name, found.firstKey > 0 || found.name.startsWith("eval"));
     const queued = this.transaction?.queue({
       command: found,
       args,
@@ -293,6 +301,17 @@ export class Connection {
         this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
       }
     }
+  }
+
+  /**
+   * A stop does not wait for Tomcat, which waits for the next sidecar itself. It reaches its keys
+   * with MESH.* and HGET.
+   */
+  #noteUse(commandName: string, hasKeys: boolean): void {
+    if (commandName.startsWith("mesh.")) {
+      if (!this.#isTomcat) this.keyUsedAtMs = -Infinity;
+      this.#isTomcat = true;
+    } else if (hasKeys && !(this.#isTomcat && commandName === "hget")) this.#hasUsedKey = true;
   }
 
   /** A refused command fails the open transaction, and a refused EXEC ends it. */

@@ -12,7 +12,7 @@ from django.http import HttpResponse, JsonResponse
 from django.urls import path
 
 recipe = {"__name__": "__main__"}
-exec(open(sys.argv[1]).read(), recipe)
+exec(open(sys.argv[1] if __name__ == "__main__" else "recipe.py").read(), recipe)
 settings.configure(
     SECRET_KEY="a key of the tests",
     ALLOWED_HOSTS=["127.0.0.1"],
@@ -34,7 +34,7 @@ def put(request):
     request.session.get("user")
     if "gate" in request.GET:
         urllib.request.urlopen(request.GET["gate"]).read()
-    request.session[request.GET["key"]] = request.GET["value"]
+    request.session[request.GET["key"]] = (request.POST or request.GET)["value"]
     return HttpResponse("set")
 
 
@@ -69,6 +69,7 @@ class Handler(WSGIRequestHandler):
         pass
 
 
-make_server(
-    "127.0.0.1", int(sys.argv[2]), get_wsgi_application(), server_class=Server, handler_class=Handler
-).serve_forever()
+if __name__ == "__main__":
+    make_server(
+        "127.0.0.1", int(sys.argv[2]), get_wsgi_application(), server_class=Server, handler_class=Handler
+    ).serve_forever()

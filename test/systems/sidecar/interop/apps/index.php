@@ -15,7 +15,7 @@ if ($route === '/login') {
     if (isset($query['gate'])) {
         file_get_contents($query['gate']);
     }
-    $_SESSION[$query['key']] = $query['value'];
+    $_SESSION[$query['key']] = $_POST['value'] ?? $query['value'];
     session_write_close();
     echo 'set';
 } elseif ($route === '/show') {
