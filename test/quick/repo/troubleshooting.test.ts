@@ -19,9 +19,7 @@ test.each([
   "No problem found",
   "No live session found",
   "the sidecar is not ready",
-  "requests are still running after",
   "write to the storage in",
-  "Start a node or a doctor there, and open the port",
   "session-mesh-kept",
   ...new Set(guide.match(/SM_\w+/g)),
 ])("the guide quotes %j, and the product prints it", (words) => {

@@ -219,3 +219,23 @@ test("a node that is full of long reports refuses more, and still answers its pe
   expect(await a.status()).toMatch(/^0 [^]*\/app-63 on b .*"\(others\)" \(40 times\)/);
   expect(await b.status()).toMatch(/"15x{98}" \(1 time\), "\(others\)" \(24 times\)/);
 });
+
+test.each([
+  [{}, 9_000],
+  [{ uncheckedMs: 0 }, undefined],
+  [{ checkIntervalMs: 2_000 }, undefined],
+])("after its checks have stopped, a Tomcat that reports %j is unchecked for %s ms", (next, ms) => {
+  const applications = new Applications();
+  applications.hear("one", {
+    name: "/shop",
+    state: "serving",
+    sinceMs: 0,
+    release: "",
+    jar: "",
+    localAttributes: [],
+    unreadableAttributes: [],
+  });
+  for (const facts of [{ uncheckedMs: 9_000 }, next])
+    applications.hearFacts("one", facts as TomcatFacts);
+  expect(applications.list().map((each) => each.uncheckedMs)).toEqual([ms]);
+});

@@ -12,6 +12,7 @@ import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
 import { namesakeAdvice } from "../tomcat/namesakes.js";
 import { checkVerb } from "../tomcat/release/check.js";
 import { deployVerb } from "../tomcat/release/deploy.js";
+import { watchingRestart } from "../tomcat/release/restart-watch.js";
 import { serveCommand } from "./serve-command.js";
 
 export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"] {
@@ -24,11 +25,15 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     init: (given) => init(withPorts(given)),
     join: (given) => join(withPorts(given)),
     serve: (given) => serveCommand(given, log),
-    "tomcat install": async (given) => {
-      const base = await installTomcat(given.directory, given);
-      for (const line of await namesakeAdvice(base)) say(line);
-    },
-    "tomcat uninstall": (given) => uninstallTomcat(given.directory, given),
+    "tomcat install": (given) =>
+      watchingRestart("tomcat install", given, async (beforeStop) => {
+        const base = await installTomcat(given.directory, { ...given, beforeStop });
+        for (const line of await namesakeAdvice(base)) say(line);
+      }),
+    "tomcat uninstall": (given) =>
+      watchingRestart("tomcat uninstall", given, (beforeStop) =>
+        uninstallTomcat(given.directory, { ...given, beforeStop }),
+      ),
     "tomcat-jar": ({ directory, tomcatLib }) => {
       for (const file of placeJars(directory, tomcatLib)) say(file);
     },

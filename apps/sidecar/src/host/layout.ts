@@ -14,4 +14,6 @@ export const ID_KEY_FILE: string = `${KEY_FOLDER}/id-key`;
 export const PASSWORD_FILE: string = `${KEY_FOLDER}/redis-password`;
 /** Signs the values in Tomcat's sessions. The sidecar cannot read it, and so cannot forge them. */
 export const TOMCAT_KEY_FILE: string = `${KEY_FOLDER}/tomcat-key`;
+/** For each copy of that file, a digest of the keys that it was given. */
+export const KEY_COPIES_FOLDER: string = `${KEY_FOLDER}/tomcat-key-digests`;
 export const TOKEN_FILE: string = `${KEY_FOLDER}/join-token`;

@@ -1,22 +1,22 @@
 /** `session-mesh grant USER`: writes what the starter for Spring Boot needs to use the sidecar. */
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Changes } from "../host/changes.js";
-import { TOMCAT_KEY_FILE, USERS_FOLDER } from "../host/layout.js";
+import { Changes, say } from "../host/changes.js";
+import { USERS_FOLDER } from "../host/layout.js";
 import { readMachineConfig } from "../machine/machine.js";
 import { setupError } from "../host/setup-error.js";
 import { findAccount, requireRoot, run } from "../host/system.js";
 import { placeOf } from "./install/install.js";
+import { KeyCopy } from "./install/key-copy.js";
 
 export function grant(user: string): void {
   requireRoot("grant");
   const { redis } = readMachineConfig();
-  if (!existsSync(TOMCAT_KEY_FILE)) throw setupError("SM_SETUP_MISSING", { file: TOMCAT_KEY_FILE });
   const account = findAccount(user);
   if (!account) throw setupError("SM_SETUP_USER", { user });
   // Java's `user.name` is the name that belongs to the number.
   const folder = join(USERS_FOLDER, run("id", "-un", "--", String(account.uid)));
   const [keyFile, passwordFile] = [join(folder, "key"), join(folder, "password")];
+  const key = new KeyCopy(keyFile);
   const options = {
     ...placeOf(redis),
     "key-file": keyFile,
@@ -31,10 +31,11 @@ export function grant(user: string): void {
   // The folders belong to root, so the user cannot put links where root writes.
   for (const each of [USERS_FOLDER, folder]) changes.folder(each, { uid: 0, gid: 0, mode: 0o755 });
   const secret = { ...account, mode: 0o400 };
-  changes.write(keyFile, readFileSync(TOMCAT_KEY_FILE), secret);
+  key.write(changes, secret);
   if (redis.password === undefined) changes.remove(passwordFile);
   else changes.write(passwordFile, `${redis.password}\n`, secret);
   const open = { uid: 0, gid: 0, mode: 0o644 };
   changes.write(join(folder, "session-mesh.properties"), lines.join(""), open);
   changes.sayIfNone();
+  for (const line of key.warnings()) say(line);
 }

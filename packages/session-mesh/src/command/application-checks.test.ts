@@ -15,6 +15,7 @@ const WELL = {
 const SLOW = { ...FACTS, checkIntervalMs: 10_010 };
 const LOCAL = WELL.rows.map((row) => ({ ...row, localAttributes: [{ name: "user", count: 1 }] }));
 const MIXED = WELL.rows.map((row) => ({ ...row, release: row.node }));
+const starting = (forMs: number) => shop("starting", "serving").map((row) => ({ ...row, forMs }));
 
 test.each([
   ["a site that is well", {}, /^$/],
@@ -26,9 +27,15 @@ test.each([
   ["a peer that starts it", { rows: shop("serving", "starting") }, /^warning .*no other machine/],
   ["a failed start", { rows: shop("failed", "serving"), facts: [] }, /^warning .*not connected/],
   ["a notice below three checks", { facts: [{ ...SLOW, noticeMs: 30_000 }] }, /^warning .*waits/],
+  ["a slow start", { rows: starting(100_000) }, /^$/],
+  ["an endless start", { rows: starting(130_000) }, /^warning .*starting on a .*in \/one\/logs\.$/],
   ["a single machine", { rows: shop("serving") }, /^warning .*no other machine/],
   ["a local attribute", { rows: LOCAL }, /^warning \/shop keeps "user".*$/],
-  ["releases that differ", { rows: MIXED }, /^warning The releases of "\/shop".*`application`.*$/],
+  [
+    "releases that differ",
+    { rows: MIXED },
+    /^warning The releases of "\/shop".*`sessionMeshInstance`.*$/,
+  ],
   ["no checks", { facts: [FACTS] }, /^warning .*no health check/],
   ["one check", { facts: [{ ...FACTS, checkedAgoMs: 9_000 }] }, /^warning .*came 9 s ago/],
   ["slow checks", { facts: [SLOW] }, /^warning .*every 10 s.*noticeMs="32000"/],

@@ -3,6 +3,7 @@ import {
   type ApplicationRow,
   applicationsText,
   namesakeNotes,
+  placeOf,
 } from "../health/application-view.js";
 import { hasEnded } from "../health/applications.js";
 import type { TomcatFacts } from "../health/tomcat-facts.js";
@@ -13,8 +14,12 @@ import type { Check } from "./output.js";
 const FAILURES = 3;
 const MARGIN_SECONDS = 2;
 
+/** As long as `tomcat deploy` waits for a start. */
+const START_MS_MAX = 120_000;
+
 type Facts = Pick<TomcatFacts, "catalinaBase" | "noticeMs" | "checkedAgoMs" | "checkIntervalMs"> & {
   readonly name: string;
+  readonly tomcat?: string;
 };
 
 interface Machine {
@@ -49,6 +54,7 @@ export function applicationChecks({ node, rows, facts, tomcats }: Machine): Chec
     sharingChecks(
       node,
       rows.filter((row) => row.name === name),
+      facts,
     ),
   );
   const shared = rows.filter((row) => own.some(({ name }) => name === row.name));
@@ -56,7 +62,11 @@ export function applicationChecks({ node, rows, facts, tomcats }: Machine): Chec
 }
 
 /** The rows are those of one application. */
-function sharingChecks(node: string, rows: readonly ApplicationRow[]): Check[] {
+function sharingChecks(
+  node: string,
+  rows: readonly ApplicationRow[],
+  facts: readonly Facts[],
+): Check[] {
   const states = applicationsText(rows);
   const local = rows.flatMap(({ name, node: its, tomcat, localAttributes = [] }) => {
     if (its !== node || localAttributes.length === 0) return [];
@@ -66,11 +76,23 @@ function sharingChecks(node: string, rows: readonly ApplicationRow[]): Check[] {
       `${name} keeps ${names} ${place}, so a restart loses that. Make it Serializable if users need it.`,
     );
   });
-  if (rows.some(hasEnded)) return [warning(`${states} Read Tomcat's log there.`), ...local];
+  const stuck = rows
+    .filter(({ state, forMs = 0 }) => state === "starting" && forMs > START_MS_MAX)
+    .map((row) => stuckStart(row, row.node === node ? facts : []));
+  const ended = rows.some(hasEnded) ? [warning(`${states} Read Tomcat's log there.`)] : [];
+  if (ended.length + stuck.length > 0) return [...ended, ...stuck, ...local];
   if (rows.some((row) => row.node !== node && row.state === "serving"))
     return [{ result: "ok", text: states }, ...local];
   const remedy = "If another has it, run `session-mesh doctor` there. Otherwise deploy it on one.";
   return [warning(`${states} It is shared with no other machine. ${remedy}`), ...local];
+}
+
+/** The facts are those of the row's machine, if they are known. */
+function stuckStart(row: ApplicationRow, facts: readonly Facts[]): Check {
+  const base = facts.find(({ tomcat }) => tomcat === row.tomcat)?.catalinaBase;
+  return warning(
+    `${row.name} has been starting on ${placeOf(row)} for ${duration(row.forMs ?? 0)}. Tomcat's port may be taken, or a start may hang. Read Tomcat's log ${base ? `in ${base}/logs` : "there"}.`,
+  );
 }
 
 function healthCheck(base: string, facts: readonly Facts[]): Check {

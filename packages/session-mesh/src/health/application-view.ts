@@ -130,7 +130,7 @@ function mixedNames(rows: readonly ApplicationRow[]): string[] {
 
 /** What to do about two applications that have the same name by accident. */
 export const NAMESAKE_HINT =
-  "Applications with the same name share their logins. If these are different applications, give one its own name with the Manager's option `application`. See docs/guides/TOMCAT.md#several-instances-on-a-machine";
+  "Applications with the same name share their logins. If these are different applications, name one of the Tomcats with `sessionMeshInstance`, or an embedded one's application with the option `application`. See docs/guides/TOMCAT.md#several-instances-on-a-machine";
 
 /** Differing releases are the only sign that one name may stand for two applications. */
 export function namesakeNotes(rows: readonly ApplicationRow[]): string[] {

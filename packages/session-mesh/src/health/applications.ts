@@ -33,6 +33,8 @@ export interface Application {
   readonly state: (typeof APPLICATION_STATES)[number];
   /** Its Tomcat is replacing any application, or has done so within `noticeMs`. */
   readonly isDeploying?: boolean;
+  /** The time since the last health check of its Tomcat, if regular ones have stopped. */
+  readonly uncheckedMs?: Millis;
   /** It is gone because it was undeployed. */
   readonly isRemoved?: true;
   /** The release of the parallel version that gets the new visitors instead. */
@@ -56,6 +58,7 @@ interface Entry {
   readonly heardAtMs: Millis;
   readonly firstHeardAtMs: Millis;
   deployedAtMs?: Millis;
+  checksStoppedAtMs?: Millis | undefined;
 }
 
 /** The latest report of each application. */
@@ -104,6 +107,9 @@ export class Applications {
     // A balancer needs about as long to take a Tomcat back as to drop it.
     const isRecent = entry.heardAtMs - (entry.deployedAtMs ?? -Infinity) < (facts.noticeMs ?? 0);
     entry.isDeploying = isRecent || facts.isDeploying;
+    // A Tomcat that restarts during its maintenance knows of no checks, and is still without them.
+    if (facts.uncheckedMs) entry.checksStoppedAtMs = entry.heardAtMs - facts.uncheckedMs;
+    else if (facts.uncheckedMs === 0 || facts.checkIntervalMs) entry.checksStoppedAtMs = undefined;
     return true;
   }
 
@@ -120,11 +126,14 @@ export class Applications {
 
   list(): Application[] {
     return this.#remembered().map((entry) => {
-      const { isDeploying } = entry;
+      const { isDeploying, checksStoppedAtMs, heardAtMs } = entry;
       const application = {
         ...entry.application,
         ...this.#tomcatOf(entry),
         ...(isDeploying !== undefined && { isDeploying }),
+        ...(checksStoppedAtMs !== undefined && {
+          uncheckedMs: Math.round(heardAtMs - checksStoppedAtMs),
+        }),
       };
       const silenceMs = silenceOf(entry);
       const newest = this.#newestBeside(entry);

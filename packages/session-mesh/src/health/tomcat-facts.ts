@@ -7,6 +7,8 @@ export interface TomcatFacts {
   readonly host: string;
   /** What stands before the path in the names of that Host's applications. */
   readonly prefix: string;
+  /** The name of the whole Tomcat, if it has one and its jar is of 0.12 or later. */
+  readonly instance?: string | undefined;
   readonly appBase: string;
   readonly xmlBase: string;
   readonly autoDeploy: boolean;
@@ -17,6 +19,8 @@ export interface TomcatFacts {
   /** The directory or archive that it runs from. Absent until Tomcat has unpacked it. */
   readonly base?: string | undefined;
   readonly war?: string | undefined;
+  /** The folder of its compiled JSPs. */
+  readonly compiledPages?: string | undefined;
   /** How long its last start took. */
   readonly startMs?: Millis | undefined;
   readonly noticeMs?: Millis | undefined;
@@ -25,6 +29,8 @@ export interface TomcatFacts {
   readonly checkedAgoMs?: Millis | undefined;
   /** Absent unless one address has sent three health checks, and still sends them. */
   readonly checkIntervalMs?: Millis | undefined;
+  /** Since the last regular check, or 0 while they go on. Absent if there were none, and in 0.11. */
+  readonly uncheckedMs?: Millis | undefined;
   /** Whether any application of this Tomcat is being replaced. A jar of 0.10 does not say. */
   readonly isDeploying?: boolean | undefined;
 }

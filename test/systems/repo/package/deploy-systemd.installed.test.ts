@@ -2,10 +2,8 @@
  * No request fails, however the administrator deploys. Two machines with a real systemd are set up
  * from the Tomcat guide: the .deb, Debian's Tomcat and Apache, and HAProxy before them.
  */
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -14,10 +12,9 @@ import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
 import { type Program, scratchDirectory, until, whenOver } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
-import { PREVIOUS } from "../../compat/versions/build-release.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, type Site } from "./machines.js";
-import { pack } from "./packing.js";
+import { previousPackage } from "./previous-package.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
 import {
   expectFailedRestartsMended,
@@ -132,22 +129,6 @@ async function beginSlow(server: SystemdServer, ms: number): Promise<{ status: P
     return (await server.run(log)) !== before;
   });
   return { status: Promise.all(statuses).then((all) => Math.max(...all)) };
-}
-
-/** The .deb that the previous release builds itself. It is kept for later runs. */
-async function previousPackage(): Promise<string> {
-  const folder = join(homedir(), ".cache/session-mesh", PREVIOUS);
-  const find = () => readdirSync(folder).find((name) => name.endsWith(".deb"));
-  mkdirSync(folder, { recursive: true });
-  if (!find()) {
-    const clone = join(scratch.path, "release");
-    execFileSync("git", ["clone", "--quiet", "--no-checkout", ROOT, clone]);
-    const build = `git checkout --quiet ${PREVIOUS}; npm run setup; npm run build`;
-    execFileSync("sh", ["-ec", build], { cwd: clone });
-    await pack("deb", folder, clone);
-  }
-  copyFileSync(join(folder, find()!), join(scratch.path, "old.pkg"));
-  return join(scratch.path, "old.pkg");
 }
 
 describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
@@ -346,12 +327,11 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(await sidecarPid(one)).toBe(before);
   });
 
-  // The first run builds that release, which takes minutes.
   test.runIf(IS_EXHAUSTIVE)(
     "goes back to the package and the jar of the previous release, and forward again",
     async () => {
       two.upload(await previousPackage());
-      await two.run("dpkg -i /tmp/old.pkg");
+      await two.run("dpkg -i /tmp/previous.deb");
       await untilPasses(two, "curl -fs localhost:9464/readyz");
       expect(await runningVersions()).toEqual(["0.11.0", version].sort());
       await two.run("session-mesh tomcat install --restart");

@@ -2,7 +2,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { TOMCAT_KEY_FILE, USERS_FOLDER } from "../../host/layout.js";
+import { grant } from "../grant.js";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
@@ -12,11 +14,12 @@ import { reviewTomcat } from "./review.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
 
 // These stand for a machine after `join` where no Tomcat runs, and for the jars.
-// Any file serves as the key.
-vi.mock("../../host/layout.js", async (original) => ({
-  ...(await original<object>()),
-  TOMCAT_KEY_FILE: import.meta.filename,
-}));
+vi.mock("../../host/layout.js", async (original) => {
+  const folder = mkdtempSync(join(tmpdir(), "session-mesh-etc-"));
+  const names = ["TOMCAT_KEY_FILE", "KEY_COPIES_FOLDER", "TOKEN_FILE", "USERS_FOLDER"];
+  const paths = Object.fromEntries(names.map((name) => [name, join(folder, name)]));
+  return { ...(await original<object>()), ...paths };
+});
 vi.mock("../../machine/machine.js", () => ({
   readMachineConfig: () => ({
     redis: { listen: [{ host: "127.0.0.1", port: 6_379 }], user: "default" },
@@ -30,6 +33,9 @@ vi.mock("@session-mesh/tomcat", async (original) => ({
   ...(await original<object>()),
   placeJars: (folder: string) => writeFileSync(join(folder, "session-mesh-tomcat10.jar"), "jar"),
 }));
+
+beforeEach(() => writeFileSync(TOMCAT_KEY_FILE, "the key that init has made"));
+afterAll(() => rmSync(dirname(TOMCAT_KEY_FILE), { recursive: true }));
 
 const LINE = managerLine({ allow: "*" });
 
@@ -122,7 +128,7 @@ test("install names each application that shares its name with one of another To
   );
   expect(lines).toEqual([
     ...["/", "/a/b", "/shop", "notes", "staff/blog"].map((name) => `"${name}" also runs on m5.`),
-    expect.stringContaining("option `application`"),
+    expect.stringContaining("`sessionMeshInstance`"),
   ]);
   expect(adviceOn(base, [{ name: "/else", place: "m5" }])).toEqual([]);
 });
@@ -258,6 +264,33 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
     await uninstallTomcat(base, {});
     expect(existsSync(join(base, "lib/session-mesh-tomcat10.jar"))).toBe(true);
     expect(write.mock.calls.join("")).toContain("has a valve of session-mesh, so the jar");
+  });
+
+  test("passes a new key on, as grant does, but neither undoes a replacement in a copy", async () => {
+    const base = tomcatWith({
+      "conf/server.xml": "<Server/>",
+      "conf/web.xml": '<web-app version="6.0">',
+    });
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    const copies = [join(base, "conf/session-mesh-key"), join(USERS_FOLDER, "root/key")];
+    const handOut = async (): Promise<string[]> => {
+      write.mockClear();
+      await installTomcat(base, {});
+      grant("root");
+      return [...new Set(copies.map((file) => readFileSync(file, "utf8")))];
+    };
+    await handOut();
+    writeFileSync(TOMCAT_KEY_FILE, "short");
+    await expect(handOut()).rejects.toThrow("SM_SETUP_TOMCAT_KEY");
+    writeFileSync(TOMCAT_KEY_FILE, "the machine's second key");
+    expect(await handOut()).toEqual(["the machine's second key"]);
+
+    for (const file of copies) writeFileSync(file, "a key of the copies alone");
+    await uninstallTomcat(base, {});
+    expect(await handOut()).toEqual(["a key of the copies alone"]);
+    expect(write.mock.calls.join("").match(/Warning: .* stays as it is/g)).toHaveLength(2);
+    expect((await install("")).output).toMatch(/Warning: .*root\/key has others/);
   });
 
   test("leaves an upgraded Manager unsealed, and says when to seal it", async () => {

@@ -20,6 +20,7 @@ import {
   withoutManager,
 } from "./context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "./find.js";
+import { hasOwnKeys, KeyCopy, keyFileOfTomcat } from "./key-copy.js";
 import { resolveRootLinks } from "./links.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat } from "./processes.js";
@@ -30,6 +31,8 @@ import { findUnit, orderAfterSidecar, removeOrder } from "./units.js";
 interface Flags {
   readonly restart?: boolean;
   readonly user?: string;
+  /** Runs while the Tomcat that is about to be restarted still serves. */
+  beforeStop?(base: string): Promise<void>;
 }
 
 const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Context>\n';
@@ -56,7 +59,7 @@ function filesOf(base: string) {
     context: resolveRootLinks(context),
     server: resolveRootLinks(join(base, "conf/server.xml")),
     backup: `${context}.before-session-mesh`,
-    key: join(base, "conf/session-mesh-key"),
+    key: keyFileOfTomcat(base),
     password: join(base, "conf/session-mesh-password"),
     jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
   };
@@ -70,7 +73,6 @@ function filesOf(base: string) {
 export async function installTomcat(directory: string | undefined, flags: Flags): Promise<string> {
   requireRoot("tomcat install");
   const { redis } = readMachineConfig();
-  if (!existsSync(TOMCAT_KEY_FILE)) throw setupError("SM_SETUP_MISSING", { file: TOMCAT_KEY_FILE });
   const base = findBase(directory);
   const { version, release } = findVersion(base);
   const secret = accessForTomcat(base, flags.user);
@@ -95,8 +97,8 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   );
   const unit = findUnit(base);
   const jar = readJar(basename(files.jar(release)));
-  const secrets = new Map([[files.key, readFileSync(TOMCAT_KEY_FILE)]]);
-  if (redis.password !== undefined) secrets.set(files.password, Buffer.from(`${redis.password}\n`));
+  const key = new KeyCopy(files.key);
+  const password = redis.password === undefined ? undefined : `${redis.password}\n`;
 
   const changes = new Changes();
   const edit = (): void => {
@@ -104,7 +106,8 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
     changes.folder(join(base, "lib"), { ...open, mode: 0o755 });
     changes.write(files.jar(release), jar, open);
     for (const other of TOMCATS) if (other !== release) changes.remove(files.jar(other));
-    for (const [file, content] of secrets) changes.write(file, content, secret);
+    key.write(changes, secret);
+    if (password) changes.write(files.password, password, secret);
     if (unit) orderAfterSidecar(unit, changes);
     rewrite(files.server, server, bound.text, changes);
     for (const port of bound.ports) say(`  The Connector on ${port} now has bindOnInit="false".`);
@@ -113,15 +116,16 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
     if (hasContext) changes.write(files.backup, Buffer.from(before, "latin1"), access);
     changes.write(files.context, Buffer.from(after, "latin1"), access);
   };
-  const isLoaded = [...secrets, [files.jar(release), jar] as const].every(([file, content]) =>
-    hasContent(file, content),
-  );
+  const isLoaded =
+    key.isUpToDate() &&
+    hasContent(files.jar(release), jar) &&
+    (!password || hasContent(files.password, password));
   if (after === before && bound.text === server && isLoaded) edit();
   else await whileStopped(base, flags, edit);
   changes.sayIfNone();
 
   reviewManagers(before, files.context, wanted);
-  for (const line of adviceFor(base, unit)) say(line);
+  for (const line of [...key.warnings(), ...adviceFor(base, unit)]) say(line);
   for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
   return base;
 }
@@ -141,7 +145,10 @@ export async function uninstallTomcat(directory: string | undefined, flags: Flag
     .filter(({ kind }) => kind === "mesh-manager")
     .map(({ file }) => `${file} has a MeshManager of its own`);
   if (hasMeshValve(server, files.server)) users.push(`${files.server} has a valve of session-mesh`);
-  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), files.key, files.password];
+  // The next `install` would hand out the retired key.
+  const keepsKey = existsSync(TOMCAT_KEY_FILE) && hasOwnKeys(files.key);
+  const secrets = keepsKey ? [files.password] : [files.key, files.password];
+  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), ...secrets];
   const unbound = users.length > 0 ? server : withoutLateBinding(server);
   const unit = users.length > 0 ? undefined : findUnit(base);
 
@@ -159,6 +166,7 @@ export async function uninstallTomcat(directory: string | undefined, flags: Flag
   if (unit) removeOrder(unit, changes);
   changes.sayIfNone();
   for (const user of users) say(`${user}, so the jar and the keys stay.`);
+  if (keepsKey) say(`${files.key} stays, because its keys differ from ${TOMCAT_KEY_FILE}.`);
 }
 
 const readServer = (file: string): string =>
@@ -175,11 +183,12 @@ function isAsInstalled(text: string, backup: string | undefined, file: string): 
   return withManager(backup, file, text.slice(manager.start, manager.end)) === text;
 }
 
-async function whileStopped(base: string, { restart }: Flags, edit: () => void): Promise<void> {
+async function whileStopped(base: string, flags: Flags, edit: () => void): Promise<void> {
   const running = runningTomcats().filter((each) => realpathSync(each.base) === base);
   const [first] = running;
   if (!first) return edit();
-  if (!restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
+  if (!flags.restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
+  await flags.beforeStop?.(base);
   const start = await stopTomcat(running);
   say("Stopped Tomcat");
   try {

@@ -5,7 +5,7 @@ import { zipSync } from "fflate";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { zipIn } from "../install/archive.js";
 import { reviewTomcat } from "../install/review.js";
-import { findApplication, isRootsChoice } from "./application.js";
+import { compiledPagesOf, defaultName, findApplication, isRootsChoice } from "./application.js";
 import { layoutOf } from "./layout.js";
 import { warOf, write } from "./model-tomcat.suite.js";
 import { fileOfDoomedVersion } from "./release-files.js";
@@ -37,6 +37,26 @@ test("without a report, the files name the Connector and the WAR", () => {
   );
   expect(app).toMatchObject({ connectors: ["http://127.0.0.1:8180"], hasLaterVersion: true });
   expect(isRootsChoice(app, "war")).toBe(true);
+});
+
+test.each([
+  [{}, "work/Catalina/localhost/shop"],
+  [{ "conf/server.xml": SERVER.replace("<Host", '<Host workDir="all"') }, "all/shop"],
+  [{ "conf/Catalina/localhost/shop.xml": '<Context workDir="own"/>' }, "own"],
+  [{ "webapps/shop/META-INF/context.xml": "<broken" }, "work/Catalina/localhost/shop"],
+])("without a report, the files name the compiled pages (%#)", (files, work) => {
+  const app = findApplication(tomcatWith(files), "shop.war", "/shop");
+  expect(compiledPagesOf(app)).toBe(join(app.tomcat.base, work, "org/apache/jsp"));
+});
+
+test.each([
+  [[], "staff@/shop"],
+  [[{ instance: "till" }], "till@/shop"],
+  [[{}], "/shop"],
+])("with the reports %j, an application of a named instance is %s", (facts, name) => {
+  const app = findApplication(tomcatWith({}), "shop.war", "/shop");
+  const tomcat = { ...tomcatWith({}, facts), properties: { sessionMeshInstance: "staff " } };
+  expect(defaultName({ ...app, tomcat })).toBe(name);
 });
 
 test.each([SERVER, INCLUDING])(

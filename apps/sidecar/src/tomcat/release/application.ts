@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
 import type { TomcatFacts } from "session-mesh/internal";
-import { setupError } from "../../host/setup-error.js";
+import { SetupError, setupError } from "../../host/setup-error.js";
 import { entriesOf } from "../install/overrides.js";
 import { descendants, type Element } from "../install/xml.js";
 import { asRootWroteIt, readXml, realOf, type RunningTomcat } from "./running-tomcat.js";
@@ -22,11 +22,13 @@ export interface Application {
   readonly path: string;
   /** Such as `##002`, or empty. */
   readonly version: string;
-  /** The default of the Manager's option `application`. */
+  /** Such as `/shop`, or `shop.example.com/shop` on another Host. */
   readonly name: string;
   readonly war: string;
   /** The directory that it runs from. Undefined if Tomcat does not unpack the WAR. */
   readonly folder: string | undefined;
+  /** Its folder in `work`, unless a `<Context>` names another. */
+  readonly workDir: string;
   readonly contextFile: string;
   /** Its `<Context>` in `server.xml`. */
   readonly declared: Element | undefined;
@@ -47,6 +49,7 @@ type Place = Pick<
 > & {
   /** Its part of `server.xml`. */
   readonly element?: Element | undefined;
+  readonly workBase?: string | undefined;
 };
 
 const isDefault = ({ prefix }: Place): boolean => prefix === "" || prefix.endsWith("@");
@@ -83,7 +86,12 @@ export function applicationsOf(tomcat: RunningTomcat): Application[] {
     const names = [...deployed, ...described].map((path) =>
       basename(path).replace(/\.(war|xml)$/i, ""),
     );
-    return [...new Set([...names, ...declared])].map((name) => describe(tomcat, place, name));
+    const reported = tomcat.facts.flatMap((each) =>
+      each.prefix === place.prefix ? each.fileName : [],
+    );
+    return [...new Set([...names, ...declared, ...reported])].map((name) =>
+      describe(tomcat, place, name),
+    );
   });
 }
 
@@ -91,9 +99,31 @@ export function applicationsOf(tomcat: RunningTomcat): Application[] {
 export const deployedManager = (app: Application): Element | undefined =>
   managerOf(app, (app.current ?? app.war).replace(/\.war$/i, ""));
 
+/** The default of the Manager's option `application`. A running Tomcat may ignore the property. */
+export function defaultName({ tomcat, name }: Application): string {
+  const [told] = tomcat.facts;
+  const instance = told ? told.instance : tomcat.properties["sessionMeshInstance"]?.trim();
+  return instance ? `${instance}@${name}` : name;
+}
+
+/** The folder of its compiled JSPs and tag files. A jar of 0.11 does not report it. */
+export function compiledPagesOf(app: Application): string {
+  if (app.facts?.compiledPages) return app.facts.compiledPages;
+  let named: string | undefined;
+  try {
+    named = contextsOf(app, app.folder ?? app.war)
+      .map((each) => each?.attributes["workDir"])
+      .findLast(Boolean);
+  } catch (error) {
+    // The deploy may be the one that repairs a broken context.xml.
+    if (!(error instanceof SetupError)) throw error;
+  }
+  return resolve(app.tomcat.base, named ?? app.workDir, "org/apache/jsp");
+}
+
 /** The name under which it shares its sessions. */
 export const nameInMesh = (app: Application): string =>
-  deployedManager(app)?.attributes["application"] || app.name;
+  deployedManager(app)?.attributes["application"] || defaultName(app);
 
 export const appBasesOf = (tomcat: RunningTomcat): string[] =>
   placesOf(tomcat).map(({ appBase }) => appBase);
@@ -119,6 +149,7 @@ function placesOf(tomcat: RunningTomcat): Place[] {
     places.set(facts.prefix, {
       ...facts,
       element: read?.element,
+      workBase: read?.workBase,
       appBase: spelled(facts.appBase, read?.appBase),
       xmlBase: spelled(facts.xmlBase, read?.xmlBase),
       // While Tomcat starts, none may be bound yet.
@@ -144,6 +175,7 @@ function placesInFiles(tomcat: RunningTomcat): Place[] {
             (index === 0 ? "" : `${name}@`) + (host === defaultHost.toLowerCase() ? "" : host),
           appBase: resolve(tomcat.base, appBase),
           xmlBase: resolve(tomcat.base, xmlBase ?? join("conf", name, host)),
+          workBase: element.attributes["workDir"] ?? join("work", name, host),
           autoDeploy: autoDeploy.toLowerCase() === "true",
           connectors: connectorsIn(service, offset),
         };
@@ -201,6 +233,7 @@ function describe(tomcat: RunningTomcat, place: Place, fileName: string): Applic
     name: prefix + path,
     war,
     folder: statSync(base, { throwIfNoEntry: false })?.isFile() ? undefined : base,
+    workDir: resolve(tomcat.base, place.workBase ?? join("work/Catalina", host), fileName),
     contextFile,
     declared,
     current: [war, used, ...newest.flatMap((each) => [`${each}.war`, each])].find(existsSync),
@@ -214,6 +247,13 @@ const isWar = (path: string): boolean => /\.war$/i.test(path);
 
 /** The `<Manager>` that the release in the directory `unpacked` gets. */
 export function managerOf(app: Application, unpacked: string): Element | undefined {
+  return contextsOf(app, unpacked)
+    .flatMap((each) => each?.children ?? [])
+    .findLast(({ name }) => name === "Manager");
+}
+
+/** In the order in which Tomcat reads them, so the last setting stays. */
+function contextsOf(app: Application, unpacked: string): (Element | undefined)[] {
   const { tomcat, declared, contextFile } = app;
   const own =
     readXml(tomcat, contextFile) ?? readXml(tomcat, join(unpacked, "META-INF/context.xml"));
@@ -221,11 +261,7 @@ export function managerOf(app: Application, unpacked: string): Element | undefin
     join(tomcat.base, "conf/context.xml"),
     join(contextFile, "../context.xml.default"),
   ].map((file) => readXml(tomcat, file));
-  // Tomcat reads them in this order, and the last Manager stays.
-  const contexts = declared
+  return declared
     ? [declared, ...(declared.attributes["override"] === "true" ? [] : defaults)]
     : [...defaults, own];
-  return contexts
-    .flatMap((each) => each?.children ?? [])
-    .findLast(({ name }) => name === "Manager");
 }

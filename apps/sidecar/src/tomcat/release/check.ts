@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { say } from "../../host/changes.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { isMeshManager } from "../install/context-xml.js";
-import { type Application, findApplication, managerOf } from "./application.js";
+import { type Application, defaultName, findApplication, managerOf } from "./application.js";
 import { catchInterrupts } from "./interrupts.js";
 import { asUser } from "./rights.js";
 import { askSpread } from "./spread.js";
@@ -84,7 +84,7 @@ export async function check(
     }
     const current = unpackCurrent(app, join(folder, "old"));
     const settings: Record<string, string> = {
-      application: app.name,
+      application: defaultName(app),
       ...(!flags.all && { sample: String(SAMPLE_SESSIONS) }),
       ...settingsOf(app, "new", unpackCode(war, join(folder, "new"))),
       ...(current !== undefined && settingsOf(app, "old", current)),

@@ -12,7 +12,7 @@ import type { KeptFile } from "./kept-file.js";
 import { keptNote, layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
 import { requireRoom } from "./own-files.js";
-import { isError, type Page, pathOfPage, works } from "./page.js";
+import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
 import { askPage, askStanding, type Standing } from "./probe.js";
 import { refuseImpossible, refuseRisky } from "./refusals.js";
 import { fileOfDoomedVersion, ReleaseFiles } from "./release-files.js";
@@ -22,9 +22,6 @@ import { askSpread } from "./spread.js";
 import type { Trial } from "./trial.js";
 import { awaitTurn, type Turn, turnOf } from "./turn.js";
 import { readWar, type War } from "./war.js";
-
-/** The old release may have to compile its page first. */
-const OLD_PAGE_MS = 30_000;
 
 type Flags = CheckFlags & RolloutFlags;
 
@@ -98,7 +95,7 @@ async function requireTurn(
   const effect = {
     hasChecks: app.facts?.checkIntervalMs !== undefined,
     restarts: flags.restart === true,
-    isBroken: (page.before?.status ?? 0) >= 500,
+    isBroken: ((page.before?.target ?? page.before)?.status ?? 0) >= 500,
   };
   const look = async (): Promise<Turn> => {
     const spread = await askSpread(app);

@@ -3,7 +3,13 @@ import { existsSync, lchownSync, lstatSync, mkdirSync, mkdtempSync } from "node:
 import { dirname, join } from "node:path";
 import { size } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
-import { type Application, appBasesOf, isRootsChoice } from "./application.js";
+import {
+  type Application,
+  appBasesOf,
+  applicationsOf,
+  compiledPagesOf,
+  isRootsChoice,
+} from "./application.js";
 import { KeptFile } from "./kept-file.js";
 import { walk } from "./own-files.js";
 import type { Layout } from "./release-files.js";
@@ -21,8 +27,10 @@ export function layoutOf(app: Application): Layout {
   const ofWar = openFolder(user, dirname(war), isRootsChoice(app, "war"));
   if (ofWar === undefined) throw setupError("SM_RELEASE_PLACE", { file: war });
   const ofContext = openFolder(user, dirname(contextFile), false);
+  const twins = folders.length > 1 ? applicationsOf(tomcat).filter((each) => each.war === war) : [];
   return {
     user,
+    compiledPages: [...new Set([app, ...twins].map(compiledPagesOf))],
     fileName,
     folders,
     war: new KeptFile(war, ofWar),

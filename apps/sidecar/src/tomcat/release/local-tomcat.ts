@@ -35,8 +35,9 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
     at: (step, work) => orders?.at(step, work),
     isRunning: () => processesOf(base).length > 0,
     async stop(isHung) {
-      // `systemctl stop` blocks this process, so Tomcat must not wait for it.
+      // `systemctl` blocks this process, so Tomcat must not wait for it.
       orders?.pass("stop");
+      orders?.pass("start");
       await stopTomcat(processesOf(base), isHung ? HUNG_STOP_MS : undefined);
     },
     // Made beforehand, because a release can end Tomcat.

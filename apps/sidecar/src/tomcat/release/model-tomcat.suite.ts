@@ -51,6 +51,8 @@ export class ModelTomcat implements Tomcat {
   readonly war: string;
   readonly folder: string;
   readonly contextFile: string;
+  /** It names the release that it was compiled from. */
+  readonly compiledPage: string;
   release: string | undefined;
   /** The settings as the last start has read them. */
   settings = "";
@@ -73,6 +75,7 @@ export class ModelTomcat implements Tomcat {
     this.war = join(base, "webapps/shop.war");
     this.folder = join(base, "webapps/shop");
     this.contextFile = join(base, "conf/shop.xml");
+    this.compiledPage = join(base, "work/jsp/index");
   }
 
   #state(): Standing["state"] {
@@ -138,6 +141,7 @@ export class ModelTomcat implements Tomcat {
     if (!existsSync(this.folder)) unpackAll(this.war, this.folder);
     this.#pass("start");
     this.release = readFileSync(join(this.folder, "name"), "utf8");
+    if (!existsSync(this.compiledPage)) write(this.compiledPage, this.release);
     this.settings = readFileSync(join(this.folder, "WEB-INF/settings"), "utf8");
     this.#startedAtMs = this.#nowMs + (START_MS[this.release] ?? 0);
   }

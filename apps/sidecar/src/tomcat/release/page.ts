@@ -2,6 +2,9 @@
 
 const REDIRECTS_MAX = 5;
 
+/** The old release may have to compile its page first. */
+export const OLD_PAGE_MS = 30_000;
+
 /** What a visitor gets. */
 export interface Answer {
   /** Undefined if there was no answer in time. */

@@ -57,6 +57,17 @@ export async function askStanding(app: Application): Promise<Standing> {
   };
 }
 
+/** Tomcat itself sends `/shop` on to `/shop/`, but only if that application has started. */
+export async function addsSlash(app: Application): Promise<boolean> {
+  const path = encodeURI(app.path);
+  const headers = { ...VISITOR, host: app.host };
+  const response = await request(app.connectors[0] ?? "", path, headers, ANSWER_MS);
+  return (
+    response?.destroy().statusCode === 302 &&
+    response.headers.location?.endsWith(`${path}/`) === true
+  );
+}
+
 export function askPage(app: Application, page: string, timeoutMs: number): Promise<Answer> {
   const cookies = new Map<string, string>();
   return visit(app, page.replace(/[^!-~]+/g, encodeURI), async ({ connector, site }, path) => {

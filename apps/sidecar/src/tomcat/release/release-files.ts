@@ -1,5 +1,5 @@
 /** All that a deploy changes on the disk, and the way back. */
-import { existsSync, lstatSync, readlinkSync } from "node:fs";
+import { existsSync, lstatSync, readlinkSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
 import { SetupError } from "../../host/setup-error.js";
@@ -19,6 +19,8 @@ export interface Layout {
   /** Undefined if Tomcat could not delete it. */
   readonly context: KeptFile | undefined;
   readonly folders: readonly string[];
+  /** The folders of its compiled JSPs. */
+  readonly compiledPages: readonly string[];
   newCopy(): string;
 }
 
@@ -26,6 +28,8 @@ export interface Layout {
 export class ReleaseFiles {
   readonly war: KeptFile;
   readonly isResumed: boolean;
+  /** Why compiled pages of another release are left, if any are. */
+  stalePages: string | undefined;
   readonly #layout: Layout;
   readonly #release: War;
   readonly #isSameRelease: boolean;
@@ -86,6 +90,22 @@ export class ReleaseFiles {
   removeFolders(): void {
     this.vacate();
     for (const each of this.#folders) each.remove();
+    this.removeCompiledPages();
+  }
+
+  /**
+   * Jasper compiles a page again only if its date differs, which it does not in a reproducible
+   * build. Tomcat keeps these files over a restart, and over a new WAR that has a context file.
+   */
+  removeCompiledPages(): void {
+    const { user, compiledPages } = this.#layout;
+    try {
+      for (const each of compiledPages)
+        asUser(user, () => rmSync(each, { recursive: true, force: true }));
+    } catch (error) {
+      // A rollback must go on.
+      this.stalePages = `Tomcat's user cannot delete the old compiled pages in ${compiledPages.join(", ")} (${(error as NodeJS.ErrnoException).code})`;
+    }
   }
 
   /** Returns what it has done. */
@@ -116,6 +136,7 @@ export class ReleaseFiles {
 
   /** Call it after `restore`, before the application starts. */
   putBack(): void {
+    this.removeCompiledPages();
     for (const each of this.#folders) each.putBack();
     this.#isPutBackDue = false;
   }

@@ -40,6 +40,7 @@ function machineWith(old: string | undefined) {
     war,
     context: kept(tomcat.contextFile),
     folders: [tomcat.folder],
+    compiledPages: [dirname(tomcat.compiledPage)],
     newCopy,
   };
   /** Returns all output. */
@@ -106,6 +107,7 @@ describe.each([false, true])("with restart: %s", (restart) => {
     const { tomcat, war, newCopy, deploy } = machineWith(old);
     expect(await deploy(release, { ...options, restart })).toMatch(output);
     expect(tomcat.release).toBe(runs);
+    if (runs) expect(textOf(tomcat.compiledPage)).toBe(runs);
     expect(tomcat.nowMs()).toBeLessThan(secondsMax * 1_000);
     expect([...tomcat.offered]).not.toContain(release);
     expect(textOf(tomcat.contextFile)).toBe("<Context/>");

@@ -11,7 +11,7 @@ const POLL_MS = 250;
 const SETTLE_MS = 1_000;
 
 /** How long a script or a supervisor may take to start Tomcat's JVM. */
-const LAUNCH_MS = 15_000;
+export const LAUNCH_MS = 15_000;
 
 /** The default of `--wait`. The old release is known to start, so it never gets less. */
 export const WAIT_SECONDS = 120;
@@ -151,6 +151,7 @@ export class Rollout {
     if (flags.restart) await this.#whileStopped(() => this.#say(this.#files.replace()));
     else {
       this.#vacateAtStop(before);
+      this.#tomcat.at("start", () => this.#files.removeCompiledPages());
       this.#say(this.#files.replace());
     }
     return this.#await({
@@ -240,6 +241,7 @@ export class Rollout {
           return fails("Tomcat has loaded other files than those of the WAR");
         if (isNew && findings?.includes("superseded"))
           return fails("a later version gets the new visitors");
+        if (isNew && this.#files.stalePages) return fails(this.#files.stalePages);
         if (!page) return { kind: "unproven", text: reason };
         verdict = judgePage(
           page,

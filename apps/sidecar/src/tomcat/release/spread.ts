@@ -15,10 +15,11 @@ export async function askSpread(app: Application): Promise<Spread | undefined> {
     nodes.find(({ report }) => report.applications?.some((each) => each.name === name));
   if (!node) return undefined;
   const cluster = await askCluster(node.target);
-  const tomcat = factsIn(node)?.tomcat;
+  const { tomcat, checkIntervalMs, uncheckedMs } = factsIn(node) ?? {};
   return {
     name,
     here: { node: cluster.node, ...(tomcat && { tomcat }) },
+    checkIntervalMs: uncheckedMs === 0 ? checkIntervalMs : undefined,
     rows: applicationRows(cluster),
     answering: cluster.members.flatMap((member) => (member.report ? member.node : [])),
   };

@@ -70,9 +70,25 @@ test.each([
   expect(effects.map((effect) => turnOf(spreadOf(site), effect).kind).join(" ")).toBe(kinds);
 });
 
-test("a release for a page that is broken does not wait for another deploy", () => {
+test.each([
+  [2_000, 7_000, "last"],
+  [2_000, undefined, "go"],
+  [500, 4_000, "go"],
+  [30_000, 60_000, "go"],
+  [30_000, 91_000, "last"],
+  [undefined, 600_000, "go"],
+])("with checks every %s ms here, and none for %s ms there: %s", (checkIntervalMs, ms, kind) => {
+  const { rows, ...site } = spreadOf("a:serving b:serving");
+  const other = { ...rows[1]!, ...(ms && { uncheckedMs: ms }) };
+  const spread = { ...site, checkIntervalMs, rows: [rows[0]!, other] };
+  expect(turnOf(spread, { ...PLAIN, hasChecks: true })).toEqual(
+    kind === "go" ? { kind } : { kind, unchecked: ["b"] },
+  );
+});
+
+test.each(["serving+", "gone", "off"])("a fix for a broken page goes on beside b:%s", (state) => {
   const effect = { ...PLAIN, hasChecks: true, isBroken: true };
-  expect(turnOf(spreadOf("a:serving b:serving+"), effect).kind).toBe("go");
+  expect(turnOf(spreadOf(`a:serving b:${state}`), effect).kind).toBe("go");
 });
 
 test.each([

@@ -6,11 +6,19 @@ const POLL_MS = 500;
 /** The Manager's default of `noticeMs`. */
 const NOTICE_MS = 7_000;
 
+/** How many failed health checks most balancers need. */
+const FAILURES = 3;
+
+/** A shorter silence may be a pause of the JVM. */
+const UNCHECKED_MS_MIN = 5_000;
+
 /** The cluster, as the sidecar of this machine sees it. */
 export interface Spread {
   /** The application that is to be deployed, and the Tomcat that is to get it. */
   readonly name: string;
   readonly here: Pick<ApplicationRow, "node" | "tomcat">;
+  /** Of the health checks here, if regular ones are known to go on. */
+  readonly checkIntervalMs?: number | undefined;
   /** Of all applications. */
   readonly rows: readonly ApplicationRow[];
   /** The nodes that have answered. */
@@ -22,24 +30,29 @@ export interface Effect {
   /** Health checks arrive, and fail for the whole Tomcat while any application is replaced. */
   readonly hasChecks: boolean;
   readonly restarts: boolean;
-  /** The page gives a server error already, so waiting would help nobody. */
+  /** The page gives a server error already, so a wait or a refusal would help nobody. */
   readonly isBroken: boolean;
 }
 
-/** `busy` names the Tomcats that will be back after their deploy. */
+/** `busy` names the Tomcats that will be back after their deploy, and `unchecked` those that the balancer has left. */
 export type Turn =
-  | { readonly kind: "go" | "last" }
+  | { readonly kind: "go" | "last"; readonly unchecked?: readonly string[] }
   | { readonly kind: "wait"; readonly busy: readonly string[] };
 
 export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: Effect): Turn {
-  const { name, here, rows, answering } = spread;
+  const { name, here, rows, answering, checkIntervalMs = Infinity } = spread;
+  if (isBroken) return { kind: "go" };
   // A machine that answers and lacks the application is no part of its site.
   const site = rows.filter(
     (row) => row.name === name && !(row.state === "unknown" && answering.includes(row.node)),
   );
   const others = site.filter((row) => placeOf(row) !== placeOf(here));
   const servesHere = site.some((row) => !others.includes(row) && row.state === "serving");
+  // Its own pace may have been a script's, so it must also have missed checks at our balancer's.
+  const isUnchecked = ({ state, uncheckedMs = 0 }: ApplicationRow): boolean =>
+    state === "serving" && uncheckedMs > Math.max(FAILURES * checkIntervalMs, UNCHECKED_MS_MIN);
   const takesUsers = (row: ApplicationRow): boolean => {
+    if (isUnchecked(row)) return false;
     if (hasChecks) return row.state === "serving" && !isDeploying(row, rows);
     if (restarts) return row.state === "serving";
     // Users wait in this Tomcat meanwhile, so only a release that fails would harm them.
@@ -47,8 +60,8 @@ export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: Effect
   };
   if (!servesHere || others.length === 0 || others.some(takesUsers)) return { kind: "go" };
   const busy = [...new Set(others.filter((row) => isDeploying(row, rows)).map(placeOf))];
-  if (busy.length === 0) return { kind: "last" };
-  return isBroken ? { kind: "go" } : { kind: "wait", busy };
+  if (busy.length > 0) return { kind: "wait", busy };
+  return { kind: "last", unchecked: [...new Set(others.filter(isUnchecked).map(placeOf))] };
 }
 
 /** A jar or sidecar of 0.10 does not say, but the applications of that Tomcat show most of it. */
@@ -77,6 +90,11 @@ export async function awaitTurn(waiter: Waiter, seconds: number): Promise<boolea
   while (turn.kind === "wait" && waiter.nowMs() < untilMs && !waiter.signal.aborted) {
     await waiter.sleep(POLL_MS);
     turn = await waiter.look();
+  }
+  for (const place of (turn.kind === "last" && turn.unchecked) || []) {
+    waiter.say(
+      `The health checks of ${place} have stopped, so the balancer sends it no users. Start its proxy, or end its maintenance.`,
+    );
   }
   return turn.kind === "go";
 }

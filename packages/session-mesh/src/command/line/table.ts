@@ -64,6 +64,7 @@ export const TABLE = {
     },
     flags: {
       restart: "if Tomcat runs: stop it, make the changes, and start it",
+      wait: "how long the applications may take to serve again; default: 120 s",
       user: "the user that Tomcat runs as; default: the owner of its work directory",
     },
     example: "session-mesh tomcat install /opt/tomcat --restart",
@@ -79,7 +80,10 @@ export const TABLE = {
         isOptional: true,
       },
     },
-    flags: { restart: "if Tomcat runs: stop it, make the changes, and start it" },
+    flags: {
+      restart: "if Tomcat runs: stop it, make the changes, and start it",
+      wait: "how long the applications may take to serve again; default: 120 s",
+    },
     example: "session-mesh tomcat uninstall /opt/tomcat --restart",
     exits: "0 done, 1 failed",
   },

@@ -60,4 +60,13 @@ export const TOMCAT_ERRORS = {
     problem: "Cannot start Tomcat again ({reason}).",
     remedy: "Start it as you usually do.",
   },
+  SM_SETUP_TOMCAT_DOWN: {
+    problem: "Tomcat was changed and restarted, but does not serve as before ({reasons}).",
+    remedy:
+      "Read {log}, or wait if it only starts slowly, and restart no other Tomcat until this one serves.",
+  },
+  SM_SETUP_TOMCAT_KEY: {
+    problem: "Tomcat would not start with the keys in {file}.",
+    remedy: "Write one key of at least 16 characters on each line.",
+  },
 } as const;

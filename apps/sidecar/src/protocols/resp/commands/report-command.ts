@@ -55,6 +55,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     catalinaBase: text("catalinaBase"),
     host: text("host"),
     prefix: text("prefix"),
+    instance: text("instance") || undefined,
     appBase: text("appBase"),
     xmlBase: text("xmlBase"),
     autoDeploy: text("autoDeploy") === "true",
@@ -62,11 +63,13 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     connectors: all("connector").filter((url) => /^https?:/.test(url) && URL.canParse(url)),
     base: all("base")[0],
     war: all("war")[0],
+    compiledPages: all("compiledPages")[0],
     startMs: number("startMs"),
     noticeMs: number("noticeMs"),
     holdMs: number("holdMs"),
     checkedAgoMs: number("checkedAgoMs"),
     checkIntervalMs: number("checkIntervalMs"),
+    uncheckedMs: number("uncheckedMs"),
     isDeploying: text("deploying") === "" ? undefined : text("deploying") === "true",
   };
   const isHeard = keyspace.mesh.inspector.applications?.hearFacts(words[1] ?? "", told);

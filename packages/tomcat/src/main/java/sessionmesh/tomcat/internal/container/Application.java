@@ -42,8 +42,22 @@ public final class Application {
     return option.isEmpty() ? nameOf(context.getParent()) + path : option;
   }
 
-  /** Names a Host or an Engine. The default host of the first Service has the empty name. */
+  /**
+   * The name of this whole Tomcat, or empty. It is no option of the Manager, because an
+   * application's own context file replaces that, and an undeploy deletes such a file.
+   */
+  public static String instance() {
+    return System.getProperty("sessionMeshInstance", "").trim();
+  }
+
+  /** Names a Host or an Engine among those of all Tomcats. */
   public static String nameOf(Container container) {
+    String instance = instance();
+    return (instance.isEmpty() ? "" : instance + "@") + localNameOf(container);
+  }
+
+  /** Names it within this Tomcat. The default host of the first Service has the empty name. */
+  public static String localNameOf(Container container) {
     if (container instanceof Engine) return container.getName() + "@";
     String host = container.getName().toLowerCase(Locale.ROOT);
     if (!(container.getParent() instanceof Engine)) return host;
@@ -51,7 +65,7 @@ public final class Application {
     Service service = engine.getService();
     boolean hasServer = service != null && service.getServer() != null;
     String prefix =
-        hasServer && service.getServer().findServices()[0] != service ? nameOf(engine) : "";
+        hasServer && service.getServer().findServices()[0] != service ? localNameOf(engine) : "";
     return host.equalsIgnoreCase(engine.getDefaultHost()) ? prefix : prefix + host;
   }
 

@@ -11,7 +11,7 @@ import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** When balancers have asked. Anybody can ask, so their pace leads only to a warning. */
+/** When balancers have asked. Anybody can ask, so their pace changes no answer. */
 final class HealthChecks {
   private static final Log LOG = LogFactory.getLog(HealthChecks.class);
 
@@ -37,6 +37,8 @@ final class HealthChecks {
   }
 
   private final Map<String, Asker> askers = new HashMap<>();
+  private final CheckPace pace = new CheckPace();
+  private final Deadline beganAt = Deadline.in(0);
   private Deadline askedAt = Deadline.in(Integer.MIN_VALUE);
   private Deadline readyAt = askedAt;
   private boolean hasWarned;
@@ -51,6 +53,7 @@ final class HealthChecks {
   synchronized void note(String address, boolean isReady, long noticeMs) {
     askedAt = Deadline.in(0);
     if (isReady) readyAt = askedAt;
+    pace.note(beganAt.passedMs(), isReady);
     if (askers.size() >= ASKERS_MAX) askers.clear();
     Asker asker = askers.computeIfAbsent(address, key -> new Asker());
     long intervalMs = asker.askedAt.passedMs();
@@ -77,6 +80,8 @@ final class HealthChecks {
       if (silenceMs < FAILURES * meanMs) slowestMs = Math.max(slowestMs, meanMs);
     }
     if (slowestMs > 0) Collections.addAll(facts, "checkIntervalMs", slowestMs);
+    pace.uncheckedMs(beganAt.passedMs())
+        .ifPresent(ms -> Collections.addAll(facts, "uncheckedMs", ms));
     return facts;
   }
 

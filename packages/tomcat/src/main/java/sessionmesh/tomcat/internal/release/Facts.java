@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.release;
 
+import java.io.File;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,7 +8,9 @@ import java.util.List;
 import org.apache.catalina.Context;
 import org.apache.catalina.Engine;
 import org.apache.catalina.Host;
+import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Connector;
+import org.apache.catalina.core.StandardContext;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import sessionmesh.tomcat.internal.container.Application;
 
@@ -20,10 +23,13 @@ final class Facts {
     Host host = (Host) context.getParent();
     if (host == null || context.getCatalinaBase() == null) return facts;
     Collections.addAll(facts, "catalinaBase", context.getCatalinaBase());
-    Collections.addAll(facts, "host", host.getName(), "prefix", Application.nameOf(host));
+    Collections.addAll(facts, "host", host.getName(), "prefix", Application.localNameOf(host));
+    Collections.addAll(facts, "instance", Application.instance());
     Collections.addAll(facts, "appBase", host.getAppBaseFile(), "autoDeploy", host.getAutoDeploy());
     Collections.addAll(facts, "xmlBase", host.getConfigBaseFile());
     Collections.addAll(facts, "fileName", context.getBaseName());
+    File pages = compiledPagesOf(context);
+    if (pages != null) Collections.addAll(facts, "compiledPages", pages);
     LastStart last = LastStart.of(context);
     Origin origin = last == null ? null : last.origin;
     if (origin != null) Collections.addAll(facts, "base", origin.base);
@@ -34,6 +40,15 @@ final class Facts {
       if (url != null) Collections.addAll(facts, "connector", url);
     }
     return facts;
+  }
+
+  /** The folder into which Jasper compiles its JSPs and tag files. Null if it is not known. */
+  private static File compiledPagesOf(Context context) {
+    Wrapper jasper = (Wrapper) context.findChild("jsp");
+    if (jasper == null || !(context instanceof StandardContext)) return null;
+    String scratch = jasper.findInitParameter("scratchdir");
+    String work = scratch == null ? ((StandardContext) context).getWorkPath() : scratch;
+    return work == null ? null : new File(work, "org/apache/jsp").getAbsoluteFile();
   }
 
   /** Null unless it is bound, and speaks HTTP. */

@@ -1,0 +1,100 @@
+/** Waits, after `install` or `uninstall` has restarted Tomcat, for what served before. */
+import { setupError } from "../../host/setup-error.js";
+import { type Answer, isError, judgePage, type Page, works } from "./page.js";
+import type { Standing } from "./probe.js";
+import { LAUNCH_MS } from "./rollout.js";
+
+const POLL_MS = 500;
+
+/** What can be seen of one application. */
+export interface Sighting {
+  readonly standing: Standing;
+  /** Whether Tomcat shows that it has the application even without the readiness route. */
+  readonly isMapped: boolean;
+  /** Its front page. */
+  readonly path: string;
+  readonly answer?: Answer | undefined;
+}
+
+/** A Tomcat that has been started again, and the time that passes for it. */
+export interface Restarted {
+  /** Those applications by name, or undefined if Tomcat does not run. */
+  look(
+    names: readonly string[],
+    timeoutMs: number,
+  ): Promise<ReadonlyMap<string, Sighting> | undefined>;
+  /** False after an `uninstall`. */
+  readonly keepsRoute: boolean;
+  /** Where its log is, and the errors in it since the restart. */
+  readonly log: string;
+  errors(): string[];
+  say(line: string): void;
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
+}
+
+/** `late` can still turn into any of the others. */
+type Outcome =
+  | { readonly kind: "serves" | "unknown" }
+  | { readonly kind: "late" | "failed"; readonly reason: string };
+
+export const hasStarted = ({ standing, isMapped }: Sighting): boolean =>
+  standing.state === "serving" || (standing.state === "unknown" && isMapped);
+
+function outcomeOf(before: Sighting, now: Sighting | undefined, keepsRoute: boolean): Outcome {
+  if (!now) return { kind: "late", reason: "Tomcat does not have it" };
+  const { state, status, reason } = now.standing;
+  const late = { kind: "late", reason } as const;
+  if (state === "silent" || state === "starting") return late;
+  if (!hasStarted(before) && !hasStarted(now)) return { kind: "unknown" };
+  if (state === "failed" || state === "stopped") return { kind: "failed", reason };
+  // Another program may have taken the port.
+  const needsRoute = state !== "unknown" || (keepsRoute && before.standing.state !== "unknown");
+  if (needsRoute && (state !== "serving" || status !== 200)) return late;
+  if (!hasStarted(now) && before.isMapped) return { kind: "late", reason: "it does not answer" };
+  if (hasStarted(before) && works(before.answer)) {
+    const page: Page = { path: before.path, isNamed: false, before: before.answer };
+    const verdict = judgePage(page, now.answer ?? { status: undefined });
+    if (verdict.kind === "fails") return { kind: "late", reason: verdict.text };
+  }
+  const isBroken = now.answer !== undefined && isError(now.answer.status);
+  return { kind: hasStarted(now) && !isBroken ? "serves" : "unknown" };
+}
+
+/** Throws if an application that served before is not back in time. It never stops Tomcat. */
+export async function awaitComeback(
+  tomcat: Restarted,
+  before: ReadonlyMap<string, Sighting>,
+  seconds: number,
+): Promise<void> {
+  const awaited = new Map(
+    [...before].filter(([, { standing }]) => ["serving", "unknown"].includes(standing.state)),
+  );
+  for (const [name, { standing }] of before) {
+    if (!awaited.has(name))
+      tomcat.say(`Cannot tell whether ${name} will serve. Before the restart: ${standing.reason}.`);
+  }
+  if (awaited.size === 0) return;
+  tomcat.say(`Waiting up to ${seconds} s for ${[...awaited.keys()].join(", ")}`);
+  const untilMs = tomcat.nowMs() + seconds * 1_000;
+  const reasons: string[] = [];
+  for (let ranAtMs = tomcat.nowMs(); awaited.size > 0;) {
+    await tomcat.sleep(POLL_MS);
+    const now = await tomcat.look([...awaited.keys()], untilMs - tomcat.nowMs());
+    if (now) ranAtMs = tomcat.nowMs();
+    const isOver = tomcat.nowMs() > Math.min(untilMs, ranAtMs + LAUNCH_MS);
+    for (const [name, earlier] of awaited) {
+      const outcome: Outcome = now
+        ? outcomeOf(earlier, now.get(name), tomcat.keepsRoute)
+        : { kind: "late", reason: "Tomcat has ended" };
+      if (outcome.kind === "late" && !isOver) continue;
+      awaited.delete(name);
+      if ("reason" in outcome) reasons.push(`${name}: ${outcome.reason}`);
+      else if (outcome.kind === "serves") tomcat.say(`${name} serves.`);
+      else tomcat.say(`Cannot tell whether ${name} serves as it did before. Try one of its pages.`);
+    }
+  }
+  if (reasons.length === 0) return;
+  for (const line of tomcat.errors()) tomcat.say(`  ${line}`);
+  throw setupError("SM_SETUP_TOMCAT_DOWN", { reasons: reasons.join("; "), log: tomcat.log });
+}

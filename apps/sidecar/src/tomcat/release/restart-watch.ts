@@ -1,0 +1,133 @@
+/** Looks at this machine's Tomcat before and after the restart of `install` or `uninstall`. */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { findLocalNodes } from "session-mesh/internal";
+import { say } from "../../host/changes.js";
+import { unitOf } from "../install/processes.js";
+import { type Application, applicationsOf } from "./application.js";
+import { awaitComeback, hasStarted, type Sighting } from "./comeback.js";
+import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
+import { addsSlash, askPage, askStanding, type Standing } from "./probe.js";
+import { WAIT_SECONDS } from "./rollout.js";
+import { findRunningTomcat, processesOf } from "./running-tomcat.js";
+import { followLog } from "./tomcat-log.js";
+
+/** A sidecar that has just restarted has heard of every application after this long. */
+const REPORT_MS = 3_000;
+
+type Verb = "tomcat install" | "tomcat uninstall";
+
+/** Runs the command, and waits if it has restarted Tomcat. */
+export async function watchingRestart(
+  verb: Verb,
+  flags: { readonly restart?: boolean; readonly wait?: number },
+  command: (beforeStop: (base: string) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  let untilBack: (() => Promise<void>) | undefined;
+  await command(async (base) => {
+    untilBack = await watchRestart(base, verb, flags.wait);
+  });
+  if (untilBack) await untilBack();
+  else if (flags.restart) say("Tomcat was not restarted, and whether it serves was not checked.");
+}
+
+/** Call it before the stop, and its result after the start. */
+async function watchRestart(
+  base: string,
+  verb: Verb,
+  seconds: number = WAIT_SECONDS,
+): Promise<() => Promise<void>> {
+  const keepsRoute = verb === "tomcat install";
+  try {
+    const { tomcat, apps } = await findApplications(base, verb);
+    // Without HTTP, only the Manager's reports tell.
+    const unheard = new Set(keepsRoute ? apps.filter(lacksHttp).map(nameOf) : []);
+    const sight = (app: Application, timeoutMs: number, sinceMs: number): Promise<Sighting> =>
+      unheard.has(nameOf(app)) ? hear(app, sinceMs) : see(app, timeoutMs);
+    const before = await byName(apps, (app) => sight(app, OLD_PAGE_MS, 0));
+    for (const [name, { standing }] of before) {
+      const isUnused = standing.state === "missing" || standing.findings?.includes("superseded");
+      if (isUnused) before.delete(name);
+    }
+    if (before.size === 0) return cannotTell("no application was found");
+    const unit = processesOf(base).map(unitOf).find(Boolean);
+    const errors = followLog(tomcat, unit);
+    const log = join(base, "logs") + (unit ? ` and \`journalctl -u ${unit}\`` : "");
+    const stoppedAtMs = Date.now();
+    const look = async (names: readonly string[], timeoutMs: number) => {
+      // A restart can change the Connectors. Finding them fails if Tomcat has ended.
+      const now = await findRunningTomcat(base, verb).catch(() => undefined);
+      const awaited = now && applicationsOf(now).filter((app) => names.includes(nameOf(app)));
+      return awaited && byName(awaited, (app) => sight(app, timeoutMs, stoppedAtMs));
+    };
+    const restarted = { look, keepsRoute, log, errors, say, sleep, nowMs: () => performance.now() };
+    return () => awaitComeback(restarted, before, seconds);
+  } catch (error) {
+    return cannotTell((error as Error).message);
+  }
+}
+
+const cannotTell = (reason: string) => async (): Promise<void> =>
+  say(`Cannot tell whether Tomcat serves again (${reason}). Try its pages before you go on.`);
+
+const nameOf = ({ name, version }: Application): string => name + version;
+const lacksHttp = ({ connectors }: Application): boolean => connectors.length === 0;
+
+async function findApplications(base: string, verb: Verb) {
+  let tomcat = await findRunningTomcat(base, verb);
+  if (tomcat.facts.length === 0 && applicationsOf(tomcat).some(lacksHttp)) {
+    await sleep(REPORT_MS);
+    tomcat = await findRunningTomcat(base, verb);
+  }
+  // Without a report, nothing tells whether a later parallel version has failed.
+  const apps = applicationsOf(tomcat).filter((app) => app.facts ?? !app.hasLaterVersion);
+  return { tomcat, apps };
+}
+
+async function byName(
+  apps: readonly Application[],
+  sight: (app: Application) => Promise<Sighting>,
+): Promise<Map<string, Sighting>> {
+  return new Map(
+    await Promise.all(apps.map(async (app) => [nameOf(app), await sight(app)] as const)),
+  );
+}
+
+const unseen = (app: Application, standing: Standing): Sighting => ({
+  standing,
+  isMapped: false,
+  path: pathOfPage(app.path),
+});
+
+async function see(app: Application, timeoutMs: number): Promise<Sighting> {
+  if (lacksHttp(app)) return unseen(app, { state: "silent", reason: "no HTTP Connector is known" });
+  const seen = unseen(app, await askStanding(app));
+  const { state, status } = seen.standing;
+  if (state !== "serving" && state !== "unknown") return seen;
+  if (app.path !== "/") {
+    const mapped = { ...seen, isMapped: await addsSlash(app) };
+    // Otherwise the root application would answer.
+    if (!hasStarted(mapped)) return mapped;
+    return { ...mapped, answer: await askPage(app, seen.path, timeoutMs) };
+  }
+  const answer = await askPage(app, seen.path, timeoutMs);
+  // A plain Tomcat answers the route with 404, unless a valve answers all requests.
+  const isOwnAnswer = state === "serving" || status === 404;
+  const isMapped = isOwnAnswer && answer.status !== 404 && !isError(answer.status);
+  return { ...seen, isMapped, answer };
+}
+
+/** A Tomcat that was killed has left its last report behind, so only states since then count. */
+async function hear(app: Application, sinceMs: number): Promise<Sighting> {
+  const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
+  const states = nodes
+    .flatMap(({ report }) => report.applications ?? [])
+    .filter((each) => each.name === app.facts?.name && each.tomcat === app.facts.tomcat)
+    .filter((each) => each.sinceMs >= sinceMs && each.supersededBy === undefined)
+    .map(({ state }) => state);
+  if (states.includes("serving")) return unseen(app, { state: "serving", status: 200, reason: "" });
+  if (states.length > 0 && states.every((state) => state === "failed"))
+    return unseen(app, { state: "failed", reason: "the application failed to start" });
+  const reason = "it has no HTTP Connector, and does not report that it serves";
+  return unseen(app, { state: "silent", reason });
+}
