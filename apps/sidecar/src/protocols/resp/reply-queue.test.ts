@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
-import { type Deferred, error, integer, type Reply } from "../reply.js";
+import { array, bulk, type Deferred, error, integer, type Reply } from "../reply.js";
 
 interface Promised {
   readonly promise: Promise<Reply>;
@@ -114,4 +114,21 @@ test("the queue counts ready replies until they are sent", async () => {
   await settled();
   queue.release();
   expect(queue.heldBytes).toBe(0);
+});
+
+test("long lists leave in parts, and the next reply follows them", async () => {
+  const { queue, told, taken } = createQueue();
+  const lists = ["a", "b"].map((letter) => Array<string>(200).fill(letter.repeat(1_000)));
+  for (const list of lists) queue.add(array(list.map((item) => bulk(item))), 2);
+  queue.add(integer(1), 2);
+  const parts = [taken()];
+  for (let turn = 0; turn < 100 && queue.length > 0; turn++) {
+    await settled();
+    if (told.pop() === "ready") queue.release();
+    parts.push(taken());
+  }
+  expect([queue.length, queue.heldBytes]).toEqual([0, 0]);
+  expect(Math.max(...parts.map(({ length }) => length))).toBeLessThan(2 * 64 * 1_024);
+  const encoded = lists.map(([item]) => `*200\r\n${`$1000\r\n${item}\r\n`.repeat(200)}`);
+  expect(parts.join("")).toBe(`${encoded.join("")}:1\r\n`);
 });

@@ -1,0 +1,28 @@
+/** An exclusive command is answered even if the sidecars cannot agree on its decider. */
+import { expect, test, vi } from "vitest";
+import { openDoorOf } from "../../kit/front-door.js";
+import { startCluster, until, whenOver } from "../../kit/index.js";
+import { RespConnection } from "../../kit/resp-connection.js";
+
+test("a command that finds no decider in time gets TRYAGAIN, and never runs", async () => {
+  // The silent peer stays in reach, but does not confirm that the door's node decides.
+  const cluster = await startCluster({ mesh: { limits: { suspectFloorMs: 600_000 } } });
+  const mesh = cluster.nodes[0]!;
+  cluster.stall(mesh);
+  const door = await openDoorOf(mesh);
+  whenOver(() => door.server.close(0));
+  const client = await RespConnection.open(door);
+  whenOver(() => client.close());
+  const request = vi.spyOn(mesh.records.decisions, "request");
+  let reply: unknown;
+  void client.call("SET", "lock", "first", "NX").then(
+    (value) => (reply = value),
+    (error: Error) => (reply = error.message),
+  );
+  await until("the command waits", () => request.mock.calls.length > 0);
+
+  await cluster.clock.advance(16_000);
+  expect(await until("it is answered", () => reply, 10_000)).toMatch(/^TRYAGAIN .* not run/);
+  await cluster.heal();
+  expect(await client.call("SET", "lock", "second", "NX")).toBe("OK");
+});
