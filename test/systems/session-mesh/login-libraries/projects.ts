@@ -1,19 +1,6 @@
 /** What a new project has besides the files of its recipe, and how a user logs in to it. */
 import type { Browser } from "../../../kit/index.js";
 
-export const VERSIONS: Readonly<Record<string, string>> = {
-  "@astrojs/node": "11.1.14",
-  "@auth/express": "0.12.3",
-  "@auth/unstorage-adapter": "2.11.2",
-  "@better-auth/redis-storage": "1.7.5",
-  astro: "7.5.3",
-  "better-auth": "1.7.30",
-  express: "5.3.0",
-  ioredis: "5.11.1",
-  nuxt: "4.7.1",
-  unstorage: "1.17.6",
-};
-
 export const SITE = "http://127.0.0.1";
 
 export interface Project {

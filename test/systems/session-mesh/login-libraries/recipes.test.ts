@@ -4,8 +4,9 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Browser, freePort, Program, scratchDirectory, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { copyProject } from "../../../kit/pinned.js";
 import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars.js";
-import { type Project, PROJECTS, SITE, VERSIONS } from "./projects.js";
+import { type Project, PROJECTS, SITE } from "./projects.js";
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
 
@@ -99,8 +100,8 @@ describe.skipIf(isNodeOld)("login libraries (they need Node 24)", () => {
   let scratch: ReturnType<typeof scratchDirectory>;
   beforeAll(async () => {
     scratch = scratchDirectory();
-    writeFileSync(join(scratch.path, "package.json"), JSON.stringify({ dependencies: VERSIONS }));
-    const flags = ["--no-audit", "--no-fund", "--legacy-peer-deps", "--prefer-offline"];
+    copyProject(join(import.meta.dirname, "dependencies"), scratch.path);
+    const flags = ["--no-audit", "--no-fund", "--prefer-offline"];
     await run("npm", ["install", ...flags], { cwd: scratch.path });
   });
   afterAll(() => scratch.remove());
