@@ -8,6 +8,11 @@ on:
 permissions:
   contents: read
 
+# A release needs the run of its commit, so only those of pull requests are replaced.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
+
 jobs:
   tier:
     strategy:
@@ -31,6 +36,16 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run ${{ matrix.tier }}
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ matrix.tier }}
+          overwrite: true
+          include-hidden-files: true
+          path: |
+            .ci/last
+            packages/tomcat/tomcat10/target/surefire-reports
+            packages/*/target/surefire-reports
 
   macos:
     runs-on: macos-15

@@ -45,6 +45,24 @@ jobs:
           node-version: 24
       - run: npm run sim -- --seeds 1000 --from "${SEED}000"
 
+  # The examples and recipes, on the newest release of each dependency.
+  newest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: node:24-bookworm
+      options: --init
+    env:
+      TEST_NEWEST: "1"
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "*"
+      - run: apt-get update && apt-get install --yes --no-install-recommends chromium
+      - run: npm install --global bun deno && bun --version && deno --version
+      - run: npm test -- test/systems/repo/package/examples.alone.test.ts test/systems/session-mesh/login-libraries
+
   test:
     needs: draw
     env:

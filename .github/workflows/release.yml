@@ -8,25 +8,41 @@ permissions:
   contents: read
 
 jobs:
-  build:
+  tested:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    # The tests use Debian's packages, network namespaces and systemd.
-    container:
-      image: node:24-bookworm
-      options: --privileged --init
+    timeout-minutes: 120
+    permissions:
+      actions: read
+      checks: read
+    steps:
+      - name: Every job of CI has passed on the tagged commit
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          run=$(gh run list --workflow ci.yml --event push --commit "$GITHUB_SHA" --json databaseId --jq '.[0].databaseId // empty')
+          if [ -z "$run" ]; then
+            echo "::error::CI has not run on $GITHUB_SHA. Push it to main, and run this workflow again."
+            exit 1
+          fi
+          gh run watch "$run" --interval 60
+          test "$(gh run view "$run" --json conclusion --jq .conclusion)" = success
+
+  build:
+    needs: tested
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container: node:24-bookworm
     steps:
       - uses: actions/checkout@v4
         with:
-          # The tests build earlier releases from the history.
-          fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "*"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - run: apt-get update && apt-get install --yes --no-install-recommends default-jdk-headless maven rpm
-      - run: npm run release -- "$GITHUB_REF_NAME"
+      - run: npm run release -- "$GITHUB_REF_NAME" --untested
       - name: The tagged commit has the tag's version
         run: git diff --exit-code
       - uses: actions/upload-artifact@v4

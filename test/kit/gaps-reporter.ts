@@ -6,9 +6,19 @@ import { IS_EXHAUSTIVE } from "./repetition.js";
 const ERROR_LENGTH_MAX = 1_000;
 const REASON_LENGTH_MAX = 300;
 
-/** The only skips that `npm run test:all` accepts, by "file > test". */
+/** There, a test that lacks a tool must not pass for a green run. */
+const IS_STRICT = IS_EXHAUSTIVE || process.env["GITHUB_ACTIONS"] === "true";
+
+const REPETITIONS = [
+  /\/room-soak\.alone\.test\.ts > /,
+  /\/deploy-systemd\.installed\.test\.ts > .* goes back to the package/,
+  /\/spring-boot\/rolling\.test\.ts > .* on Boot 4/,
+];
+
+/** The only skips that a strict run accepts, by "file > test". */
 const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
   { test: /^test\/\w+\/cluster\/scenarios\//, reason: "the table exempts this door" },
+  ...(IS_EXHAUSTIVE ? [] : REPETITIONS).map((test) => ({ test, reason: "test:all runs it" })),
 ];
 
 export const gapsReporter: Reporter = {
@@ -26,9 +36,11 @@ export const gapsReporter: Reporter = {
       ...unhandled.map((error) => failureLine("outside any test", error)),
     ];
     const unlisted = skipped.filter((test) => listedReason(test) === undefined);
-    if (IS_EXHAUSTIVE && unlisted.length > 0) {
+    if (IS_STRICT && unlisted.length > 0) {
       lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);
       process.exitCode = 1;
+    } else if (unlisted.length > 0) {
+      lines.push(`On GitHub, ${unlisted.length} of these skips would fail the run.`);
     }
     appendFileSync(file, lines.map((line) => `${line}\n`).join(""));
   },
