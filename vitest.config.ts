@@ -7,6 +7,7 @@ import { gapsReporter } from "./test/kit/gaps-reporter.js";
 import { LongestFirst } from "./test/kit/longest-first.js";
 import { sources } from "./test/kit/sources.js";
 import { QUICK, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
+import { timesReporter } from "./test/kit/times-reporter.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const wanted = process.env["SESSION_MESH_TESTS"];
@@ -22,7 +23,9 @@ process.env["TMPDIR"] = temp.length > TEMP_PATH_MAX ? realpathSync("/tmp") : tem
 const SEEDED = "{packages/{core,sim}/src,test/*/simulation}/**/*.test.ts";
 /** These install the .deb, the .rpm or the tarball, which are packed once for all of them. */
 const INSTALLED = "test/**/*.installed.test.ts";
-/** These run on the shipped time-outs, use every core, or write the packed files. */
+/** These pack or install with npm. They keep the cores busy, but pass at any speed. */
+const PACKED = "test/**/*.packed.test.ts";
+/** These run on the shipped time-outs, or need every core. */
 const ALONE = "test/**/*.alone.test.ts";
 /** A file that replaces a module cannot share its modules with others. */
 const MOCKING = sources(".test.ts")
@@ -56,7 +59,7 @@ export default defineConfig({
     ],
     provide: { isSample: !namesTests && !wanted },
     // A line for each file shows the progress, and where the time goes.
-    reporters: ["default", gapsReporter, earlyReporter, tiersReporter(leftOut)],
+    reporters: ["default", gapsReporter, earlyReporter, timesReporter, tiersReporter(leftOut)],
     slowTestThreshold: 30_000,
     silent: "passed-only",
     // Tests provoke warnings on purpose. They still arrive as events.
@@ -90,14 +93,15 @@ export default defineConfig({
       inRealTime({
         name: "real time",
         include: ["test/{processes,systems}/**/*.test.ts", ...MOCKING],
-        exclude: [SEEDED, INSTALLED, ALONE],
+        exclude: [SEEDED, INSTALLED, PACKED, ALONE],
       }),
       inRealTime({
         name: "installed",
         include: [INSTALLED],
         globalSetup: ["test/systems/repo/package/packing.ts"],
       }),
-      inRealTime({ name: "alone", include: [ALONE], maxWorkers: 1, sequence: { groupOrder: 2 } }),
+      inRealTime({ name: "packed", include: [PACKED], sequence: { groupOrder: 2 } }),
+      inRealTime({ name: "alone", include: [ALONE], maxWorkers: 1, sequence: { groupOrder: 3 } }),
     ],
   },
 });

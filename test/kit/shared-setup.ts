@@ -8,7 +8,7 @@ interface SharedSetup {
 }
 
 /** Starts before the first test, stops after the last, and starts afresh before each retry. */
-export function sharedSetup({ start, stop, timeoutMs = 60_000 }: SharedSetup): void {
+export function sharedSetup({ start, stop, timeoutMs }: SharedSetup): void {
   beforeAll(async () => void (await start()), timeoutMs);
   beforeEach(async ({ task }) => {
     if (!task.result?.retryCount) return;

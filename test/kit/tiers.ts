@@ -63,7 +63,7 @@ export function filesNamedBy(word: string, tests: readonly string[]): string[] {
   const wanted = word.replace(/^\.\//, "");
   if (!/\/|\.test/.test(word) || tests.some((path) => path.includes(wanted))) return [word];
   const plain = (path: string): string =>
-    path.replace(/\b(quick|processes|systems)(\/|$)|\.(alone|installed)(?=\.test)/g, "");
+    path.replace(/\b(quick|processes|systems)(\/|$)|\.(alone|installed|packed)(?=\.test)/g, "");
   const named = tests.filter((path) => plain(path).includes(plain(wanted)));
   return named.length > 0 ? named : [word];
 }

@@ -13,7 +13,11 @@ if ! command -v micromamba >/dev/null; then
 fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-npm run --silent pack -- --only library,sidecar --out "$folder" >/dev/null
+if [ -n "${TEST_PACKAGES:-}" ]; then
+  cp "$TEST_PACKAGES"/*.tgz "$folder"
+else
+  npm run --silent pack -- --only library,sidecar --out "$folder" >/dev/null
+fi
 
 # check WHAT EXPECTED COMMAND...
 check() {

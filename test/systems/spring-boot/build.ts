@@ -21,6 +21,7 @@ import { scratchDirectory } from "../../kit/folders.js";
 import { oneAtATime } from "../../kit/one-at-a-time.js";
 import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { ROOT } from "../../kit/sources.js";
+import { PACKAGES } from "../repo/package/packing.js";
 
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";
@@ -49,26 +50,36 @@ export interface Variant {
 export const starter = (name: string): string =>
   `org.springframework.boot:spring-boot-starter-${name}`;
 
+/** Covers the content of these files and folders, wherever they are. */
+function hashOf(...paths: string[]): string {
+  const hash = createHash("sha256");
+  for (const path of paths) {
+    if (statSync(path).isFile()) hash.update(readFileSync(path));
+    else for (const name of readdirSync(path).sort()) hash.update(name + hashOf(join(path, name)));
+  }
+  return hash.digest("hex");
+}
+
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
 async function repository(): Promise<string> {
   const manager = join(ROOT, "packages/tomcat/dist/jars/session-mesh-tomcat10.jar");
-  const hash = createHash("sha256").update(readFileSync(manager));
-  for (const module of MODULES) {
-    const sources = join(ROOT, module, "src/main");
-    const files = readdirSync(sources, { recursive: true, encoding: "utf8" }).sort();
-    for (const file of [...files, "../../pom.xml"].map((name) => join(sources, name))) {
-      if (statSync(file).isFile()) hash.update(readFileSync(file));
-    }
-  }
+  const sources = MODULES.flatMap((module) =>
+    ["src/main", "pom.xml"].map((name) => join(ROOT, module, name)),
+  );
   const fetched = join(homedir(), ".m2/repository/example/sessionmesh");
-  const folder = join(fetched, hash.digest("hex"));
+  const folder = join(fetched, hashOf(manager, ...sources));
   await oneAtATime("maven", () => {
     if (existsSync(folder)) return;
     // Maven never fetches a release again, so it would use an earlier build.
     rmSync(fetched, { recursive: true, force: true });
-    const problem = writeMavenRepository(`${folder}-draft`, version);
-    if (problem) throw new Error(problem);
-    renameSync(`${folder}-draft`, folder);
+    const draft = `${folder}-draft`;
+    if (PACKAGES) {
+      cpSync(join(PACKAGES, `session-mesh-${version}-maven`), draft, { recursive: true });
+    } else {
+      const problem = writeMavenRepository(draft, version);
+      if (problem) throw new Error(problem);
+    }
+    renameSync(draft, folder);
   });
   return folder;
 }
@@ -98,7 +109,7 @@ export class Builder {
     if (sources.includes("delta")) pom = addDeltaManager(pom);
     if (isBare) pom = pom.replaceAll(/<dependency>\s*\S+\s*\S+-(security|thymeleaf)\S+\s*\S+/g, "");
     writeFileSync(join(project, "pom.xml"), editPom(pom));
-    await buildWithMaven(project);
+    await buildOnce(project, join(`${from}-builds`, hashOf(project)));
     return join(project, "target/shop.jar");
   }
 
@@ -109,7 +120,7 @@ export class Builder {
     const archive = ["archive", "-o", join(cwd, "all.tar"), commit, "pom.xml", ...MODULES];
     execFileSync("git", archive, { cwd: ROOT });
     execFileSync("tar", ["-xf", "all.tar"], { cwd });
-    await buildWithMaven(cwd);
+    await oneAtATime("maven", () => buildWithMaven(cwd));
     const libraries = MODULES.map((module) => {
       const built = readdirSync(join(cwd, module, "target")).find((name) => name.endsWith(".jar"))!;
       const library = `BOOT-INF/lib/${built.replace(/\d.*/, version)}.jar`;
@@ -126,12 +137,22 @@ export class Builder {
   }
 }
 
+/** Equal variants share the build in `kept`, which is removed with the repository that it used. */
+function buildOnce(project: string, kept: string): Promise<void> {
+  const target = join(project, "target");
+  return oneAtATime("maven", async () => {
+    if (existsSync(kept)) return cpSync(kept, target, { recursive: true });
+    await buildWithMaven(project);
+    cpSync(target, `${kept}-draft`, { recursive: true });
+    renameSync(`${kept}-draft`, kept);
+  });
+}
+
+/** Callers take turns, because two runs of Maven 3.8 can damage what both download. */
 async function buildWithMaven(cwd: string): Promise<void> {
   const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
   const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
-  // Two runs of Maven 3.8 can damage what both download.
-  const maven = () => promisify(execFile)("mvn", words, { cwd, env });
-  await oneAtATime("maven", maven).catch((error) => {
+  await promisify(execFile)("mvn", words, { cwd, env }).catch((error) => {
     throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
   });
 }

@@ -1,9 +1,9 @@
 /** The apps of `examples/`, installed from the packed package and built by their frameworks. */
 import { execFile } from "node:child_process";
-import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Answer, Browser } from "../../../kit/index.js";
+import { copyProject } from "../../../kit/pinned.js";
 import { ROOT } from "../../../kit/sources.js";
 
 export const run = promisify(execFile);
@@ -19,13 +19,6 @@ export const EXAMPLES = {
 
 export type Example = keyof typeof EXAMPLES;
 
-/** Packs the package into `folder`, and returns the file. */
-export async function pack(folder: string): Promise<string> {
-  await run("npm", ["pack", "--pack-destination", folder], { cwd: ROOT });
-  const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  return join(folder, `session-mesh-${version}.tgz`);
-}
-
 /** Installs packages in `cwd`, beside those that its package.json lists. */
 export async function install(cwd: string, ...packages: string[]): Promise<void> {
   const flags = ["--no-audit", "--no-fund", "--prefer-offline", "--prefix", cwd];
@@ -38,7 +31,7 @@ export async function build(
   cwd: string,
   packed: string,
 ): Promise<void> {
-  cpSync(join(ROOT, "examples", example), cwd, { recursive: true });
+  copyProject(join(ROOT, "examples", example), cwd);
   await install(cwd, packed);
   const env = {
     ...process.env,

@@ -12,18 +12,11 @@ import express from "express";
 import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vitest";
 import { WebSocket } from "ws";
 import { Browser, listen, Program, scratchDirectory, until } from "../../../kit/index.js";
+import { copyProject } from "../../../kit/pinned.js";
 import { PortBlock } from "../../../kit/port-block.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
-import {
-  build,
-  environment,
-  type Example,
-  EXAMPLES,
-  install,
-  logIn,
-  pack,
-  run,
-} from "./example-apps.js";
+import { build, environment, type Example, EXAMPLES, install, logIn, run } from "./example-apps.js";
+import { npmPackage } from "./packing.js";
 
 const MINUTES = 60_000;
 const NAMES = Object.keys(EXAMPLES) as Example[];
@@ -245,10 +238,10 @@ async function startPm2(
 // SvelteKit needs Node 22.17; `.ci/run` has a later one.
 describe.skipIf(major * 100 + minor < 2217)("the examples", () => {
   beforeAll(async () => {
-    const packed = await pack(scratch.path);
-    mkdirSync(folderOf("pm2"));
+    const packed = await npmPackage("library", scratch.path);
+    copyProject(join(import.meta.dirname, "pm2"), folderOf("pm2"));
     await Promise.all([
-      install(folderOf("pm2"), "pm2@7.0.4", "lmdb@3", packed),
+      install(folderOf("pm2"), packed),
       ...NAMES.map((example) => build(example, folderOf(example), packed)),
       hasChromium && build("browser", folderOf("browser"), packed),
     ]);

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { install, pack, run } from "./example-apps.js";
+import { install, run } from "./example-apps.js";
+import { npmPackage } from "./packing.js";
 
 const { path: cwd, remove } = scratchDirectory();
 
@@ -23,7 +24,7 @@ test(
         const [major, minor = 0, patch = 0] = range.replace(/^\D+/, "").split(".");
         return `${name}@${major}.${minor}.${patch}`;
       });
-    await install(cwd, await pack(cwd), ...lowest);
+    await install(cwd, await npmPackage("library", cwd), ...lowest);
     cpSync(new URL("lowest-versions.mjs", import.meta.url), join(cwd, "job.mjs"));
     const { stdout } = await run(process.execPath, ["job.mjs"], { cwd, timeout: 120_000 });
     const { closeMs, ...views } = JSON.parse(stdout);

@@ -1,14 +1,15 @@
 /** `npm run pack` on machines that lack something. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
 import { checkRuntime, endOfLifeWarning } from "../../../../scripts/runtime.js";
 import { tempFolder } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
+import { inTurnToPack } from "./packing.js";
 
 /** Packs on a machine that has only the basic programs and these. */
-function packWith(programs: readonly string[], ...options: string[]) {
+async function packWith(programs: readonly string[], ...options: string[]) {
   const [bin, out] = [tempFolder(), tempFolder()];
   for (const program of ["node", "npm", "sh", "git", "ldd", ...programs]) {
     const places = (process.env["PATH"] ?? "")
@@ -18,7 +19,8 @@ function packWith(programs: readonly string[], ...options: string[]) {
   }
   const pack = ["--import", "tsx", "scripts/pack.ts", "--out", out, ...options];
   const env = { ...process.env, PATH: bin };
-  return { out, ...spawnSync(process.execPath, pack, { cwd: ROOT, env, encoding: "utf8" }) };
+  const run = () => spawnSync(process.execPath, pack, { cwd: ROOT, env, encoding: "utf8" });
+  return { out, ...(await inTurnToPack(run)) };
 }
 
 test("in a fresh clone, nothing needs a dependency before pack has installed it", () => {
@@ -31,11 +33,19 @@ test("in a fresh clone, nothing needs a dependency before pack has installed it"
   expect(spawnSync("npm", ["run", "pack"], { cwd }).status).toBe(42);
 }, 60_000);
 
+test("plain `npm pack` builds the library", { timeout: 900_000 }, async () => {
+  const { stdout } = await inTurnToPack(() => {
+    rmSync(join(ROOT, "dist"), { recursive: true, force: true });
+    return spawnSync("npm", ["pack", "--dry-run", "--json"], { cwd: ROOT, encoding: "utf8" });
+  });
+  expect(stdout).toContain('"dist/index.js"');
+});
+
 test.skipIf(!existsSync("/usr/bin/javac"))(
   "without Maven, the repository lacks only the starter, and pack says so",
-  { timeout: 300_000 },
-  () => {
-    const { out, status, stderr } = packWith(["javac", "jar"], "--only", "maven");
+  { timeout: 900_000 },
+  async () => {
+    const { out, status, stderr } = await packWith(["javac", "jar"], "--only", "maven");
     expect(stderr).toMatch(/Not built: the starter for Spring Boot.*apt install maven/);
     expect(status).toBe(0);
     const files = readdirSync(out, { recursive: true, encoding: "utf8" }).join("\n");
@@ -46,9 +56,9 @@ test.skipIf(!existsSync("/usr/bin/javac"))(
 
 test(
   "without Java, the npm packages are written, and the rest is named with what to install",
-  { timeout: 300_000 },
-  () => {
-    const { out, status, stderr } = packWith([]);
+  { timeout: 900_000 },
+  async () => {
+    const { out, status, stderr } = await packWith([]);
     expect(stderr).toMatch(/Not built: \S+\.deb\. .*default-jdk-headless/);
     expect(status).toBe(0);
     const files = readdirSync(out);

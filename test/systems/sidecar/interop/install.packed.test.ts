@@ -4,13 +4,14 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
+import { npmPackage } from "../../repo/package/packing.js";
 
 const scratch = scratchDirectory();
 afterAll(() => scratch.remove());
@@ -18,12 +19,10 @@ afterAll(() => scratch.remove());
 test("two sidecars installed as documented form a mesh", async () => {
   const document = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
   const [line = ""] = /^npm install -g .*/m.exec(document) ?? [];
-  // `npm test` has built. The file and the system's directories are this test's own.
-  const packing = `node --import tsx scripts/pack.ts --only sidecar --out ${scratch.path}`;
-  const script = `${packing}; ${line.replace(" session-mesh-cli", ` ${scratch.path}/session-mesh-cli`)}`;
+  const cwd = dirname(await npmPackage("sidecar", scratch.path));
   const prefix = join(scratch.path, "usr");
   const env = { ...process.env, npm_config_prefix: prefix };
-  await promisify(execFile)("sh", ["-ec", script], { cwd: ROOT, env });
+  await promisify(execFile)("sh", ["-ec", line], { cwd, env });
   const installed = join(prefix, "lib/node_modules/@session-mesh/cli");
   const links = readFileSync(join(installed, "README.md"), "utf8").match(/(?<=\]\()[^)#]+/g) ?? [];
   expect(links).toContain("docs/guides/TOMCAT.md");
@@ -45,4 +44,4 @@ test("two sidecars installed as documented form a mesh", async () => {
   } finally {
     await Promise.all([one.stop(), two.stop()]);
   }
-}, 300_000);
+}, 900_000);

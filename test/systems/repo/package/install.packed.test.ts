@@ -11,6 +11,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 import { repositoryFields } from "../../../../scripts/repository-fields.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
+import { npmPackage } from "./packing.js";
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
@@ -45,19 +46,10 @@ let url = "";
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "session-mesh-package-"));
-  const made = "scripts/library-package.js";
-  const origin = {
-    GIT_CONFIG_COUNT: "1",
-    GIT_CONFIG_KEY_0: "remote.origin.url",
-    GIT_CONFIG_VALUE_0: "git@example.org:shop/session-mesh.git",
-  };
-  await run("node", [made], { cwd: ROOT, env: { ...process.env, ...origin } });
-  const packed = ["pack", "./packages/session-mesh/dist/package", "--json"];
-  const { stdout } = await run("npm", [...packed, "--pack-destination", folder], { cwd: ROOT });
-  file = join(folder, (JSON.parse(stdout) as [{ filename: string }])[0].filename);
+  file = await npmPackage("library", folder);
   const commit = (await run("git", ["rev-parse", "HEAD"], { cwd: ROOT })).stdout.trim();
   url = `git+file://${ROOT.replace(/\/$/, "")}#${commit}`;
-}, 5 * MINUTES);
+}, 15 * MINUTES);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }), 5 * MINUTES);
 
@@ -223,16 +215,12 @@ test(
   10 * MINUTES,
 );
 
-test(
-  "npm finds no script to ask about in the file",
-  async () => {
-    const cwd = mkdtempSync(join(folder, "quiet-"));
-    writeFileSync(join(cwd, "package.json"), "{}");
-    const { stderr } = await run("npm", ["install", file], { cwd });
-    expect(stderr).not.toContain("script");
-  },
-  MINUTES,
-);
+test("npm finds no script to ask about in the file", async () => {
+  const cwd = mkdtempSync(join(folder, "quiet-"));
+  writeFileSync(join(cwd, "package.json"), "{}");
+  const { stderr } = await run("npm", ["install", file], { cwd });
+  expect(stderr).not.toContain("script");
+});
 
 test(
   "the live page is served from the installed file, by import and by require",
