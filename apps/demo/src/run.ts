@@ -5,6 +5,7 @@ import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
 import { ControlServer } from "./control/control-server.js";
 import type { DemoOptions } from "./options.js";
+import { finalStage } from "./outcome/progress.js";
 import { isEnoughApart, type Verdict, verdicts } from "./outcome/promises.js";
 import { type Report, reportOf } from "./outcome/report.js";
 import { Tally } from "./outcome/tally.js";
@@ -21,6 +22,7 @@ import type { Storefront } from "./users/storefront.js";
 
 const BALANCER_PORT = 8080;
 const JUDGED = "the demo is playing its own story; start it with --play to control it yourself";
+const CHECKING = "The users stop. Every copy is compared with what its user was told.";
 const STOREFRONT: Storefront = {
   sessionCookie: SESSION_COOKIE,
   doesWriteUnknown: true,
@@ -43,7 +45,7 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   const balancer = new Balancer();
   const { nodes, sabotage } = options;
   const size = { ...options, hasJoins: true };
-  const controlServer = new ControlServer();
+  const controlServer = new ControlServer(report);
   const admin = await controlServer.listen(options.isRevealing);
   const log = (line: string): void => terminal.say(`  | ${line}`);
   const cluster = new Cluster({ nodes, sabotage, balancer, admin, log });
@@ -77,11 +79,13 @@ export async function run(options: DemoOptions): Promise<Outcome> {
     story: () => {
       if (options.isPlayed) return playedByVisitor(new Auditor(cluster, ledgers, retired), say);
       controlServer.refusal = JUDGED;
-      return playStoryline({ cluster, partition, tally, say, isEnoughApart: isEnough });
+      const parts = { cluster, partition, tally, say, page: controlServer };
+      return playStoryline({ ...parts, isEnoughApart: isEnough });
     },
   });
 
   say("the users stop; every session on every process is compared with what the users were told");
+  controlServer.tell({ step: "Check", sentence: CHECKING });
   await readBack({ processes: cluster.processes, ledgers, retired, tally });
   tally.degraded = cluster.degraded;
   terminal.stop();
@@ -91,9 +95,10 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   if (options.reportFile !== undefined) {
     await writeFile(options.reportFile, `${JSON.stringify(final, null, 2)}\n`);
   }
+  controlServer.tell(finalStage(judged, options.isKept));
   if (options.isKept) controlServer.refusal = undefined;
   if (options.isKept) printUrls(terminal, { balancer, cluster, controlServer });
-  else for (const open of [balancer, controlServer]) open.close();
+  else for (const open of [balancer, controlServer]) await open.close();
   partition.close();
   return { verdicts: judged };
 }

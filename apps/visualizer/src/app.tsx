@@ -4,6 +4,7 @@ import type { Launcher } from "./launcher.js";
 import type { Player } from "./player.js";
 import { LivePage } from "./views/live-page/live-page.js";
 import { useSelection } from "./views/panels/session/selection.js";
+import { Ideas } from "./views/run-page/ideas.js";
 import { RunPage } from "./views/run-page/run-page.js";
 import { listenToKeys } from "./views/shortcuts.js";
 import { hasDetails, TopBar } from "./views/top-bar.js";
@@ -13,10 +14,27 @@ interface Properties {
   readonly launcher: Launcher;
 }
 
-export function App({ player, launcher }: Properties): preact.JSX.Element {
+/** `run` numbers the players. A new one resets everything but the tabs, which keep the focus. */
+export function App({
+  player,
+  launcher,
+  run,
+}: Properties & { readonly run: number }): preact.JSX.Element {
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   useEffect(() => player.onTell(() => redraw(undefined)), [player]);
   useEffect(() => listenToKeys(player), [player]);
+  return (
+    <>
+      <TopBar key={`bar ${run}`} player={player} launcher={launcher} />
+      {player.source.kind === "simulated" && (
+        <Ideas key="tabs" player={player} launcher={launcher} />
+      )}
+      <Page key={`page ${run}`} player={player} />
+    </>
+  );
+}
+
+function Page({ player }: Pick<Properties, "player">): preact.JSX.Element {
   const selection = useSelection(player);
   const { live, source, picture } = player;
   if (source.kind === "simulated" && picture.nodes.size === 0 && !player.isPast) {
@@ -28,13 +46,10 @@ export function App({ player, launcher }: Properties): preact.JSX.Element {
   }
   return (
     <>
-      <TopBar player={player} launcher={launcher} />
       {live && (
         <LivePage player={player} live={live} selection={selection} hasDetails={hasDetails()} />
       )}
-      {source.kind !== "live" && (
-        <RunPage player={player} launcher={launcher} selection={selection} />
-      )}
+      {source.kind !== "live" && <RunPage player={player} selection={selection} />}
     </>
   );
 }

@@ -20,14 +20,23 @@ import { themeOfPage } from "./theme.js";
 export class Launcher {
   readonly #show: (player: Player) => void;
   #player: Player | undefined;
+  /** Tells a source that took a while to load whether the visitor has gone elsewhere. */
+  #closeCount = 0;
 
   /** `show` replaces the page's player. */
   constructor(show: (player: Player) => void) {
     this.#show = show;
   }
 
-  open(play: Play): void {
+  /** Stops the source, and drops one that is still loading. */
+  close(): void {
+    this.#closeCount += 1;
     this.#player?.stop();
+    this.#player = undefined;
+  }
+
+  open(play: Play): void {
+    this.close();
     this.#player = new Player(play);
     this.#player.setTheme(themeOfPage());
     this.#player.start();
@@ -70,9 +79,10 @@ export class Launcher {
 
   /** Joins a room, with this tab as a node. */
   async enter(room: Room): Promise<void> {
+    const closeCount = this.#closeCount;
     // Load the WebRTC code only when the visitor enters a room.
     const { enterRoom } = await import("./room/room-source.js");
-    this.open({ source: enterRoom(room) });
+    if (closeCount === this.#closeCount) this.open({ source: enterRoom(room) });
   }
 
   /** Shows a recorded run. Rejects with a readable message if the file is not a recording. */
@@ -82,7 +92,10 @@ export class Launcher {
 
   /** Replays a seed of the simulator's suite, and shows the run. */
   async rerun(run: SuiteRun): Promise<void> {
-    this.#play(await suiteRecording(run), { atMs: run.atMs, madeWith: run.build });
+    const closeCount = this.#closeCount;
+    const recording = await suiteRecording(run);
+    if (closeCount !== this.#closeCount) return;
+    this.#play(recording, { atMs: run.atMs, madeWith: run.build });
   }
 
   /** `madeWith` is only for replays. A recording does not depend on the build. */

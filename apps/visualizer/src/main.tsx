@@ -22,31 +22,37 @@ let count = 0;
 
 const launcher = new Launcher((player) => {
   count += 1;
-  // The key resets the selections of the previous player.
-  render(<App key={count} player={player} launcher={launcher} />, root);
+  render(<App run={count} player={player} launcher={launcher} />, root);
 });
 
 followTheme(() => launcher.repaint());
 
-const query = new URLSearchParams(window.location.search);
-const story = STORIES.find(({ id }) => id === query.get("story"));
-const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea")) ?? "crash";
-const { plan, atMs, build } = planIn(window.location);
-const suiteRun = suiteRunIn(window.location.search);
-const room = roomIn(window.location);
-const cluster = liveAddress(window.location);
-const isMade = plan.suite !== undefined || plan.actions.length > 0;
-if (room) {
-  // The page's address is the invitation to the room.
-  window.history.replaceState(null, "", addressOfRoom(room));
-  void launcher.enter(room);
-} else if (cluster) launcher.watch(cluster);
-else if (isMade) launcher.simulate(plan, atMs, { madeWith: build });
-else if (suiteRun) {
-  render(
-    <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
-    root,
-  );
-  void launcher.rerun(suiteRun);
-} else if (story) launcher.openStory(story);
-else launcher.visit(plan, idea, atMs);
+// Browsers also send this event when the visitor edits the fragment.
+window.addEventListener("popstate", openAddress);
+openAddress();
+
+function openAddress(): void {
+  launcher.close();
+  const query = new URLSearchParams(window.location.search);
+  const story = STORIES.find(({ id }) => id === query.get("story"));
+  const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea")) ?? "crash";
+  const { plan, atMs, build } = planIn(window.location);
+  const suiteRun = suiteRunIn(window.location.search);
+  const room = roomIn(window.location);
+  const cluster = liveAddress(window.location);
+  const isMade = plan.suite !== undefined || plan.actions.length > 0;
+  if (room) {
+    // The page's address is the invitation to the room.
+    window.history.replaceState(null, "", addressOfRoom(room));
+    void launcher.enter(room);
+  } else if (cluster) launcher.watch(cluster);
+  else if (isMade) launcher.simulate(plan, atMs, { madeWith: build, ...(story && { story }) });
+  else if (suiteRun) {
+    render(
+      <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
+      root,
+    );
+    void launcher.rerun(suiteRun);
+  } else if (story) launcher.openStory(story);
+  else launcher.visit(plan, idea, atMs);
+}

@@ -6,7 +6,7 @@ import { History, type Landmark } from "./model/history.js";
 import type { Picture } from "./model/picture.js";
 import type { DatedAction } from "./simulation/plan.js";
 import type { Batch, Action, Source } from "./sources/source.js";
-import type { Story } from "./stories/story.js";
+import { planOf, type Story } from "./stories/story.js";
 import type { Theme } from "./theme.js";
 
 /** The shortest interval between text updates. Faster ones are unreadable and slow the page. */
@@ -95,7 +95,15 @@ export class Player {
 
   /** A link to the moment shown. */
   get address(): string | undefined {
-    return this.source.address(this.picture.nowMs);
+    const address = this.source.address(this.picture.nowMs);
+    return this.story ? address?.replace("?", `?story=${this.story.id}&`) : address;
+  }
+
+  /** Whether a story has reached its end. It runs on if the visitor has interfered. */
+  get isStoryOver(): boolean {
+    const { story, picture } = this;
+    if (!story || picture.nowMs < story.endsAtMs) return false;
+    return this.#actions.length === planOf(story).actions.length;
   }
 
   /** Whether the run has ended, and the visitor can take over at any moment of it. */
@@ -163,6 +171,7 @@ export class Player {
   }
 
   play(): void {
+    if (this.isStoryOver) this.#history.seek(this.story?.steps[0]?.atMs ?? 0);
     this.isPlaying = true;
     this.#passTime();
   }
@@ -229,6 +238,8 @@ export class Player {
   #receive(batch: Batch): void {
     for (const [hash, name] of Object.entries(batch.names ?? {})) this.#names.set(hash, name);
     this.#history.receive(batch);
+    // No batch follows that would bring the text up to date.
+    if (batch.isLast) this.tellSoon();
     this.live = batch.live;
     if (batch.showFromMs !== undefined) this.#history.seek(batch.showFromMs);
     this.redraw();
@@ -245,6 +256,7 @@ export class Player {
     }
     this.picture = this.#history.picture();
     if (this.live) this.picture = { ...this.picture, marks: this.live.marks };
+    if (this.isPlaying && this.isStoryOver) this.pause();
     for (const draw of this.#drawings) draw();
     this.#emit(frameAtMs);
   }

@@ -2,7 +2,8 @@
  * The endpoints that the demo serves to the visualizer, on loopback:
  *
  *   /visualizer/   the page
- *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell
+ *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell,
+ *                  and the progress of the storyline
  *   /actions       POST: applies one. Version 0.5 called it /deeds, which still works
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
@@ -10,16 +11,22 @@
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { PageFiles } from "session-mesh/admin";
 import type { AdminSettings } from "../app-process.js";
 import type { Cluster } from "../cluster.js";
 import { listenFrom } from "../free-port.js";
+import { progressOf, type Stage } from "../outcome/progress.js";
+import type { Report } from "../outcome/report.js";
 import { type Action, ActionRefused, doAction } from "./actions.js";
 
 const PORT = 8090;
 const ACTION_BYTES_MAX = 4_096;
 const PAGE = "/visualizer/";
+const PROGRESS_INTERVAL_MS = 500;
+/** How long the exit waits for a page that does not read its verdict. */
+const CLOSE_MS_MAX = 1_000;
 
 export class ControlServer {
   readonly #server: Server;
@@ -29,14 +36,18 @@ export class ControlServer {
   readonly #watchers = new Set<ServerResponse>();
   #cluster: Cluster | undefined;
   #origin = "";
+  readonly #report: () => Report;
+  #stage: Stage | undefined;
   /** The reason why actions are refused now, if they are. */
   refusal: string | undefined;
 
-  constructor() {
+  constructor(report: () => Report) {
+    this.#report = report;
     const built = import.meta.resolve("@session-mesh/visualizer/package.json");
     this.#page = new PageFiles(fileURLToPath(new URL("dist", built)));
     this.#server = createServer((request, response) => this.#handle(request, response));
     this.#server.unref();
+    setInterval(() => this.#emitProgress(), PROGRESS_INTERVAL_MS).unref();
   }
 
   /** Starts listening. Resolves to the admin settings that give the page access to the app servers. */
@@ -64,7 +75,24 @@ export class ControlServer {
     return `${this.#origin}${PAGE}#${said}`;
   }
 
-  close(): void {
+  /** Whether a page is open. */
+  get isWatched(): boolean {
+    return this.#watchers.size > 0;
+  }
+
+  /** Tells open pages, and those that open later, where the run stands. */
+  tell(stage: Stage): void {
+    this.#stage = stage;
+    this.#emitProgress();
+  }
+
+  /** Resolves when the open pages have been sent everything. */
+  async close(): Promise<void> {
+    const sent = [...this.#watchers].map(
+      (watcher) => new Promise<void>((done) => watcher.end(done)),
+    );
+    this.#watchers.clear();
+    await Promise.race([Promise.all(sent), sleep(CLOSE_MS_MAX)]);
     this.#server.close();
     this.#server.closeAllConnections();
   }
@@ -97,6 +125,7 @@ export class ControlServer {
     response.write(":\n\n");
     this.#watchers.add(response);
     response.on("close", () => this.#watchers.delete(response));
+    this.#emitProgress();
     for (const [from, to] of this.#cluster?.cuts.all ?? []) {
       this.#emit({ type: "path-cut", from, to }, [response]);
       this.#emit({ type: "path-cut", from: to, to: from }, [response]);
@@ -104,6 +133,10 @@ export class ControlServer {
     for (const { node, isPaused } of this.#cluster?.processes ?? []) {
       if (isPaused) this.#emit({ type: "node-paused", node }, [response]);
     }
+  }
+
+  #emitProgress(): void {
+    if (this.#stage && this.isWatched) this.#emit(progressOf(this.#stage, this.#report()));
   }
 
   #emit(happening: object, watchers: Iterable<ServerResponse> = this.#watchers): void {

@@ -105,6 +105,8 @@ export interface Member {
 /** The cluster at present. */
 export interface Health {
   readonly members: readonly Member[];
+  /** Nodes that have just come up and still lack a link, and since when. They are on no side yet. */
+  readonly connecting: ReadonlyMap<string, Millis>;
   /** Running nodes in groups that reach one another, directly or not. */
   readonly sides: readonly (readonly string[])[];
   /** Pairs of running nodes without a link. */
@@ -117,10 +119,17 @@ export interface Health {
   readonly failed: readonly Observation[];
 }
 
+/** A node that comes up has this long to link before a missing link is a cut. */
+const CONNECT_MS: Millis = 6_000;
+
 const byName = new Intl.Collator("en", { numeric: true });
 
 /** Trusts only the nodes that answer now. */
-export function healthOf(observations: readonly Observation[]): Health {
+export function healthOf(
+  observations: readonly Observation[],
+  nowMs: Millis,
+  before?: Health,
+): Health {
   const answering = new Map<string, Observation>();
   const names = new Set<string>();
   for (const observation of observations) {
@@ -157,14 +166,30 @@ export function healthOf(observations: readonly Observation[]): Health {
     ...(answering.has(b) ? [answering.get(b)?.peers.get(a)] : []),
   ];
   const pairs = running.flatMap((a, index) => running.slice(index + 1).map((b) => [a, b] as const));
-  const cuts = pairs.filter((pair) => isCut(viewsOf(pair)));
-  const sides = sidesOf(running, (a, b) => {
+  const unlinked = pairs.filter((pair) => isCut(viewsOf(pair)));
+  const connecting = connectingAmong(unlinked.flat(), nowMs, before);
+  const isSettled = (name: string): boolean => !connecting.has(name);
+  const cuts = unlinked.filter((pair) => pair.every(isSettled));
+  const sides = sidesOf(running.filter(isSettled), (a, b) => {
     // The page may read neither of the two, which is no evidence of a partition.
     if (cuts.length === 0) return true;
     const views = viewsOf([a, b]);
     return views.length > 0 && views.every(isLinked);
   });
-  return { members, sides, cuts, cutAtMs: lastUnlinked(cuts.flatMap(viewsOf)), problems, failed };
+  const cutAtMs = lastUnlinked(cuts.flatMap(viewsOf));
+  return { members, connecting, sides, cuts, cutAtMs, problems, failed };
+}
+
+function connectingAmong(names: readonly string[], nowMs: Millis, before: Health | undefined) {
+  const connecting = new Map<string, Millis>();
+  // A page that has just opened has seen no node come up.
+  if (!before?.members.length) return connecting;
+  for (const name of names) {
+    const ran = before.members.some((each) => each.name === name && each.state === "running");
+    const sinceMs = ran ? before.connecting.get(name) : nowMs;
+    if (sinceMs !== undefined && nowMs - sinceMs < CONNECT_MS) connecting.set(name, sinceMs);
+  }
+  return connecting;
 }
 
 /** `a, b | c`. */

@@ -9,7 +9,12 @@ const SILENT = { id: "node-unknown", node: "c", text: "c is unknown.", remedy: "
 function linesFor(...moments: [state: Member["state"], version: string, ...Problem[]][]): string[] {
   const incidents = new Incidents();
   return moments.flatMap(([state, version, ...problems], index) => {
-    const health = { members: [{ name: "c", state }], sides: [], cuts: [] } as unknown as Health;
+    const health = {
+      members: [{ name: "c", state }],
+      sides: [],
+      cuts: [],
+      connecting: new Map(),
+    } as unknown as Health;
     const verdict = { problems, table: [["c", "", version]] } as unknown as Verdict;
     const marks = [0, 1_000].flatMap((ms) => incidents.update(health, index * 2_000 + ms, verdict));
     return marks.map(({ text }) => text);
@@ -28,4 +33,9 @@ test("an alarm is not over because its node has fallen silent", () => {
     FULL.text,
     "c is out of reach",
   ]);
+});
+
+test("a node that had shut down has restarted, but one that was out of reach may not have", () => {
+  expect(linesFor(["left", "-"], ["running", "0.8.0"]).at(-1)).toBe("c is up, after a restart");
+  expect(linesFor(["down", "-"], ["running", "0.8.0"]).at(-1)).toBe("c is up");
 });

@@ -7,12 +7,17 @@ import type { Mark } from "./picture.js";
 /** Nodes report one event at slightly different times; a state counts once it lasts this long. */
 const SETTLE_MS: Millis = 700;
 
+/** How long the line of a node that is back waits for its answer, which tells a restart from a heal. */
+const ANSWER_MS: Millis = 5_000;
+
 /** The state of one subject: a node, the network, an alarm. */
 interface State {
   readonly key: string;
   readonly kind: Mark["kind"];
   readonly text: string;
   readonly sinceMs?: Millis | undefined;
+  /** The process of a node that runs. */
+  readonly writer?: number | undefined;
   /** The line for when the subject disappears. */
   readonly endText?: string;
 }
@@ -21,6 +26,7 @@ interface Subject {
   state: State;
   seenAtMs: Millis;
   toldKey: string | undefined;
+  toldWriter?: number | undefined;
 }
 
 /** Reports each change once. */
@@ -35,17 +41,30 @@ export class Incidents {
     const states = statesOf(health, verdict);
     const marks: Mark[] = [];
     for (const [name, state] of states) {
-      const subject = this.#subjects.get(name) ?? { state, seenAtMs: nowMs, toldKey: undefined };
+      const subject: Subject = this.#subjects.get(name) ?? {
+        state,
+        seenAtMs: nowMs,
+        toldKey: undefined,
+      };
       this.#subjects.set(name, subject);
       if (subject.state.key !== state.key) subject.seenAtMs = nowMs;
       subject.state = state;
-      const isSettled = state.kind === "deploy" || nowMs - subject.seenAtMs >= SETTLE_MS;
-      if (subject.toldKey === state.key || !isSettled) continue;
+      const isAwaited =
+        state.key === "running" && subject.toldWriter !== undefined && state.writer === undefined;
+      const settleMs = isAwaited ? ANSWER_MS : SETTLE_MS;
+      const isSettled = state.kind === "deploy" || nowMs - subject.seenAtMs >= settleMs;
+      if (!isSettled) continue;
+      const writerBefore = subject.toldWriter ?? state.writer;
+      subject.toldWriter = state.writer ?? writerBefore;
+      if (subject.toldKey === state.key) continue;
+      const hadStopped = subject.toldKey === "left" && state.key === "running";
+      const isRestart = hadStopped || subject.toldWriter !== writerBefore;
       const wasThere =
         subject.toldKey === undefined && subject.seenAtMs - this.#openedAtMs < SETTLE_MS;
       subject.toldKey = state.key;
       if (wasThere && state.kind === "heal") continue;
-      const { kind, text, sinceMs } = state;
+      const { kind, sinceMs } = state;
+      const text = isRestart ? `${state.text}, after a restart` : state.text;
       const isEarlier = wasThere && sinceMs === undefined;
       marks.push({ atMs: (wasThere && sinceMs) || subject.seenAtMs, kind, text, isEarlier });
     }
@@ -71,7 +90,8 @@ function hasAnswered(node: string, health: Health, verdict: Verdict | undefined)
 
 function statesOf(health: Health, verdict: Verdict | undefined): Map<string, State> {
   const states = new Map<string, State>();
-  if (health.sides.length > 0) states.set("network", networkState(health));
+  const isNetworkKnown = health.sides.length > 0 && health.connecting.size === 0;
+  if (isNetworkKnown) states.set("network", networkState(health));
   for (const member of health.members) {
     states.set(`node ${member.name}`, memberState(member));
     for (const { id, node, text } of alarmsOfNode(member, verdict)) {
@@ -111,6 +131,7 @@ function memberState({ name, state: key, status, goneAtMs: sinceMs }: Member): S
       return {
         key,
         kind: "heal",
+        writer: status?.writer,
         text: `${name} is up${status?.version ? `, version ${status.version}` : ""}`,
       };
     case "draining":

@@ -83,6 +83,14 @@ export interface SessionPicture {
   readonly merges: readonly MergePicture[];
 }
 
+/** The sessions that a running node holds. Those that have ended stay in the picture for a while. */
+export function heldSessions({ sessions, nodes }: Picture): SessionPicture[] {
+  const heard = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
+  return [...sessions.values()].filter(({ copies }) =>
+    heard.some(({ name }) => (copies.get(name) ?? "destroyed") !== "destroyed"),
+  );
+}
+
 /** A label on the timeline. */
 export interface Mark {
   readonly atMs: Millis;

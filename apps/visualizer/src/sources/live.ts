@@ -11,6 +11,7 @@
  * All times are the page's, when it hears: the nodes' own clocks may differ.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
+import type { DemoProgress } from "../model/demo-progress.js";
 import { DeployLog } from "../model/deploy-log.js";
 import type { Fact, StreamEvent as Happening } from "../model/fact.js";
 import { cutsText, healthOf, type NodeStatus, type Verdict } from "../model/health.js";
@@ -51,7 +52,6 @@ export function live(address: LiveAddress, nextFrame: NextFrame): Source {
 
 class Live implements Source {
   readonly kind = "live";
-  readonly actions: ReadonlySet<Action["do"]>;
   readonly #address: LiveAddress;
   readonly #nextFrame: NextFrame;
   readonly #nodes = new Map<string, WatchedNode>();
@@ -63,7 +63,8 @@ class Live implements Source {
   readonly #verdicts = new Verdicts();
   readonly #comparisons = new Comparisons();
   readonly #deploys = new DeployLog();
-  #health = healthOf([]);
+  #health = healthOf([], 0);
+  #demo: DemoProgress | undefined;
   #marks: readonly Mark[] = [];
   #timer: ReturnType<typeof setInterval> | undefined;
   #waiting: Fact[] = [];
@@ -74,7 +75,12 @@ class Live implements Source {
     this.#address = address;
     this.#nextFrame = nextFrame;
     this.#access = { token: address.token, signal: this.#end.signal };
-    this.actions = new Set(address.supervisor ? ACTIONS : []);
+  }
+
+  /** The demo refuses actions while it plays its storyline. */
+  get actions(): ReadonlySet<Action["do"]> {
+    const isFree = !this.#demo || this.#demo.end?.staysUp;
+    return new Set(this.#address.supervisor && isFree ? ACTIONS : []);
   }
 
   start(receive: (batch: Batch) => void): void {
@@ -225,7 +231,11 @@ class Live implements Source {
     this.#isOpening &&= [...this.#nodes.values()].some(({ isAwaited }) => isAwaited);
     if (this.#isOpening) return;
     const before = this.#health;
-    this.#health = healthOf([...this.#nodes.values()].map(({ observation }) => observation));
+    this.#health = healthOf(
+      [...this.#nodes.values()].map(({ observation }) => observation),
+      Date.now(),
+      before,
+    );
     const verdict = this.#verdict();
     const marks = this.#incidents.update(
       this.#health,
@@ -268,8 +278,14 @@ class Live implements Source {
   async #followSupervisor({ url, key }: { url: string; key: string }): Promise<void> {
     const { signal } = this.#end;
     while (!signal.aborted) {
-      const emit = ({ data }: { data: unknown }): void => this.#emit(data as Happening);
+      const emit = ({ data }: { data: unknown }): void => {
+        const told = data as Happening | DemoProgress;
+        if (told.type === "demo-progress") this.#demo = told;
+        else this.#emit(told);
+      };
       await readEvents(new URL("happenings", url), { token: key, signal }, emit).catch(() => {});
+      // A demo that was interrupted is at no step.
+      if (!this.#demo?.end) this.#demo = undefined;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
@@ -285,17 +301,21 @@ class Live implements Source {
   #flush(): void {
     const facts = this.#waiting;
     this.#waiting = [];
+    const isLast = this.#demo?.end?.staysUp === false;
     if (!this.#end.signal.aborted)
       this.#receive({
         nowMs: Date.now(),
         facts,
+        isLast,
         live: {
           health: this.#health,
           verdict: this.#verdict(),
           marks: this.#marks,
           deploys: this.#deploys,
+          demo: this.#demo,
         },
       });
+    if (isLast) this.stop();
   }
 }
 

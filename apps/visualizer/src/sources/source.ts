@@ -1,5 +1,6 @@
 /** The views' interface to a simulation, a recording, a live cluster or a room. */
 import type { JsonValue, Millis } from "@session-mesh/core";
+import type { DemoProgress } from "../model/demo-progress.js";
 import type { DeployLog } from "../model/deploy-log.js";
 import type { Fact } from "../model/fact.js";
 import type { Health, Verdict } from "../model/health.js";
@@ -40,6 +41,7 @@ export type Action =
 export interface Batch {
   readonly nowMs: Millis;
   readonly facts: readonly Fact[];
+  readonly isLast?: boolean;
   /** The present state of a live cluster, and its own lines for the timeline. */
   readonly live?: {
     readonly health: Health;
@@ -47,6 +49,7 @@ export interface Batch {
     readonly verdict: Verdict | "none" | undefined;
     readonly marks: readonly Mark[];
     readonly deploys: DeployLog;
+    readonly demo: DemoProgress | undefined;
   };
   /** The moment at which to start showing a finished run. Default: the present. */
   readonly showFromMs?: Millis;

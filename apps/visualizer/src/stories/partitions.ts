@@ -88,7 +88,8 @@ export const LOGOUT: Story = {
       says: "The logout. It is final everywhere, whatever was written meanwhile.",
     },
   ],
-  endsAtMs: 30_000,
+  // An ended session leaves the picture 8 s after its last change.
+  endsAtMs: 28_000,
 };
 
 /** A string and an object are written to the same key (M12). */

@@ -74,7 +74,7 @@ test.skipIf(!hasChromium)(
 
     await c!.sidecar.stop();
     await mood().toBe("unwell");
-    await textOf(".agreement").toContain("The copies on c are unknown.");
+    await textOf(".agreement").toMatch(/on c are unknown\. The others agree: .* of 1 session\./);
     const stateIn = (text: string) => /^c\s+([a-z]+( [a-z]+)*)/m.exec(text)?.[1];
     const states = async () => [
       stateIn(await page.locator(".member-table").innerText()),

@@ -58,6 +58,22 @@ function timelineOf(page: Page): () => Promise<string[]> {
 }
 
 describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
+  test("tells the demo's steps, and keeps its verdict after the command has ended", async () => {
+    const browser = await launchChromium();
+    whenOver(() => browser.close());
+    const page = await browser.newPage();
+    const demo = new Program(process.execPath, [DEMO, "--users", "4", "--seconds", "1"]);
+    whenOver(() => demo.child.kill("SIGTERM"));
+    await page.goto(await demo.untilPrinted(/watch them: (\S+)/, START_MS));
+    await page.locator(".demo [aria-current]").waitFor(SOON);
+    const isKept = (await demo.exited) === 0;
+    await page.getByText("npm run demo -- --keep").waitFor(SOON);
+    const text = await page.locator("#app").innerText();
+    expect(text.match(/^(PASS|FAIL)/gm)).toEqual(demo.stdout.match(/^(PASS|FAIL)/gm));
+    expect(text.includes("every promise was kept")).toBe(isKept);
+    expect(text).not.toContain("No node answers");
+  });
+
   test("reports a cut that began before it opened, and the audit finds no loss", async () => {
     const { address, page, faults, act, printed } = await startDemo();
     await act({ do: "part", groups: [["app-1"], ["app-2", "app-3"]] });
@@ -87,7 +103,11 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     await headline(page, AFTER_ALARMS).toContain("No problem found: 3");
     const lines = timelineOf(page);
     await act({ do: "deploy", node: "app-2" });
-    const deploy = [expect.stringMatching(/^app-2 is up/), "app-2 has shut down", "app-2 drains"];
+    const deploy = [
+      expect.stringMatching(/^app-2 is up.*after a restart/),
+      "app-2 has shut down",
+      "app-2 drains",
+    ];
     await expect.poll(lines, SOON).toEqual(deploy);
     await page
       .getByRole("button", { name: /^app-1/ })

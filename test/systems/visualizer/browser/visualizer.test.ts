@@ -160,6 +160,32 @@ describe.skipIf(!hasChromium)("the visualizer", OPTIONS, () => {
     await page.close();
   });
 
+  test("a tab has an address and keeps the focus, and Back returns to the one before", async () => {
+    const page = await open();
+    await page.getByRole("button", { name: "The network fails" }).press("Enter");
+    await page.getByText("What happens if the network fails?").waitFor();
+    expect(await page.locator(":focus").innerText()).toBe("The network fails");
+    expect(page.url()).toMatch(/\?idea=cut$/);
+    await page.goBack();
+    await page.getByRole("button", { name: "Crash the server" }).waitFor();
+    await page.close();
+  });
+
+  test("a story pauses at its end, and its shared link has the captions", async () => {
+    const page = await open("?story=logout");
+    await page.getByLabel("Details").check();
+    await page.getByLabel("Pace").selectOption("4");
+    await page.getByRole("button", { name: "Replay" }).waitFor();
+    expect(await page.locator("#session-title").innerText()).toContain("grace");
+    expect(await page.locator(".matrix").innerText()).toContain("0 sessions");
+    await page.getByRole("button", { name: "Share" }).click();
+    await page.reload();
+    await page.getByText("It is final everywhere").waitFor();
+    await page.getByRole("button", { name: "Replay" }).click();
+    await page.getByText("Grace is logged in").waitFor();
+    await page.close();
+  });
+
   test("the mesh stands still when the user prefers reduced motion", async () => {
     const page = await open("?idea=cut");
     await page.getByRole("button", { name: "Cut here" }).waitFor();

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { Player } from "../../player.js";
 import type { Batch } from "../../sources/source.js";
 import { agreementOf } from "./agreement.js";
+import { Demo } from "./demo.js";
 import { Deploy } from "./deploy.js";
 import { HealButton } from "../parts/heal-button.js";
 import { liveAnswer } from "./live-sentence.js";
@@ -25,7 +26,8 @@ export function LivePage(properties: {
 }): preact.JSX.Element {
   const { player, live, selection, hasDetails } = properties;
   const [hasFound, setFound] = useState(false);
-  const { mood, sentence } = liveAnswer(live, player.picture);
+  if (live.demo?.end?.staysUp === false) return <Demo demo={live.demo} />;
+  const { mood, sentence } = liveAnswer(live, player.picture, player.isPast);
   const agreement = agreementOf(player.picture);
   const hasLanes = live.deploys.lanes.size > 0;
   const notes = live.verdict === "none" ? [] : (live.verdict?.notes ?? []);
@@ -35,6 +37,7 @@ export function LivePage(properties: {
   };
   return (
     <>
+      {live.demo && <Demo demo={live.demo} />}
       <div class="headline" data-mood={mood}>
         <span class="mood" aria-hidden="true">
           {SIGNS[mood]}

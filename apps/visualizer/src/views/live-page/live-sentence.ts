@@ -10,7 +10,7 @@ import { secondsOf } from "../parts/time.js";
 /** For this long, a node that shut down is expected back. */
 const DEPLOY_MS: Millis = 60_000;
 
-type Moment = Pick<Picture, "sessions" | "nowMs">;
+type Moment = Pick<Picture, "nodes" | "sessions" | "nowMs">;
 
 /** The answer to "is it well?". */
 export interface LiveAnswer {
@@ -22,6 +22,7 @@ export interface LiveAnswer {
 export function liveAnswer(
   { health, verdict }: NonNullable<Batch["live"]>,
   moment: Moment,
+  isPast: boolean,
 ): LiveAnswer {
   if (!health.members.some(({ status }) => status))
     return { mood: "unknown", sentence: silenceText(health) };
@@ -34,8 +35,26 @@ export function liveAnswer(
   const hasEnded = verdict.applications?.some(
     ({ state }) => state === "failed" || state === "gone",
   );
+  const up = [...moment.nodes.values()].filter(({ state }) => state !== "down");
+  // The verdict is up to a second older than the rest of the page.
+  const isOutdated = !isPast && verdict.counts !== undefined && verdict.counts.length !== up.length;
+  const isChanging = isOutdated || health.connecting.size > 0;
+  if (verdict.isWell && !hasEnded && isChanging) {
+    const isDown = health.members.some(({ state }) => state === "down");
+    return { mood: isDown ? "unwell" : "notice", sentence: ownSentence(health, moment) };
+  }
+  const left = verdict.isWell ? justLeft(health, moment) : [];
+  const sentence = [verdict.headline, ...left.map(({ name }) => `${name} has shut down.`)].join(
+    " ",
+  );
   const calm = verdict.hasWarning ? "notice" : "well";
-  return { mood: verdict.isWell && !hasEnded ? calm : "unwell", sentence: verdict.headline };
+  return { mood: verdict.isWell && !hasEnded ? calm : "unwell", sentence };
+}
+
+function justLeft({ members }: Health, { nowMs }: Moment): Member[] {
+  return members.filter(
+    ({ state, goneAtMs = 0 }) => state === "left" && nowMs - goneAtMs < DEPLOY_MS,
+  );
 }
 
 /** What the page sees itself, the worst first. */
@@ -52,8 +71,11 @@ function ownSentence(health: Health, picture: Moment): string {
   list("Out of reach:", inState("down"));
   list("Running, but refused:", inState("refused"));
   list("Draining:", inState("draining"));
-  const left = inState("left").filter(({ goneAtMs = 0 }) => picture.nowMs - goneAtMs < DEPLOY_MS);
-  list("Shut down for a deploy or a scale-down:", left);
+  list(
+    "Just started, and still connecting:",
+    members.filter(({ name }) => health.connecting.has(name)),
+  );
+  list("Shut down for a deploy or a scale-down:", justLeft(health, picture));
   const versions = new Set(members.flatMap(({ status }) => status?.version ?? []));
   if (versions.size > 1) parts.push(`A deploy is under way: ${[...versions].join(" and ")} run.`);
   const alarms = alarmsOf(health).filter(({ id }) => id !== "node-down" && id !== "link-cut");

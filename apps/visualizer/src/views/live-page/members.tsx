@@ -75,7 +75,7 @@ function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
   }
   // The node takes those behind a partition for dead.
   const problems = health.sides.length > 1 ? alarmsOf(health) : verdict.problems;
-  return { problems, table: verdict.table, source: `as ${verdict.node} sees them` };
+  return { problems, table: verdict.table, source: `as ${verdict.node} saw them a moment ago` };
 }
 
 /** Messages put settings and commands in backticks. */

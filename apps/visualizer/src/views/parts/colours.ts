@@ -23,6 +23,12 @@ function colourAt(index: number, theme: Theme): string {
   return PALETTES[theme].sides[index % HUES.length] as string;
 }
 
+/** The backgrounds that stand for equal and for different copies in a legend. */
+export function copyColours(theme: Theme): { equal: string; different: string } {
+  const { whole, sides } = PALETTES[theme];
+  return { equal: whole, different: `linear-gradient(90deg, ${sides[0]} 50%, ${sides[1]} 50%)` };
+}
+
 /** Blues and greens, far from the red of a failure. Neighbours also differ in lightness. */
 const RELEASES = ["0.72 0.13 250", "0.86 0.14 155", "0.7 0.11 200", "0.86 0.07 265"];
 

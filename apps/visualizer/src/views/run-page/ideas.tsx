@@ -18,7 +18,10 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
           key={idea}
           type="button"
           aria-pressed={player.idea === idea}
-          onClick={() => launcher.visit({ nodes: 4, seed: 1 }, idea)}
+          onClick={() => {
+            setAddress(`?idea=${idea}`);
+            launcher.visit({ nodes: 4, seed: 1 }, idea);
+          }}
         >
           {title}
         </button>
@@ -29,7 +32,9 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
         value={player.story?.id ?? ""}
         onChange={({ currentTarget }) => {
           const story = STORIES.find(({ id }) => id === currentTarget.value);
-          if (story) launcher.openStory(story);
+          if (!story) return;
+          setAddress(`?story=${story.id}`);
+          launcher.openStory(story);
         }}
       >
         <option value="" disabled>
@@ -43,6 +48,12 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
       </select>
     </nav>
   );
+}
+
+/** A tab that is started again adds no step for Back. */
+function setAddress(query: string): void {
+  const { search, hash } = window.location;
+  if (search + hash !== query) window.history.pushState(null, "", query);
 }
 
 /** A shared run may play differently in another build. */

@@ -11,7 +11,11 @@ export function useNextStep(chapter: Chapter, isGuided: boolean): void {
     const hasAdvanced = previous.current !== chapter;
     previous.current = chapter;
     const focused = document.activeElement;
-    if (!isGuided || !hasAdvanced || !focused?.matches(`body, .sentence, .cut-here, .heal, ${ADD}`))
+    if (
+      !isGuided ||
+      !hasAdvanced ||
+      !focused?.matches(`body, .ideas button, .sentence, .cut-here, .heal, ${ADD}`)
+    )
       return;
     const steps: Partial<Record<Chapter, string>> = {
       parted: ADD,

@@ -1,10 +1,9 @@
 /** The page of a simulation, a recording or a room. It shows one idea, or with the details all panels. */
 import { useRef } from "preact/hooks";
-import type { Launcher } from "../../launcher.js";
 import type { Player } from "../../player.js";
 import { type Chapter, chapterOf } from "../parts/chapter.js";
 import { Headline } from "./headline.js";
-import { BuildNote, Ideas } from "./ideas.js";
+import { BuildNote } from "./ideas.js";
 import { Matrix } from "../panels/matrix/matrix.js";
 import { MeshPanel } from "../panels/mesh/mesh-panel.js";
 import { RequestControls, RequestSteps, useRequest } from "../panels/mesh/request-path.js";
@@ -17,11 +16,10 @@ import { Violation } from "../panels/violation/violation.js";
 
 interface Properties {
   readonly player: Player;
-  readonly launcher: Launcher;
   readonly selection: Selection;
 }
 
-export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
+export function RunPage({ player, selection }: Properties): preact.JSX.Element {
   const { picture, story, source } = player;
   const { session, nodes } = selection;
   const chapter = useRef<Chapter>("whole");
@@ -37,7 +35,6 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
   const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
   return (
     <>
-      {source.kind === "simulated" && <Ideas player={player} launcher={launcher} />}
       <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
         {followsRequests && !story && session && request && (
           <RequestControls player={player} session={session} server={request.server} idea={idea} />

@@ -2,10 +2,20 @@
 import type { Copy, Picture, SessionPicture } from "../../../model/picture.js";
 import type { Paper } from "../../parts/canvas.js";
 import { coloursOf } from "../../parts/colours.js";
+import { shortName } from "../../parts/short-name.js";
 import { cornerOf, type MatrixLayout } from "./matrix-layout.js";
 
 /** How thick the frame around the open session is. */
 const FRAME = 2;
+
+const FONT = "12px system-ui, sans-serif";
+
+/** The width of a cell above which each node's name fits. */
+export function headWidthOf({ pen }: Paper, nodes: Picture["nodes"]): number {
+  pen.font = FONT;
+  const widths = [...nodes.keys()].map((name) => pen.measureText(shortName(name, nodes)).width);
+  return Math.ceil(Math.max(0, ...widths)) + 6;
+}
 
 /** What is drawn. */
 export interface MatrixScene {
@@ -25,20 +35,23 @@ export class MatrixDrawing {
   draw(paper: Paper, scene: MatrixScene): void {
     const { pen, size, theme } = paper;
     const states = [...scene.nodes.values()].map(({ name, state }) => name + state);
-    const parts = [theme, size, window.devicePixelRatio, scene.layout, scene.session, states];
+    // The frame moves with its row, and must not stay behind.
+    const framed = scene.rows.findIndex(({ id }) => id === scene.session);
+    const parts = [theme, size, window.devicePixelRatio, scene.layout, framed, states];
     const ground = JSON.stringify(parts);
     if (ground !== this.#ground || scene.rows.length < this.#drawn.length) {
       pen.clearRect(0, 0, size.width, size.height);
       this.#drawn = [];
       this.#ground = ground;
     }
-    pen.font = "12px system-ui, sans-serif";
+    pen.font = FONT;
     pen.textBaseline = "middle";
     // Room for the border of the selected row.
     pen.translate(0, FRAME);
     const names = [...scene.nodes.keys()];
     scene.rows.forEach((row, index) => {
       const drawn = this.#drawn[index];
+      if (!drawn && index % scene.layout.rowsPerColumn === 0) drawHead(paper, scene, index);
       const isSame = (name: string, at: number): boolean =>
         drawn?.copies[at] === (row.copies.get(name) ?? null);
       if (drawn?.id === row.id && drawn.isDiverged === row.isDiverged && names.every(isSame))
@@ -49,6 +62,16 @@ export class MatrixDrawing {
     });
     frameOpen(paper, scene);
   }
+}
+
+/** Names the nodes above the row that begins a column. */
+function drawHead({ pen, colour }: Paper, { layout, nodes }: MatrixScene, index: number): void {
+  if (layout.headHeight === 0) return;
+  const { x } = cornerOf(index, layout);
+  pen.fillStyle = colour("ink");
+  [...nodes.keys()].forEach((name, at) => {
+    pen.fillText(shortName(name, nodes), x + at * layout.cellWidth, layout.headHeight / 2 - FRAME);
+  });
 }
 
 function drawRow(

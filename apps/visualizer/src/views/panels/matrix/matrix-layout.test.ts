@@ -9,7 +9,8 @@ test.each([
   [300, 5],
   [1_000, 20],
 ])("%i sessions on %i nodes fit, and each row is found where it lies", (sessions, nodes) => {
-  const layout = layoutOf(sessions, nodes, SIZE);
+  const layout = layoutOf(sessions, nodes, SIZE, 40);
+  expect(layout.headHeight > 0).toBe(sessions < 100);
   for (let index = 0; index < sessions; index++) {
     const corner = cornerOf(index, layout);
     expect(corner.x + layout.cellWidth * nodes).toBeLessThanOrEqual(SIZE.width);

@@ -9,6 +9,10 @@ const HEIGHTS = [28, 24, 20, 16, 13, 11, 9, 7, 6, 5, 4, 3, 2];
 /** Rows at least this high have their session's name beside them. */
 const NAMED_MIN = 16;
 const NAME_WIDTH = 84;
+/** Room above the rows for the names of the nodes. */
+const HEAD_HEIGHT = 18;
+/** Rows do not get lower than this to make room for those names. */
+const HEADED_MIN = 5;
 
 /** Rows go down first, then to the next column. */
 export interface MatrixLayout {
@@ -18,11 +22,23 @@ export interface MatrixLayout {
   readonly rowsPerColumn: number;
   /** Room for the name, 0 where rows are too small for one. */
   readonly nameWidth: number;
+  /** 0 where cells are too narrow for the names of the nodes. */
+  readonly headHeight: number;
 }
 
-/** The largest layout in which everything fits. */
-export function layoutOf(sessions: number, nodes: number, size: Size): MatrixLayout {
-  const layouts = HEIGHTS.map((rowHeight) => layoutWith(rowHeight, nodes, size));
+/** The largest layout in which everything fits. `headWidth` is what the name of a node needs. */
+export function layoutOf(
+  sessions: number,
+  nodes: number,
+  size: Size,
+  headWidth: number,
+): MatrixLayout {
+  const layouts = [
+    ...HEIGHTS.filter((height) => height >= HEADED_MIN).map((height) =>
+      layoutWith(height, nodes, size, headWidth),
+    ),
+    ...HEIGHTS.map((height) => layoutWith(height, nodes, size, 0)),
+  ];
   const fits = (layout: MatrixLayout): boolean => {
     const columns = Math.ceil(sessions / layout.rowsPerColumn);
     return columns * layout.columnWidth <= size.width + gapOf(layout.rowHeight);
@@ -35,25 +51,34 @@ export function cornerOf(index: number, layout: MatrixLayout): Point {
   const column = Math.floor(index / layout.rowsPerColumn);
   return {
     x: column * layout.columnWidth + layout.nameWidth,
-    y: (index % layout.rowsPerColumn) * layout.rowHeight,
+    y: layout.headHeight + (index % layout.rowsPerColumn) * layout.rowHeight,
   };
 }
 
 /** The number of the row at a point; there may be no such row. */
 export function rowAt(point: Point, layout: MatrixLayout): number {
-  const row = Math.min(layout.rowsPerColumn - 1, Math.floor(point.y / layout.rowHeight));
+  const y = point.y - layout.headHeight;
+  if (y < 0) return -1;
+  const row = Math.min(layout.rowsPerColumn - 1, Math.floor(y / layout.rowHeight));
   return Math.floor(point.x / layout.columnWidth) * layout.rowsPerColumn + row;
 }
 
-function layoutWith(rowHeight: number, nodes: number, { height }: Size): MatrixLayout {
+function layoutWith(
+  rowHeight: number,
+  nodes: number,
+  { height }: Size,
+  headWidth: number,
+): MatrixLayout {
   const nameWidth = rowHeight >= NAMED_MIN ? NAME_WIDTH : 0;
-  const cellWidth = Math.max(2, Math.min(rowHeight * 1.5, 36, 260 / Math.max(1, nodes)));
+  const headHeight = headWidth > 0 ? HEAD_HEIGHT : 0;
+  const cellWidth = Math.max(2, headWidth, Math.min(rowHeight * 1.5, 36, 260 / Math.max(1, nodes)));
   return {
     rowHeight,
     cellWidth,
     nameWidth,
+    headHeight,
     columnWidth: nameWidth + cellWidth * nodes + gapOf(rowHeight),
-    rowsPerColumn: Math.max(1, Math.floor(height / rowHeight)),
+    rowsPerColumn: Math.max(1, Math.floor((height - headHeight) / rowHeight)),
   };
 }
 

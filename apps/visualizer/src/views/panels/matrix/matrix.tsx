@@ -3,6 +3,7 @@
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import {
+  heldSessions,
   isCopyKnown,
   isUnheard,
   type Picture,
@@ -10,7 +11,9 @@ import {
 } from "../../../model/picture.js";
 import type { Player } from "../../../player.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
-import { MatrixDrawing } from "./matrix-drawing.js";
+import { copyColours } from "../../parts/colours.js";
+import { shortName } from "../../parts/short-name.js";
+import { headWidthOf, MatrixDrawing } from "./matrix-drawing.js";
 import { layoutOf, type MatrixLayout, rowAt } from "./matrix-layout.js";
 import { SessionTable } from "./session-table.js";
 
@@ -32,14 +35,10 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
     return rows[rowAt({ x: offsetX, y: offsetY }, layout)]?.id;
   };
   const draw = (paper: Paper): void => {
-    const all = [...player.picture.sessions.values()];
+    const all = heldSessions(player.picture);
     const rows = onlyDiverged ? all.filter(({ isDiverged }) => isDiverged) : all;
-    const nodes = new Map(
-      [...player.picture.nodes].filter(
-        ([, node]) => node.known !== "none" || node.isAsked || isUnheard(node),
-      ),
-    );
-    const layout = layoutOf(rows.length, nodes.size, paper.size);
+    const nodes = columnsOf(player.picture);
+    const layout = layoutOf(rows.length, nodes.size, paper.size, headWidthOf(paper, nodes));
     shown.current = { rows, layout };
     drawing.draw(paper, { rows, nodes, layout, session, nameOf: (id) => player.nameOf(id) });
   };
@@ -78,18 +77,46 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
           <Canvas player={player} draw={draw} isKept />
         </div>
       )}
+      {!asTable && <Legend player={player} hasHead={shown.current?.layout.headHeight !== 0} />}
     </section>
   );
 }
 
-function summaryOf({ sessions, nodes, divergedCount }: Picture): string {
+function columnsOf({ nodes }: Picture): Picture["nodes"] {
+  return new Map(
+    [...nodes].filter(([, node]) => node.known !== "none" || node.isAsked || isUnheard(node)),
+  );
+}
+
+function Legend({ player, hasHead }: { readonly player: Player; readonly hasHead: boolean }) {
+  const { picture, theme } = player;
+  const { equal, different } = copyColours(theme);
+  const names = [...columnsOf(picture).keys()].map((name) => shortName(name, picture.nodes));
+  return (
+    <>
+      <ul class="matrix-legend" aria-label="Colours of the copies">
+        <li style={{ "--copy": equal }}>equal copies</li>
+        <li style={{ "--copy": different }}>copies that differ</li>
+        <li style={{ "--copy": "var(--line)" }}>no copy, or unknown</li>
+      </ul>
+      <p class="key">
+        A row is a session, and a column is a node{hasHead ? "" : ` (${names.join(", ")})`}.
+      </p>
+    </>
+  );
+}
+
+function summaryOf(picture: Picture): string {
+  const { nodes } = picture;
+  const held = heldSessions(picture);
+  const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
   if (running.length === 0) return "no node runs";
-  const all = sessions.size === 1 ? "1 session" : `${sessions.size} sessions`;
+  const all = held.length === 1 ? "1 session" : `${held.length} sessions`;
   if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
   const unheard = [...nodes.values()].filter(isUnheard).map(({ name }) => name);
   if (unheard.length > 0) return `${all}; unknown on ${unheard.join(", ")}`;
-  const open = [...sessions.values()].filter(({ copies }) =>
+  const open = held.filter(({ copies }) =>
     running.some((node) => !isCopyKnown(node, copies.get(node.name))),
   );
   if (open.length > 0) return `${all}, ${open.length} not compared yet`;

@@ -1,5 +1,6 @@
 /** The matrix as a table: which nodes have equal copies of each session. */
 import {
+  heldSessions,
   isCopyKnown,
   isUnheard,
   type NodePicture,
@@ -19,7 +20,7 @@ interface Properties {
 
 /** The latest changed come first. */
 export function SessionTable({ player, onlyDiverged, open }: Properties): preact.JSX.Element {
-  const rows = [...player.picture.sessions.values()]
+  const rows = heldSessions(player.picture)
     .filter(({ isDiverged }) => isDiverged || !onlyDiverged)
     .toSorted((a, b) => b.changedAtMs - a.changedAtMs)
     .slice(0, ROWS_MAX);

@@ -8,6 +8,10 @@ import { Mesh, type Path } from "./mesh.js";
 /** In characters. A longer list of names is replaced by a count. */
 const LEGEND_NAMES_MAX = 30;
 
+const KEY = (
+  <p class="key">Lines are connections, and the dots on them are messages. A broken line is cut.</p>
+);
+
 interface Properties {
   readonly player: Player;
   /** A node to invite the visitor to cut off. */
@@ -26,6 +30,7 @@ export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): 
     return (
       <section class="panel world" aria-label="The servers">
         {mesh}
+        {KEY}
       </section>
     );
   }
@@ -56,6 +61,7 @@ export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): 
       </header>
       {mesh}
       <Legend player={player} />
+      {KEY}
       <Network player={player} />
     </section>
   );

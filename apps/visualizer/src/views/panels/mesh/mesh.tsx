@@ -132,9 +132,10 @@ function NodeButton(properties: {
 }): preact.JSX.Element {
   const { player, node, place, colour, isChosen, choose } = properties;
   // Only a simulation knows that a silent node does not run.
-  const known =
-    node.state === "down" && player.source.kind === "live" ? "out of reach" : node.state;
-  const state = node.state === "running" ? (unreachedBy(node, player.picture) ?? "running") : known;
+  const member = player.live?.health.members.find(({ name }) => name === node.name);
+  const absence = member?.state === "left" ? "shut down" : "out of reach";
+  const known = node.state === "down" && player.source.kind === "live" ? absence : node.state;
+  const state = node.state === "running" ? (unreachedBy(node, player) ?? "running") : known;
   const isLong = node.name.length > DISC_NAME_MAX;
   const said = node.name === player.source.ownNode ? "this tab" : state;
   return (
@@ -163,8 +164,10 @@ function NodeButton(properties: {
 }
 
 /** The running nodes that this node suspects or considers down, in words. */
-function unreachedBy({ name }: NodePicture, { nodes }: Picture): string | undefined {
-  const unreached = [...nodes.values()].filter((other) => {
+function unreachedBy({ name }: NodePicture, { picture, live }: Player): string | undefined {
+  if (live?.health.connecting.has(name)) return "connecting";
+  const unreached = [...picture.nodes.values()].filter((other) => {
+    if (live?.health.connecting.has(other.name)) return false;
     const seen = other.seenBy.get(name);
     return other.name !== name && other.state !== "down" && (seen === "suspect" || seen === "down");
   });

@@ -30,7 +30,7 @@ export function TimeBar({
         aria-keyshortcuts="Space"
         onClick={() => (isPlaying ? player.pause() : player.play())}
       >
-        {isPlaying ? "Pause" : "Play"}
+        {isPlaying ? "Pause" : player.isStoryOver ? "Replay" : "Play"}
       </button>
       <button type="button" aria-label="Step" onClick={() => player.step(1)}>
         ›
