@@ -8,13 +8,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
 /** A user with cookies, which go to every server. It follows no redirect. */
 public final class Browser {
-  /** A response. */
+  /** A response. A server's error fails the test, unless the test looks at the status. */
   public record Page(int status, String text, HttpHeaders headers) {
+    @Override
+    public int status() {
+      UNREAD_ERRORS.remove(this);
+      return status;
+    }
+
     public String header(String name) {
       return headers.firstValue(name).orElse(null);
     }
@@ -22,9 +30,11 @@ public final class Browser {
     /** The text, after the status unless that is 200. */
     @Override
     public String toString() {
-      return (status == 200 ? text : status + " " + text).trim();
+      return (status() == 200 ? text : status + " " + text).trim();
     }
   }
+
+  static final Queue<Page> UNREAD_ERRORS = new ConcurrentLinkedQueue<>();
 
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -69,6 +79,8 @@ public final class Browser {
       if (each.contains("Max-Age=0") || each.contains(" 1970 ")) cookies.remove(pair[0]);
       else cookies.put(pair[0], pair[1]);
     }
-    return new Page(response.statusCode(), response.body(), response.headers());
+    Page page = new Page(response.statusCode(), response.body(), response.headers());
+    if (response.statusCode() >= 500) UNREAD_ERRORS.add(page);
+    return page;
   }
 }

@@ -40,6 +40,7 @@ public final class Cleanup implements AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) throws Exception {
+    Browser.Page unread = Browser.UNREAD_ERRORS.peek();
     while (!FIRST.isEmpty()) FIRST.pop().run();
     Exception failure = null;
     while (!OPEN.isEmpty()) {
@@ -49,6 +50,8 @@ public final class Cleanup implements AfterEachCallback {
         if (failure == null) failure = error;
       }
     }
+    Browser.UNREAD_ERRORS.clear();
+    if (unread != null) throw new AssertionError("A request failed unnoticed: " + unread, failure);
     if (failure != null) throw failure;
   }
 }

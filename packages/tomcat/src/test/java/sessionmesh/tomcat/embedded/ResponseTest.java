@@ -56,8 +56,11 @@ class ResponseTest {
     for (Way way : Way.values()) {
       Browser writer = user.copy();
       Browser reader = user.copy();
-      near.serve(writer, way.after(session -> session.setAttribute("x", way.name())));
-      near.serve(reader, way.after(session -> session.getAttribute("x")));
+      assertEquals(
+          way.status,
+          near.serve(writer, way.after(session -> session.setAttribute("x", way.name()))).status());
+      assertEquals(
+          way.status, near.serve(reader, way.after(session -> session.getAttribute("x"))).status());
       assertEquals("1", far.serve(writer, Server.reading("x")).header(STALE), way.name());
       assertEquals("1", far.serve(reader, Server.reading("x")).header(STALE), way.name());
     }
