@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.catalina.Context;
 import org.apache.catalina.Session;
 import sessionmesh.tomcat.internal.report.Problem;
+import sessionmesh.tomcat.internal.session.Routes;
 import sessionmesh.tomcat.internal.sidecar.UserCommands;
 import sessionmesh.tomcat.internal.users.UserIndex;
 
@@ -78,7 +79,9 @@ final class ClusterUsers implements MeshUsers {
 
   private boolean expire(String id) {
     Session session = sessions.apply(id);
-    if (session != null) session.expire();
-    return session != null;
+    // A request still finds its own session by the id that it came with.
+    boolean isFound = session != null && Routes.idOf(id).equals(session.getIdInternal());
+    if (isFound) session.expire();
+    return isFound;
   }
 }

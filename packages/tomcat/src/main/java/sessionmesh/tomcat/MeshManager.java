@@ -225,7 +225,14 @@ public final class MeshManager extends ManagerOptions {
   @Override
   public String rotateSessionId(Session session) {
     MeshSession own = (MeshSession) session;
-    return own.isStandInBeforeLogin() ? own.getIdInternal() : super.rotateSessionId(session);
+    if (!own.isStandInBeforeLogin()) super.rotateSessionId(session);
+    return own.getId();
+  }
+
+  @Override
+  protected void changeSessionId(
+      Session session, String newId, boolean tellsApplication, boolean tellsContainer) {
+    ((MeshSession) session).ofCaller().changeId(newId, tellsApplication, tellsContainer);
   }
 
   @Override

@@ -152,7 +152,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     if (isNew && !(session instanceof MeshSession))
       session.addSessionListener(getSessionListener(id));
     session.setNote(SignOn.NOTE, id);
-    signOn.join(session);
+    signOn.join(session instanceof MeshSession ? ((MeshSession) session).ofCaller() : session);
     return true;
   }
 

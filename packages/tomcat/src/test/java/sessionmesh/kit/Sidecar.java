@@ -33,7 +33,7 @@ public final class Sidecar {
       """
       { "warmUpMs": 0, "ackDeadlineMs": 60000, "redis": { "listen": "127.0.0.1:0" },
         "limits": { "suspectFloorMs": 60000, "pullDeadlineMs": 60000, "tokenDeadlineMs": 60000,
-                    "rangeDeadlineMs": 60000, "redialDelayMsMax": 100 } }
+                    "rangeDeadlineMs": 60000, "regenerateGraceMs": 60000, "redialDelayMsMax": 100 } }
       """;
 
   private static final Pattern PLACES =
@@ -47,11 +47,13 @@ public final class Sidecar {
   /** Where other sidecars connect: the port that it advertises. */
   public final int meshPort;
 
+  private final String[] flags;
   private final Path directory;
   private final Process process;
 
   private Sidecar(String... flags) throws IOException {
     if (!Files.exists(MAIN)) throw new IllegalStateException("The sidecar is not built." + REMEDY);
+    this.flags = flags.clone();
     directory = Files.createTempDirectory("session-mesh-");
     Path config = Files.writeString(directory.resolve("sidecar.json"), CONFIG);
     Path log = directory.resolve("log");
@@ -96,6 +98,15 @@ public final class Sidecar {
     Sidecar sidecar = new Sidecar(flags);
     Cleanup.whenOver(sidecar::remove);
     return sidecar;
+  }
+
+  /** Stops one of a {@link Pair} as an upgrade does, and returns its successor. */
+  public Sidecar restart() throws Exception {
+    signal("TERM");
+    process.waitFor();
+    Sidecar next = start(flags);
+    next.awaitPeers(1);
+    return next;
   }
 
   /** Waits until it is ready, and linked to so many others. */

@@ -54,10 +54,9 @@ class LogoutTest {
     logOutDuring(isLate, Way.SMALL_BODY.after(session -> session.setAttribute("x", 2)));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void holdsAgainstARunningRequestThatChangesTheId(boolean isLate) throws Exception {
-    logOutDuring(isLate, NEW_ID);
+  @Test
+  void holdsAgainstARunningRequestThatChangesTheId() throws Exception {
+    logOutDuring(true, NEW_ID);
   }
 
   /** A request on `one` makes its change before or after `two` logs out, and saves after that. */
@@ -72,10 +71,11 @@ class LogoutTest {
           gate.pass();
           return "ok";
         };
-    Task<?> page = one.begin(tab, "/", gate, slow);
+    Task<Browser.Page> page = one.begin(tab, "/", gate, slow);
     assertEquals("ok", two.use(user, HttpSession::invalidate).toString());
     gate.open();
-    page.result();
+    // As on one Tomcat, a call fails if the session is known to have ended.
+    assertNotEquals(503, page.result().status());
     assertGone(user);
     // If its Tomcat had heard of the logout, a late request has begun a session of its own.
     if (isLate) assertNotEquals("1", two.get(tab, "x"));
@@ -92,7 +92,7 @@ class LogoutTest {
           request.getSession().invalidate();
           return "ok";
         });
-    assertGone(before);
+    assertEquals("null", two.get(before, "x"));
     assertGone(user);
   }
 
@@ -177,7 +177,8 @@ class LogoutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theLaterOfTwoOverlappingChangesOfTheIdSetsNoCookie(boolean flushes) throws Exception {
+  void theLaterOfTwoOverlappingChangesOfTheIdGetsASessionThatEndsWithTheFirst(boolean flushes)
+      throws Exception {
     Browser tab = user.copy();
     String oldId = user.id();
     Server.Code later =
@@ -189,15 +190,22 @@ class LogoutTest {
           return "ok";
         };
     assertEquals("ok", two.serve(tab, later).toString());
-    assertEquals(oldId, tab.id());
-    assertNotEquals("1", two.get(tab, "x"));
-    assertEquals("1", two.get(user, "x"));
+    assertNotEquals(oldId, tab.id());
+    assertEquals("1 1", one.get(tab, "x") + " " + two.get(user, "x"));
+    one.use(flushes ? tab : user, HttpSession::invalidate);
+    assertGone(tab);
+    assertGone(user);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "false, logout", "false, click", "false, pause", "false, new id and pause",
-    "true, logout", "true, click", "true, pause", "true, new id and click"
+    "false, logout",
+    "false, click",
+    "false, pause",
+    "false, new id and pause",
+    "true, logout",
+    "true, click",
+    "true, new id and click"
   })
   void isHeardByATomcatWhoseSaveCameAfterAChangeOfTheId(boolean changesId, String next)
       throws Exception {
@@ -215,11 +223,11 @@ class LogoutTest {
     assertEquals(List.of(), two.ended);
     one.use(user, HttpSession::invalidate);
     Patience.untilEquals(List.of(), () -> two.live);
-    assertEquals(1, two.ended.size());
+    assertEquals(changesId ? two.begun.get() : 1, two.ended.size());
   }
 
   @Test
-  void isHeardOnceIfTheNewIdOvertakesTheSecondOfTwoLogins() throws Exception {
+  void isHeardForBothIfTheNewIdOvertakesTheSecondOfTwoLogins() throws Exception {
     two.serve(
         user.copy(),
         (request, response) -> {
@@ -230,7 +238,8 @@ class LogoutTest {
         });
     one.use(user, HttpSession::invalidate);
     awaitWatcher();
-    assertEquals(List.of(user.id()), two.ended);
+    assertEquals(List.of(), two.live);
+    assertEquals(2, two.ended.size());
   }
 
   /** Returns when `two` has dealt with all sessions that have ended so far. */

@@ -13,6 +13,7 @@ import org.apache.catalina.authenticator.NonLoginAuthenticator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
@@ -153,19 +154,22 @@ class OutageTest {
     logs.await("SM_TOMCAT_SIDECAR");
   }
 
-  @Test
-  void aLoginThatCannotBeSavedIsUndoneAndGivesNoCookie() throws Exception {
-    Server server = startLinked("fail");
+  @ParameterizedTest
+  @CsvSource({"fail, true", "fail, false", "empty, false"})
+  void aLoginThatCannotBeSavedIsUndoneAndKeepsTheSession(String onError, boolean hasNewId)
+      throws Exception {
+    Server server = startLinked(onError);
     server.set(user, "x", 1);
     String id = user.id();
     Server.Code login =
         (request, response) -> {
+          if (!hasNewId) link.cut();
           request.login("ada", Server.PASSWORD);
           link.cut();
           return "ok";
         };
     assertEquals(503, server.serve(user, login).status());
-    assertEquals(id, user.id());
+    assertEquals(hasNewId, !id.equals(user.id()));
     link.leadTo(Sidecar.shared(0).port);
     Patience.untilEquals("1", () -> server.get(user, "x"));
     assertEquals("nobody", server.who(user));

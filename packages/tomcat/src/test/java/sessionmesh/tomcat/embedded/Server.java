@@ -47,9 +47,9 @@ import sessionmesh.tomcat.MeshUsers;
 import sessionmesh.tomcat.Readiness;
 
 /** An embedded Tomcat. Its applications run the code that a test sends along with a request. */
-final class Server {
+public final class Server {
   static final String READY = "/META-INF/session-mesh/ready";
-  static final String PASSWORD = "the-password-of-all";
+  public static final String PASSWORD = "the-password-of-all";
 
   /** What a servlet does. Its result is the body, unless it is null. */
   interface Code {
@@ -68,15 +68,18 @@ final class Server {
     Registry.disableRegistry();
   }
 
-  final Tomcat tomcat = new Tomcat();
+  public final Tomcat tomcat = new Tomcat();
   final Sidecar sidecar;
   final Path base = Cleanup.directory();
 
   /** The ids of the sessions that are live, as far as its listeners have heard. */
-  final List<String> live = new CopyOnWriteArrayList<>();
+  public final List<String> live = new CopyOnWriteArrayList<>();
+
+  /** How many sessions its listeners have heard begin. */
+  public final AtomicInteger begun = new AtomicInteger();
 
   /** The ids of the sessions whose end its listeners have heard of. */
-  final List<String> ended = new CopyOnWriteArrayList<>();
+  public final List<String> ended = new CopyOnWriteArrayList<>();
 
   private final Consumer<MeshManager> options;
   private int port;
@@ -143,6 +146,7 @@ final class Server {
         new HttpSessionListener() {
           @Override
           public void sessionCreated(HttpSessionEvent event) {
+            begun.incrementAndGet();
             live.add(event.getSession().getId());
           }
 
@@ -167,7 +171,7 @@ final class Server {
     context.addConstraint(constraint);
   }
 
-  StandardContext add(String name) {
+  public StandardContext add(String name) {
     return add(application(name));
   }
 
@@ -176,7 +180,7 @@ final class Server {
     return context;
   }
 
-  Server start() throws LifecycleException {
+  public Server start() throws LifecycleException {
     tomcat.start();
     port = tomcat.getConnector().getLocalPort();
     return this;
@@ -194,7 +198,7 @@ final class Server {
     return (MeshUsers) context("").getServletContext().getAttribute(MeshUsers.ATTRIBUTE);
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 

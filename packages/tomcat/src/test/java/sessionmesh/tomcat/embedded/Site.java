@@ -9,7 +9,7 @@ import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
 
 /** Starts the Tomcats of one test. They share their sessions with each other, and no other. */
-final class Site {
+public final class Site {
   private final String keyPrefix = UUID.randomUUID().toString();
   private final Consumer<MeshManager> options;
   private int count;
@@ -19,7 +19,7 @@ final class Site {
   }
 
   /** `options` are those of all its Managers. */
-  Site(Consumer<MeshManager> options) {
+  public Site(Consumer<MeshManager> options) {
     this.options = options;
   }
 
@@ -49,7 +49,7 @@ final class Site {
   }
 
   /** As `start`, but without an application, and not started. */
-  Server prepare(Consumer<MeshManager> own) throws Exception {
+  public Server prepare(Consumer<MeshManager> own) throws Exception {
     Sidecar sidecar = Sidecar.shared(count++ % 2);
     Consumer<MeshManager> patient =
         manager -> {

@@ -55,6 +55,17 @@ final class Attribute {
     this.value = value;
   }
 
+  /** The same object, for another copy of the session. */
+  Attribute copy() {
+    Attribute copy = new Attribute(name, value);
+    copy.active = active;
+    copy.packed = packed;
+    copy.setAt = setAt;
+    copy.savedAt = savedAt;
+    copy.isLocal = isLocal;
+    return copy;
+  }
+
   /** Whether it was set or removed since it was last saved. */
   boolean isSet() {
     return setAt > savedAt;

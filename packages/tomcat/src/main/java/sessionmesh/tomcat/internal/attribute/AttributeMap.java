@@ -70,8 +70,9 @@ public final class AttributeMap extends AbstractMap<String, Object>
     if (aside != null) return aside.put(name, value);
     // Listeners are told the value that is replaced.
     read(name, false);
+    boolean wasRemoved = !content.has(name);
     Object before = content.set(name, value, visits.get());
-    if (before != value) bindings.onSet(name, value);
+    if (before != value) bindings.onReplaced(name, before, value, wasRemoved);
     return before;
   }
 

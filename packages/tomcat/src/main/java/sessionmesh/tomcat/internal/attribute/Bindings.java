@@ -21,6 +21,9 @@ public final class Bindings {
   private final BiConsumer<String, Object> tellBound;
   private final BiConsumer<String, Object> tellUnbound;
 
+  /** Whether another copy answers for the values that this one had bound. */
+  private volatile boolean isHandedOver;
+
   /** `isAnnounced`: whether this Tomcat's listeners have heard the session begin. */
   public Bindings(
       SessionContent content,
@@ -38,9 +41,19 @@ public final class Bindings {
     return Activation.binds(value) ? bound.put(name, value) : bound.remove(name);
   }
 
+  /**
+   * Tomcat has told the new value, and is about to tell the old one. That needs a valueBound first
+   * if a request has kept it beyond its removal elsewhere, or beyond a hand-over.
+   */
+  void onReplaced(String name, Object before, Object value, boolean wasRemoved) {
+    boolean wasBound = onSet(name, value) != null;
+    if ((isHandedOver || wasRemoved) && !wasBound && Activation.binds(before))
+      tellBound.accept(name, before);
+  }
+
   /** Another Tomcat's value has become an object here. */
   void onDecoded(String name, Object value) {
-    if (!isAnnounced.getAsBoolean()) return;
+    if (isHandedOver || !isAnnounced.getAsBoolean()) return;
     Object before = onSet(name, value);
     if (Activation.binds(value) && before == null) tellBound.accept(name, value);
     if (!Activation.binds(value) && before != null) tellUnbound.accept(name, before);
@@ -71,6 +84,30 @@ public final class Bindings {
   public void takeOver(Bindings former) {
     bound.putAll(former.bound);
     former.bound.clear();
-    for (Attribute each : former.content.takeLocal()) content.addLocal(each.name, each.value);
+    former.isHandedOver = true;
+    for (Attribute each : former.content.takeLocal()) {
+      // With another mark, the value was replaced since, or was set under the old id too late.
+      if (content.hasMarkOf(former.content, each.name)) content.addLocal(each.name, each.value);
+    }
+  }
+
+  /** Unbinds what requests have set since another copy took over. */
+  public void release() {
+    if (isHandedOver) unbindAll();
+  }
+
+  /** For a copy that is dropped without having been a session. */
+  public void unbindAll() {
+    bound.forEach(
+        (name, value) -> {
+          if (bound.remove(name, value)) tellUnbound.accept(name, value);
+        });
+  }
+
+  /** This copy has become a session of its own, and answers for all its objects. */
+  public void bindAll() {
+    isHandedOver = false;
+    for (Attribute each : content.attributes()) onDecoded(each.name, each.value);
+    settle();
   }
 }

@@ -70,6 +70,10 @@ public final class SessionContent {
     return ATTRIBUTE + name;
   }
 
+  public static boolean isAttribute(String field) {
+    return field.startsWith(ATTRIBUTE);
+  }
+
   /** Setting or removing an attribute changes one of these fields. */
   public static List<String> fieldsOf(String name) {
     return Arrays.asList(fieldOf(name), LOCAL + name);
@@ -186,6 +190,28 @@ public final class SessionContent {
   private void markSet(Attribute attribute) {
     attribute.setAt = ++clock;
     attribute.asCreated = null;
+  }
+
+  /** Gives a request, in another copy of the session, the objects that it has in this one. */
+  public void handOver(Visit visit, SessionContent other, Visit otherVisit) {
+    List<Attribute> copies = new ArrayList<>();
+    long now;
+    synchronized (this) {
+      for (Attribute each : visit.used) copies.add(each.copy());
+      now = clock;
+    }
+    synchronized (other) {
+      other.clock = Math.max(other.clock, now);
+      for (Attribute each : copies) {
+        other.current.put(each.name, each);
+        other.find(each.name, otherVisit, true);
+      }
+    }
+  }
+
+  /** Whether both copies know of the same local value under this name, or of none. */
+  boolean hasMarkOf(SessionContent other, String name) {
+    return Arrays.equals(field(LOCAL + name), other.field(LOCAL + name));
   }
 
   /** Includes names that are removed or unreadable. */

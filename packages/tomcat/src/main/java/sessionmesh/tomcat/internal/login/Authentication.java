@@ -21,6 +21,7 @@ import sessionmesh.tomcat.internal.attribute.SessionContent;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
 import sessionmesh.tomcat.internal.value.ClassAllowList;
+import sessionmesh.tomcat.internal.value.OpenFields;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
@@ -99,6 +100,16 @@ public final class Authentication {
   /** Whether a FORM login has been asked for, and is not complete. */
   public static boolean isAsked(Session session) {
     return session.getNote(REQUEST_NOTE) != null && session.getNote(FORM_PRINCIPAL_NOTE) == null;
+  }
+
+  /** Whether a FORM login has succeeded, but its browser has not followed the redirect yet. */
+  public static boolean awaitsReturn(Map<String, byte[]> fields) {
+    return fields.containsKey(REQUEST) && fields.containsKey(OpenFields.PRINCIPAL);
+  }
+
+  /** Whether a FORM login needs this field until it is complete. */
+  public static boolean isOfForm(String field) {
+    return REQUEST.equals(field) || SESSION_ID.equals(field);
   }
 
   public Fields fields() {

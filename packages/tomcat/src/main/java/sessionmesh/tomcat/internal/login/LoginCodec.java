@@ -19,7 +19,7 @@ import sessionmesh.tomcat.internal.value.OpenFields;
 /** Turns a {@link Login} into its three fields, and back. That runs the code of its principal. */
 public final class LoginCodec {
   /** The names of the fields with the text, the object and the signature. */
-  static final List<String> USER = Arrays.asList(OpenFields.PRINCIPAL, "q", "g");
+  public static final List<String> USER = Arrays.asList(OpenFields.PRINCIPAL, "q", "g");
 
   /** The same while a FORM login goes on. */
   static final List<String> FORM_USER =
@@ -83,6 +83,20 @@ public final class LoginCodec {
     fields.put(names.get(0), login.text);
     fields.put(names.get(1), login.object);
     fields.put(names.get(2), login.signature(names.get(0) + " " + key, signer));
+  }
+
+  /** Signs a session's stored logins for its new key. One that was not signed stays so. */
+  public void move(Map<String, byte[]> fields, String oldKey, String newKey) {
+    for (List<String> names : Arrays.asList(USER, FORM_USER)) {
+      byte[] text = fields.get(names.get(0));
+      byte[] object = fields.get(names.get(1));
+      LoginSigner.Verdict verdict =
+          signer.check(names.get(0) + " " + oldKey, text, object, fields.get(names.get(2)));
+      // Under another key, an altered login would pass for an unsigned one.
+      if (verdict == LoginSigner.Verdict.ALTERED) names.forEach(fields::remove);
+      if (verdict != LoginSigner.Verdict.SIGNED) continue;
+      fields.put(names.get(2), signer.sign(names.get(0) + " " + newKey, text, object));
+    }
   }
 
   /** Any field may be missing. A login that is refused has no principal. */

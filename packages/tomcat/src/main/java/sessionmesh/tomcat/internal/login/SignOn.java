@@ -103,10 +103,15 @@ public final class SignOn {
 
   /** Lists a session, and lets the sign-on be idle for as long as that session may be. */
   public void join(Session session) {
+    join(session, session instanceof StoredSession ? keyOf(session) : null);
+  }
+
+  /** `key` is the one that the session has, or is about to get; null with another Manager. */
+  public void join(Session session, String key) {
     long sessionIdleMs = Math.max(0, session.getMaxInactiveInterval()) * 1000L;
     boolean isLonger = idleMs != 0 && (sessionIdleMs == 0 || sessionIdleMs > idleMs);
-    String field = fieldOf(session);
-    byte[] value = field.startsWith(SEALED_SESSION) ? bytesOf(keyOf(session)) : bytesOf("1");
+    String field = key == null ? LOCAL + session.getManager().getContext().getName() : fieldOf(key);
+    byte[] value = field.startsWith(SEALED_SESSION) ? bytesOf(key) : bytesOf("1");
     if (fields.put(field, value) != null && !isLonger) return;
     if (isLonger) idleMs = sessionIdleMs;
     Change change = new Change();
@@ -179,12 +184,9 @@ public final class SignOn {
     return field.startsWith(SEALED_SESSION) ? Sealer.textOf(fields.get(field)) : null;
   }
 
-  private String fieldOf(Session session) {
-    if (!(session instanceof StoredSession)) {
-      return LOCAL + session.getManager().getContext().getName();
-    }
-    if (!client.isSealing()) return SESSION + keyOf(session);
-    byte[] hash = Digest.sha256(bytesOf(keyOf(session)));
+  private String fieldOf(String key) {
+    if (!client.isSealing()) return SESSION + key;
+    byte[] hash = Digest.sha256(bytesOf(key));
     return SEALED_SESSION + Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
   }
 

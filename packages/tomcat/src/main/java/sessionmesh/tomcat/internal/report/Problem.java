@@ -73,6 +73,9 @@ public enum Problem {
   SM_TOMCAT_LOGOUT_MISSED(
       "A logout in {application} has ended nothing: the session had ended already, or got a new id more than two minutes ago.",
       "List sessions just before you end them, or use `MeshUsers.logOut`."),
+  SM_TOMCAT_ID_CHANGED(
+      "Cannot change the session's id: another Tomcat has just done so, and this thread could be working for any of several requests.",
+      "Call `changeSessionId()` before `startAsync()`, or after a dispatch."),
   SM_TOMCAT_USER_LIST(
       "A list of a user's sessions in {application} may be incomplete: a machine is out of reach, or there are more than 10,000.",
       "To end all of them, use `MeshUsers.logOut` or `session-mesh logout --user`."),

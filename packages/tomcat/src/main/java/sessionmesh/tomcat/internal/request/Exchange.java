@@ -2,11 +2,14 @@ package sessionmesh.tomcat.internal.request;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.catalina.Context;
 import org.apache.catalina.Session;
 import org.apache.catalina.connector.Request;
@@ -49,6 +52,7 @@ public final class Exchange implements ActionHook {
   private final Map<String, String> cookies = new LinkedHashMap<>();
   private Map<Context, Map<String, Session>> listed;
   private Map<String, String> versionCookies;
+  private Runnable offerCheck;
   private boolean isStale;
   private boolean isQuiet;
   private boolean isInApplication;
@@ -216,13 +220,21 @@ public final class Exchange implements ActionHook {
     // Else Tomcat would answer 500, as for any exception that came out of a servlet.
     request.removeAttribute("javax.servlet.error.exception");
     request.removeAttribute("jakarta.servlet.error.exception");
-    response.reset();
+    resetResponse();
     int status = setErrorStatus();
     try {
       response.sendError(status, status == 503 ? "Sessions are not available" : null);
     } catch (IOException error) {
       LOG.debug("[session-mesh] the client has gone", error);
     }
+  }
+
+  /** Keeps the session's cookie, because the id that the user has may have ended. */
+  private void resetResponse() {
+    StoredSession own = ownSession();
+    List<String> kept = own == null ? Collections.emptyList() : removeCookie(own, "");
+    response.reset();
+    for (String each : kept) response.getCoyoteResponse().addHeader("Set-Cookie", each);
   }
 
   private int setErrorStatus() {
@@ -274,6 +286,26 @@ public final class Exchange implements ActionHook {
   public void giveCookie(String id) {
     // Tomcat does so for a session that it makes, or whose id changes.
     request.changeSessionId(id);
+  }
+
+  /** The same, but it is taken back unless it is still right when the headers leave. */
+  public void offerCookie(StoredSession session, String value, BooleanSupplier isRight) {
+    giveCookie(value);
+    offerCheck =
+        () -> {
+          if (!isRight.getAsBoolean()) removeCookie(session, value);
+        };
+  }
+
+  /** Makes another session the request's own. */
+  public void replaceOwnSession(StoredSession session) {
+    try {
+      Field field = Request.class.getDeclaredField("session");
+      field.setAccessible(true);
+      field.set(request, session);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
+    }
   }
 
   public void setVersionCookies(Context context, Map<String, String> values) {
@@ -349,20 +381,27 @@ public final class Exchange implements ActionHook {
   private void withholdCookie() {
     StoredSession own = ownSession();
     if (own != null && !own.isShared()) removeCookie(own, "");
-    // Such a session is invalid, so Tomcat no longer calls it the request's own.
+    if (offerCheck != null) offerCheck.run();
+    offerCheck = null;
+    // Tomcat no longer calls an invalid session the request's own.
     for (StoredSession each : visits().keySet()) {
-      if (each.refusedId() != null) removeCookie(each, each.refusedId());
+      if (each.withholdsCookie()) removeCookie(each, each.getIdInternal());
     }
   }
 
-  private void removeCookie(StoredSession session, String valuePrefix) {
+  /** Returns the headers that it has removed. */
+  private List<String> removeCookie(StoredSession session, String valuePrefix) {
+    List<String> removed = new ArrayList<>();
     String name = SessionConfig.getSessionCookieName(session.getManager().getContext());
     String cookie = name + "=" + valuePrefix;
     MimeHeaders headers = response.getCoyoteResponse().getMimeHeaders();
     for (int at = headers.size() - 1; at >= 0; at--) {
       boolean isCookie = headers.getName(at).equalsIgnoreCase("Set-Cookie");
-      if (isCookie && headers.getValue(at).toString().startsWith(cookie)) headers.removeHeader(at);
+      if (!isCookie || !headers.getValue(at).toString().startsWith(cookie)) continue;
+      removed.add(headers.getValue(at).toString());
+      headers.removeHeader(at);
     }
+    return removed;
   }
 
   private void uninstall() {

@@ -12,8 +12,8 @@ public interface StoredSession extends Session {
   /** Whether the mesh has it, so that its user may have a cookie for it. */
   boolean isShared();
 
-  /** A new id that was never saved, because the former one had ended by then; else null. */
-  String refusedId();
+  /** Whether the cookie that `changeSessionId()` has set would replace a better one. */
+  boolean withholdsCookie();
 
   /** Whether a response that shows this session lets its user see what another server may lack. */
   boolean needsVersionCookie(Visit visit);

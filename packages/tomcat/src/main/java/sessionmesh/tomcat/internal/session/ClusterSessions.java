@@ -89,7 +89,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
   public Set<String> keySet() {
     Set<String> ids = new LinkedHashSet<>();
     try {
-      if (sessions.isOpen()) ids.addAll(readCurrentIds());
+      if (sessions.isOpen()) ids.addAll(readIds(services.sidecar.client, false));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
       for (MeshSession each : held.all()) ids.add(each.getIdInternal());
@@ -135,12 +135,6 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return null;
   }
 
-  private Set<String> readCurrentIds() {
-    Set<String> ids = new LinkedHashSet<>();
-    readIds(services.sidecar.client, false).stream().map(sessions.currentIds()).forEach(ids::add);
-    return ids;
-  }
-
   /** The sessions that this version serves. `isFresh`: no earlier listing will do. */
   Set<String> readIds(MeshClient client, boolean isFresh) {
     String source = services.sidecar.client.address() + " " + keyPrefix;
@@ -184,7 +178,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     Map<String, Session> all = new LinkedHashMap<>();
     try {
       if (!sessions.isOpen()) return all;
-      for (String id : readCurrentIds())
+      for (String id : readIds(services.sidecar.client, false))
         all.put(id, all.size() < LOADED_MAX ? load(id) : later(id));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
-import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
+import sessionmesh.tomcat.internal.session.Life.Event;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 
@@ -56,7 +56,21 @@ public final class HeldSessions {
   }
 
   public void put(MeshSession session) {
-    if (!session.hasSuccessor()) live.put(session.getIdInternal(), session);
+    live.put(session.getIdInternal(), session);
+  }
+
+  /** This Tomcat changes its id. It is held under one of the two at every moment. */
+  void rename(MeshSession session, String newId) {
+    String oldId = session.getIdInternal();
+    session.takeId(newId);
+    put(session);
+    live.remove(oldId, session);
+    leaving.remove(oldId, session);
+  }
+
+  /** Puts a second copy in the place of a session that is leaving, if that place is still free. */
+  void replaceLeaving(MeshSession session, MeshSession copy) {
+    if (leaving.replace(session.getIdInternal(), session, copy)) copy.succeed(session);
   }
 
   /** Returns the copy that is held under its id now: this one, or an earlier one. */
@@ -72,7 +86,9 @@ public final class HeldSessions {
 
   /** The mesh no longer has a session under this one's id. */
   void leave(MeshSession session) {
-    if (forget(session)) leaving.put(session.getIdInternal(), session);
+    if (live.get(session.getIdInternal()) != session) return;
+    leaving.put(session.getIdInternal(), session);
+    forget(session);
   }
 
   /** Returns whether it was leaving. If so, the caller has to tell the listeners. */
@@ -85,33 +101,27 @@ public final class HeldSessions {
     String id = session.getIdInternal();
     if (leaving.get(id) != session) return;
     String newId = session.sync.findNewId(client);
-    // Requests with the old id must not reach the new session (M13).
-    if (newId != null && session.usage.hasRequests()) {
-      if (session.isAbandoned()) replace(session, newId, client);
+    if (session.life.isSuperseded() && session.usage.isHeld()) {
+      // Its requests must not reach the new session (M13), but a logout reaches them.
+      boolean isOver = newId != null && Renames.latest(client, newId).hasEnded();
+      if (isOver) session.callListeners(() -> session.endIfLeaving(true));
       return;
     }
     if (newId == null) {
       if (leaving.remove(id, session)) session.end();
       return;
     }
-    MeshSession kept;
+    boolean isSecondCopy;
     synchronized (moving) {
-      if (!leaving.remove(id, session)) return;
-      session.sync.follow(newId);
-      kept = add(session);
-      if (kept != session) kept.succeed(session);
+      isSecondCopy = live.containsKey(newId) || leaving.containsKey(newId);
+      if (!isSecondCopy) {
+        if (!leaving.remove(id, session)) return;
+        session.sync.follow(newId);
+        put(session);
+      }
     }
-    kept.tellMoved(id);
-  }
-
-  /** Another copy takes the place of one that can never follow, unless the session has ended. */
-  private void replace(MeshSession abandoned, String newId, MeshClient client) {
-    String lastId = newId;
-    for (String each : Renames.laterIdsOf(client, newId)) lastId = each;
-    MeshSession successor = abandoned.copyUnder(lastId);
-    Verdict verdict = successor.refresh(null, client);
-    if (verdict == Verdict.FOUND) admit(successor);
-    if (verdict == Verdict.NONE) abandoned.callListeners(() -> abandoned.endIfLeaving(true));
+    if (isSecondCopy) session.callListeners(() -> session.endIfLeaving(true));
+    else session.tellMoved(id);
   }
 
   /**
@@ -119,38 +129,41 @@ public final class HeldSessions {
    * which may be an earlier one, or the one that had a former id.
    */
   MeshSession admit(MeshSession session) {
-    MeshSession kept;
-    String formerId;
+    MeshSession kept = null;
+    String formerId = null;
     synchronized (moving) {
-      MeshSession former = takeFormer(session);
-      formerId = former == null ? null : former.getIdInternal();
-      // The application may keep the former copy. Requests with the old id must not follow (M13).
-      boolean canMove = former != null && !former.usage.hasRequests();
-      if (canMove) former.sync.follow(session.getIdInternal());
-      else if (former != null) session.succeed(former);
-      MeshSession offered = canMove ? former : session;
-      kept = add(offered);
-      if (kept != offered) kept.succeed(offered);
+      for (String id : Renames.idsIn(session.content.field(Renames.FORMER_IDS))) {
+        MeshSession former = heldOrLeaving(id);
+        if (former != null) kept = former.sync.locked(() -> takeOver(former, id, session));
+        if (kept != null) {
+          formerId = id;
+          break;
+        }
+      }
+      if (kept == null) kept = add(session);
     }
     if (formerId != null) kept.tellMoved(formerId);
     kept.announce();
     return kept;
   }
 
-  private MeshSession takeFormer(MeshSession session) {
-    List<String> formerIds = Renames.formerIds(session.content.field(Renames.FORMER_IDS));
-    for (String id : formerIds) {
-      MeshSession former = live.remove(id);
-      if (former == null) former = leaving.remove(id);
-      if (former != null) return former;
+  private MeshSession heldOrLeaving(String id) {
+    MeshSession session = live.get(id);
+    return session == null ? leaving.get(id) : session;
+  }
+
+  /** Holds one of two copies under the later id, and returns it. Null if neither is needed. */
+  private MeshSession takeOver(MeshSession former, String formerId, MeshSession later) {
+    if (live.containsKey(later.getIdInternal())) return null;
+    if (!live.remove(formerId, former) && !leaving.remove(formerId, former)) return null;
+    // The application may keep the former copy, but no request may follow with it (M13).
+    if (!former.usage.isHeld()) {
+      former.sync.follow(later.getIdInternal());
+      return add(former);
     }
-    // The later of two changes of an id leaves a copy under an id that the mesh never had.
-    for (MeshSession each : leaving.values()) {
-      String newId = each.sync.knownNewId();
-      boolean isFormer = session.getIdInternal().equals(newId) || formerIds.contains(newId);
-      if (isFormer && takeLeaving(each)) return each;
-    }
-    return null;
+    former.sync.on(Event.SUPERSEDE);
+    later.succeed(former);
+    return add(later);
   }
 
   /** Above `max`, drops the least recently used sessions. Those with local attributes go last. */

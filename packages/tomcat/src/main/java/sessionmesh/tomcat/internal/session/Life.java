@@ -13,16 +13,16 @@ import java.util.Set;
  *                               NEW              ADOPTING            REPLACING
  *                                │ save             │ save               │ save
  *                                ▼                  ▼                    ▼
- *                            ┌─────────────────────────┐ ◀───retire── RETIRING
- *                            │         SHARED          │                 ▲ save
- *                            └─────────────────────────┘ ───rename──▶ RENAMED
- *                      expire │   destroy │    supersede │ ▲ find
- *                             ▼           ▼              ▼ │
+ *                            ┌──────────────────────────────────────────────┐
+ *                            │                    SHARED                    │
+ *                            └──────────────────────────────────────────────┘
+ *                      expire │   destroy │    supersede │
+ *                             ▼           ▼              ▼
  *                          EXPIRED    DESTROYED       SUPERSEDED ─expire, destroy─▶ MOVED
  * </pre>
  *
- * The last row has lost its id. From there, `follow` leads back to SHARED under the id that another
- * Tomcat has given the session. `end` leads from every stage to ENDED, and nothing leads away.
+ * The last row has lost its id. From there, `follow` leads back to SHARED under another id. `end`
+ * leads from every stage to ENDED, and nothing leads away.
  *
  * <p>{@link SessionSync} makes all changes, under its lock. Any thread may read.
  */
@@ -43,29 +43,24 @@ final class Life {
     REPLACING,
     /** The mesh has it under this id. */
     SHARED,
-    /** The mesh still has it under its former id. */
-    RENAMED,
-    /** The mesh has it under both ids, and the former one has to be destroyed. */
-    RETIRING,
-    /** Another Tomcat has changed its id. Requests under way continue with this copy. */
+    /** Another Tomcat has changed its id. Requests under way keep this copy, but cannot save it. */
     SUPERSEDED,
     /** The same, but this copy is no longer valid. */
     MOVED,
     /** Or the mesh has lost it. */
     EXPIRED,
-    /** By a logout elsewhere, or by a change of its id that this Tomcat does not know of yet. */
+    /** By a logout elsewhere. */
     DESTROYED,
     /** This Tomcat's listeners hear of its end, or have heard. */
     ENDED;
 
     private static final Set<Stage> EMPTY =
         EnumSet.of(PLACEHOLDER, RENAMED_PLACEHOLDER, STAND_IN, RENAMED_STAND_IN);
-    private static final Set<Stage> UNSAVED = EnumSet.of(NEW, ADOPTING, REPLACING, RENAMED);
-    private static final Set<Stage> IN_MESH = EnumSet.of(SHARED, RETIRING, SUPERSEDED);
+    private static final Set<Stage> UNSAVED = EnumSet.of(NEW, ADOPTING, REPLACING);
+    private static final Set<Stage> IN_MESH = EnumSet.of(SHARED, SUPERSEDED);
     private static final Set<Stage> GONE = EnumSet.of(MOVED, EXPIRED, DESTROYED);
     private static final Set<Stage> STANDING_IN =
         EnumSet.of(STAND_IN, RENAMED_STAND_IN, ADOPTING, REPLACING);
-    private static final Set<Stage> BETWEEN_IDS = EnumSet.of(REPLACING, RENAMED, RETIRING);
 
     /**
      * Requests and the watcher overtake each other, so an event that comes too late does nothing.
@@ -75,19 +70,13 @@ final class Life {
       switch (event) {
         case RENAME:
           if (this == PLACEHOLDER) return RENAMED_PLACEHOLDER;
-          if (this == STAND_IN) return RENAMED_STAND_IN;
-          return IN_MESH.contains(this) ? RENAMED : this;
+          return this == STAND_IN ? RENAMED_STAND_IN : this;
         case USE:
           if (this == RENAMED_PLACEHOLDER) return NEW;
           if (this == STAND_IN) return ADOPTING;
           return this == RENAMED_STAND_IN ? REPLACING : this;
         case SAVE:
-          if (BETWEEN_IDS.contains(this)) return RETIRING;
           return UNSAVED.contains(this) ? SHARED : this;
-        case RETIRE:
-          return this == RETIRING ? SHARED : this;
-        case FIND:
-          return this == SUPERSEDED ? SHARED : this;
         case SUPERSEDE:
           if (GONE.contains(this)) return MOVED;
           return IN_MESH.contains(this) ? SUPERSEDED : this;
@@ -116,10 +105,6 @@ final class Life {
     /** The application has used an empty session. */
     USE,
     SAVE,
-    /** The former id was destroyed. */
-    RETIRE,
-    /** A load has found it. */
-    FIND,
     SUPERSEDE,
     EXPIRE,
     DESTROY,
@@ -132,13 +117,9 @@ final class Life {
 
   private volatile Stage stage;
 
-  /** The id that it gave up last, of those that the mesh may know. */
-  private volatile String givenUp;
-
   private Life(Stage stage, String cameAs) {
     this.stage = stage;
     this.cameAs = cameAs;
-    givenUp = cameAs;
   }
 
   static Life created() {
@@ -157,11 +138,10 @@ final class Life {
     return new Life(Stage.STAND_IN, cameAs);
   }
 
-  /** Returns whether the stage has changed. `id` is the session's id before the event. */
-  boolean on(Event event, String id) {
+  /** Returns whether the stage has changed. */
+  boolean on(Event event) {
     Stage next = stage.after(event);
     if (next == stage) return false;
-    if (next == Stage.RENAMED) givenUp = id;
     stage = next;
     return true;
   }
@@ -170,13 +150,8 @@ final class Life {
     return stage;
   }
 
-  /** The id that the next save has to destroy; null if there is none. */
-  String formerId() {
-    return Stage.BETWEEN_IDS.contains(stage) ? givenUp : null;
-  }
-
-  String givenUpId() {
-    return givenUp;
+  boolean isSuperseded() {
+    return stage == Stage.SUPERSEDED;
   }
 
   /** Whether it only fills in for another session, and is not saved. */

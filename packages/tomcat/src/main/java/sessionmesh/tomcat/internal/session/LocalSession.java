@@ -50,9 +50,6 @@ abstract class LocalSession extends StandardSession implements StoredSession {
   final transient SessionUser user;
   private final transient Application application;
 
-  /** The id that listeners on this Tomcat last heard it give up. */
-  private transient volatile String previousId;
-
   /** Whether listeners on this Tomcat have heard it begin. */
   private final transient AtomicBoolean isAnnounced = new AtomicBoolean();
 
@@ -108,28 +105,17 @@ abstract class LocalSession extends StandardSession implements StoredSession {
 
   /** The version of the application that made it, in a parallel deployment. */
   String madeBy() {
-    if (isBeforeFirstSave()) return application.version;
+    if (life.isUnsaved()) return application.version;
     return Application.versionIn(content.field(OpenFields.APPLICATION_VERSION));
   }
 
   /** The visit of the request that this thread serves; null if that has not used this session. */
-  private Visit visit() {
+  Visit visit() {
     Exchange exchange = Exchange.current();
     return exchange == null ? null : exchange.knownVisit(this);
   }
 
-  /** Whether the mesh has never had it, under any id. */
-  boolean isBeforeFirstSave() {
-    return life.isUnsaved() && content.field(OpenFields.CREATED_AT) == null;
-  }
-
-  /** Takes an id that was made here. Tomcat then holds the session under it. */
-  void takeOwnId(String newId) {
-    if (id != null && !newId.equals(id)) previousId = id;
-    super.setId(newId, false);
-  }
-
-  /** Takes an id that the user has already, without telling Tomcat. */
+  /** Takes an id without telling Tomcat. */
   void takeId(String knownId) {
     id = knownId;
     isValid = true;
@@ -175,10 +161,10 @@ abstract class LocalSession extends StandardSession implements StoredSession {
     return hasSuccessor;
   }
 
-  @Override
-  public void tellChangedSessionId(
-      String newId, String oldId, boolean tellsApplication, boolean tellsContainer) {
-    super.tellChangedSessionId(newId, oldId, tellsApplication && !hasSuccessor, tellsContainer);
+  /** If another copy has taken its place, listeners will hear it begin as another session. */
+  void beginAgain() {
+    if (hasSuccessor) isAnnounced.set(false);
+    hasSuccessor = false;
   }
 
   @Override
@@ -214,14 +200,14 @@ abstract class LocalSession extends StandardSession implements StoredSession {
     if (notify) announce();
     // Objects are activated while the session is still valid.
     keys();
+    bindings.settle();
     super.expire(notify);
   }
 
   /** Tells this Tomcat's listeners of a change of the id on another Tomcat. */
   void tellMoved(String oldId) {
-    if (oldId.equals(previousId)) return;
-    previousId = oldId;
     callListeners(() -> tellChangedSessionId(id, oldId, true, true));
+    bindings.settle();
   }
 
   /** Calls the listeners of setAttribute, without changing the session. */

@@ -25,7 +25,7 @@ import sessionmesh.tomcat.internal.users.SessionUser;
  * <p>It is Tomcat's own session in all that listeners and applications see. Used while no request
  * is under way (by a WebSocket, say), each call reads or saves for itself.
  */
-public final class MeshSession extends LocalSession {
+public abstract class MeshSession extends LocalSession {
   private static final long serialVersionUID = 1L;
   private static final long LONG_REQUEST_MS = 1_000;
 
@@ -33,8 +33,11 @@ public final class MeshSession extends LocalSession {
   private static final int STEPS_PER_IDLE_TIME = 20;
 
   final transient SessionSync sync;
-  private final transient Services services;
-  private final transient HeldSessions held;
+  final transient Services services;
+  final transient HeldSessions held;
+
+  /** Decides on the cookie of its last change of the id. Null if that needs no check. */
+  transient volatile BooleanSupplier cookieCheck;
 
   MeshSession(Manager manager, Services services, HeldSessions held, Life life) {
     super(manager, services, life);
@@ -43,12 +46,17 @@ public final class MeshSession extends LocalSession {
     sync = new SessionSync(this, services, () -> held.leave(this));
   }
 
-  /** Another copy, not loaded yet. */
-  MeshSession copyUnder(String otherId) {
-    MeshSession copy = new MeshSession(manager, services, held, Life.shared());
-    copy.takeId(otherId);
-    return copy;
+  /** Changes the id as {@link IdChange} says, and tells the listeners. */
+  public void changeId(String newId, boolean tellsApplication, boolean tellsContainer) {
+    refreshOutside();
+    new IdChange(this, newId).run(tellsApplication, tellsContainer);
   }
+
+  /** The copy that this thread's request works on, which is nearly always this one. */
+  public abstract MeshSession ofCaller();
+
+  /** Gives a request, which holds this copy, another one for itself alone. */
+  abstract MeshSession branch(Exchange exchange);
 
   /** Loads, and then tells the application what has arrived. `exchange` may be null. */
   Verdict refresh(Exchange exchange, MeshClient client) {
@@ -81,7 +89,8 @@ public final class MeshSession extends LocalSession {
 
   private boolean isUsed() {
     if (life.isStandIn() && (isAnnounced() || Authentication.isAsked(this))) return true;
-    return getPrincipal() != null || content.hasAttributes();
+    if (getPrincipal() != null || content.hasAttributes()) return true;
+    return life.stage() == Stage.RENAMED_PLACEHOLDER && !NewCookie.hidesLoginBehindForm(this);
   }
 
   @Override
@@ -95,8 +104,10 @@ public final class MeshSession extends LocalSession {
   }
 
   @Override
-  public String refusedId() {
-    return sync.refusedId();
+  public boolean withholdsCookie() {
+    BooleanSupplier check = cookieCheck;
+    if (isLive()) cookieCheck = null;
+    return check != null && !check.getAsBoolean();
   }
 
   @Override
@@ -163,7 +174,7 @@ public final class MeshSession extends LocalSession {
   @Override
   public void access() {
     Exchange exchange = Exchange.current();
-    usage.requests.incrementAndGet();
+    usage.count(visit());
     if (exchange != null) content.enter(exchange.run(this));
     else if (life.isShared()) beginAccessorVisit();
     super.access();
@@ -226,11 +237,6 @@ public final class MeshSession extends LocalSession {
     }
   }
 
-  /** Tomcat drops an invalid session without `endAccess`, so its requests stay counted. */
-  boolean isAbandoned() {
-    return life.isGone() && content.visits().stream().allMatch(each -> each.isOver.getAsBoolean());
-  }
-
   private void endVisit(Visit visit) {
     try {
       // What is left now came after the response.
@@ -245,19 +251,20 @@ public final class MeshSession extends LocalSession {
     endVisits(0);
     boolean hasFailed = sync.isSpoiled();
     sync.rest();
-    boolean isBetweenIds = life.formerId() != null;
+    usage.forgetEnded();
+    bindings.release();
+    if (life.isEmpty()) {
+      held.forget(this);
+      bindings.unbindAll();
+    }
     // The user has no cookie for an id that was not saved.
-    boolean isUnreachable = life.isEmpty() || (hasFailed && (life.isUnsaved() || isBetweenIds));
-    if (!isUnreachable || !held.forget(this)) return;
-    if (isBetweenIds || life.isEmpty()) bindings.unbindLocal();
-    else end();
+    if (hasFailed && life.isUnsaved() && held.forget(this)) end();
   }
 
   @Override
   public void setId(String newId, boolean notify) {
-    // Tomcat holds it again under the new id, and nothing would remove the old entry.
-    if (life.stage() == Stage.SUPERSEDED) held.takeLeaving(this);
-    sync.setId(newId);
+    if (id == null) super.setId(newId, false);
+    else changeId(newId, false, false);
     if (notify) tellNew();
   }
 
@@ -313,13 +320,15 @@ public final class MeshSession extends LocalSession {
       sync.on(Event.DESTROY);
       return;
     }
-    if (logOutUnderNewId(notify) || !orFailRequest(sync::logOut)) return;
+    if (logOutUnderNewId(notify) || !orFailRequest(new Logout(this)::ofOwnId)) return;
     held.forget(this);
-    tellEnd(notify);
+    if (hasSuccessor()) setValid(false);
+    else tellEnd(notify);
+    bindings.release();
   }
 
   private boolean logOutUnderNewId(boolean notify) {
-    if (!orFailRequest(sync::logOutUnderNewId)) return false;
+    if (!orFailRequest(new Logout(this)::ofOtherIds)) return false;
     Exchange exchange = Exchange.current();
     // The request may now begin another session.
     if (exchange != null) exchange.remember(services.application.context, id, null);
@@ -329,7 +338,8 @@ public final class MeshSession extends LocalSession {
   }
 
   void endIfLeaving(boolean notify) {
-    if (held.takeLeaving(this) && sync.on(Event.END)) tellEnd(notify);
+    if (sync.locked(() -> held.takeLeaving(this) && sync.on(Event.END))) tellEnd(notify);
+    bindings.release();
   }
 
   private boolean orFailRequest(BooleanSupplier logout) {
@@ -362,7 +372,7 @@ public final class MeshSession extends LocalSession {
     }
     callListeners(() -> tellEnd(true));
     // The command line logs out one session, and knows nothing of its sign-on.
-    if (last == Stage.DESTROYED) sync.endSignOn();
+    if (last == Stage.DESTROYED) new Logout(this).ofSignOn();
   }
 
   @Override

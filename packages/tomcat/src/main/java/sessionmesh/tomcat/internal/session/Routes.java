@@ -2,6 +2,8 @@ package sessionmesh.tomcat.internal.session;
 
 import org.apache.catalina.Session;
 import org.apache.catalina.connector.Request;
+import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.request.Exchange;
 
 /**
  * Moves a user's cookie to another `jvmRoute`, while the session keeps its id. A proxy takes all
@@ -31,10 +33,21 @@ public final class Routes {
     if (cookie == null || request.isAsync()) return;
     String id = idOf(cookie);
     if (route != null && !hasRoute(cookie, route) && canMove(request, id)) {
-      // This sets the cookie, and leaves the session alone.
-      request.changeSessionId(hasRoute(id, route) ? id : id.replace('.', '~') + "~." + route);
+      MeshSession session = (MeshSession) request.getSessionInternal(false);
+      String moved = hasRoute(id, route) ? id : id.replace('.', '~') + "~." + route;
+      Exchange.begin().offerCookie(session, moved, () -> stillHas(session, id));
     }
     request.setRequestedSessionId(id);
+  }
+
+  /** After a login during the request, a cookie with the old id would replace the new one. */
+  private static boolean stillHas(MeshSession session, String id) {
+    try {
+      return session.isLive() && !session.sync.hasLostId() && id.equals(session.getIdInternal());
+    } catch (MeshUnavailableException error) {
+      session.services.outcomes.onOutage();
+      return false;
+    }
   }
 
   private static boolean hasRoute(String cookie, String route) {

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.Moment;
@@ -26,6 +26,7 @@ import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.sidecar.Saved;
 import sessionmesh.tomcat.internal.sidecar.Version;
 import sessionmesh.tomcat.internal.users.Identity;
+import sessionmesh.tomcat.internal.users.SessionUser;
 import sessionmesh.tomcat.internal.value.OpenFields;
 
 /**
@@ -82,8 +83,6 @@ final class SessionSync {
   /** The id that another Tomcat has given it; null while none is known. */
   private volatile String newId;
 
-  private volatile String refusedId;
-
   /** While it holds, `version` is what the sidecar has. */
   private Leases.Lease lease;
 
@@ -103,7 +102,13 @@ final class SessionSync {
    * not renewed.
    */
   Verdict load(Exchange exchange, MeshClient source) {
-    return lock.call(() -> loadLocked(exchange, source));
+    return lock.call(
+        () -> {
+          Verdict verdict = loadLocked(exchange, source);
+          if (verdict == Verdict.FOUND && exchange != null)
+            copy.usage.addUncounted(exchange.visit(copy));
+          return verdict;
+        });
   }
 
   private Verdict loadLocked(Exchange exchange, MeshClient source) {
@@ -111,6 +116,7 @@ final class SessionSync {
     if (!life.isShared()) return Verdict.FOUND;
     boolean isRequest = exchange != null;
     Map<String, String> cookies = isRequest ? exchange.versionCookies() : Collections.emptyMap();
+    if (life.isSuperseded() && (isRequest || copy.usage.isHeld())) return Verdict.CLOSED;
     if (isRequest && !isSpoiled() && services.sidecar.leases.use(id(), lease, cookies)) {
       copy.usage.touch();
       exchange.visit(copy).commitsSeen = commits;
@@ -122,9 +128,9 @@ final class SessionSync {
     Loaded loaded = source.load(id(), version, cookies, isRequest, asked);
     if (isRequest) copy.usage.touch();
     if (isRequest && loaded.isStale) exchange.markStale();
-    if (loaded.status != Loaded.Status.FOUND) return onMissing(loaded.status);
+    if (loaded.status != Loaded.Status.FOUND) return onMissing(loaded.status, source);
+    if (life.isSuperseded()) return Verdict.CLOSED;
 
-    on(Event.FIND);
     setVersion(loaded.version);
     boolean isDiverged = health.get() == Health.DIVERGED;
     boolean isIdleSetHere =
@@ -148,7 +154,7 @@ final class SessionSync {
     return Verdict.FOUND;
   }
 
-  private Verdict onMissing(Loaded.Status status) {
+  private Verdict onMissing(Loaded.Status status, MeshClient source) {
     // If the sidecar has only lost it, a request under way here gives it back when it saves.
     boolean isInUse = copy.usage.hasRequests();
     switch (status) {
@@ -162,13 +168,21 @@ final class SessionSync {
         loseId(Event.SUPERSEDE);
         return Verdict.CLOSED;
       case DESTROYED:
-        loseId(Event.DESTROY);
+        onDestroyed(source);
         return Verdict.NONE;
       default:
         if (status == Loaded.Status.ABSENT && isInUse) return Verdict.FOUND;
         loseId(Event.EXPIRE);
         return Verdict.NONE;
     }
+  }
+
+  /** Only the link tells a new id from a logout. A copy that was never loaded need not know. */
+  private void onDestroyed(MeshClient source) {
+    boolean hasMoved = copy.getCreationTimeInternal() != 0 && findNewId(source) != null;
+    if (hasMoved) on(Event.SUPERSEDE);
+    if (!hasMoved || !copy.usage.isHeld()) on(Event.DESTROY);
+    onIdLost.run();
   }
 
   /** Saves as {@link StoredSession#save} says. */
@@ -185,6 +199,8 @@ final class SessionSync {
         attempt = lock.call(() -> saveLocked(snapshots, login, identity, visit, exchange));
         needsUser |= attempt == Attempt.AGAIN_WITH_USER;
       } while (attempt != Attempt.DONE);
+      // What it could not save must not follow this copy to the new id (M13).
+      if (life.isSuperseded()) spoil(visit, moment);
       if (visit != null && moment == Moment.END) visit.isDone = true;
     } catch (AttributeException error) {
       spoil(visit, moment);
@@ -204,7 +220,8 @@ final class SessionSync {
       Identity identity,
       Visit visit,
       Exchange exchange) {
-    if (!copy.isLive()) return Attempt.DONE;
+    if (life.isSuperseded() && !copy.usage.isHeld()) on(Event.DESTROY);
+    if (!copy.isLive() || life.isSuperseded()) return Attempt.DONE;
     if (!copy.authentication.isCurrent(login)) return Attempt.AGAIN;
     SessionContent.Draft draft =
         copy.content.draft(
@@ -221,7 +238,7 @@ final class SessionSync {
       copy.serializer.shrink(draft.written, tooLarge);
       return Attempt.AGAIN;
     }
-    if (identity != null) copy.user.onSaved();
+    if (identity != null && !life.isSuperseded()) copy.user.onSaved();
     if (visit != null) visit.commitsSeen = commits;
     if (exchange != null) visit.isUnshared = false;
     return Attempt.DONE;
@@ -243,7 +260,7 @@ final class SessionSync {
   /** The fields that are not attributes. */
   private Map<String, byte[]> ownFields(Authentication.Fields login) {
     Map<String, byte[]> fields = login.bytes;
-    if (copy.isBeforeFirstSave()) {
+    if (life.isUnsaved()) {
       fields.put(OpenFields.APPLICATION_VERSION, services.application.versionField());
     }
     if (copy.idleMs() != savedIdleMs && copy.content.field(Adoption.IDLE_MS) != null) {
@@ -251,28 +268,9 @@ final class SessionSync {
     }
     String createdAt = Long.toString(copy.getCreationTimeInternal());
     fields.put(OpenFields.CREATED_AT, createdAt.getBytes(StandardCharsets.UTF_8));
-    if (life.formerId() != null) {
-      byte[] earlier = copy.content.field(Renames.FORMER_IDS);
-      fields.put(Renames.FORMER_IDS, Renames.withFormerId(earlier, life.formerId()));
-    }
+    if (life.stage() == Stage.REPLACING)
+      fields.put(Renames.FORMER_IDS, Renames.withId(null, life.cameAs));
     return fields;
-  }
-
-  /** A session whose old id was logged out meanwhile does not live on under a new one. */
-  private boolean hasEndedUnderFormerId() {
-    String formerId = life.formerId();
-    if (formerId == null || life.isStandIn()) return false;
-    MeshClient.SaveOptions nothing = new MeshClient.SaveOptions();
-    nothing.idleMs = savedIdleMs;
-    nothing.keepsIdleTime = true;
-    Saved saved = client.save(formerId, MeshClient.Mode.UPDATE, nothing);
-    if (saved.status != Saved.Status.GONE) return false;
-    health.set(Health.SPOILED);
-    if (life.isUnsaved()) refusedId = id();
-    // Another Tomcat may have changed the id first. Nothing is known under this one's new id.
-    newId = Renames.newIdOf(client, formerId);
-    loseId(Event.EXPIRE);
-    return true;
   }
 
   private boolean isNews(Change change) {
@@ -281,7 +279,6 @@ final class SessionSync {
 
   /** Writes a draft, or the whole session if the sidecar has lost it, and takes in the answer. */
   private void commit(SessionContent.Draft draft, Exchange exchange) {
-    if (hasEndedUnderFormerId()) return;
     Change change = draft.change;
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = copy.idleMs();
@@ -298,9 +295,10 @@ final class SessionSync {
     }
     if (saved.status == Saved.Status.GONE) {
       health.set(Health.SPOILED);
-      loseId(Event.DESTROY);
+      onDestroyed(client);
       return;
     }
+    if (life.stage() == Stage.REPLACING) retire(life.cameAs, id());
 
     copy.content.saved(draft);
     boolean isFirst = on(Event.SAVE);
@@ -312,7 +310,6 @@ final class SessionSync {
     lease = options.lease;
     savedIdleMs = options.idleMs;
     services.outcomes.onSaved(saved.isDegraded);
-    retireFormerId();
     if (exchange != null) exchange.setVersionCookies(services.application.context, saved.cookies);
   }
 
@@ -322,17 +319,61 @@ final class SessionSync {
     return isAdopted ? MeshClient.Mode.ADOPT : MeshClient.Mode.CREATE;
   }
 
-  private void retireFormerId() {
-    String formerId = life.formerId();
-    if (formerId == null) return;
-    Renames.record(client, formerId, id());
-    SignOn signOn = services.signOnOf.apply(copy);
-    if (signOn != null && signOn.isFound()) signOn.join(copy);
-    destroy(formerId, true);
-    on(Event.RETIRE);
+  /**
+   * Under the lock, stores what this copy last loaded or saved under another id, and ends the old
+   * one. Changes that are not saved yet stay due. False if its user was logged out meanwhile (P13).
+   */
+  boolean moveTo(String ownId) {
+    Map<String, byte[]> fields = copy.content.all();
+    fields.put(Renames.FORMER_IDS, Renames.withId(fields.get(Renames.FORMER_IDS), id()));
+    services.logins.move(fields, client.keyOf(id()), client.keyOf(ownId));
+    SessionUser.move(fields, ownId);
+    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+    options.idleMs = savedIdleMs;
+    options.change.set.putAll(fields);
+    lease = null;
+    Saved saved = client.save(ownId, MeshClient.Mode.CREATE, options);
+    if (saved.status == Saved.Status.GONE) return false;
+    services.outcomes.onSaved(saved.isDegraded);
+    if (life.isSuperseded()) joinSignOn(ownId);
+    else retire(id(), ownId);
+
+    if (on(Event.FOLLOW)) health.set(Health.SOUND);
+    copy.content.rebase(fields);
+    forgetVersion();
+    setVersion(saved.version);
+    commits++;
+    return true;
   }
 
-  private void spoil(Visit visit, Moment moment) {
+  /** Takes these fields as what the mesh has. */
+  void rebase(Map<String, byte[]> fields) {
+    copy.authentication.receive(fields, false);
+    copy.content.rebase(fields);
+  }
+
+  /** Makes this new copy a second one of a session that has lost its id. */
+  void copyFrom(SessionSync other) {
+    on(Event.SUPERSEDE);
+    rebase(other.copy.content.all());
+    savedIdleMs = other.savedIdleMs;
+    newId = other.newId;
+    copy.takeIdleMs(other.copy.idleMs());
+    copy.takeTimes(0);
+  }
+
+  private void retire(String oldId, String ownId) {
+    Renames.record(client, oldId, ownId);
+    joinSignOn(ownId);
+    destroy(oldId, true);
+  }
+
+  private void joinSignOn(String ownId) {
+    SignOn signOn = services.signOnOf.apply(copy);
+    if (signOn != null && signOn.isFound()) signOn.join(copy, client.keyOf(ownId));
+  }
+
+  void spoil(Visit visit, Moment moment) {
     health.set(Health.SPOILED);
     if (visit != null) visit.hasFailed = true;
     copy.content.undoDue(moment == Moment.RETRY);
@@ -343,12 +384,15 @@ final class SessionSync {
     if (!isSpoiled()) return;
     lock.run(
         () -> {
-          if (copy.usage.hasRequests()) return;
-          health.set(Health.DIVERGED);
-          copy.user.onUndone();
-          version = Version.NONE;
-          lease = null;
+          if (!copy.usage.hasRequests()) diverge();
         });
+  }
+
+  private void diverge() {
+    health.set(Health.DIVERGED);
+    copy.user.onUndone();
+    version = Version.NONE;
+    lease = null;
   }
 
   /** Restarts the idle time, if the session still lives. */
@@ -362,79 +406,36 @@ final class SessionSync {
     }
   }
 
-  /** Destroys the session on all Tomcats. False if it had ended before. */
-  boolean logOut() {
-    return lock.call(this::logOutLocked);
-  }
-
-  private boolean logOutLocked() {
-    if (!copy.isLive()) return false;
-    endSignOn();
-    if (life.formerId() != null) destroy(life.formerId(), false);
-    // Also where nothing is known of it here: it may live on the other side of a cut.
-    if (life.cameAs != null) destroy(life.cameAs, false);
-    if (life.isShared() && !id().equals(life.cameAs)) destroy(id(), false);
-    return on(Event.END);
-  }
-
-  /**
-   * If the session has got another id that this copy has not followed, destroys it under that one,
-   * and returns true. The copy keeps its id, so that its requests never see the new one (M13).
-   */
-  boolean logOutUnderNewId() {
-    return lock.call(this::logOutUnderNewIdLocked);
-  }
-
-  private boolean logOutUnderNewIdLocked() {
-    // A request that only came with the old id has an empty copy, and ends nothing.
-    if (!life.isShared() && !life.isGone()) return false;
-    String knownId = id().equals(refusedId) ? life.givenUpId() : id();
-    // The search for a link that does not exist asks all machines, which a usual logout is spared.
-    Loaded.Status status =
-        client.load(knownId, version, Collections.emptyMap(), false, null).status;
-    if (status != Loaded.Status.REPLACED && status != Loaded.Status.DESTROYED) return false;
-    Set<String> laterIds = Renames.laterIdsOf(client, knownId);
-    if (laterIds.isEmpty()) {
-      // Under a request, this is a second click on "log out".
-      if (!copy.usage.hasRequests()) services.outcomes.onMissedLogout(services.application.name);
-      return false;
-    }
-    endSignOn();
-    for (String each : laterIds) destroy(each, false);
-    loseId(Event.DESTROY);
-    return true;
-  }
-
-  /** Ends its single sign-on, if it has one, and the other sessions of that. */
-  void endSignOn() {
-    SignOn signOn = services.signOnOf.apply(copy);
-    if (signOn != null) signOn.logOut(copy);
-  }
-
-  /** Gives the session its first id, or another one. The next save tells the mesh. */
-  void setId(String ownId) {
-    lock.run(
-        () -> {
-          if (!ownId.equals(id()) && on(Event.RENAME)) forgetVersion();
-          copy.takeOwnId(ownId);
-        });
-  }
-
-  /** For a session that has lost its id: the one under which it lives on, or null. */
+  /** For a session that has lost its id: the next one that it was given, or null. */
   String findNewId(MeshClient source) {
-    if (newId == null && life.stage() != Stage.EXPIRED) newId = Renames.newIdOf(source, id());
+    boolean hasEnded = life.stage() == Stage.EXPIRED || life.stage() == Stage.DESTROYED;
+    if (newId == null && !hasEnded) newId = Renames.newIdOf(source, id());
     return newId;
   }
 
-  /** Continues under the id that another Tomcat has given it. */
+  /** What the mesh has under its id now. The fields are null if this copy has them. */
+  Loaded peek() {
+    return client.load(id(), version, Collections.emptyMap(), false, null);
+  }
+
+  /** Whether another Tomcat has changed its id, or has ended it. This asks the sidecar. */
+  boolean hasLostId() {
+    return life.isSuperseded() || (life.isShared() && peek().status.isGivenUp());
+  }
+
+  <T> T locked(Supplier<T> work) {
+    return lock.call(work);
+  }
+
+  /** Continues under the id that another Tomcat has given it, without what is unsaved here. */
   void follow(String otherId) {
     lock.run(
         () -> {
           on(Event.FOLLOW);
           copy.takeId(otherId);
           forgetVersion();
-          newId = null;
-          lease = null;
+          copy.content.undoDue(true);
+          diverge();
         });
   }
 
@@ -442,13 +443,13 @@ final class SessionSync {
   void noteReplaced(Version end) {
     lock.run(
         () -> {
-          if (end.session.equals(name)) on(Event.SUPERSEDE);
+          if (end.session.equals(name)) loseId(Event.SUPERSEDE);
         });
   }
 
   /** Returns whether the event has changed the session's stage. */
   boolean on(Event event) {
-    return lock.call(() -> life.on(event, id()));
+    return lock.call(() -> life.on(event));
   }
 
   boolean needsVersionCookie(Visit visit) {
@@ -463,14 +464,6 @@ final class SessionSync {
     return version.matches(other);
   }
 
-  String knownNewId() {
-    return newId;
-  }
-
-  String refusedId() {
-    return refusedId;
-  }
-
   String name() {
     return name;
   }
@@ -479,12 +472,12 @@ final class SessionSync {
     return copy.getIdInternal();
   }
 
-  private void loseId(Event how) {
+  void loseId(Event how) {
     on(how);
     onIdLost.run();
   }
 
-  private void destroy(String id, boolean isRegenerated) {
+  void destroy(String id, boolean isRegenerated) {
     services.outcomes.onSaved(client.destroy(id, isRegenerated));
   }
 
@@ -496,6 +489,7 @@ final class SessionSync {
   private void forgetVersion() {
     version = Version.NONE;
     name = null;
+    newId = null;
   }
 
   /** Gives up the lease, and returns the one to ask for. Only requests get one. */

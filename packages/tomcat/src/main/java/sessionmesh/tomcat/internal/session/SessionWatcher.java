@@ -135,8 +135,8 @@ public final class SessionWatcher {
 
   private void round() {
     if (!hasAnswered) greet();
-    for (MeshSession each : held.leaving()) held.settle(each, client);
     if (!held.all().isEmpty()) select(readChanges());
+    for (MeshSession each : held.leaving()) held.settle(each, client);
     check(ended, ENDED_MS_MAX);
     check(due, DUE_MS_MAX);
     check(changed, CHANGED_MS_MAX);
@@ -198,7 +198,7 @@ public final class SessionWatcher {
       Version version = versions == null || name == null ? Version.NONE : versions.get(name);
       if (version != null && version.isEnd()) {
         if (version.isReplaced()) session.sync.noteReplaced(version);
-        ended.put(session, Version.NONE);
+        else ended.put(session, Version.NONE);
       } else if (session.usage.isDueIn(RENEWAL_MS) && session.content.isBeingServed()) {
         session.sync.renew(client);
       } else if (session.usage.isDueIn(0)) {

@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.session;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.catalina.Session;
@@ -12,6 +13,7 @@ import sessionmesh.tomcat.internal.request.Exchange;
 import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
 import sessionmesh.tomcat.internal.sidecar.Loaded;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
+import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.sidecar.Version;
 
 /** Finds and makes the sessions of one application. */
@@ -50,9 +52,13 @@ public final class Sessions {
     Exchange exchange = Exchange.begin();
     if (exchange != null && exchange.hasFound(app.context, id)) {
       MeshSession known = (MeshSession) exchange.found(app.context, id);
-      if (known != null && known.life.isGone()) {
-        // After a login elsewhere, the cookie of a new session would replace the login's.
-        known = hasMoved(known) ? placeholder(id, exchange) : null;
+      if (known != null
+          && !id.equals(known.getIdInternal())
+          && exchange.ownSession() != known
+          && known.isShared()
+          && known.isLive()) {
+        // It only looked before the id changed, so it does not follow.
+        known = placeholder(id, exchange);
         exchange.remember(app.context, id, known);
       }
       return known == null || !known.isValid() ? null : known;
@@ -68,15 +74,6 @@ public final class Sessions {
     if (exchange == null) return session != null && app.serves(session.madeBy()) ? session : null;
     exchange.remember(app.context, id, session);
     return session;
-  }
-
-  private boolean hasMoved(MeshSession session) {
-    try {
-      return session.sync.findNewId(client) != null;
-    } catch (MeshUnavailableException error) {
-      services.outcomes.onOutage();
-      return false;
-    }
   }
 
   private MeshSession load(String id, Exchange exchange) {
@@ -131,7 +128,7 @@ public final class Sessions {
   }
 
   private MeshSession empty(Life life, String id) {
-    MeshSession session = new MeshSession(manager, services, held, life);
+    MeshSession session = new BranchingSession(manager, services, held, life);
     session.takeId(id);
     session.setNew(life.isStandIn());
     session.setCreationTime(System.currentTimeMillis());
@@ -141,14 +138,14 @@ public final class Sessions {
 
   /** A copy, not loaded yet, of the session that the mesh may have under this id. */
   MeshSession copyOf(String id) {
-    MeshSession session = new MeshSession(manager, services, held, Life.shared());
+    MeshSession session = new BranchingSession(manager, services, held, Life.shared());
     session.takeId(id);
     return session;
   }
 
   /** A session that Tomcat has yet to set up. */
   public MeshSession blank() {
-    return new MeshSession(manager, services, held, Life.created());
+    return new BranchingSession(manager, services, held, Life.created());
   }
 
   /** Tomcat has set up a new session, and given it an id. */
@@ -165,20 +162,23 @@ public final class Sessions {
     return own != null && manager.equals(own.getManager()) ? (MeshSession) own : null;
   }
 
-  /** Maps the mesh's ids to those that this request sees: it may have an unsaved new id. */
+  /**
+   * Maps the mesh's ids to those that this request knows. If another Tomcat has changed the id of
+   * its session, `maximumSessions` must not take that for a second one.
+   */
   public UnaryOperator<String> currentIds() {
     MeshSession own = ofRequest();
-    String formerId = own == null ? null : own.life.formerId();
-    if (formerId == null) return UnaryOperator.identity();
-    return id -> formerId.equals(id) ? own.getIdInternal() : id;
+    String next = own != null && own.sync.hasLostId() ? own.sync.findNewId(client) : null;
+    if (next == null) return UnaryOperator.identity();
+    Set<String> later = Renames.withSiblings(client, Collections.singletonList(next));
+    return id -> later.contains(id) ? own.getIdInternal() : id;
   }
 
   /** Ends this Tomcat's copies of sessions that a user's logout has ended in the mesh. */
   public void onLoggedOut(String user, List<String> ids) {
     MeshSession own = ofRequest();
-    // The mesh does not know an id that the request has just changed.
-    if (own != null && own.life.isUnsaved() && own.user.isIndexedAs(user)) own.logOut(true);
-    else if (own != null) endIfGone(own);
+    if (own != null) endIfGone(own);
+    if (own != null && own.life.isSuperseded() && own.user.isIndexedAs(user)) own.logOut(true);
     // A cookie may have logged this request in. A login by password in it counts as a later one.
     if (own != null && own.isValid() && own.user.isRememberedAs(user)) own.logOut(true);
     for (String id : ids) {

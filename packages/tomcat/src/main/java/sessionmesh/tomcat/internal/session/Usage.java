@@ -1,7 +1,10 @@
 package sessionmesh.tomcat.internal.session;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import sessionmesh.tomcat.internal.attribute.Visit;
 
 /** How many requests use a session, since when none has, and when it may expire. */
 final class Usage {
@@ -11,6 +14,36 @@ final class Usage {
   final AtomicInteger requests = new AtomicInteger();
   private volatile long usedAtNanos = System.nanoTime();
   private volatile long dueAtNanos = usedAtNanos + UNCHECKED_MS_MAX * 1_000_000L;
+
+  /** Requests that may have the session, although Tomcat does not count them. */
+  private final List<Visit> uncounted = new ArrayList<>(0);
+
+  synchronized void addUncounted(Visit visit) {
+    forgetEnded();
+    if (!uncounted.contains(visit)) uncounted.add(visit);
+  }
+
+  /** Tomcat counts a request. `visit` may be null. */
+  synchronized void count(Visit visit) {
+    requests.incrementAndGet();
+    uncounted.remove(visit);
+  }
+
+  synchronized void forgetEnded() {
+    uncounted.removeIf(each -> each.isOver.getAsBoolean());
+  }
+
+  /** Whether any request has it, even one that has only just found it. */
+  synchronized boolean isHeld() {
+    forgetEnded();
+    return hasRequests() || !uncounted.isEmpty();
+  }
+
+  /** The same without the caller's counted request, whose visit may be null. */
+  synchronized boolean isHeldByOthers(Visit own) {
+    forgetEnded();
+    return requests.get() > 1 || uncounted.stream().anyMatch(each -> each != own);
+  }
 
   boolean hasRequests() {
     return requests.get() > 0;

@@ -9,8 +9,8 @@
  *   <li>{@code HeldSessions}, while a session is between two ids.
  *   <li>{@code SessionSync}, of one session at a time, while the sidecar is asked about it.
  *   <li>{@code Authentication}.
- *   <li>{@code SessionContent}, {@code Exchange}, {@code Leases}, {@code Login} or {@code Errands}.
- *       No other is taken under these.
+ *   <li>{@code SessionContent}, {@code Exchange}, {@code Leases}, {@code Login}, {@code Usage} or
+ *       {@code Errands}. No other is taken under these.
  * </ol>
  *
  * <p>The application's code (listeners, serialization, principals) runs only under the first. A

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
+import static sessionmesh.tomcat.internal.sidecar.Replies.number;
 import static sessionmesh.tomcat.internal.sidecar.Replies.text;
 
 import java.util.Map;
@@ -21,6 +22,11 @@ public final class Loaded {
     FOREIGN,
     /** The same, and the sidecar was not asked who made the id. */
     UNJUDGED;
+
+    /** By a logout, or for another id. */
+    public boolean isGivenUp() {
+      return this == DESTROYED || this == REPLACED;
+    }
 
     /** Whether the session may live on elsewhere, although the sidecar did not return it. */
     public boolean isInDoubt() {
@@ -45,12 +51,12 @@ public final class Loaded {
 
   Loaded(Object[] reply, boolean isIdJudged) {
 
-    idleMs = (Long) reply[1];
-    fields = reply[2] == null ? null : Replies.fields((Object[]) reply[2]);
-    isStale = (Long) reply[3] != 0;
-    isUnshared = (Long) reply[4] != 0;
+    idleMs = number(reply[1]);
+    fields = reply[2] == null ? null : Replies.fields(Replies.array(reply[2], 0));
+    isStale = number(reply[3]) != 0;
+    isUnshared = number(reply[4]) != 0;
     version = new Version(text(reply[5]));
-    leftMs = (Long) reply[6];
+    leftMs = number(reply[6]);
     status = statusOf(text(reply[0]), leftMs, isIdJudged);
   }
 

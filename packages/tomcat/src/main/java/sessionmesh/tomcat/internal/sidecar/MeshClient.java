@@ -1,8 +1,8 @@
 package sessionmesh.tomcat.internal.sidecar;
 
 import static sessionmesh.tomcat.internal.sidecar.Replies.array;
+import static sessionmesh.tomcat.internal.sidecar.Replies.number;
 import static sessionmesh.tomcat.internal.sidecar.Replies.text;
-import static sessionmesh.tomcat.internal.sidecar.Replies.understood;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -140,7 +140,7 @@ public final class MeshClient {
   /** Whether the sidecar answers, and neither loads sessions nor drains. */
   public boolean isReady() {
     try {
-      return understood(() -> (Long) array(call("MESH.INFO"), 4)[3] != 0);
+      return number(array(call("MESH.INFO"), 4)[3]) != 0;
     } catch (MeshUnavailableException error) {
       return false;
     }
@@ -148,15 +148,12 @@ public final class MeshClient {
 
   public Changes changes(String cursor) {
     Changes changes = new Changes();
-    return understood(
-        () -> {
-          Object[] reply = array(call("MESH.CHANGES", cursor), 2);
-          changes.cursor = text(reply[0]);
-          if (reply[1] == null) return changes;
-          changes.versions = new ArrayList<>();
-          for (String each : Replies.texts(reply[1])) changes.versions.add(new Version(each));
-          return changes;
-        });
+    Object[] reply = array(call("MESH.CHANGES", cursor), 2);
+    changes.cursor = text(reply[0]);
+    if (reply[1] == null) return changes;
+    changes.versions = new ArrayList<>();
+    for (String each : Replies.texts(reply[1])) changes.versions.add(new Version(each));
+    return changes;
   }
 
   /** Renews sessions that were used under leases, and extends these. */
@@ -167,9 +164,9 @@ public final class MeshClient {
       long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - each.atNanos);
       add(command, keyOf(each.id), Long.toString(each.lease.number), Long.toString(ageMs));
     }
-    Object[] durations = understood(() -> array(commands.call(command), uses.size()));
+    Object[] durations = array(commands.call(command), uses.size());
     for (int at = 0; at < uses.size(); at++) {
-      uses.get(at).lease.extend(nowNanos, (Long) durations[at]);
+      uses.get(at).lease.extend(nowNanos, number(durations[at]));
     }
   }
 
@@ -178,9 +175,9 @@ public final class MeshClient {
     String pattern = prefix.replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*";
     for (String cursor = "0"; ; listing.isLong = true) {
       Object reply = call("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_SCAN);
-      listing.keys.addAll(understood(() -> Replies.texts(array(reply, 2)[1])));
+      listing.keys.addAll(Replies.texts(array(reply, 2)[1]));
       listing.endedAtNanos = System.nanoTime();
-      cursor = understood(() -> text(array(reply, 2)[0]));
+      cursor = text(array(reply, 2)[0]);
       if (cursor.equals("0")) return listing;
     }
   }
@@ -192,7 +189,8 @@ public final class MeshClient {
 
   /** Reads one field that is never sealed, without renewing the session. Null if it is absent. */
   public byte[] field(String id, String field) {
-    return understood(() -> (byte[]) call("HGET", keyOf(id), field));
+    Object reply = call("HGET", keyOf(id), field);
+    return reply == null ? null : Replies.bytes(reply);
   }
 
   /** What ids are made with; asked for once a minute. */
@@ -203,9 +201,9 @@ public final class MeshClient {
 
   private IdKey askForKey() {
     try {
-      Object[] reply = understood(() -> array(call("MESH.IDKEY"), 2));
-      byte[] key = Base64.getUrlDecoder().decode((byte[]) reply[0]);
-      return new IdKey(key, (Long) reply[1] - System.currentTimeMillis(), KEY_SECONDS);
+      Object[] reply = array(call("MESH.IDKEY"), 2);
+      byte[] key = Base64.getUrlDecoder().decode(Replies.bytes(reply[0]));
+      return new IdKey(key, number(reply[1]) - System.currentTimeMillis(), KEY_SECONDS);
     } catch (MeshUnavailableException error) {
       IdKey known = idKey;
       return new IdKey(known.bytes, known.aheadMs, RETRY_SECONDS);
@@ -234,7 +232,7 @@ public final class MeshClient {
     if (!isTouch) add(command, "NOTOUCH");
     if (!version.text.isEmpty()) add(command, "VERSION", version.text);
     addVersionCookies(command, versionCookies);
-    Loaded loaded = understood(() -> new Loaded(leasing(commands::call, command, lease), hasKey));
+    Loaded loaded = new Loaded(leasing(commands::call, command, lease), hasKey);
     if (loaded.fields != null) {
       loaded.fields.replaceAll((field, value) -> sealer.open(keyOf(id), field, value));
     }
@@ -265,13 +263,13 @@ public final class MeshClient {
       add(command, "DEL", Integer.toString(removed.size()));
       for (String each : removed) add(command, each);
     }
-    return understood(() -> new Saved(leasing(commands::write, command, options.lease)));
+    return new Saved(leasing(commands::write, command, options.lease));
   }
 
   /** The sidecar would close the connection in the middle of a longer value, as in an outage. */
   private void checkLength(int length) {
     Object reply = call("CONFIG", "GET", "proto-max-bulk-len");
-    long max = Long.parseLong(understood(() -> text(array(reply, 2)[1])));
+    long max = Long.parseLong(text(array(reply, 2)[1]));
     if (length <= max) return;
     String reason = "a value has " + length + " bytes, above `redis.bulkBytesMax` of " + max;
     throw new AttributeException(
@@ -301,7 +299,7 @@ public final class MeshClient {
   public boolean destroy(String id, boolean isRegenerated) {
     List<byte[]> command = command("MESH.DESTROY", id);
     if (isRegenerated) add(command, "REGENERATED");
-    return understood(() -> (Long) array(commands.call(command), 2)[1] != 0);
+    return number(array(commands.call(command), 2)[1]) != 0;
   }
 
   /** Sends LOAD or SAVE, and asks for `lease` unless that is null. */
@@ -312,7 +310,7 @@ public final class MeshClient {
     add(extended, "LEASE", Integer.toString(lease.port));
     add(extended, Long.toString(lease.number), Long.toString(lease.previous));
     Object[] reply = array(send.apply(extended), 8);
-    lease.grant((Long) reply[7]);
+    lease.grant(number(reply[7]));
     return reply;
   }
 

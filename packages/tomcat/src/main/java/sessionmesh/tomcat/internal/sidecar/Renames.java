@@ -1,9 +1,11 @@
 package sessionmesh.tomcat.internal.sidecar;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,26 +17,49 @@ import sessionmesh.tomcat.internal.value.Sealer;
  * <p>A session lists its former ids, for a Tomcat that first sees a request with the new id. A
  * short-lived key leads from the old id to the new one, for a Tomcat that first sees the old id
  * end. A logout follows it too, but no request with the old id reads or writes through it (M13).
+ *
+ * <p>If two Tomcats change one id, the two sessions name each other as siblings. Neither Tomcat
+ * knows which cookie the browser has kept, so both live until the user logs out of one.
  */
 public final class Renames {
   public static final String FORMER_IDS = "f";
+  public static final String SIBLINGS = "r";
   private static final String NEW_ID = "id";
-  private static final int FORMER_IDS_MAX = 4;
+  private static final int LISTED_MAX = 4;
   private static final long KEPT_MS = 120_000;
+
+  /** A session under the last id that the links lead to. */
+  public static final class Latest {
+    public final String id;
+    public final Loaded loaded;
+
+    private Latest(String id, Loaded loaded) {
+      this.id = id;
+      this.loaded = loaded;
+    }
+
+    public boolean isFound() {
+      return loaded.status == Loaded.Status.FOUND;
+    }
+
+    public boolean hasEnded() {
+      return !isFound() && !loaded.status.isInDoubt();
+    }
+  }
 
   private Renames() {}
 
   /** Newest first. `field` may be null. */
-  public static List<String> formerIds(byte[] field) {
+  public static List<String> idsIn(byte[] field) {
     String ids = Sealer.textOf(field);
     return ids == null ? Collections.emptyList() : Arrays.asList(ids.split(" "));
   }
 
-  public static byte[] withFormerId(byte[] field, String id) {
-    List<String> ids = new ArrayList<>(formerIds(field));
+  public static byte[] withId(byte[] field, String id) {
+    List<String> ids = new ArrayList<>(idsIn(field));
     ids.remove(id);
     ids.add(0, id);
-    String text = String.join(" ", ids.subList(0, Math.min(ids.size(), FORMER_IDS_MAX)));
+    String text = String.join(" ", ids.subList(0, Math.min(ids.size(), LISTED_MAX)));
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
@@ -45,12 +70,37 @@ public final class Renames {
     sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
   }
 
-  /** The ids that a session is known to have had after this one, oldest first. */
-  public static Set<String> laterIdsOf(MeshClient sessions, String oldId) {
-    Set<String> ids = new LinkedHashSet<>();
-    String id = newIdOf(sessions, oldId);
-    while (id != null && ids.add(id)) id = newIdOf(sessions, id);
-    return ids;
+  /** Reads the session that has or had this id. */
+  public static Latest latest(MeshClient sessions, String firstId) {
+    Set<String> seen = new LinkedHashSet<>();
+    String id = firstId;
+    while (true) {
+      Latest read = new Latest(id, sessions.read(id, false));
+      id = read.isFound() || !seen.add(id) ? null : newIdOf(sessions, id);
+      if (id == null) return read;
+    }
+  }
+
+  /** The present ids of these sessions and of their siblings, without those that have ended. */
+  public static Set<String> withSiblings(MeshClient sessions, List<String> ids) {
+    Set<String> found = new LinkedHashSet<>();
+    Deque<String> left = new ArrayDeque<>(ids);
+    while (!left.isEmpty()) {
+      Latest each = latest(sessions, left.remove());
+      if (!each.hasEnded() && found.add(each.id))
+        left.addAll(idsIn(each.loaded.fields.get(SIBLINGS)));
+    }
+    return found;
+  }
+
+  /** Returns false if that session has lost its id since it was read. */
+  public static boolean addSibling(MeshClient sessions, Latest session, String siblingId) {
+    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+    options.idleMs = session.loaded.idleMs;
+    options.keepsIdleTime = true;
+    options.versionCookies = null;
+    options.change.put(SIBLINGS, withId(session.loaded.fields.get(SIBLINGS), siblingId));
+    return sessions.save(session.id, MeshClient.Mode.UPDATE, options).status != Saved.Status.GONE;
   }
 
   /** Null if none is known. */

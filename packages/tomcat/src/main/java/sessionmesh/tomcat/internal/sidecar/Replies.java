@@ -5,42 +5,47 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** Reads the parts of a RESP reply. */
+/** Reads the parts of a RESP reply. A part of another type counts as an outage. */
 final class Replies {
   private Replies() {}
 
   static Object[] array(Object reply, int lengthMin) {
     boolean isGood = reply instanceof Object[] && ((Object[]) reply).length >= lengthMin;
     if (isGood) return (Object[]) reply;
-    throw new ClassCastException("not an array of " + lengthMin);
+    throw unexpected();
   }
 
-  static <T> T understood(Supplier<T> reply) {
-    try {
-      return reply.get();
-    } catch (ClassCastException | NullPointerException error) {
-      throw new MeshUnavailableException(Problem.SM_TOMCAT_REPLY.message(), error);
-    }
+  static long number(Object reply) {
+    if (reply instanceof Long) return (Long) reply;
+    throw unexpected();
+  }
+
+  static byte[] bytes(Object reply) {
+    if (reply instanceof byte[]) return (byte[]) reply;
+    throw unexpected();
+  }
+
+  private static MeshUnavailableException unexpected() {
+    return new MeshUnavailableException(Problem.SM_TOMCAT_REPLY.message(), null);
   }
 
   static Map<String, byte[]> fields(Object[] flat) {
     Map<String, byte[]> fields = new LinkedHashMap<>();
-    for (int i = 0; i + 1 < flat.length; i += 2) fields.put(text(flat[i]), (byte[]) flat[i + 1]);
+    for (int i = 0; i + 1 < flat.length; i += 2) fields.put(text(flat[i]), bytes(flat[i + 1]));
     return fields;
   }
 
   static List<String> texts(Object array) {
     List<String> texts = new ArrayList<>();
-    for (Object each : (Object[]) array) texts.add(text(each));
+    for (Object each : array(array, 0)) texts.add(text(each));
     return texts;
   }
 
   static String text(Object bytes) {
-    return bytes == null ? "" : new String((byte[]) bytes, StandardCharsets.UTF_8);
+    return bytes == null ? "" : new String(bytes(bytes), StandardCharsets.UTF_8);
   }
 
   /** Whether the sidecar answered with an error that begins with `start`. */

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
+import static sessionmesh.tomcat.internal.sidecar.Replies.number;
 import static sessionmesh.tomcat.internal.sidecar.Replies.text;
 
 import java.util.LinkedHashMap;
@@ -28,8 +29,8 @@ public final class Saved {
   Saved(Object[] reply) {
     status = statusOf(text(reply[0]));
     if (!text(reply[1]).isEmpty()) cookies.put(text(reply[1]), text(reply[2]));
-    isDegraded = (Long) reply[4] != 0;
-    Object[] further = (Object[]) reply[5];
+    isDegraded = number(reply[4]) != 0;
+    Object[] further = Replies.array(reply[5], 0);
     for (int i = 0; i + 1 < further.length; i += 2) {
       cookies.put(text(further[i]), text(further[i + 1]));
     }

@@ -1,5 +1,7 @@
 package sessionmesh.tomcat.internal.sidecar;
 
+import static sessionmesh.tomcat.internal.sidecar.Replies.number;
+
 import java.util.ArrayList;
 import java.util.List;
 import sessionmesh.tomcat.MeshUnavailableException;
@@ -45,21 +47,20 @@ public final class UserCommands {
   }
 
   private long askTimeMs(String words) {
-    return Replies.understood(() -> (Long) client.call(("MESH.LOGINTIME " + words).split(" ")));
+    return number(client.call(("MESH.LOGINTIME " + words).split(" ")));
   }
 
   public Listed sessions(String name) {
-    return Replies.understood(() -> sessionsIn(client.call("MESH.SESSIONS", name)));
+    return sessionsIn(client.call("MESH.SESSIONS", name));
   }
 
   public Revoked revoke(String name) {
-    return Replies.understood(() -> logoutIn(client.call("MESH.REVOKE", name)));
+    return logoutIn(client.call("MESH.REVOKE", name));
   }
 
   /** Earlier logins that turn up are ended only for `keptMs`. */
   public Revoked revoke(String name, long keptMs) {
-    return Replies.understood(
-        () -> logoutIn(client.call("MESH.REVOKE", name, Long.toString(keptMs))));
+    return logoutIn(client.call("MESH.REVOKE", name, Long.toString(keptMs)));
   }
 
   /** Whether the sidecar has answered, but with an error. */
@@ -74,11 +75,11 @@ public final class UserCommands {
     for (String key : Replies.texts(parts[0])) {
       if (key.startsWith(prefix)) ids.add(key.substring(prefix.length()));
     }
-    return new Listed(ids, (Long) parts[1] != 0);
+    return new Listed(ids, number(parts[1]) != 0);
   }
 
   private static Revoked logoutIn(Object reply) {
     Object[] parts = Replies.array(reply, 2);
-    return new Revoked(((Long) parts[0]).intValue(), (Long) parts[1] != 0);
+    return new Revoked((int) number(parts[0]), number(parts[1]) != 0);
   }
 }

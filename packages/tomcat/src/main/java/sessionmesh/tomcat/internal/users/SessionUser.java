@@ -2,7 +2,9 @@ package sessionmesh.tomcat.internal.users;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -122,11 +124,27 @@ public final class SessionUser {
     }
   }
 
-  /** Whether a change may log somebody in or out, or takes a registration to a new id. */
+  /** Whether a change may log somebody in or out. */
   public boolean isAffectedBy(Change change) {
-    return unsaved.get() != null
-        || change.set.containsKey(Registration.FIELD)
-        || changesUser(change);
+    return unsaved.get() != null || changesUser(change);
+  }
+
+  /** Takes the registration in a session's fields to a new id. */
+  public static void move(Map<String, byte[]> fields, String newId) {
+    Registration login = Registration.in(fields.get(Registration.FIELD));
+    if (login != null)
+      fields.put(Registration.FIELD, login.under(UserIndex.hashOfId(newId)).bytes());
+  }
+
+  /** Removes the user from `fields`, unless `later` has that user too. Returns whether it did. */
+  public boolean dropUnlessIn(Map<String, byte[]> later, Map<String, byte[]> fields) {
+    List<String> names = IndexEntry.in(fields.get(OpenFields.USER)).names;
+    List<String> laterNames = IndexEntry.in(later.get(OpenFields.USER)).names;
+    if (names.isEmpty() || !Collections.disjoint(names, laterNames)) return false;
+    index.sources.forEach(fields::remove);
+    fields.remove(OpenFields.USER);
+    fields.remove(Registration.FIELD);
+    return true;
   }
 
   private boolean changesUser(Change change) {
@@ -148,8 +166,6 @@ public final class SessionUser {
       boolean isFirst = stored == null && identity.user != null && storedEntry().names.isEmpty();
       boolean isSprings = change.set.containsKey(SessionContent.fieldOf(Identity.SECURITY_CONTEXT));
       update(change, isFirst && isSprings ? BY_CODE : stored, identity, false);
-    } else if (stored != null) {
-      put(change, Registration.FIELD, stored.under(hashedId()).bytes());
     }
   }
 

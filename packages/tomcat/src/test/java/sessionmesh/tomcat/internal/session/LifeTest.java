@@ -1,8 +1,6 @@
 package sessionmesh.tomcat.internal.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
@@ -17,35 +15,16 @@ import sessionmesh.tomcat.internal.session.Life.Stage;
 
 class LifeTest {
   @Test
-  void aNewSessionHasNoIdToDestroyHoweverOftenItIsRenamed() {
-    Life life = after(Life.created(), Event.RENAME, Event.RENAME, Event.SAVE);
-    assertEquals(Stage.SHARED, life.stage());
-    assertNull(life.formerId());
-  }
-
-  @Test
-  void theIdThatTheMeshKnowsIsKeptUntilItIsDestroyed() {
-    Life life = Life.shared();
-    life.on(Event.RENAME, "saved");
-    life.on(Event.RENAME, "never saved");
-    assertFalse(life.isShared());
-    assertEquals("saved", after(life, Event.SAVE).formerId());
-    assertTrue(life.isShared());
-    assertNull(after(life, Event.RETIRE).formerId());
-  }
-
-  @Test
   void aPlaceholderIsSavedOnlyUnderAnIdOfItsOwn() {
     Life life = after(Life.placeholder("cookie"), Event.USE, Event.SAVE);
     assertTrue(life.isEmpty());
     assertEquals(Stage.NEW, after(life, Event.RENAME, Event.USE).stage());
-    assertNull(life.formerId());
   }
 
   @Test
   void aStandInEndsTheUnreachableSessionOnlyAfterALogin() {
-    assertNull(after(Life.standIn("cookie"), Event.USE).formerId());
-    assertEquals("cookie", after(Life.standIn("cookie"), Event.RENAME, Event.USE).formerId());
+    assertEquals(Stage.ADOPTING, after(Life.standIn("cookie"), Event.USE).stage());
+    assertEquals(Stage.REPLACING, after(Life.standIn("cookie"), Event.RENAME, Event.USE).stage());
   }
 
   @Test
@@ -57,8 +36,7 @@ class LifeTest {
   }
 
   @Test
-  void lateNewsUndoesNeitherANewIdNorALogout() {
-    assertEquals(Stage.RENAMED, after(Life.shared(), Event.RENAME, Event.SUPERSEDE).stage());
+  void lateNewsUndoesNoLogout() {
     assertEquals(Stage.DESTROYED, after(Life.shared(), Event.DESTROY, Event.EXPIRE).stage());
   }
 
@@ -82,7 +60,7 @@ class LifeTest {
     String step = event + " in " + life.stage();
     boolean wasEnded = life.isEnded();
     boolean wasGone = life.isGone();
-    life.on(event, "id");
+    life.on(event);
     assertEquals(wasEnded || event == Event.END, life.isEnded(), step);
     if (wasGone && event != Event.FOLLOW) assertTrue(life.isGone() || life.isEnded(), step);
     List<Boolean> kinds =
@@ -92,7 +70,7 @@ class LifeTest {
   }
 
   private static Life after(Life life, Event... events) {
-    for (Event each : events) life.on(each, "id");
+    for (Event each : events) life.on(each);
     return life;
   }
 }

@@ -68,7 +68,7 @@ final class Server implements AutoCloseable {
   }
 
   MeshSession hold(Life life, String id) {
-    MeshSession session = new MeshSession(context.getManager(), services, held, life);
+    MeshSession session = new BranchingSession(context.getManager(), services, held, life);
     session.takeId(id);
     if (!life.isShared()) {
       session.setCreationTime(1_000);

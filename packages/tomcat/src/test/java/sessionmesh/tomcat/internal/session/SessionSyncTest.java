@@ -164,10 +164,10 @@ class SessionSyncTest {
         whileEncoding(Arrays.copyOfRange(words, 1, words.length));
         break;
       case "logOut":
-        result = session.sync.logOut();
+        result = new Logout(session).ofOwnId();
         break;
       case "logOutMoved":
-        result = session.sync.logOutUnderNewId();
+        result = new Logout(session).ofOtherIds();
         break;
       case "rest":
         session.sync.rest();

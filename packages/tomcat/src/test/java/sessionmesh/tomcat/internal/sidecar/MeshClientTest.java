@@ -33,6 +33,13 @@ class MeshClientTest {
     assertEquals(0, outcomes.saves());
   }
 
+  @Test
+  void aReplyOfAnotherShapeIsAnOutageButAFaultOfOursIsNot() {
+    assertThrows(MeshUnavailableException.class, () -> logOut("*2\r\n:1\r\n$-1\r\n"));
+    MeshClient broken = new MeshClient(null, "tomcat:/:", null);
+    assertThrows(NullPointerException.class, () -> broken.destroy("id", false));
+  }
+
   /** Logs out through a server that gives this reply. */
   private void logOut(String reply) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -76,9 +76,11 @@ class SessionUserTest {
       case "provider" -> user.link(Logins.identityOf(name));
       case "login" ->
           List.of("user " + name.split(",")[0], "register " + rest, "save").forEach(this::play);
+      case "oldRename" -> session.setId(session.getIdInternal() + "x", false);
       case "rename" -> {
-        session.setId(session.getIdInternal() + "x", false);
-        stored.forEach(pending.set::putIfAbsent);
+        play("oldRename");
+        SessionUser.move(stored, session.getIdInternal());
+        content.rebase(stored);
       }
       case "index" -> {
         List<String> names = index.namesOf(Logins.identityOf(name)).all;

@@ -1,0 +1,58 @@
+package sessionmesh.tomcat.internal.session;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.attribute.SessionContent;
+import sessionmesh.tomcat.internal.login.Authentication;
+import sessionmesh.tomcat.internal.sidecar.Renames;
+import sessionmesh.tomcat.internal.value.OpenFields;
+
+/**
+ * A request that changes an id which is gone already gets a cookie, because the browser may have
+ * dropped the first one. But a session without a login must not replace one that has a login.
+ */
+final class NewCookie {
+  private NewCookie() {}
+
+  /** Tells, when the headers leave, whether a sibling that was made just now gets its cookie. */
+  static BooleanSupplier checkOfSibling(MeshSession sibling, String otherId) {
+    Map<String, byte[]> first = sibling.content.all();
+    return () -> {
+      Map<String, byte[]> own = sibling.content.all();
+      if (own.containsKey(OpenFields.USER)) return true;
+      Map<String, byte[]> other = latestFields(sibling, otherId);
+      if (other.containsKey(OpenFields.USER)) return false;
+      // An application's own login can be any attribute.
+      boolean hasWritten =
+          own.keySet().stream()
+              .filter(SessionContent::isAttribute)
+              .anyMatch(each -> !Arrays.equals(own.get(each), first.get(each)));
+      return hasWritten
+          || other.keySet().stream().filter(SessionContent::isAttribute).allMatch(own::containsKey);
+    };
+  }
+
+  /** Tomcat also changes the id when it only shows its login form. */
+  static boolean hidesLoginBehindForm(MeshSession placeholder) {
+    return Authentication.isAsked(placeholder)
+        && latestFields(placeholder, placeholder.life.cameAs).containsKey(OpenFields.USER);
+  }
+
+  /** A browser that has not followed its FORM login's redirect may never have got that cookie. */
+  static boolean mayHaveLostLogin(MeshSession placeholder) {
+    return Authentication.awaitsReturn(latestFields(placeholder, placeholder.life.cameAs));
+  }
+
+  /** Of the session that had this id; empty if it has ended, or is out of reach. */
+  private static Map<String, byte[]> latestFields(MeshSession asker, String id) {
+    try {
+      return Renames.latest(asker.services.sidecar.impatient, id).loaded.fields;
+    } catch (MeshUnavailableException error) {
+      asker.services.outcomes.onOutage();
+      return Collections.emptyMap();
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package sessionmesh.tomcat.embedded.history;
+
+/** The differences from one plain Tomcat that the Manager's reference states. */
+enum Allowance {
+  UNSEEN("A request may not see what an overlapping request changes on another Tomcat."),
+  SAME_ATTRIBUTE("If two Tomcats change one attribute, the later value stays."),
+  OLD_ID(
+      "A request that still carries the id from before a login gets an empty session, and leaves the user's new cookie alone."),
+  LATE_WRITE(
+      "A request that is running on another Tomcat keeps its copy, but what it has not saved by then is dropped."),
+  SIBLING(
+      "If that request changes the id too, as in a double-clicked login, it gets a session of its own, made from its copy."),
+  FORM_AFTER_LOGIN("Nor does Tomcat's login form replace the cookie of a login."),
+  LATE_LOGOUT(
+      "A request that is running on another Tomcat learns of the logout when it saves, or within seconds.");
+
+  final String sentence;
+
+  Allowance(String sentence) {
+    this.sentence = sentence;
+  }
+}

@@ -1,0 +1,135 @@
+package sessionmesh.tomcat.embedded.history;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import javax.servlet.http.HttpSession;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Patience;
+import sessionmesh.tomcat.embedded.Server;
+
+/** One request, whose servlet and the test take turns. A place is the index of a step. */
+final class Click {
+  /** By the client's port, because a FORM login replaces the headers and the query. */
+  private static final Map<Integer, Click> OPEN = new ConcurrentHashMap<>();
+
+  final Machine machine;
+  final int firstPlace;
+
+  /** The places at which it changed the id. */
+  final List<Integer> changes = new ArrayList<>();
+
+  /** The places at which it ended a session, and whether that had the mark. */
+  final Map<Integer, Boolean> logouts = new HashMap<>();
+
+  /** Of its latest step. */
+  int place;
+
+  boolean hasOldId;
+  boolean isOver;
+  HttpSession session;
+
+  private final BlockingQueue<String> actions = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Map<String, String>> results = new LinkedBlockingQueue<>();
+  private final CompletableFuture<Map<String, String>> cookies = new CompletableFuture<>();
+
+  Click(Machine machine, int place) {
+    this.machine = machine;
+    this.place = place;
+    firstPlace = place;
+  }
+
+  static Click from(int port) {
+    return OPEN.get(port);
+  }
+
+  Map<String, String> send(String path, Browser user) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), machine.port());
+    OPEN.put(socket.getLocalPort(), this);
+    boolean isPassword = path.endsWith("_check");
+    String line =
+        isPassword
+            ? "POST " + path + "?j_username=ada&j_password=" + Server.PASSWORD
+            : "GET " + path;
+    String head = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nCookie: ";
+    socket
+        .getOutputStream()
+        .write((line + head + user.cookieHeader() + "\r\n\r\n").getBytes(ISO_8859_1));
+    Machine.THREADS.submit(() -> results.add(Map.of("status", receive(socket))));
+    Map<String, String> result = nextResult();
+    boolean isRefused = isPassword && result.containsValue("408");
+    if (isRefused && !hasOldId) logouts.put(place, false);
+    if ((isPassword && !isRefused) || result.containsValue("/login")) changes.add(place);
+    return result;
+  }
+
+  /** Tomcat closes the connection when it has done with the request. */
+  private String receive(Socket socket) throws IOException {
+    try (socket) {
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+      String status = in.readLine().split(" ")[1];
+      Map<String, String> set = new HashMap<>();
+      for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
+        String[] words = line.split("[ =;]");
+        if ("Set-Cookie:".equals(words[0])) set.put(words[1], words[2]);
+      }
+      cookies.complete(set);
+      in.transferTo(Writer.nullWriter());
+      OPEN.remove(socket.getLocalPort());
+      return status;
+    }
+  }
+
+  Map<String, String> perform(String action, int at) {
+    if (isOver) return Map.of();
+    place = at;
+    actions.add(action);
+    return nextResult();
+  }
+
+  /** Waits for the headers. */
+  Map<String, String> cookies() throws Exception {
+    return cookies.get(Patience.MS, MILLISECONDS);
+  }
+
+  /** The servlet's side: hands in a result, and returns the next action. */
+  String report(Map<String, String> result) {
+    results.add(result);
+    return next(actions);
+  }
+
+  /** Whether the two ran at the same time, on two Tomcats. */
+  boolean crosses(Click other) {
+    return !machine.equals(other.machine) && firstPlace < other.place && other.firstPlace < place;
+  }
+
+  private Map<String, String> nextResult() {
+    Map<String, String> result = next(results);
+    isOver = result.containsKey("status");
+    return result;
+  }
+
+  private static <T> T next(BlockingQueue<T> queue) {
+    try {
+      return Objects.requireNonNull(queue.poll(Patience.MS, MILLISECONDS), "A request hangs");
+    } catch (InterruptedException error) {
+      throw new AssertionError(error);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package sessionmesh.tomcat.embedded.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Pair;
+import sessionmesh.kit.Patience;
+import sessionmesh.tomcat.embedded.Site;
+
+/**
+ * Two of our Tomcats must look to one browser like one plain Tomcat.
+ *
+ * <p>-Dseeds=N and -Dfrom=N try other histories, and -Dhistory='LINE' plays one.
+ */
+@ExtendWith(Cleanup.class)
+class HistoriesTest {
+  private static final int SEEDS = Integer.getInteger("seeds", 200);
+  private static final int FROM = Integer.getInteger("from", 1);
+  private static final int FAILURES_MAX = 5;
+
+  /** These end as on the plain Tomcat, without any allowance. */
+  private static final List<String> EXACT =
+      List.of(
+          // A double click, and a triple one.
+          "1:A/ 1:drop 2:B/ 1:signIn 1:end 2:signIn 2:end 3:A/ 3:set.y 3:end",
+          "1:A/ 1:drop 2:B/ 2:async 1:login B:watch 2:login 1:end 2:end",
+          "1:A/ 1:drop 2:B/ 2:drop 3:B/ 3:add.cart 1:signIn 2:signIn 3:signIn 1:end 2:end 3:end",
+          "1:A/ 1:drop 2:B/ 3:B/ 1:login 1:end 2:login 2:set.y 2:end 3:end",
+          // A write, or a logout, that was answered before the id changed.
+          "1:A/ 2:B/ 2:set.y 2:remove.x 2:end 1:signIn 1:end",
+          "1:A/ 1:login 1:end 2:A/ 3:B/ 3:logout 3:end 2:changeId 2:end",
+          "1:A/ 1:login 1:end 2:A/ 3:B/ 3:changeId 3:logout 3:remove.x 3:end 2:changeId 2:end",
+          // Requests during a login.
+          "1:A/ 1:signIn 2:A/ 1:end 2:set.y 2:flush 2:look 2:end",
+          "1:B/ 2:A/ 2:signIn 2:end 1:end",
+          "1:B/ 2:A/ 2:signIn 2:end 1:changeId 1:end",
+          "1:B/ 2:A/ 2:login 2:end 1:changeId 1:end",
+          // The login form twice, also after a login whose answer was lost.
+          "1:A/secure 1:drop 1:end 2:B/secure 2:end 3:A/j_security_check 4:B/secure 4:end",
+          "1:A/secure 1:end 2:A/j_security_check 2:drop 3:B/secure 3:end 4:A/j_security_check",
+          "1:A/ 1:error 1:changeId 1:end",
+          "1:A/ 2:B/ 1:drop 1:signIn A:restart 1:end A:reload B:restart 2:signIn 2:end");
+
+  private Machine plain;
+  private Machine one;
+  private Machine two;
+
+  @Test
+  void eachAllowanceIsASentenceOfTheManual() throws Exception {
+    String manual = Files.readString(Path.of("../../docs/reference/TOMCAT-MANAGER.md"));
+    for (Allowance each : Allowance.values())
+      assertTrue(manual.contains(each.sentence), each.name());
+  }
+
+  // Each of its waits has a limit, and thousands of seeds take longer than a usual test may.
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  @ParameterizedTest(name = "jvmRoute: {0}")
+  @ValueSource(booleans = {false, true})
+  void differOnlyAsTheManualAllows(boolean hasRoutes) throws Exception {
+    start(hasRoutes);
+    String line = System.getProperty("history");
+    if (line != null) {
+      assertEquals(List.of(), compare(History.parse(line)).faults);
+      return;
+    }
+    List<String> failures = new ArrayList<>();
+    for (String each : EXACT) {
+      Comparison found = compare(History.parse(each));
+      found.allowed.remove(Allowance.OLD_ID);
+      if (!found.faults.isEmpty() || !found.allowed.isEmpty())
+        failures.add(each + ": " + found.faults + found.allowed);
+    }
+    Map<Allowance, Integer> counts = new EnumMap<>(Allowance.class);
+    for (int seed = FROM + (hasRoutes ? 1 : 0);
+        seed < FROM + SEEDS && failures.size() < FAILURES_MAX;
+        seed += 2) {
+      Comparison found = compare(History.draw(seed));
+      for (Allowance each : found.allowed) counts.merge(each, 1, Integer::sum);
+      if (!found.faults.isEmpty())
+        failures.add("seed " + seed + ": " + shrink(History.draw(seed), found));
+    }
+    System.out.println("Allowed differences in " + SEEDS / 2 + " histories: " + counts);
+    assertTrue(failures.isEmpty(), "\n" + String.join("\n", failures));
+  }
+
+  private void start(boolean hasRoutes) throws Exception {
+    Path key = Files.writeString(Cleanup.directory().resolve("key"), UUID.randomUUID().toString());
+    Site site =
+        new Site(
+            manager -> {
+              manager.setKeyFile(key.toString());
+              manager.setSealed(true);
+              manager.setRebindRoute(hasRoutes);
+              manager.setReconnectMs(Patience.MS);
+            });
+    Pair pair = new Pair();
+    plain = new Machine(site.prepare(manager -> {}), null, null);
+    one =
+        new Machine(
+            site.prepare(manager -> manager.setPort(pair.near.port)),
+            pair.near,
+            hasRoutes ? "A" : null);
+    two =
+        new Machine(
+            site.prepare(manager -> manager.setPort(pair.far.port)),
+            pair.far,
+            hasRoutes ? "B" : null);
+  }
+
+  private Comparison compare(History history) throws Exception {
+    return new Comparison(history, new Play(history, plain, plain), new Play(history, one, two));
+  }
+
+  private String shrink(History history, Comparison found) throws Exception {
+    for (History each : history.smaller()) {
+      Comparison again = compare(each);
+      if (!again.faults.isEmpty()) return shrink(each, again);
+    }
+    return "-Dhistory='" + history + "' " + found.faults;
+  }
+}

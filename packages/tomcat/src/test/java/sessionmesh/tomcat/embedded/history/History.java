@@ -1,0 +1,123 @@
+package sessionmesh.tomcat.embedded.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What one browser and two Tomcats do, in one line of steps:
+ *
+ * <pre>
+ *   2:B/secure   request 2 goes to Tomcat B, with the cookies of that moment, and waits there
+ *   2:set.x      its servlet does one thing (see Shop), until 2:end
+ *   2:drop       the browser will ignore its response, as after a second click
+ *   A:watch      a round of A's watcher. A:reload reloads the application, A:restart the sidecar
+ * </pre>
+ */
+record History(List<Step> steps) {
+  /** Request 0 marks its session with this attribute, which no other request writes. */
+  static final String MARK = "mark";
+
+  private static final String START = "0:A/ 0:set.mark 0:set.x 0:add.cart 0:bind.seat 0:end";
+  private static final String USUAL =
+      "look look look set.x set.y remove.x add.cart add.cart bind.seat remove.seat idle flush"
+          + " forward error dispatch async";
+
+  /** `actor` is the number of a request, or the name of a Tomcat. */
+  record Step(String actor, String action) {
+    boolean isOfRequest() {
+      return Character.isDigit(actor.charAt(0));
+    }
+
+    boolean sends() {
+      return action.contains("/");
+    }
+
+    /** The names, of those that "look" shows, that it may change. */
+    Set<String> writes() {
+      if (action.contains(".")) return Set.of(action.substring(action.indexOf('.') + 1));
+      if (action.matches("login|logout|.*_check")) return Set.of("principal");
+      if (action.matches("idle|.*/secure")) return Set.of("idle");
+      return action.startsWith("signIn") ? Set.of("user") : Set.of();
+    }
+
+    @Override
+    public String toString() {
+      return actor + ":" + action;
+    }
+  }
+
+  /** The line leaves out request 0, which makes the session. */
+  static History parse(String line) {
+    return new History(
+        Stream.of((START + " " + line).trim().split(" +"))
+            .map(each -> new Step(each.split(":")[0], each.split(":")[1]))
+            .toList());
+  }
+
+  static History draw(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    boolean isSticky = random.nextInt(3) == 0;
+    String paths = random.nextInt(3) == 0 ? "/ /secure /secure /j_security_check" : "/";
+    boolean drops = random.nextBoolean();
+    int openMax = random.nextInt(1, 4);
+    int count = random.nextInt(3, 8);
+    List<String> line = new ArrayList<>();
+    List<Integer> open = new ArrayList<>();
+    String tomcat = "A";
+    for (int sent = 0; sent < count || !open.isEmpty(); ) {
+      int chore = random.nextInt(2_000);
+      String kind = chore == 0 ? ":restart" : chore < 30 ? ":reload" : ":watch";
+      if (chore < 250) line.add(oneOf("A B", random) + kind);
+      if (open.isEmpty() || (sent < count && open.size() < openMax && random.nextInt(3) == 0)) {
+        if (!isSticky || open.isEmpty()) tomcat = oneOf("A B", random);
+        open.add(++sent);
+        line.add(sent + ":" + tomcat + oneOf(paths, random));
+        if (drops && random.nextInt(5) == 0) line.add(sent + ":drop");
+        continue;
+      }
+      Integer request = open.get(random.nextInt(open.size()));
+      String action = drawAction(random);
+      if ("end".equals(action)) open.remove(request);
+      line.add(request + ":" + action);
+    }
+    return parse(String.join(" ", line));
+  }
+
+  private static String drawAction(SplittableRandom random) {
+    int percent = random.nextInt(100);
+    if (percent < 3) return oneOf("invalidate signInAnew logout", random);
+    if (percent < 15) return oneOf("signIn signIn login changeId", random);
+    return percent < 45 ? "end" : oneOf(USUAL, random);
+  }
+
+  private static String oneOf(String words, SplittableRandom random) {
+    String[] all = words.split(" ");
+    return all[random.nextInt(all.length)];
+  }
+
+  /** The histories that lack one of its requests, and then those that lack one step. */
+  List<History> smaller() {
+    List<History> all = new ArrayList<>();
+    for (int at = 0; at < steps.size(); at++) {
+      Step step = steps.get(at);
+      if ("0".equals(step.actor) || "end".equals(step.action)) continue;
+      List<Step> rest = new ArrayList<>(steps);
+      if (step.sends()) rest.removeIf(each -> each.actor.equals(step.actor));
+      else rest.remove(at);
+      all.add(step.sends() ? 0 : all.size(), new History(rest));
+    }
+    return all;
+  }
+
+  @Override
+  public String toString() {
+    return steps.stream()
+        .filter(each -> !"0".equals(each.actor))
+        .map(Step::toString)
+        .collect(Collectors.joining(" "));
+  }
+}

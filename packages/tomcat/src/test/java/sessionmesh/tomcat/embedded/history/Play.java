@@ -1,0 +1,112 @@
+package sessionmesh.tomcat.embedded.history;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.catalina.Session;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Patience;
+import sessionmesh.tomcat.embedded.history.History.Step;
+import sessionmesh.tomcat.internal.session.Routes;
+
+/** One history on one site. Afterwards the user looks at the session, and logs out. */
+final class Play {
+  final Map<String, Click> clicks = new LinkedHashMap<>();
+
+  /** One for each step, and then the last look. */
+  final List<Map<String, String>> results = new ArrayList<>();
+
+  /** What is wrong, whatever another site does. */
+  final List<String> faults = new ArrayList<>();
+
+  /** Whether the plain Tomcat was spared a cookie, as {@link Allowance#OLD_ID} says. */
+  boolean hasSparedCookie;
+
+  private final Browser user = new Browser();
+  private final Set<String> answered = new HashSet<>();
+  private final List<Machine> machines;
+
+  Play(History history, Machine one, Machine two) throws Exception {
+    machines = List.of(one, two);
+    for (Step step : history.steps()) {
+      if ("drop".equals(step.action())) answered.add(step.actor());
+    }
+    for (Step step : history.steps()) results.add(step.isOfRequest() ? request(step) : chore(step));
+    // A dropped response takes its version cookie along, so a change may still be on its way.
+    Patience.until(
+        "the Tomcats agree after " + history, () -> look(one, "end").equals(look(two, "end")));
+    Map<String, String> last = look(two, "invalidate");
+    results.add(last);
+    boolean isLoggedOut =
+        last.containsKey(History.MARK)
+            || clicks.values().stream().anyMatch(each -> each.logouts.containsValue(true));
+    endAll(isLoggedOut);
+  }
+
+  private Map<String, String> chore(Step step) throws Exception {
+    Machine machine = machineIn(step.actor());
+    boolean isBusy =
+        clicks.values().stream().anyMatch(each -> !each.isOver && machine.equals(each.machine));
+    // A reload would wait for those requests.
+    if (!isBusy || !"reload".equals(step.action())) machine.chore(step.action());
+    return Map.of();
+  }
+
+  private Map<String, String> request(Step step) throws Exception {
+    if ("drop".equals(step.action())) return Map.of();
+    Map<String, String> result =
+        step.sends() ? send(step) : clicks.get(step.actor()).perform(step.action(), results.size());
+    Click click = clicks.get(step.actor());
+    if (click.hasOldId && result.containsKey(History.MARK))
+      faults.add("the old id opens the session");
+    if (result.getOrDefault("status", "").startsWith("5")) faults.add("a request fails");
+    boolean hasHeaders = click.isOver || "flush".equals(step.action());
+    if (!hasHeaders || !answered.add(step.actor())) return result;
+    boolean isSpared =
+        click.machine.isPlain()
+            && click.hasOldId
+            && click.changes.isEmpty()
+            && (click.logouts.isEmpty() || click.session == null);
+    if (isSpared) hasSparedCookie |= !click.cookies().isEmpty();
+    else user.cookies.putAll(click.cookies());
+    return result;
+  }
+
+  private Map<String, String> send(Step step) throws Exception {
+    Click click = new Click(machineIn(step.action()), results.size());
+    clicks.put(step.actor(), click);
+    String id = String.valueOf(Routes.idOf(user.id()));
+    click.hasOldId = machines.stream().anyMatch(each -> each.oldIds.contains(id));
+    return click.send(step.action().substring(1), user);
+  }
+
+  private Machine machineIn(String word) {
+    return machines.get(word.charAt(0) - 'A');
+  }
+
+  private Map<String, String> look(Machine machine, String then) throws Exception {
+    Click click = new Click(machine, 0);
+    click.send("/", user);
+    Map<String, String> seen = click.perform("peek", 0);
+    click.perform(then, 0);
+    click.perform("end", 0);
+    return seen;
+  }
+
+  private void endAll(boolean isLoggedOut) throws Exception {
+    Session[] all = machines.get(0).sessions();
+    for (Session each : all) {
+      if (!each.isValid()) continue;
+      boolean isMarked = each.getSession().getAttribute(History.MARK) != null;
+      if (isLoggedOut && isMarked) faults.add("a session survives its logout");
+    }
+    for (Session each : all) each.expire();
+    for (Machine each : machines) {
+      String left = each.takeLeftovers();
+      if (left != null) faults.add(left);
+    }
+  }
+}
