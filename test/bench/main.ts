@@ -3,7 +3,6 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
-import { againstBench } from "./against.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { loginBench } from "./login.bench.js";
@@ -48,7 +47,6 @@ const benches: Record<string, Part> = {
 
 /** The parts that can run beside another checkout. */
 const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
-  library: againstBench,
   tomcat: (other) => tomcatBench(crowd(), true, other),
   "tomcat-peak": (other) => tomcatBench(crowd(), false, other),
   express: (other) => expressBench(crowd(), other),
@@ -119,7 +117,7 @@ function readOptions(): Options {
       },
     });
     const { brief = false, against, report } = values;
-    const { only = against ? ["library"] : brief ? BRIEF : Object.keys(published) } = values;
+    const { only = brief ? BRIEF : against ? ["express"] : Object.keys(published) } = values;
     const unknown = only.find((name) => !(name in (against ? comparisons : benches)));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
     const scale = {

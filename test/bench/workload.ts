@@ -27,25 +27,6 @@ export function sampleSession(): Record<string, unknown> {
   };
 }
 
-/** Runs `operation` for `durationMs` with `inFlight` at once; how many were done in a second. */
-export async function rate(
-  inFlight: number,
-  durationMs: number,
-  operation: (index: number) => Promise<unknown>,
-): Promise<number> {
-  let index = 0;
-  const startedAtMs = performance.now();
-  const endAtMs = startedAtMs + durationMs;
-  const lane = async (): Promise<void> => {
-    while (performance.now() < endAtMs) {
-      index += 1;
-      await operation(index);
-    }
-  };
-  await Promise.all(Array.from({ length: inFlight }, lane));
-  return (index * 1000) / (performance.now() - startedAtMs);
-}
-
 /** Runs `operation` `count` times with `inFlight` at once; how many were done in a second. */
 export async function flatOut(
   inFlight: number,

@@ -24,7 +24,6 @@ import type { Pusher } from "../replication/pusher.js";
 import { Capacity, type CapacityLimit } from "../budgets/capacity.js";
 import { fieldsToForget, FORGOT } from "../session/deleted-names.js";
 import type { Operation } from "../session/diff.js";
-import { withLazyDigest } from "../session/digests.js";
 import { createEnvelope, withTouch } from "../session/envelope.js";
 import { endClockIn, exactEndIn } from "../session/exact-end.js";
 import { expiresAtMs, type Lifetime, lifetimeAt, touchQuantum } from "../session/expiry.js";
@@ -255,10 +254,17 @@ export function toReadResult(state: SessionLookup): ReadResult {
 export function toDescription(state: SessionState): SessionDescription {
   const { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields } =
     state;
-  return withLazyDigest(
-    { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields },
-    () => state.digest,
-  );
+  const { digest } = state;
+  return {
+    lifetime,
+    createdAtMs,
+    expiresAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    revisions,
+    fields,
+    digest,
+  };
 }
 
 /** How to create a session that does not exist here. */

@@ -20,7 +20,6 @@ import {
   type NamedField,
   type VersionVector,
 } from "../messages.js";
-import { Extension } from "./extension.js";
 import { canonical, NO_FIELDS } from "./named-fields.js";
 
 /** Nodes compare digests only if they have the same version. */
@@ -169,42 +168,6 @@ export class SessionDigester {
 /** A digest as 16 hexadecimal digits. */
 export function hexOf({ a, b }: Digest): string {
   return a.toString(16).padStart(8, "0") + b.toString(16).padStart(8, "0");
-}
-
-// Lazy digests
-
-/**
- * Adds a `digest` property that is computed on first read. It is an own, enumerable property of the
- * same plain object, so spreads, `JSON.stringify` and `structuredClone` all see its value.
- */
-export function withLazyDigest<T extends object>(
-  target: T,
-  compute: () => Digest,
-): T & { readonly digest: Digest } {
-  return new LazyDigest(target, compute) as unknown as T & { readonly digest: Digest };
-}
-
-/**
- * All objects share one getter. With a closure each, V8 would turn them into dictionaries, and the
- * benchmarks' row "acknowledged write … with a listener for events" would lose a seventh.
- */
-class LazyDigest extends Extension {
-  #digest: Digest | (() => Digest);
-
-  static readonly #property: PropertyDescriptor = {
-    enumerable: true,
-    configurable: true,
-    get(this: LazyDigest): Digest {
-      if (typeof this.#digest === "function") this.#digest = this.#digest();
-      return this.#digest;
-    },
-  };
-
-  constructor(target: object, compute: () => Digest) {
-    super(target);
-    this.#digest = compute;
-    Object.defineProperty(this, "digest", LazyDigest.#property);
-  }
 }
 
 // Partition sums

@@ -17,7 +17,6 @@
  */
 import { compareStamps, type Hlc, HLC_ZERO, isHlc, type Millis, type Stamp } from "../ids.js";
 import type { Envelope } from "../messages.js";
-import { Extension } from "./extension.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
 
 type Fields = Envelope["named"];
@@ -59,23 +58,8 @@ export interface Generations {
   readonly keptUntilMs: Millis;
 }
 
-/**
- * Every read checks expiry, so the fields are parsed only once. The result stays on the map itself,
- * since a WeakMap costs a SET a twentieth (bench: commands).
- */
-class ParsedFields extends Extension {
-  readonly #generations: Generations;
-
-  private constructor(fields: Fields) {
-    super(fields);
-    this.#generations = parse(fields);
-  }
-
-  static of(fields: Fields): Generations | undefined {
-    if (#generations in fields) return (fields as ParsedFields).#generations;
-    return hasGenerations(fields) ? new ParsedFields(fields).#generations : undefined;
-  }
-}
+/** Every read checks expiry, so the fields are parsed only once. */
+const parsed = new WeakMap<Fields, Generations>();
 
 export function hasGenerations(fields: Fields): boolean {
   return fields.size > 0 && fields.has(KEPT);
@@ -83,7 +67,10 @@ export function hasGenerations(fields: Fields): boolean {
 
 /** Undefined for a session that has only ever been plain. */
 export function generationsIn(fields: Fields): Generations | undefined {
-  return fields.size > 0 ? ParsedFields.of(fields) : undefined;
+  if (!hasGenerations(fields)) return undefined;
+  let generations = parsed.get(fields);
+  if (!generations) parsed.set(fields, (generations = parse(fields)));
+  return generations;
 }
 
 export function isDeleted(fields: Fields): boolean {

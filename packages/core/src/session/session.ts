@@ -22,7 +22,7 @@ import { PackedDocument } from "./packed-document.js";
 import { digestIn, packSession, unpackSession } from "./record-codec.js";
 import { forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
-import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
+import type { Digest, FieldsDigest, SessionDigester } from "./digests.js";
 import {
   createEnvelope,
   type EnvelopeChange,
@@ -410,15 +410,15 @@ export class Session extends SessionDocument {
     return (this.knownDigest ??= this.digestOf(this.digestedUnder(this), this));
   }
 
-  /** Gives an event the digest of this moment, without computing it unless it is read. */
+  /** Gives an event the digest of this moment, unless no listener reads it. */
   withDigest<T extends object>(
     event: T,
     context: Pick<Context, "wantsDigests">,
   ): T & { readonly digest: Digest } {
     const extended = event as T & { digest: Digest };
-    if (this.knownDigest) extended.digest = this.knownDigest;
-    if (this.knownDigest || context.wantsDigests?.() === false) return extended;
-    return withLazyDigest(event, this.lazyDigest());
+    if (context.wantsDigests?.() === false) return extended;
+    extended.digest = this.digest;
+    return extended;
   }
 
   /** A function that computes the digest of this moment. */

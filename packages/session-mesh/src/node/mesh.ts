@@ -272,10 +272,7 @@ export class Mesh {
     return this;
   }
 
-  /**
-   * @internal Like `on`, but events may lack their `digest` unless `readsDigests` returns true. That
-   * saves 4 % of a write (bench: commands).
-   */
+  /** @internal Like `on`, but events may lack their `digest` unless `readsDigests` returns true. */
   watch(listener: (event: Event) => void, readsDigests: () => boolean = () => false): void {
     this.#watchers.set(listener, readsDigests);
     this.on("event", listener);
@@ -465,8 +462,6 @@ export class Mesh {
     this.#log.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
-    // The event is changed in place, because a copy would compute `digest`, which few listeners
-    // read.
     const event = Object.assign(body, { atMs });
     if (isKept) this.#beginning.push(event);
     try {

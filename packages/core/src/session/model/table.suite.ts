@@ -31,12 +31,15 @@ export class TableNode {
   readonly table: SessionTable;
   readonly sweeper: Sweeper;
   nowMs: Millis = START_MS;
+  /** Whether its events have digests. */
+  wantsDigests = true;
   #hlc: Hlc = HLC_ZERO;
 
   constructor(writer: number, limits: Partial<Limits> = {}) {
     this.writer = writer as WriterId;
     const runtime = new TestRuntime("a", { limits });
     runtime.elapsedMs = () => this.nowMs - START_MS;
+    Object.assign(runtime, { wantsDigests: () => this.wantsDigests });
     this.limits = runtime.config.limits;
     this.events = runtime.events;
     this.table = runtime.machines().sessions.table;
