@@ -28,7 +28,7 @@ import type { Membership } from "./members/membership.js";
 import type { DecideMessage, DecidedMessage, StandingMessage, VersionVector } from "./messages.js";
 import type { Follower } from "./replication/follower.js";
 import type { Pusher } from "./replication/pusher.js";
-import { EMPTY_VECTOR, versionOf } from "./session/version-vector.js";
+import { EMPTY_VECTOR, versionOf } from "./session/life/version-vector.js";
 
 /** The ranks of deciders. A node with a low standing still decides if it reaches no higher one. */
 const STANDING = { none: 0, leaving: 1, filling: 2, filled: 3 } as const;

@@ -113,15 +113,15 @@ export {
   differenceOf,
   type Operation,
   resetCounter,
-} from "./session/diff.js";
-export { DIGEST_VERSION } from "./session/digests.js";
-export { shownSince } from "./session/lives.js";
-export { beyond, dominates, joinVectors } from "./session/version-vector.js";
-export { END_IDLE, EXACT_END } from "./session/field-names.js";
-export type { GenerationChange } from "./session/generation-commit.js";
-export { fieldKey } from "./session/keys.js";
-export { baseAfter, keepBase } from "./session/advance.js";
-export type { InspectedCopy, Inspection } from "./session/inspection.js";
+} from "./session/document/diff.js";
+export { DIGEST_VERSION } from "./session/table/digests.js";
+export { shownSince } from "./session/life/lives.js";
+export { beyond, dominates, joinVectors } from "./session/life/version-vector.js";
+export { END_IDLE, EXACT_END } from "./session/life/field-names.js";
+export type { GenerationChange } from "./session/document/generation-commit.js";
+export { fieldKey } from "./session/document/keys.js";
+export { baseAfter, keepBase } from "./session/document/advance.js";
+export type { InspectedCopy, Inspection } from "./session/table/inspection.js";
 export {
   asCopyOf,
   atomic,
@@ -130,7 +130,7 @@ export {
   type JsonObject,
   type JsonValue,
   UnsupportedValueError,
-} from "./session/values.js";
+} from "./session/document/values.js";
 export {
   type Base,
   compareEntries,
@@ -138,8 +138,8 @@ export {
   sizeOfView,
   type Snapshot,
   type View,
-} from "./session/view.js";
-export type { MergeRules } from "./session/wholes.js";
+} from "./session/document/view.js";
+export type { MergeRules } from "./session/document/wholes.js";
 export {
   CookieSlots,
   type IssuedCookies,
@@ -153,7 +153,7 @@ export {
   type DecodedCookie,
 } from "./reads/version-cookies.js";
 export { type Checkpoint, checkpointOf } from "./disk/journal-replay.js";
-export { namesIn } from "./session/packed-read.js";
+export { namesIn } from "./session/table/packed-read.js";
 export { sealRecord } from "./disk/stored-records.js";
 export { decodeFrame, encodeMessage } from "./wire/frames.js";
 export { GROWN_DEADLINE_MS_MAX } from "./members/deadlines.js";

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import type { Hlc, SessionId } from "./ids.js";
 import { type Item, itemBytes, type NamedField } from "./messages.js";
-import { createEnvelope } from "./session/envelope.js";
-import { NO_STAMP } from "./session/named-fields.js";
+import { createEnvelope } from "./session/life/envelope.js";
+import { NO_STAMP } from "./session/life/named-fields.js";
 import { encodeMessage } from "./wire/frames.js";
 
 const session = "s".repeat(22) as SessionId;

@@ -88,9 +88,9 @@ import { Pusher } from "./replication/pusher.js";
 import type { CapacityLimit } from "./budgets/capacity.js";
 import { isExpected } from "./members/facts.js";
 import type { Member } from "./members/roster.js";
-import { type Inspection, inspectTable } from "./session/inspection.js";
-import type { TableCounts } from "./session/table.js";
-import type { Snapshot } from "./session/view.js";
+import { type Inspection, inspectTable } from "./session/table/inspection.js";
+import type { TableCounts } from "./session/table/table.js";
+import type { Snapshot } from "./session/document/view.js";
 import { DiskQueue, type StorageStatus } from "./disk/disk-queue.js";
 import { decodeFrame } from "./wire/frames.js";
 

@@ -22,7 +22,7 @@ import type { EventBody } from "./events.js";
 import { isSessionId, type Millis, type SessionId } from "./ids.js";
 import type { CommitResult, LocalCommit, SessionDescription } from "./local/local-sessions.js";
 import type { ShellFields } from "./messages.js";
-import { CUTOFF } from "./session/field-names.js";
+import { CUTOFF } from "./session/life/field-names.js";
 
 /**
  * A user's cutoffs of one day share one session, so that many revokes leave few sessions behind.

@@ -33,7 +33,7 @@ test.each([
   },
   {
     name: "deleted names stay",
-    file: "session/deleted-names.ts",
+    file: "session/life/deleted-names.ts",
     find: "count <= deletedNamesMax",
     replace: "true",
     failure: /the oldest session stays small/,

@@ -218,8 +218,10 @@ describe("the repository's rules", () => {
     expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
   });
   test("report an import from a higher module", () => {
-    const text = 'import { x } from "../replication/pusher.js";\n';
-    expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
+    const text = 'import { x } from "../table/table.js";\n';
+    expect(rules.coreLayers([at("packages/core/src/session/document/bad.ts", text)])).toHaveLength(
+      1,
+    );
   });
   test("report yjs outside the session", () => {
     const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');

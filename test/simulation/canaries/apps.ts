@@ -49,7 +49,7 @@ function canary(
 
 export const APP_CANARIES: readonly Canary[] = [
   canary("merged-assignment", "an assigned object merges field by field", MIXED, "handles", {
-    file: `${CORE}/session/diff.ts`,
+    file: `${CORE}/session/document/diff.ts`,
     find: "!this.#keepsWhole || keepsElements ||",
     replace: "true ||",
   }),

@@ -192,7 +192,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/session.ts`,
+        file: `${CORE}/session/table/session.ts`,
         find: "const isGap = !isNext || !dominates(revisions, commit.seen);",
         replace: "const isGap = !isNext && !dominates(revisions, commit.seen);",
       },

@@ -63,12 +63,12 @@ export const RETURN_CANARIES: readonly Canary[] = [
     ", undefined);",
   ]),
   canary("unseen-touch", "an earlier touch outlasts a shorter idle time", "M10", [
-    `${CORE}/session/envelope.ts`,
+    `${CORE}/session/life/envelope.ts`,
     "idleMs >= envelope.idleMs ||",
     "true ||",
   ]),
   canary("fixed-end", "a use that knows only the former idle time decides the end", "M10", [
-    `${CORE}/session/exact-end.ts`,
+    `${CORE}/session/life/exact-end.ts`,
     "return isOfEnd ?",
     "return false ?",
   ]),

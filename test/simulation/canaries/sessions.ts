@@ -16,7 +16,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/session/expiry.ts`,
+        file: `${CORE}/session/life/expiry.ts`,
         find: "return absoluteExpiresAtMs + 2 * clockMarginMs;",
         replace: "return absoluteExpiresAtMs - 30 * 86_400_000 + 3_000 + 0 * clockMarginMs;",
       },
@@ -44,7 +44,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: FULL_WITH_CUTOFFS,
     edits: [
       {
-        file: `${CORE}/session/session.ts`,
+        file: `${CORE}/session/table/session.ts`,
         find: 'fields.has(CUTOFF) ? "cutoffs"',
         replace: 'fields.size > 0 ? "cutoffs"',
       },
@@ -79,7 +79,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 80,
     edits: [
       {
-        file: `${CORE}/session/envelope.ts`,
+        file: `${CORE}/session/life/envelope.ts`,
         find: "touchedAtMs: Math.max(a.touchedAtMs, b.touchedAtMs),",
         replace: "touchedAtMs: b.touchedAtMs,",
       },
@@ -126,7 +126,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/digests.ts`,
+        file: `${CORE}/session/table/digests.ts`,
         find: `    mixer.word(2).number(envelope.createdAtMs).number(envelope.absoluteExpiresAtMs);
     mixer.number(envelope.idleMs).number(envelope.idleStamp.hlc).number(envelope.idleStamp.writer);
     mixer.number(envelope.touchedAtMs);
@@ -156,7 +156,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
         replace: "nextHlc();",
       },
       {
-        file: `${CORE}/session/document.ts`,
+        file: `${CORE}/session/document/document.ts`,
         find: `    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);\n`,
         replace: "",
       },
@@ -169,7 +169,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/session/view.ts`,
+        file: `${CORE}/session/document/view.ts`,
         find: "return a.hlc - b.hlc || a.writer - b.writer || (a.index ?? a.clock) - (b.index ?? b.clock);",
         replace: "return a.writer - b.writer || (a.index ?? a.clock) - (b.index ?? b.clock);",
       },
@@ -182,13 +182,13 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/session/document.ts`,
+        file: `${CORE}/session/document/document.ts`,
         find: "        if (entry.index < known) continue;\n",
         replace:
           '        if (entry.index < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
       },
       {
-        file: `${CORE}/session/entries.ts`,
+        file: `${CORE}/session/document/entries.ts`,
         find: "      const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
         replace: `        const cells = (counter.cells ??= new Map<WriterId, Entry>());
         const again = cells.get(step.writer);
@@ -261,7 +261,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/named-fields.ts`,
+        file: `${CORE}/session/life/named-fields.ts`,
         find: 'compareValues(a.value, b.value) * (a.join === "min" ? -1 : 1);',
         replace: "compareValues(a.value, b.value);",
       },
@@ -292,7 +292,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/entries.ts`,
+        file: `${CORE}/session/document/entries.ts`,
         find: "element.isRemoved === isRemoval ? isLater : isRemoval",
         replace: "element.isRemoved === isRemoval ? isLater : isRemoval || isLater",
       },
@@ -304,7 +304,13 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, whole: 8 } } },
-    edits: [{ file: `${CORE}/session/wholes.ts`, find: "role === PART && ", replace: "false && " }],
+    edits: [
+      {
+        file: `${CORE}/session/document/wholes.ts`,
+        find: "role === PART && ",
+        replace: "false && ",
+      },
+    ],
   },
   {
     name: "revived-field",
@@ -314,7 +320,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
     edits: [
       {
-        file: `${CORE}/session/entries.ts`,
+        file: `${CORE}/session/document/entries.ts`,
         find: "if (!note) return fields;",
         replace: "return fields;",
       },
@@ -328,7 +334,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
     edits: [
       {
-        file: `${CORE}/session/entries.ts`,
+        file: `${CORE}/session/document/entries.ts`,
         find: " && seen.has(view.key.slice(key.length))",
         replace: "",
       },
@@ -342,7 +348,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
     edits: [
       {
-        file: `${CORE}/session/overlaps.ts`,
+        file: `${CORE}/session/document/overlaps.ts`,
         find: "isStarted(operation, operations, entries, present)",
         replace: "false",
       },
@@ -355,7 +361,11 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
     edits: [
-      { file: `${CORE}/session/wholes.ts`, find: "isNote(element.role) && ", replace: "false && " },
+      {
+        file: `${CORE}/session/document/wholes.ts`,
+        find: "isNote(element.role) && ",
+        replace: "false && ",
+      },
     ],
   },
   {
@@ -378,7 +388,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/keys.ts`,
+        file: `${CORE}/session/document/keys.ts`,
         find: "previous && !afterKept.has(i)",
         replace: "previous",
       },

@@ -16,9 +16,9 @@ import { hlcToMillis, type Millis, PARTITION_COUNT, type SessionId } from "../id
 import type { Membership } from "../members/membership.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
-import { expiresAtMs, lifetimeAt } from "../session/expiry.js";
-import { isDeleted } from "../session/generations.js";
-import type { Session } from "../session/session.js";
+import { expiresAtMs, lifetimeAt } from "../session/life/expiry.js";
+import { isDeleted } from "../session/life/generations.js";
+import type { Session } from "../session/table/session.js";
 
 /** Existing sessions may grow beyond a limit by this share of it. */
 const RESERVE = 1 / 8;

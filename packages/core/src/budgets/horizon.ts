@@ -36,8 +36,8 @@ import {
 import type { Audits } from "../replication/repair/audits.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
-import { envelopeOfBirth } from "../session/envelope.js";
-import { isPinned, TOMBSTONE_BYTES } from "../session/tombstones.js";
+import { envelopeOfBirth } from "../session/life/envelope.js";
+import { isPinned, TOMBSTONE_BYTES } from "../session/table/tombstones.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { MEMBERS_RECORD } from "../disk/stored-records.js";
 

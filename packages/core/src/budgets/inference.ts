@@ -8,10 +8,10 @@
 import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
 import { DOUBTS, type Envelope, type Horizons } from "../messages.js";
-import { CUTOFF } from "../session/field-names.js";
-import { GENERATION, generationsIn } from "../session/generations.js";
-import { processOf } from "../session/lives.js";
-import { isPinned } from "../session/tombstones.js";
+import { CUTOFF } from "../session/life/field-names.js";
+import { GENERATION, generationsIn } from "../session/life/generations.js";
+import { processOf } from "../session/life/lives.js";
+import { isPinned } from "../session/table/tombstones.js";
 
 /** `unproven` means that the session may have ended, but is kept because that is not certain. */
 export type Inference = "ended" | "unproven" | "lives";

@@ -2,8 +2,8 @@
 import type { Context, StoredRecord } from "../context.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
-import { expiresAtMs } from "../session/expiry.js";
-import { isDeleted } from "../session/generations.js";
+import { expiresAtMs } from "../session/life/expiry.js";
+import { isDeleted } from "../session/life/generations.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { decodeRecord, encodeRecord } from "./stored-records.js";
 

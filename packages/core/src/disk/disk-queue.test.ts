@@ -8,8 +8,8 @@ import { HLC_ZERO, SESSION_ID_LENGTH, type SessionId } from "../ids.js";
 import type { StateItem } from "../messages.js";
 import { START_MS, TestNode, TestRuntime, writerOf } from "../model/node.suite.js";
 import type { Persister } from "./persister.js";
-import { createEnvelope } from "../session/envelope.js";
-import type { SessionTable } from "../session/table.js";
+import { createEnvelope } from "../session/life/envelope.js";
+import type { SessionTable } from "../session/table/table.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { decodeRecord } from "./stored-records.js";
 

@@ -7,11 +7,11 @@
 import type { StorageBatch } from "../context.js";
 import type { SessionId } from "../ids.js";
 import type { StateItem } from "../messages.js";
-import { SessionDigester } from "../session/digests.js";
-import { joinEnvelopes } from "../session/envelope.js";
-import { replaced } from "../session/named-fields.js";
-import { Session } from "../session/session.js";
-import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/version-vector.js";
+import { SessionDigester } from "../session/table/digests.js";
+import { joinEnvelopes } from "../session/life/envelope.js";
+import { replaced } from "../session/life/named-fields.js";
+import { Session } from "../session/table/session.js";
+import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/life/version-vector.js";
 import type { Change } from "./disk-queue.js";
 import { readJournal, type WholeWrite } from "./journal-format.js";
 import { batchOf } from "./journal.js";

@@ -16,8 +16,8 @@ import type { Capacity } from "../budgets/capacity.js";
 import type { Context } from "../context.js";
 import { type Hlc, HLC_ZERO, type Millis, type WriterId } from "../ids.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import { lifetimeAt } from "../session/expiry.js";
-import { intoGeneration, type Writes } from "../session/generation-commit.js";
+import { lifetimeAt } from "../session/life/expiry.js";
+import { intoGeneration, type Writes } from "../session/document/generation-commit.js";
 import {
   authorIn,
   beginningOf,
@@ -25,9 +25,9 @@ import {
   counterWriterIn,
   shownSince,
   writerIn,
-} from "../session/lives.js";
-import type { LocalChange, Session } from "../session/session.js";
-import { versionOf } from "../session/version-vector.js";
+} from "../session/life/lives.js";
+import type { LocalChange, Session } from "../session/table/session.js";
+import { versionOf } from "../session/life/version-vector.js";
 
 /** What the application wants to commit. */
 export interface Wanted extends Writes {

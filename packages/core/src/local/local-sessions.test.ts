@@ -5,7 +5,7 @@ import { hlcFromMillis } from "../ids.js";
 import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
 import type { DeltaItem, StateItem } from "../messages.js";
 import { TestRuntime } from "../model/node.suite.js";
-import { diff } from "../session/diff.js";
+import { diff } from "../session/document/diff.js";
 import { sessionId, START_MS, TableNode } from "../session/model/table.suite.js";
 
 const S = sessionId(1);

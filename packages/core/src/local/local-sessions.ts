@@ -22,26 +22,26 @@ import type { Envelope, Item, ShellFields, VersionVector } from "../messages.js"
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
 import { Capacity, type CapacityLimit } from "../budgets/capacity.js";
-import { fieldsToForget, FORGOT } from "../session/deleted-names.js";
-import type { Operation } from "../session/diff.js";
-import { createEnvelope, withTouch } from "../session/envelope.js";
-import { endClockIn, exactEndIn } from "../session/exact-end.js";
-import { expiresAtMs, type Lifetime, lifetimeAt, touchQuantum } from "../session/expiry.js";
-import { EXACT_END } from "../session/field-names.js";
-import type { GenerationChange } from "../session/generation-commit.js";
+import { fieldsToForget, FORGOT } from "../session/life/deleted-names.js";
+import type { Operation } from "../session/document/diff.js";
+import { createEnvelope, withTouch } from "../session/life/envelope.js";
+import { endClockIn, exactEndIn } from "../session/life/exact-end.js";
+import { expiresAtMs, type Lifetime, lifetimeAt, touchQuantum } from "../session/life/expiry.js";
+import { EXACT_END } from "../session/life/field-names.js";
+import type { GenerationChange } from "../session/document/generation-commit.js";
 import {
   endedIn,
   generationsIn,
   hasGenerationAfter,
   hasGenerations,
   isDeleted,
-} from "../session/generations.js";
-import { hasLifeAfter, hasLives, shownSince } from "../session/lives.js";
-import { NO_FIELDS, NO_STAMP, replaced } from "../session/named-fields.js";
-import { PackedBase, type PackedRead } from "../session/packed-read.js";
-import { SessionDocument } from "../session/document.js";
-import type { Session } from "../session/session.js";
-import { type Base, readSnapshot, type Snapshot, type View } from "../session/view.js";
+} from "../session/life/generations.js";
+import { hasLifeAfter, hasLives, shownSince } from "../session/life/lives.js";
+import { NO_FIELDS, NO_STAMP, replaced } from "../session/life/named-fields.js";
+import { PackedBase, type PackedRead } from "../session/table/packed-read.js";
+import { SessionDocument } from "../session/document/document.js";
+import type { Session } from "../session/table/session.js";
+import { type Base, readSnapshot, type Snapshot, type View } from "../session/document/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { type CommitPlan, IdReuse } from "./id-reuse.js";
 import { isSuperseded, rankOf, type Renewal, Renewals, type RenewedEnd } from "./renewals.js";

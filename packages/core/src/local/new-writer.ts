@@ -10,7 +10,7 @@ import type { NodeId, WriterId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/pusher.js";
-import { authorIn, writerIn } from "../session/lives.js";
+import { authorIn, writerIn } from "../session/life/lives.js";
 
 interface Parts {
   readonly membership: Membership;

@@ -8,8 +8,8 @@ import type { Context } from "../context.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "../messages.js";
-import { hasGenerations } from "../session/generations.js";
-import type { Session } from "../session/session.js";
+import { hasGenerations } from "../session/life/generations.js";
+import type { Session } from "../session/table/session.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { MEMBERS_RECORD } from "../disk/stored-records.js";
 

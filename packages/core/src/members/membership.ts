@@ -43,7 +43,7 @@ import { Dialer, type SeedStatus } from "./dialer.js";
 import { Dissemination } from "./dissemination.js";
 import { isExpected, isRemembered, supersedes } from "./facts.js";
 import { type Member, Roster } from "./roster.js";
-import { DIGEST_VERSION } from "../session/digests.js";
+import { DIGEST_VERSION } from "../session/table/digests.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { WallClock } from "./wall-clock.js";
 

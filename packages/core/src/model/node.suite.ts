@@ -27,9 +27,9 @@ import { Retention } from "../replication/repair/retention.js";
 import { Replica } from "../replica.js";
 import { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import { Pusher } from "../replication/pusher.js";
-import { diff } from "../session/diff.js";
-import { DIGEST_VERSION } from "../session/digests.js";
-import type { JsonObject } from "../session/values.js";
+import { diff } from "../session/document/diff.js";
+import { DIGEST_VERSION } from "../session/table/digests.js";
+import type { JsonObject } from "../session/document/values.js";
 import { DiskQueue } from "../disk/disk-queue.js";
 import { decodeFrame, encodeMessage } from "../wire/frames.js";
 

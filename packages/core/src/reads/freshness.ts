@@ -7,7 +7,7 @@ import type { Millis, SessionId, WriterId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { VersionVector } from "../messages.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import { beyond, dominates } from "../session/version-vector.js";
+import { beyond, dominates } from "../session/life/version-vector.js";
 import type { Pulls, SearchEnd } from "./pulls.js";
 
 /** What a user has seen. */

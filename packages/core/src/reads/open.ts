@@ -22,7 +22,7 @@ import type { VersionVector } from "../messages.js";
 import type { Freshness } from "./freshness.js";
 import type { PullEnd, Pulls } from "./pulls.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import { beyond } from "../session/version-vector.js";
+import { beyond } from "../session/life/version-vector.js";
 
 /** What a request says about the session that it opens. */
 export interface Reader {

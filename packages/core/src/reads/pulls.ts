@@ -13,7 +13,7 @@ import type { PulledMessage } from "../messages.js";
 import type { PullBatches } from "./pull-batches.js";
 import type { Retention } from "../replication/repair/retention.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import { type Lifetime, lifetimeAt } from "../session/expiry.js";
+import { type Lifetime, lifetimeAt } from "../session/life/expiry.js";
 
 /** `unknown`: a member that could not be asked may hold the session. */
 export type Existence = "found" | "absent" | "unknown";

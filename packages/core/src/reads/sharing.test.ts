@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DEFAULT_LIMITS } from "../config.js";
 import { silentForMsMax } from "../members/membership.js";
 import { factOf, TestNode, writerOf } from "../model/node.suite.js";
-import { Arrivals } from "../session/arrivals.js";
+import { Arrivals } from "../session/table/arrivals.js";
 import { TableNode } from "../session/model/table.suite.js";
 import { arrive, B, S, trio } from "../model/trio.suite.js";
 

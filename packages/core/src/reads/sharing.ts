@@ -5,10 +5,10 @@ import { type Membership, silentForMsMax } from "../members/membership.js";
 import type { VersionVector } from "../messages.js";
 import type { Pusher } from "../replication/pusher.js";
 import type { Audits } from "../replication/repair/audits.js";
-import type { Arrivals } from "../session/arrivals.js";
+import type { Arrivals } from "../session/table/arrivals.js";
 import { isExpected, isRemembered } from "../members/facts.js";
-import { authorIn, processOf } from "../session/lives.js";
-import type { Session } from "../session/session.js";
+import { authorIn, processOf } from "../session/life/lives.js";
+import type { Session } from "../session/table/session.js";
 
 /** The revisions of a session that some member may lack, and that version cookies must carry. */
 export interface Unshared {

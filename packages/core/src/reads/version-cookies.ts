@@ -8,7 +8,7 @@
 import type { Millis } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import type { Unshared } from "./sharing.js";
-import { beyond, joinVectors, versionOf } from "../session/version-vector.js";
+import { beyond, joinVectors, versionOf } from "../session/life/version-vector.js";
 
 /** A cookie that a request brought. It is not verified yet. */
 export interface DecodedCookie {

@@ -5,7 +5,7 @@ import { assert } from "../errors.js";
 import type { Millis, NodeId, SessionId, WriterId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { PushMessage, VersionVector } from "../messages.js";
-import { EMPTY_VECTOR, withVersion } from "../session/version-vector.js";
+import { EMPTY_VECTOR, withVersion } from "../session/life/version-vector.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { PROCESSES_PER_MEMBER_MAX } from "./pusher.js";
 

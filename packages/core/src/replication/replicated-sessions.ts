@@ -24,10 +24,10 @@ import type {
   UnreadableItem,
   WholeItem,
 } from "../messages.js";
-import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes } from "../session/envelope.js";
-import { expiresAtMs } from "../session/expiry.js";
-import { hasLives, outlived } from "../session/lives.js";
-import { SessionTable } from "../session/table.js";
+import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes } from "../session/life/envelope.js";
+import { expiresAtMs } from "../session/life/expiry.js";
+import { hasLives, outlived } from "../session/life/lives.js";
+import { SessionTable } from "../session/table/table.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { nameOfReplaced, nameOfUnreadable } from "../disk/stored-records.js";
 import { packItem } from "../wire/items.js";

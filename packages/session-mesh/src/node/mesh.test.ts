@@ -13,7 +13,7 @@ import {
   startNode,
   untilLinked,
 } from "../../../../test/kit/index.js";
-import { SessionDigester } from "../../../core/src/session/digests.js";
+import { SessionDigester } from "../../../core/src/session/table/digests.js";
 import type { Mesh } from "./mesh.js";
 import type { MeshOptions } from "../settings/options.js";
 import { createCredentials, Handshake } from "../transports/handshake.js";

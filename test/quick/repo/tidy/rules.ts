@@ -39,7 +39,7 @@ export function pureCore(files: readonly Source[]): Findings {
 const CORE_LAYERS = `
   errors ids config events messages wire/message-pack wire/fields wire/facts wire/items wire context
   disk/stored-records disk/disk-queue
-  session
+  session/life session/document session/table
   members/wall-clock members/facts members/peer-clocks members/namesakes members/roster-sums
   members/untold-facts members/roster members/dissemination members/dialer members/membership members
   replication/replicated-sessions replication/repair replication/change-log replication/stream
@@ -105,7 +105,11 @@ export function visualizerLayers(files: readonly Source[]): Findings {
 }
 
 const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
-  { module: /^yjs$/, owner: /^packages\/core\/src\/session\//, said: "core/session" },
+  {
+    module: /^yjs$/,
+    owner: /^packages\/core\/src\/session\/document\//,
+    said: "core/session/document",
+  },
   {
     module: /^lmdb$/,
     owner: /^packages\/session-mesh\/src\/storage\/lmdb(-writer)?\.ts$/,

@@ -6,8 +6,8 @@
  */
 import { createPrng, type Prng } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
-import { inspectUpdate } from "../../../../packages/core/src/session/codec.js";
-import { SessionDocument } from "../../../../packages/core/src/session/document.js";
+import { inspectUpdate } from "../../../../packages/core/src/session/document/codec.js";
+import { SessionDocument } from "../../../../packages/core/src/session/document/document.js";
 import { requestCookies } from "../../../../packages/session-mesh/src/adapters/cookie-headers.js";
 import {
   decodeRevisions,

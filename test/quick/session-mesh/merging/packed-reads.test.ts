@@ -1,8 +1,8 @@
 /** On a large site most requests meet a packed session. One that only reads must not open it. */
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test, vi } from "vitest";
-import { PackedRead } from "../../../../packages/core/src/session/packed-read.js";
-import { SessionDocument } from "../../../../packages/core/src/session/document.js";
+import { PackedRead } from "../../../../packages/core/src/session/table/packed-read.js";
+import { SessionDocument } from "../../../../packages/core/src/session/document/document.js";
 import { Browser, dataOf, serveApp, startNode, whenOver } from "../../../kit/index.js";
 import { serve } from "../express-session/store.suite.js";
 

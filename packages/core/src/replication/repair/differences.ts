@@ -2,8 +2,8 @@
 import type { Context } from "../../context.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";
-import { type AuditElement, CodedCells } from "../../session/digests.js";
-import type { SessionTable } from "../../session/table.js";
+import { type AuditElement, CodedCells } from "../../session/table/digests.js";
+import type { SessionTable } from "../../session/table/table.js";
 
 /** This many cells identify two changed sessions nine times in ten. */
 export const CELLS_FIRST = 8;

@@ -4,7 +4,7 @@ import { type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
 import type { AuditMessage, CompareMessage, DigestEntry, ListMessage } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/digests.js";
+import type { AuditElement } from "../../session/table/digests.js";
 import {
   areCellsShorter,
   cellsForSessions,

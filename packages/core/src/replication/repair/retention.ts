@@ -10,10 +10,10 @@ import {
 import type { Membership } from "../../members/membership.js";
 import { DOUBTS } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/digests.js";
-import { lifetimeAt } from "../../session/expiry.js";
-import { Sweeper } from "../../session/sweeper.js";
-import type { SessionSummary } from "../../session/table.js";
+import type { AuditElement } from "../../session/table/digests.js";
+import { lifetimeAt } from "../../session/life/expiry.js";
+import { Sweeper } from "../../session/table/sweeper.js";
+import type { SessionSummary } from "../../session/table/table.js";
 
 /** How many settled sessions one collection checks for having been dropped. */
 const SWEPT_MAX = 10_000;

@@ -41,7 +41,7 @@ import {
   type WholeItem,
 } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/digests.js";
+import type { AuditElement } from "../../session/table/digests.js";
 import {
   areCellsShorter,
   CELLS_FIRST,

@@ -9,10 +9,10 @@
 import * as fc from "fast-check";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { VersionVector } from "../../messages.js";
-import { declareCounter, diff, resetCounter } from "../diff.js";
-import { SessionDocument } from "../document.js";
-import { EMPTY_VECTOR, versionOf, withVersion } from "../version-vector.js";
-import type { Base, Snapshot, UpdateContext } from "../view.js";
+import { declareCounter, diff, resetCounter } from "../document/diff.js";
+import { SessionDocument } from "../document/document.js";
+import { EMPTY_VECTOR, versionOf, withVersion } from "../life/version-vector.js";
+import type { Base, Snapshot, UpdateContext } from "../document/view.js";
 import { type Fact, ModelView, type Tree } from "./laws.suite.js";
 import { type ActionName, ACTIONS, type Dice, type Live, type Request } from "./requests.suite.js";
 

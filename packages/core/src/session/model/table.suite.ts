@@ -12,11 +12,11 @@ import {
 } from "../../ids.js";
 import type { DeltaItem, Item, TombstoneItem } from "../../messages.js";
 import { sessionId, START_MS, TestRuntime } from "../../model/node.suite.js";
-import { diff } from "../diff.js";
-import { PartitionSums, SessionDigester } from "../digests.js";
-import { createEnvelope } from "../envelope.js";
-import { Sweeper } from "../sweeper.js";
-import type { SessionTable } from "../table.js";
+import { diff } from "../document/diff.js";
+import { PartitionSums, SessionDigester } from "../table/digests.js";
+import { createEnvelope } from "../life/envelope.js";
+import { Sweeper } from "../table/sweeper.js";
+import type { SessionTable } from "../table/table.js";
 
 export { sessionId, START_MS };
 

@@ -1,0 +1,635 @@
+/**
+ * What a request did to a session: the difference between what it read and what it left.
+ *
+ * A change in place writes only the leaves that differ. An assignment writes all of its value (M14),
+ * and a change in a group all of that group (M15). The identity of an object tells the two apart.
+ *
+ * A write also clears any other kind of value that was hidden at its path (M12). A deletion clears
+ * only what the request had read, and notes that, so that a later change brings none of it back (M4).
+ */
+import { assert, valueMessage } from "../../errors.js";
+import type { WriterId } from "../../ids.js";
+import { fieldKey, parseKey, positionOf, positionsBetween, ROOT_KEY, startKey } from "./keys.js";
+import { type Matching, matchItems } from "./list-matching.js";
+import {
+  type Content,
+  contentOf,
+  contentOfFields,
+  type CounterIntents,
+  DEPTH_MAX,
+  type DiffLimits,
+  type Leaf,
+  SESSION_MARKER_PAYLOAD,
+  sizeOfContent,
+  sizeOfName,
+  UnsupportedValueError,
+  wholeOfContent,
+} from "./values.js";
+import {
+  type Base,
+  canonicalContent,
+  equalsView,
+  Fields,
+  isPlainObject,
+  isUntouchedField,
+  sizeOfView,
+  type Snapshot,
+  type View,
+} from "./view.js";
+import {
+  ASSIGNED,
+  isWithin,
+  type MergeRules,
+  noteOfList,
+  PART,
+  type Role,
+  SEEN_STEP,
+  SESSION_MARKER_KEY,
+} from "./wholes.js";
+
+/** One change to one path. Element ids and counter totals are assigned when it is committed. */
+export type Operation =
+  /** Writes a leaf, or a marker and all that is beneath it. */
+  | {
+      readonly kind: "set";
+      readonly key: string;
+      readonly content: Content;
+      readonly role?: Role | undefined;
+    }
+  /** Deletes the entry at the path. A list element is removed for good, with all its parts. */
+  | { readonly kind: "clear"; readonly key: string }
+  /** Writes an entry again as it is, under a new stamp. */
+  | {
+      readonly kind: "repeat";
+      readonly key: string;
+      readonly payload: unknown;
+      readonly role?: Role | undefined;
+    }
+  /** Adds an element to the list at `key`. */
+  | {
+      readonly kind: "insert";
+      readonly key: string;
+      readonly position: string;
+      readonly content: Content;
+    }
+  /** Gives the list element at `key` another position. */
+  | {
+      readonly kind: "move";
+      readonly key: string;
+      readonly position: string;
+      readonly content: Leaf;
+      readonly role?: Role | undefined;
+    }
+  /** Sets the start value of the counter at `key`. */
+  | { readonly kind: "start"; readonly key: string; readonly value: number }
+  /** Adds to the counter at `key`. */
+  | { readonly kind: "increment"; readonly key: string; readonly by: number }
+  /** Cancels a writer's known totals in the counter at `key`. */
+  | {
+      readonly kind: "floor";
+      readonly key: string;
+      readonly writer: WriterId;
+      readonly plus: number;
+      readonly minus: number;
+    };
+
+/** What a request changed. */
+export interface Difference {
+  readonly operations: Operation[];
+  /** Copies of the attributes that were compared in depth. */
+  readonly touched: Touched;
+  /** Whether the value is larger than it was. */
+  readonly isGrowth: boolean;
+}
+
+/**
+ * Compares what was read with `value`. Throws {@link UnsupportedValueError} if the session cannot
+ * hold the value or would grow too large.
+ */
+export function differenceOf(base: Base, value: unknown, limits: DiffLimits): Difference {
+  const depthMax = limits.depthMax ?? DEPTH_MAX;
+  assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
+  if (base.isUntouched?.(value)) return { operations: [], touched: UNTOUCHED, isGrowth: false };
+  const difference = changesOf(base, value, limits);
+  const { rules } = limits;
+  const hasGroups = rules !== undefined && (rules.groups === "all" || rules.groups.length > 0);
+  return hasGroups ? withWholeGroups(difference, { base, value, limits, rules }) : difference;
+}
+
+function changesOf(base: Base, value: unknown, limits: DiffLimits): Difference {
+  const touched = touchedFields(base, value, limits);
+  const views = base.root?.fields ?? Fields.EMPTY;
+  const differ = new Differ(base, limits.rules);
+  differ.fields(ROOT_KEY, views, touched);
+  const { sweeps } = differ;
+  const operations = sweeps.length > 0 ? [...sweeps, ...differ.operations] : differ.operations;
+  const isGrowth = operations.length > 0 && checkedSize(views, touched, limits) > views.bytes;
+  return { operations, touched, isGrowth };
+}
+
+/** Replaces the changes in a group by an assignment of all its attributes (M15). */
+function withWholeGroups(
+  difference: Difference,
+  {
+    base,
+    value,
+    limits,
+    rules,
+  }: { base: Base; value: unknown; limits: DiffLimits; rules: MergeRules },
+): Difference {
+  const changed = new Set(difference.operations.map(attributeOf));
+  const isChanged = (name: string): boolean => changed.has(name) && !rules.isExempt(name);
+  const isAll = rules.groups === "all";
+  const groups = isAll ? [[...changed]] : rules.groups;
+  const names = new Set(groups.filter((group) => group.some(isChanged)).flat());
+  if (names.size === 0) return difference;
+  const views = base.root?.fields ?? Fields.EMPTY;
+  if (isAll) for (const name of views.names) names.add(name);
+  for (const name of names) if (rules.isExempt(name)) names.delete(name);
+
+  const all = contentOf(value, limits, base.intents).fields;
+  const differ = new Differ(base, rules);
+  if (isAll) differ.session(names, views, all);
+  else differ.group(names, views, all);
+  const others = difference.operations.filter((operation) => !names.has(attributeOf(operation)));
+  const contents = new Map([...all].filter(([name]) => names.has(name) || changed.has(name)));
+  const touched = { contents, deleted: difference.touched.deleted };
+  const operations = [...differ.sweeps, ...differ.operations, ...others];
+  return { operations, touched, isGrowth: difference.isGrowth };
+}
+
+/** The top-level attribute that an operation changes. */
+export function attributeOf({ key }: Operation): string {
+  const step = parseKey(key)?.steps[0];
+  assert(step?.kind === "field", "an operation has no attribute");
+  return step.name;
+}
+
+/** The operations that turn what was read into `value`. Throws like {@link differenceOf}. */
+export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[] {
+  return differenceOf(base, value, limits).operations;
+}
+
+/** The operations that delete these values, and those of the `hidden` keys that lie within them. */
+export function clearsOf(views: readonly View[], hidden: readonly string[]): Operation[] {
+  const differ = new Differ({ identities: new Map(), root: { hidden } }, undefined);
+  for (const view of views) differ.delete(view);
+  return [...differ.sweeps, ...differ.operations];
+}
+
+/** The attributes that are new or may have changed, and the names of the deleted ones. */
+export interface Touched {
+  readonly contents: ReadonlyMap<string, Content>;
+  readonly deleted: readonly string[];
+}
+
+const UNTOUCHED: Touched = { contents: new Map(), deleted: [] };
+
+/** Most requests change one attribute or none, so only the ones that differ are copied. */
+function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimits): Touched {
+  if (!root || !isPlainObject(value)) {
+    const contents = contentOf(value, limits, intents).fields;
+    return { contents, deleted: root?.fields.names.filter((name) => !contents.has(name)) ?? [] };
+  }
+  const { fields } = root;
+  const sorted = fields.names;
+  const names = Object.keys(value);
+  const values = Object.values(value);
+  const touched: string[] = [];
+  // Attributes are handed out in sorted order, and mostly stay in it.
+  for (let i = 0, at = -1; i < names.length; i++) {
+    const name = names[i] as string;
+    if (++at >= sorted.length || sorted[at] !== name) at = fields.indexOf(name);
+    const isSame = at >= 0 && isUntouchedField(fields, at, values[i]);
+    if (!isSame || intents?.parts?.has(name)) touched.push(name);
+  }
+  if (touched.length === 0 && names.length === fields.size) return UNTOUCHED;
+  const contents = contentOfFields(value, touched, limits, intents);
+  let keptCount = names.length - touched.length;
+  for (const name of contents.keys()) if (fields.has(name)) keptCount += 1;
+  if (keptCount === fields.size) return { contents, deleted: [] };
+  const kept = new Set(names);
+  for (const name of touched) if (!contents.has(name)) kept.delete(name);
+  return { contents, deleted: fields.names.filter((name) => !kept.has(name)) };
+}
+
+/** The new size. Refuses a session that is over the limit and larger than it was (P14). */
+function checkedSize(views: Fields, { contents, deleted }: Touched, limits: DiffLimits): number {
+  let size = views.bytes;
+  let largest = "";
+  let largestGrowth = -1;
+  for (const name of deleted) size -= sizeOfName(name) + sizeOfView(views.get(name) as View);
+  for (const [name, content] of contents) {
+    const before = views.get(name);
+    const growth = sizeOfContent(content) - (before ? sizeOfView(before) : 0);
+    size += before ? growth : growth + sizeOfName(name);
+    if (growth <= largestGrowth) continue;
+    largest = name;
+    largestGrowth = growth;
+  }
+  if (size <= limits.bytesMax || size <= views.bytes) return size;
+  const problem = valueMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
+  throw new UnsupportedValueError([largest], problem, size);
+}
+
+/** Collects operations. A method that returns a boolean tells whether it found a change. */
+class Differ {
+  readonly operations: Operation[] = [];
+  /** The hidden values to clear. They go first, because the operations may write their keys again. */
+  readonly sweeps: Operation[] = [];
+  readonly #identities: Base["identities"];
+  readonly #hidden: Set<string> | undefined;
+  readonly #rules: MergeRules | undefined;
+  /** Whether assignments stay whole within the attribute that is being compared. */
+  #keepsWhole = false;
+
+  constructor(
+    { identities, root }: Pick<Base, "identities"> & { root: Pick<View, "hidden"> | undefined },
+    rules: MergeRules | undefined,
+  ) {
+    this.#identities = identities;
+    this.#hidden = root?.hidden && new Set(root.hidden);
+    this.#rules = rules;
+  }
+
+  /** Assigns these attributes. A deletion of each absent one hides what a concurrent write added. */
+  group(names: Iterable<string>, views: Fields, contents: ReadonlyMap<string, Content>): void {
+    for (const name of names) {
+      const [key, view, content] = [fieldKey(ROOT_KEY, name), views.get(name), contents.get(name)];
+      this.#clearHidden(key);
+      if (content) this.#assign(key, view, content, ASSIGNED);
+      else {
+        if (view) this.#clearBeneath(view);
+        this.operations.push({ kind: "clear", key });
+      }
+    }
+  }
+
+  /** Assigns these attributes as the parts of the session. */
+  session(names: Iterable<string>, views: Fields, contents: ReadonlyMap<string, Content>): void {
+    this.#clearHidden(ROOT_KEY);
+    const marker = { key: SESSION_MARKER_KEY, payload: SESSION_MARKER_PAYLOAD };
+    this.operations.push({ kind: "repeat", ...marker });
+    for (const name of names) {
+      const [view, content] = [views.get(name), contents.get(name)];
+      if (content) this.#assign(fieldKey(ROOT_KEY, name), view, content, PART);
+      else if (view) this.#clear(view);
+    }
+  }
+
+  /** Compares all attributes of the object at `key`. */
+  #object(key: string, views: Fields, contents: ReadonlyMap<string, Content>): boolean {
+    const deleted = views.names.filter((name) => !contents.has(name));
+    return this.fields(key, views, { contents, deleted });
+  }
+
+  /** Compares the touched attributes of the object at `key`. */
+  fields(key: string, views: Fields, { contents, deleted }: Touched): boolean {
+    let isChanged = deleted.length > 0;
+    for (const name of deleted) {
+      if (key === ROOT_KEY) this.#keepsWhole = this.#rules?.isExempt(name) === false;
+      this.delete(views.get(name) as View);
+    }
+    for (const [name, content] of contents) {
+      if (key === ROOT_KEY) this.#keepsWhole = this.#rules?.isExempt(name) === false;
+      const view = views.get(name);
+      if (view) isChanged = this.#value(view, content) || isChanged;
+      else {
+        this.#create(fieldKey(key, name), content);
+        isChanged = true;
+      }
+    }
+    return isChanged;
+  }
+
+  delete(view: View): void {
+    this.#clearHidden(view.key);
+    this.#clear(view);
+  }
+
+  /**
+   * Writes a value under a key that was absent. A list, or an object with at most one field, is
+   * treated as a collection that a concurrent request may have begun to fill too. A list of several
+   * elements gets a note, so that it shows once if that request has begun an equal one.
+   */
+  #create(key: string, content: Content): void {
+    const isFilled = content.kind === "list" && content.items.length > 1;
+    if (this.#keepsWhole && isFilled && !holdsCounter(content)) {
+      const role = noteOfList(canonicalContent(content));
+      this.operations.push({ kind: "set", key, content, role });
+    } else if (!this.#keepsWhole || content.kind !== "object") {
+      this.operations.push({ kind: "set", key, content });
+    } else if (content.fields.size > 1) {
+      this.#clearHidden(key);
+      this.#assign(key, undefined, content, ASSIGNED);
+    } else {
+      this.operations.push({ kind: "set", key, content: EMPTY_OBJECT });
+      for (const [name, field] of content.fields) this.#create(fieldKey(key, name), field);
+    }
+  }
+
+  /** Compares a value that exists before and after. */
+  #value(view: View, content: Content): boolean {
+    if (content.kind === "counter") return this.#counter(view, content);
+    if (view.shown === "counter" && content.kind === "scalar") {
+      if (typeof content.value === "number") return this.#increment(view, content.value);
+    }
+    const hasParts = content.kind === "object" || content.kind === "list";
+    if (hasParts && view.shown === content.kind) return this.#parts(view, content);
+    if (equalsView(view, content)) return false;
+    if (hasParts) this.#clearHidden(view.key);
+    const isAssigned = hasParts && this.#keepsWhole && view.shown !== "atomic";
+    this.#overwrite(view, content, isAssigned ? ASSIGNED : undefined);
+    return true;
+  }
+
+  /** Compares an object with an object, or a list with a list. */
+  #parts(view: View, content: Content & { kind: "object" | "list" }): boolean {
+    const count = this.operations.length;
+    let keepsElements = false;
+    if (content.kind === "list") {
+      const matching = matchItems(view.items, content.items, this.#identities);
+      if (!this.#list(view, content.items, matching)) return false;
+      ({ keepsElements } = matching);
+    } else if (!this.#object(view.key, view.fields, content.fields)) return false;
+    const merges =
+      !this.#keepsWhole || keepsElements || this.#identities.get(content.source)?.key === view.key;
+    if (merges) this.#passThrough(view, content.kind);
+    else {
+      this.operations.length = count;
+      this.#replace(view, content);
+    }
+    return true;
+  }
+
+  /** Assigns an object or list in place of a value that was read (M14). */
+  #replace(view: View, content: Content): void {
+    const { key, rank } = view;
+    this.#clearHidden(key);
+    if (rank === undefined) return this.#assign(key, view, content, ASSIGNED);
+    assert(content.kind === "object", "only an object takes the place of a list element");
+    const marker = { position: positionOf(rank), content: { kind: "object" } } as const;
+    this.operations.push({ kind: "move", key, ...marker, role: ASSIGNED });
+    // A move writes the element's marker again, so its fields must not depend on that marker.
+    this.#assignFields(view, content.fields, undefined);
+  }
+
+  /** Writes every leaf of `content`, and clears the rest of `view`. Counters only get their increments. */
+  #assign(key: string, view: View | undefined, content: Content, role: Role | undefined): void {
+    const isNumber = content.kind === "scalar" && typeof content.value === "number";
+    if (!view) this.operations.push({ kind: "set", key, content, role });
+    else if (content.kind === "counter") {
+      // A plain number would be hidden, so it becomes a counter even if it is unchanged.
+      const isPlain = !this.#counter(view, content) && view.shown === "scalar";
+      if (isPlain) this.#counter(view, { ...content, resetTo: content.total });
+    } else if (isNumber && view.shown === "counter") this.#value(view, content);
+    else if (content.kind === "object" && view.shown === "object") {
+      this.operations.push({ kind: "set", key, content: EMPTY_OBJECT, role });
+      this.#assignFields(view, content.fields, role && PART);
+    } else this.#overwrite(view, content, role);
+  }
+
+  #assignFields(view: View, contents: ReadonlyMap<string, Content>, role: Role | undefined): void {
+    for (const item of view.items) this.#clear(item);
+    this.#clearCounter(view);
+    for (const [name, field] of view.fields) if (!contents.has(name)) this.#clear(field);
+    for (const [name, content] of contents) {
+      this.#assign(fieldKey(view.key, name), view.fields.get(name), content, role);
+    }
+  }
+
+  #overwrite(view: View, content: Content, role: Role | undefined): void {
+    let written = content;
+    if (view.shown === "atomic" && content.kind !== "scalar") written = asAtomic(content);
+    else if (content.kind === "list") {
+      written = { ...content, items: content.items.map((item) => this.#asElement(item)) };
+    }
+    this.#clearBeneath(view);
+    this.operations.push({ kind: "set", key: view.key, content: written, role });
+  }
+
+  /**
+   * When the entry at `key` is replaced, this clears the entries that earlier assignments have
+   * hidden at and beneath it. A change in place must not do this: it would delete these names from
+   * a value that a concurrent request assigns.
+   */
+  #clearHidden(key: string): void {
+    if (!this.#hidden) return;
+    for (const hidden of this.#hidden) {
+      if (!isWithin(hidden, key)) continue;
+      this.#hidden.delete(hidden);
+      this.sweeps.push({ kind: "clear", key: hidden });
+    }
+  }
+
+  /** A write inside an object or list clears the kinds that it hides, and restores its marker. */
+  #passThrough(view: View, shown: "object" | "list"): void {
+    if (shown !== "object") for (const field of view.fields.views) this.#clear(field);
+    if (shown !== "list") for (const item of view.items) this.#clear(item);
+    this.#clearCounter(view);
+    // The content of a list element never changes its kind.
+    if (view.own?.kind === shown || view.rank !== undefined) return;
+    this.#clearHidden(view.key);
+    const content: Content =
+      shown === "object"
+        ? { kind: "object", fields: new Map(), source: view }
+        : { kind: "list", items: [], source: view };
+    this.operations.push({ kind: "set", key: view.key, content });
+  }
+
+  #counter(view: View, { total, resetTo }: Content & { kind: "counter" }): boolean {
+    if (resetTo === undefined && view.shown === "counter") return this.#increment(view, total);
+    const plain = view.shown === "scalar" && view.own?.kind === "scalar" ? view.own.value : 0;
+    const was = typeof plain === "number" ? plain : 0;
+    if (resetTo === undefined && view.shown === "scalar" && plain === total) return false;
+    const start = resetTo ?? was;
+    for (const field of view.fields.views) this.#clear(field);
+    for (const item of view.items) this.#clear(item);
+    this.#raiseFloors(view);
+    if (view.own) this.operations.push({ kind: "clear", key: view.key });
+    this.operations.push({ kind: "start", key: view.key, value: start });
+    this.#add(view.key, total - start);
+    return true;
+  }
+
+  #increment(view: View, total: number): boolean {
+    const by = total - (view.counter?.value ?? 0);
+    if (by === 0) return false;
+    for (const field of view.fields.views) this.#clear(field);
+    for (const item of view.items) this.#clear(item);
+    if (view.own) this.operations.push({ kind: "clear", key: view.key });
+    this.#add(view.key, by);
+    return true;
+  }
+
+  #add(key: string, by: number): void {
+    if (by !== 0) this.operations.push({ kind: "increment", key, by });
+  }
+
+  /** Deletes a value with everything that was seen or hidden beneath it. */
+  #clear(view: View): void {
+    if (view.own || view.rank !== undefined) this.operations.push({ kind: "clear", key: view.key });
+    // Nothing survives beneath a removed list element.
+    if (view.rank === undefined) this.#clearBeneath(view);
+  }
+
+  #clearBeneath(view: View): void {
+    if (this.#keepsWhole && view.shown === "object") this.operations.push(noteOfDeletion(view));
+    for (const field of view.fields.views) this.#clear(field);
+    for (const item of view.items) this.#clear(item);
+    this.#clearCounter(view);
+  }
+
+  #clearCounter(view: View): void {
+    if (view.counter?.start) this.operations.push({ kind: "clear", key: startKey(view.key) });
+    this.#raiseFloors(view);
+  }
+
+  #raiseFloors({ key, counter }: View): void {
+    for (const cell of counter?.cells ?? []) this.operations.push({ kind: "floor", key, ...cell });
+  }
+
+  #list(view: View, items: readonly Content[], matching: Matching): boolean {
+    const matched = new Set(matching.indexes);
+    let isChanged = false;
+    view.items.forEach((item, i) => {
+      if (matched.has(i)) return;
+      this.#clear(item);
+      isChanged = true;
+    });
+    isChanged = this.#arrange(view, items, matching) || isChanged;
+    items.forEach((content, j) => {
+      const item = view.items[matching.indexes[j] as number];
+      if (item) isChanged = this.#element(item, content) || isChanged;
+    });
+    return isChanged;
+  }
+
+  /** Edits a list element in place. */
+  #element(item: View, content: Content): boolean {
+    if (equalsView(item, content)) return false;
+    return this.#value(item, content);
+  }
+
+  /** Assigns a position to every element that is new or has moved. */
+  #arrange(view: View, items: readonly Content[], { indexes, isKept }: Matching): boolean {
+    let low: string | undefined;
+    let run: number[] = [];
+    let isChanged = false;
+    for (let j = 0; j <= items.length; j++) {
+      if (j < items.length && !isKept[j]) {
+        run.push(j);
+        continue;
+      }
+      const high = view.items[indexes[j] ?? -1]?.rank;
+      if (run.length > 0) {
+        this.#placeRun(view, items, { indexes, run, low, high });
+        isChanged = true;
+      }
+      low = high;
+      run = [];
+    }
+    return isChanged;
+  }
+
+  /** Adjacent new elements share a position, and their ids order them. */
+  #placeRun(view: View, items: readonly Content[], { indexes, run, low, high }: Run): void {
+    const isNew = (j: number | undefined): boolean => j !== undefined && indexes[j] === -1;
+    const groupOf: number[] = [];
+    let groups = 0;
+    run.forEach((j, r) => {
+      if (r > 0 && !(isNew(j) && isNew(run[r - 1]))) groups++;
+      groupOf.push(groups);
+    });
+    const positions = positionsBetween(low, high, groups + 1);
+    run.forEach((j, r) => {
+      const position = positions[groupOf[r] as number] as string;
+      const content = items[j] as Content;
+      const item = view.items[indexes[j] as number];
+      if (!item) this.#insert(view.key, position, content);
+      else this.#move(item, position);
+    });
+  }
+
+  #insert(key: string, position: string, content: Content): void {
+    this.operations.push({ kind: "insert", key, position, content: this.#asElement(content) });
+  }
+
+  /** An element that was read as atomic stays so. */
+  #asElement(content: Content): Content {
+    const was = "source" in content ? this.#identities.get(content.source) : undefined;
+    return was?.shown === "atomic" && was.rank !== undefined ? asAtomic(content) : content;
+  }
+
+  #move(item: View, position: string): void {
+    // An earlier assignment of the element has hidden some entries. They would show again under the
+    // new marker.
+    this.#clearHidden(item.key);
+    const content = item.own ?? { kind: item.shown === "list" ? "list" : "object" };
+    this.operations.push({ kind: "move", key: item.key, position, content });
+  }
+}
+
+/** An object of nothing but lists, such as flash messages, is whole with only its new elements. */
+function noteOfDeletion({ key, fields: { views } }: View): Operation {
+  const seen = views.every(({ shown }) => shown === "list") ? [] : views;
+  const role = seen.map((field) => field.key.slice(key.length)).join("");
+  return { kind: "repeat", key: key + SEEN_STEP, payload: undefined, role };
+}
+
+function holdsCounter(content: Content): boolean {
+  if (content.kind === "list") return content.items.some(holdsCounter);
+  if (content.kind !== "object") return content.kind === "counter";
+  for (const field of content.fields.values()) if (holdsCounter(field)) return true;
+  return false;
+}
+
+const EMPTY_OBJECT: Content = { kind: "object", fields: new Map(), source: {} };
+
+interface Run {
+  readonly indexes: readonly number[];
+  readonly run: readonly number[];
+  readonly low: string | undefined;
+  readonly high: string | undefined;
+}
+
+/** An atomic value stays atomic, however it was changed. */
+function asAtomic(content: Content): Content {
+  return content.kind === "atomic" ? content : { kind: "atomic", whole: wholeOfContent(content) };
+}
+
+// Counters
+//
+// Plain data cannot say whether `views = 5` means "five" or "one more than the four I read". An
+// intent, stored beside the snapshot, selects the second meaning for one path.
+
+/**
+ * Declares the number at `path` a counter: its difference from what was read is an increment, and
+ * concurrent increments add up (M8). A plain number becomes the start value, and an absent one
+ * counts from zero. List indexes in `path` refer to the list as the request leaves it. The last
+ * part must name a property of an object.
+ */
+export function declareCounter(snapshot: Snapshot, path: readonly string[]): void {
+  intentsAt(snapshot, path).declared = true;
+}
+
+/**
+ * Resets the counter at `path` to `value`. Increments that the reset has not seen are kept. Any
+ * difference between the final number and `value` is an increment after the reset.
+ */
+export function resetCounter(snapshot: Snapshot, path: readonly string[], value = 0): void {
+  const intents = intentsAt(snapshot, path);
+  intents.declared = true;
+  intents.resetTo = value;
+}
+
+function intentsAt(snapshot: Snapshot, path: readonly string[]): CounterIntents {
+  let intents = (snapshot.base.intents ??= {});
+  for (const part of path) {
+    const parts = (intents.parts ??= new Map<string, CounterIntents>());
+    let next = parts.get(part);
+    if (!next) parts.set(part, (next = {}));
+    intents = next;
+  }
+  return intents;
+}

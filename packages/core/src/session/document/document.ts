@@ -1,0 +1,389 @@
+/**
+ * The attributes of one session.
+ *
+ * Every writer appends entries, `[key, hlc]` or `[key, hlc, payload, role?]`, to an array of its own.
+ * Each node drops superseded entries by itself, so deltas carry no deletions, and two documents with
+ * equal state vectors show the same value.
+ */
+import { assert } from "../../errors.js";
+import { type Bytes, type Hlc, HLC_ZERO, type Stamp, type WriterId } from "../../ids.js";
+import type { Envelope, VersionVector } from "../../messages.js";
+import {
+  type DocumentPart,
+  encodeAppended,
+  encodeDocument,
+  encodeParts,
+  parseUpdate,
+  rawClock,
+  type StoredEntry,
+  type UpdateFormat,
+  type WriterSpan,
+} from "./codec.js";
+import { type DeletedNames, forgottenUpTo } from "../life/deleted-names.js";
+import type { Operation } from "./diff.js";
+import { counterWriterOf, Entries, type Merge } from "./entries.js";
+import { MergedGenerations, soleView } from "./generation-view.js";
+import { type Generation, isEndedEntry } from "../life/generations.js";
+import { rangesSlotId, slotKey } from "./keys.js";
+import { isCountedSince } from "../life/lives.js";
+import { fitOperations, type Present } from "./overlaps.js";
+import { isRangesPayload, rangesPayload } from "./values.js";
+import { EMPTY_VECTOR, versionOf, withRenamed, withVersion } from "../life/version-vector.js";
+import {
+  compareEntries,
+  type Snapshot,
+  type UpdateContext,
+  type View,
+  readSnapshot,
+} from "./view.js";
+import { changedLists, CommitBuilder, type RawEntry } from "./commit-builder.js";
+
+/** Only `applied` changes the document. `gap` means that an earlier update is missing. */
+export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
+
+/** The outcome of a peer's update. */
+export interface Applied {
+  readonly verdict: ApplyVerdict;
+  /** The concurrent writes that the update is known to have met. */
+  readonly merges: readonly Merge[];
+}
+
+/** The outcomes without concurrent writes. */
+export const OUTCOMES: Readonly<Record<ApplyVerdict, Applied>> = {
+  applied: { verdict: "applied", merges: [] },
+  known: { verdict: "known", merges: [] },
+  gap: { verdict: "gap", merges: [] },
+  rejected: { verdict: "rejected", merges: [] },
+};
+
+/** How many merges one update reports. */
+const MERGES_MAX = 16;
+
+/** A document in memory: a map from key to entry, the ready value that they show, and a vector. */
+export class SessionDocument {
+  /** How many entries of each writer have arrived, including superseded ones. */
+  stateVector: VersionVector = EMPTY_VECTOR;
+  /** The highest clock of any entry or commit. */
+  documentHlcMax: Hlc = HLC_ZERO;
+  /** Undefined while the document is not loaded. */
+  #entries: Entries | undefined;
+  #unloadedIdSum = 0;
+  /** The results of `root`, `encode` and `rootSince`, cached until the next change. */
+  #root: View | undefined;
+  #encoded: Uint8Array | undefined;
+  #recent: { readonly fields: Envelope["named"]; readonly root: View | undefined } | undefined;
+
+  /** Set only while several generations have content. */
+  #merged: MergedGenerations | undefined;
+
+  protected constructor() {}
+
+  /** An empty document. */
+  static create(): SessionDocument {
+    return new SessionDocument().load(undefined, []);
+  }
+
+  /** Loads the result of `encode` and the deltas that followed. Malformed updates are skipped. */
+  static hydrate(bytes: Uint8Array, deltas: readonly Uint8Array[] = []): SessionDocument {
+    return new SessionDocument().load(bytes, deltas);
+  }
+
+  protected load(base: Uint8Array | undefined, deltas: readonly Uint8Array[]): this {
+    this.#entries = new Entries();
+    this.stateVector = EMPTY_VECTOR;
+    const updates = [base && parseUpdate(base, 2), ...deltas.map((delta) => parseUpdate(delta, 1))];
+    const news: StoredEntry[] = [];
+    for (const spans of updates) {
+      if (spans && this.#verdictOn(spans) === "applied") this.#takeNews(spans, news);
+    }
+    // The order does not matter (M11). With the removal ranges first, the elements of a list that
+    // was replaced are never built (bench: list).
+    for (const entry of news) if (holdsRanges(entry)) this.#add(entry, undefined);
+    for (const entry of news) if (!holdsRanges(entry)) this.#add(entry, undefined);
+    return this;
+  }
+
+  /** Takes the entries of an equal document, which is unloaded. */
+  protected takeOver(other: SessionDocument): void {
+    this.#entries = other.#entries;
+    this.#root = other.#root;
+    other.unload();
+  }
+
+  /** Releases the entries and the value. The vector and the clock stay. */
+  protected unload(): void {
+    this.#unloadedIdSum = this.#entries?.idSum ?? this.#unloadedIdSum;
+    this.#entries = this.#root = this.#encoded = this.#recent = this.#merged = undefined;
+  }
+
+  /** Whether the entries are in memory. Reading, writing and encoding need them. */
+  get isHot(): boolean {
+    return this.#entries !== undefined;
+  }
+
+  get #loaded(): Entries {
+    assert(this.#entries !== undefined, "a document is used while it is packed");
+    return this.#entries;
+  }
+
+  /** An estimate of the document's memory, without its values. */
+  get overheadBytes(): Bytes {
+    return this.#loaded.overheadBytes + (this.#merged?.entries.overheadBytes ?? 0);
+  }
+
+  /** By how much the document has certainly shrunk since the last call. */
+  protected takeOverwrittenBytes(): Bytes {
+    const entries = this.#loaded;
+    const bytes = entries.overwrittenBytes;
+    entries.overwrittenBytes = 0;
+    return bytes;
+  }
+
+  get deletedNames(): DeletedNames {
+    return this.#loaded.deletedNames;
+  }
+
+  /**
+   * The numbers that stand for the document in the digest. Once a session forgets deleted names,
+   * equal vectors do not imply equal entries, so the sum of the entries' ids is added.
+   */
+  digestedUnder(envelope: Pick<Envelope, "named">): readonly number[] {
+    if (forgottenUpTo(envelope) === undefined) return this.stateVector;
+    return [...this.stateVector, this.#entries?.idSum ?? this.#unloadedIdSum];
+  }
+
+  /** Drops the deletions up to a clock. Returns whether the document was rebuilt. */
+  protected forgetUpTo(hlc: Hlc): boolean {
+    if (this.deletedNames.hlcMin > hlc) return false;
+    this.#drop(this.#loaded.deletionsUpTo(hlc));
+    return true;
+  }
+
+  /**
+   * Moves the entries that are stamped after `limit` to `hlc`. Returns the operations that write them
+   * again, since a peer may hold them with another stamp.
+   */
+  protected lowerStamps(limit: Hlc, hlc: Hlc): Operation[] {
+    const isAhead = ({ raw }: StoredEntry): boolean => rawClock(raw) > limit;
+    const ahead = [...this.#loaded.values()].filter(isAhead).sort(compareEntries);
+    // Hidden entries are cleared. With equal stamps, their assignment would no longer hide them.
+    const operations = ahead.map((entry): Operation => {
+      const { key, raw, role } = entry;
+      if (this.#loaded.hides(entry)) return { kind: "clear", key };
+      return { kind: "repeat", key, payload: (raw as unknown[])[2], role };
+    });
+    const all = this.#loaded.list().map((entry) => {
+      const { writer, index, raw } = entry;
+      return isAhead(entry) ? { writer, index, raw: (raw as unknown[]).with(1, hlc) } : entry;
+    });
+    this.#rebuild(all);
+    this.documentHlcMax = all.reduce((max, { raw }) => Math.max(max, rawClock(raw)) as Hlc, hlc);
+    return operations;
+  }
+
+  protected renameWriter(from: WriterId, to: WriterId): void {
+    const renamed = ({ writer, index, raw }: StoredEntry): StoredEntry => {
+      return { writer: writer === from ? to : writer, index, raw };
+    };
+    this.#rebuild(this.#loaded.list().map(renamed));
+    this.stateVector = withRenamed(this.stateVector, from, to);
+  }
+
+  #drop(entries: ReadonlySet<StoredEntry>): void {
+    this.#rebuild(this.#loaded.list().filter((entry) => !entries.has(entry)));
+  }
+
+  #rebuild(entries: readonly StoredEntry[]): void {
+    this.#entries = new Entries();
+    for (const entry of entries) this.#entries.add(entry);
+    this.#root = this.#encoded = this.#recent = this.#merged = undefined;
+  }
+
+  /** The next commit must be above this clock. */
+  get hlcMax(): Hlc {
+    return this.documentHlcMax;
+  }
+
+  /** What the session shows, or undefined if it is empty. */
+  get root(): View | undefined {
+    return (this.#root ??= this.#loaded.view());
+  }
+
+  /** The session as plain data, and the base for a later `diff`. */
+  read(): Snapshot {
+    return readSnapshot(this.root);
+  }
+
+  /** What the session shows of the lives from `since` on, which `fields` describe. */
+  rootSince(since: Hlc, fields: Envelope["named"]): View | undefined {
+    if (this.#recent?.fields !== fields) {
+      const recent = new Entries();
+      for (const entry of this.#loaded.list()) {
+        if (rawClock(entry.raw) < since) continue;
+        const counter = counterWriterOf(entry);
+        if (counter === undefined || isCountedSince(since, fields, counter, entry.writer))
+          recent.add(entry);
+      }
+      this.#recent = { fields, root: recent.view() };
+    }
+    return this.#recent.root;
+  }
+
+  /** What these generations show together. The plain one counts from `plainSince` on. */
+  protected rootOf(shown: readonly Generation[], plainSince: Hlc): View | undefined {
+    const sole = soleView(this.root, shown);
+    if (sole !== "several") return sole;
+    const since = new Map<string, Hlc>();
+    for (const { prefix, born } of shown) {
+      since.set(prefix, prefix === "" && plainSince > born ? plainSince : born);
+    }
+    if (!this.#merged?.isOf(since))
+      this.#merged = new MergedGenerations(since, this.#loaded.list());
+    return this.#merged.entries.view();
+  }
+
+  /** The clock up to which generations have ended, if any has. */
+  protected get ended(): Hlc | undefined {
+    return undefined;
+  }
+
+  /** Drops the entries of generations that have ended since they were added. */
+  protected dropEnded(): void {
+    const entries = this.#loaded.list();
+    this.dropAll();
+    for (const entry of entries) this.#add(entry, undefined);
+  }
+
+  /** Leaves an open document without entries. The vector and the clock stay. */
+  protected dropAll(): void {
+    this.unload();
+    this.#entries = new Entries();
+  }
+
+  #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
+    const { ended } = this;
+    if (ended !== undefined && isEndedEntry(entry.raw, ended)) return undefined;
+    this.#merged?.add(entry);
+    return this.#loaded.add(entry, context);
+  }
+
+  /** What is left to commit of a request's operations, after the writes since its read. */
+  fit(operations: readonly Operation[], present: Present): readonly Operation[] {
+    return fitOperations(operations, this.#loaded, present);
+  }
+
+  /**
+   * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
+   * in format 1, or undefined if there was nothing to write. The stamp must be later than every
+   * entry. Increments go to the cells of `counterWriter`. A changed list with more than
+   * `removalsMax` single removals gets ranges in their place, unless that is 0.
+   */
+  commit(
+    operations: readonly Operation[],
+    stamp: Stamp,
+    rev: number,
+    counterWriter: WriterId = stamp.writer,
+    removalsMax = 0,
+  ): Uint8Array | undefined {
+    const { hlc, writer } = stamp;
+    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);
+    const existing = this.#loaded;
+    const index = versionOf(this.stateVector, writer);
+    const builder = new CommitBuilder(existing, stamp, index, counterWriter);
+    for (const operation of operations) builder.write(operation);
+    const { entries } = builder;
+    if (entries.length === 0) return undefined;
+    const context = { writer, rev, seen: EMPTY_VECTOR };
+    for (let i = 0; i < entries.length; i++) {
+      this.#add({ writer, index: index + i, raw: entries[i] }, context);
+    }
+    if (removalsMax > 0) {
+      for (const list of changedLists(entries)) {
+        const removed = existing.foldRemovals(list, writer, removalsMax);
+        if (!removed) continue;
+        const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
+        existing.add({ writer, index: index + entries.length, raw }, context);
+        entries.push(raw);
+      }
+    }
+    this.raiseHlc(hlc);
+    this.#advance(writer, index + entries.length);
+    return encodeAppended({ writer, index, entries });
+  }
+
+  /**
+   * Merges an untrusted update and never throws. Merges are reported only with a `context`. With
+   * `removes`, the entries that the update covers and lacks are dropped.
+   */
+  apply(
+    update: Uint8Array,
+    format: UpdateFormat,
+    context?: UpdateContext,
+    removes = false,
+  ): Applied {
+    const parsed = parseUpdate(update, format, context?.hlc);
+    return parsed ? this.applyParsed(parsed, context, removes) : OUTCOMES.rejected;
+  }
+
+  /** Like `apply`, for the result of `parseUpdate`. */
+  applyParsed(spans: readonly WriterSpan[], context?: UpdateContext, removes = false): Applied {
+    const verdict = this.#verdictOn(spans);
+    if (verdict === "gap") return OUTCOMES.gap;
+    const missing = removes ? this.#loaded.missingFrom(spans) : undefined;
+    if (missing?.size) this.#drop(missing);
+    else if (verdict === "known") return OUTCOMES.known;
+    const merges: Merge[] = [];
+    for (const entry of this.#takeNews(spans, [])) {
+      const merge = this.#add(entry, context?.writer === entry.writer ? context : undefined);
+      if (merge && merges.length < MERGES_MAX) merges.push(merge);
+    }
+    return { verdict: "applied", merges };
+  }
+
+  #verdictOn(spans: readonly WriterSpan[]): ApplyVerdict {
+    let isNews = false;
+    for (const { writer, fromInclusive, toExclusive } of spans) {
+      const known = versionOf(this.stateVector, writer);
+      if (fromInclusive > known) return "gap";
+      if (toExclusive > known) isNews = true;
+    }
+    return isNews ? "applied" : "known";
+  }
+
+  /** Advances the vector and the clock, and appends the entries that must now be added. */
+  #takeNews(spans: readonly WriterSpan[], news: StoredEntry[]): StoredEntry[] {
+    for (const { writer, toExclusive, entries } of spans) {
+      const known = versionOf(this.stateVector, writer);
+      for (const entry of entries) {
+        if (entry.index < known) continue;
+        this.raiseHlc(rawClock(entry.raw));
+        news.push(entry);
+      }
+      this.#advance(writer, toExclusive);
+    }
+    return news;
+  }
+
+  /** The whole document, in format 2. */
+  encode(): Uint8Array {
+    return (this.#encoded ??= encodeDocument(this.#loaded.list(), this.stateVector));
+  }
+
+  /** The whole document as updates of about `bytesMax` each. */
+  encodeParts(bytesMax: Bytes): DocumentPart[] {
+    return encodeParts(this.#loaded.list(), this.stateVector, bytesMax);
+  }
+
+  protected raiseHlc(hlc: Hlc): void {
+    if (hlc > this.documentHlcMax) this.documentHlcMax = hlc;
+  }
+
+  #advance(writer: WriterId, count: number): void {
+    this.stateVector = withVersion(this.stateVector, writer, count);
+    this.#root = this.#encoded = this.#recent = undefined;
+  }
+}
+
+function holdsRanges({ raw }: StoredEntry): boolean {
+  return Array.isArray(raw) && raw.length > 2 && isRangesPayload(raw[2]);
+}

@@ -1,0 +1,916 @@
+/**
+ * A document's map from key to entry, and the merge rules: which entries are kept, and which of
+ * those are shown.
+ *
+ * An entry supersedes other entries with the same key. The later one wins (M2, M3), except that the
+ * removal of a list element always wins and takes everything beneath it along (M6), and that the
+ * higher floor of a counter wins (M8). Each rule is a maximum, so the order of arrival does not
+ * matter (M11).
+ *
+ * An entry with removal ranges stands for the removal of many elements of one list. It supersedes
+ * their entries, and other ranges that it contains.
+ *
+ * An assignment hides entries, and supersedes none but those with its own keys (M14, M15). The
+ * notes of a deletion and of a new list also only hide (M4, M5).
+ */
+import { assert } from "../../errors.js";
+import type { Law } from "../../events.js";
+import { type Hlc, isHlc, type Stamp, type WriterId } from "../../ids.js";
+import type { VersionVector } from "../../messages.js";
+import { HLC_LIMIT, type StoredEntry, type WriterSpan } from "./codec.js";
+import type { DeletedNames } from "../life/deleted-names.js";
+import {
+  parseKey,
+  parseSlotId,
+  type Path,
+  rangesSlotId,
+  rankOf,
+  ROOT_KEY,
+  SlotRanges,
+  type Step,
+} from "./keys.js";
+import { isCounterWriter } from "../life/lives.js";
+import { equalWholes, type Leaf, leafOf, leafPayload, rangesOfPayload } from "./values.js";
+import { versionOf } from "../life/version-vector.js";
+import {
+  type CellView,
+  compareEntries,
+  type CounterView,
+  type Entry,
+  Fields,
+  type Kind,
+  laterEntry,
+  latestOf,
+  type UpdateContext,
+  type View,
+} from "./view.js";
+import {
+  ASSIGNED,
+  hasLaterCopy,
+  isHidden,
+  isNote,
+  isSameCommit,
+  namesInNote,
+  type Role,
+  roleIn,
+  SEEN_STEP,
+  SESSION_MARKER_KEY,
+} from "./wholes.js";
+
+/** Measured heap use after a read. An object, list, list element or counter adds `BRANCH_BYTES`. */
+const DOCUMENT_BYTES = 1_500;
+const ENTRY_BYTES = 400;
+const BRANCH_BYTES = 600;
+
+/** In a list this short, ranges also cover the unused ids between elements, at two bytes each. */
+const SHORT_LIST_MAX = 16;
+
+const NO_ITEMS: readonly View[] = [];
+
+/** Shorter values are not much larger than their key and clock, so they do not count as long. */
+const LONG_VALUE_MIN = 256;
+
+/** With more changed attributes than this, an object's view is rebuilt instead of patched. */
+const STALE_FIELDS_MAX = 8;
+
+/** The same limit for an object that is kept as a tree, as a share of its attributes. */
+const STALE_SHARE_MAX = 1 / 4;
+
+/** An entry in memory. If it is a scalar attribute with nothing beneath it, it is its own view. */
+class ParsedEntry {
+  readonly key: string;
+  /** The name of its attribute, or the id of its list element. */
+  readonly name: string;
+  readonly hlc: Hlc;
+  readonly writer: WriterId;
+  readonly index: number;
+  readonly leaf: Leaf;
+  readonly role: Role | undefined;
+  memo: View["memo"];
+  /** Whether there is a branch at its key. It spares most writes a search for one. */
+  hasBranch = false;
+  /** It deletes an attribute, and not a list element. */
+  readonly isDeletedName: boolean;
+  readonly #rev: number;
+  readonly #seen: VersionVector | undefined;
+  /** The entry as it is stored; undefined if the other fields can reproduce it. */
+  readonly #raw: unknown;
+
+  constructor(key: string, step: Step, stored: StoredEntry, context: UpdateContext | undefined) {
+    const raw = stored.raw as readonly unknown[];
+    const leaf = leafOf(raw[2], step);
+    this.key = key;
+    this.name = nameOf(step);
+    this.hlc = raw[1] as Hlc;
+    this.writer = stored.writer;
+    this.index = stored.index;
+    this.leaf = leaf;
+    this.role = roleIn(raw);
+    this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
+    this.#rev = context?.rev ?? 0;
+    this.#seen = context?.seen;
+    const isExact =
+      raw.length === 2 || (raw.length === (this.role ? 4 : 3) && isPayloadOf(leaf, raw[2]));
+    this.#raw = isExact ? undefined : raw;
+  }
+
+  get clock(): number {
+    return this.index;
+  }
+
+  get context(): UpdateContext | undefined {
+    return this.#seen && { writer: this.writer, rev: this.#rev, seen: this.#seen };
+  }
+
+  get raw(): unknown {
+    const { key, hlc, leaf, role } = this;
+    if (this.#raw) return this.#raw;
+    if (leaf.kind === "cleared") return [key, hlc];
+    return role ? [key, hlc, leafPayload(leaf), role] : [key, hlc, leafPayload(leaf)];
+  }
+
+  get shown(): Kind {
+    return "scalar";
+  }
+  get own(): Leaf {
+    return this.leaf;
+  }
+  get latest(): Entry {
+    return this;
+  }
+  get fields(): Fields {
+    return Fields.EMPTY;
+  }
+  get items(): readonly View[] {
+    return NO_ITEMS;
+  }
+  get rank(): undefined {
+    return undefined;
+  }
+  get counter(): undefined {
+    return undefined;
+  }
+}
+
+function isPayloadOf(leaf: Leaf, payload: unknown): boolean {
+  const isPlain = leaf.kind === "scalar" && leaf.value === payload;
+  return isPlain || equalWholes(leafPayload(leaf), payload);
+}
+
+function nameOf(step: Step): string {
+  return step.kind === "field" ? step.name : step.kind === "slot" ? step.id : "";
+}
+
+/**
+ * What lies beneath a key: of the session, an object, a list, a list element or a counter. A removal
+ * and the kind that is shown depend on all of it (M6, M12). Concurrent writes can leave attributes,
+ * elements and a counter beneath one key. A scalar attribute has no branch.
+ */
+class Branch {
+  readonly key: string;
+  readonly parent: Branch | undefined;
+  /** The name of its attribute, or the id of its list element. */
+  readonly name: string;
+  readonly isElement: boolean;
+  /** It is a list element that was removed. A removal is final. */
+  isRemoved = false;
+
+  /** The keys of its attributes. */
+  fields: string[] | undefined;
+  slots: Branch[] | undefined;
+  /** Removed elements that are not in `slots`. None of these sets contains another. */
+  ranges: readonly { readonly entry: Entry; readonly removed: SlotRanges }[] | undefined;
+  start: Entry | undefined;
+  cells: Map<WriterId, Entry> | undefined;
+  floors: Map<WriterId, readonly Entry[]> | undefined;
+  /** The attribute or element that a known commit wrote last. Only merge reports use it. */
+  lastWritten: Entry | undefined;
+
+  /**
+   * As of the last build: the branch's own entry unless it is hidden, and the latest assignment at
+   * or above it.
+   */
+  marker: ParsedEntry | undefined;
+  assigned: ParsedEntry | undefined;
+
+  view: View | undefined;
+  /** True if an entry here or beneath has changed since `view` was built. */
+  isStale = false;
+  /** The views of `fields` as last built, and the attributes that have changed since. */
+  fieldViews: Fields | undefined;
+  staleFields: Attribute[] | undefined;
+
+  constructor(key: string, parent?: Branch, step?: Step) {
+    this.key = key;
+    this.parent = parent;
+    this.name = step ? nameOf(step) : "";
+    this.isElement = step?.kind === "slot";
+  }
+
+  /** Whether `step` leads to an element that a range has removed. */
+  hasRangeOver(step: Step): boolean {
+    if (!this.ranges || step.kind !== "slot") return false;
+    return this.ranges.some(({ removed }) => removed.has(step.id));
+  }
+}
+
+/** An attribute's branch or, if it has none, its entry. */
+type Attribute = Branch | ParsedEntry;
+
+/** The winning entry of each attribute and list element, by key. It may be a deletion. */
+export class Entries extends Map<string, ParsedEntry> {
+  /** A lower bound on the size of the long values that were overwritten. */
+  overwrittenBytes = 0;
+  /** A sum over the ids of the entries in the map. */
+  idSum = 0;
+  readonly #deleted = { count: 0, hlcMin: Infinity };
+  #keptCount = 0;
+  readonly #root = new Branch(ROOT_KEY);
+  /** Undefined in a session of scalars. */
+  #branches: Map<string, Branch> | undefined;
+  /** Entries that this version does not understand. They are kept and never shown (P11). */
+  #unknown: StoredEntry[] | undefined;
+  /** The values that assignments hide, as of the last `view`. */
+  #hidden: Set<ParsedEntry> | undefined;
+  #lateChanges: Map<string, readonly View[]> | undefined;
+  #sessionMarker: ParsedEntry | undefined;
+
+  /** An estimate of the memory in use, without the values. */
+  get overheadBytes(): number {
+    const branches = this.#branches?.size ?? 0;
+    return DOCUMENT_BYTES + this.#keptCount * ENTRY_BYTES + branches * BRANCH_BYTES;
+  }
+
+  get deletedNames(): DeletedNames {
+    return this.#deleted;
+  }
+
+  /** `rival` is the entry that has the key now. */
+  #put(entry: ParsedEntry, rival: ParsedEntry | undefined): void {
+    this.#account(rival, -1);
+    this.#account(entry, 1);
+    this.set(entry.key, entry);
+  }
+
+  override delete(key: string): boolean {
+    this.#account(this.get(key), -1);
+    return super.delete(key);
+  }
+
+  #account(entry: ParsedEntry | undefined, sign: 1 | -1): void {
+    if (!entry) return;
+    this.#hidden?.delete(entry);
+    const mixed = Math.imul(entry.writer ^ Math.imul(entry.index + 1, 0x9e37_79b9), 0x85eb_ca6b);
+    this.idSum = (this.idSum + sign * Math.imul(mixed ^ (mixed >>> 15), 0xc2b2_ae35)) >>> 0;
+    if (!entry.isDeletedName) return;
+    this.#deleted.count += sign;
+    this.#deleted.hlcMin = Math.min(this.#deleted.hlcMin, entry.hlc);
+  }
+
+  /**
+   * The deletions of names up to a clock, and the removals that remain of lists with those names.
+   */
+  deletionsUpTo(hlc: Hlc): Set<StoredEntry> {
+    const found = new Set<StoredEntry>();
+    for (const deletion of this.values()) {
+      if (!deletion.isDeletedName || deletion.hlc > hlc) continue;
+      found.add(deletion);
+      const { slots = [], ranges = [] } = this.#branches?.get(deletion.key) ?? {};
+      const removals = slots.filter(({ isRemoved }) => isRemoved).map(({ key }) => this.get(key));
+      for (const entry of [...removals, ...ranges.map((range) => range.entry)]) {
+        if (entry && entry.hlc <= hlc) found.add(entry);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * The attributes and list elements that lie within the spans of a copy, but are missing from it.
+   */
+  missingFrom(spans: readonly WriterSpan[]): Set<StoredEntry> {
+    const copies = new Map(
+      spans.map((span) => [span.writer, { span, has: new Set(span.entries.map(indexOf)) }]),
+    );
+    const isMissing = ({ writer, index }: StoredEntry): boolean => {
+      const copy = copies.get(writer);
+      if (!copy || copy.has.has(index)) return false;
+      return index >= copy.span.fromInclusive && index < copy.span.toExclusive;
+    };
+    return new Set([...this.values()].filter(isMissing));
+  }
+
+  /** Adds an entry. With a `context`, returns the concurrent write that it met, if any. */
+  add(stored: StoredEntry, context?: UpdateContext): Merge | undefined {
+    this.#keptCount += 1;
+    const path = pathOf(stored);
+    if (!path) {
+      (this.#unknown ??= []).push(stored);
+      return undefined;
+    }
+    const { key, steps, keys } = path;
+    const last = steps[steps.length - 1] as Step;
+    let parent = this.#root;
+    for (let i = 0; i < steps.length - 1; i++) {
+      const step = steps[i] as Step;
+      if (parent.hasRangeOver(step)) return this.#drop(1);
+      parent = this.#branchAt(keys[i] as string, parent, step);
+      if (!parent.isRemoved) continue;
+      this.#drop(1);
+      if (last.kind !== "field" && last.kind !== "slot") return undefined;
+      const late = new ParsedEntry(key, last, stored, context);
+      return mergeOf(this, late, parent.parent as Branch, parent, this.get(parent.key));
+    }
+    const entry = new ParsedEntry(key, last, stored, context);
+    if (last.kind === "field") return this.#addAttribute(entry, parent, last);
+    if (last.kind === "slot") return this.#addElement(entry, parent, last);
+    if (this.#addToCounter(entry, parent, last)) markStale(parent);
+    const cell = concurrentCell(parent, entry);
+    return cell && report("M8", entry, cell);
+  }
+
+  /** What the entries show, or undefined if they show nothing. */
+  view(): View | undefined {
+    return this.#viewOf(this.#root, this.#root);
+  }
+
+  /** Whether an assignment hides this value. */
+  hides(entry: ParsedEntry): boolean {
+    this.view();
+    return this.#hidden?.has(entry) === true;
+  }
+
+  /** The keys of the hidden values, as of the last `view`. */
+  get hiddenKeys(): string[] {
+    return Array.from(this.#hidden ?? [], keyIn);
+  }
+
+  /** For each deleted object, the fields that hold a change but are not shown (M4). */
+  get lateChanges(): ReadonlyMap<string, readonly View[]> | undefined {
+    this.view();
+    return this.#lateChanges;
+  }
+
+  /** The note of the deletion of the object at `key`. It is empty while the object exists. */
+  seenByDeletion(key: string): string {
+    const note = this.get(key + SEEN_STEP)?.role;
+    return isNote(note) && this.get(key)?.leaf.kind !== "object" ? note : "";
+  }
+
+  /** All kept entries, in no particular order. */
+  list(): StoredEntry[] {
+    const entries: StoredEntry[] = [...this.values(), ...(this.#unknown ?? [])];
+    for (const branch of this.#branches?.values() ?? []) addPartsOf(branch, entries);
+    return entries;
+  }
+
+  /** Whether `key` is that of a removed list element, or lies beneath one. */
+  isRemoved(key: string): boolean {
+    return this.#find(key) === "removed";
+  }
+
+  /** The cell of `writer` in the counter at `key`, or "removed" inside a removed list element. */
+  cell(key: string, writer: WriterId): Leaf | "removed" | undefined {
+    const counter = this.#find(key);
+    return counter === "removed" ? counter : counter?.cells?.get(writer)?.leaf;
+  }
+
+  /**
+   * The removals from the list at `key` as ranges, if these replace more than `removalsMax` single
+   * removals and gaps.
+   *
+   * Element ids have gaps, since a writer's index counts all its entries. `writer` closes only the
+   * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
+   */
+  foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
+    const list = this.#find(key);
+    if (list === "removed" || !list?.slots) return undefined;
+    const removals: { writer: WriterId; index: number }[] = [];
+    const keptIndexes: number[] = [];
+    for (const element of list.slots) {
+      const slot = parseSlotId(element.name);
+      if (slot && element.isRemoved) removals.push(slot);
+      else if (slot?.writer === writer) keptIndexes.push(slot.index);
+    }
+    const folded = new SlotRanges();
+    for (const { removed } of list.ranges ?? []) folded.addAll(removed);
+    if (removals.length + folded.closeGaps(writer, keptIndexes) <= removalsMax) return undefined;
+    for (const slot of removals) folded.add(slot.writer, slot.index, slot.index + 1);
+    // When a later process removes the remaining elements, this writer's ranges then join into one.
+    if (keptIndexes.length <= SHORT_LIST_MAX) folded.addBetween(writer, keptIndexes);
+    folded.closeGaps(writer, keptIndexes);
+    return folded;
+  }
+
+  #find(key: string): Branch | "removed" | undefined {
+    let branch: Branch | undefined = this.#root;
+    const { steps = [], keys = [] } = parseKey(key) ?? {};
+    for (const [i, step] of steps.entries()) {
+      if (branch.hasRangeOver(step)) return "removed";
+      if (step.kind === "field" || step.kind === "slot")
+        branch = this.#branches?.get(keys[i] as string);
+      if (!branch) return undefined;
+      if (branch.isRemoved) return "removed";
+    }
+    return branch;
+  }
+
+  /** Finds or creates the branch of an attribute or a list element. */
+  #branchAt(key: string, parent: Branch, step: Step): Branch {
+    const branches = (this.#branches ??= new Map<string, Branch>());
+    let branch = branches.get(key);
+    if (branch) return branch;
+    branches.set(key, (branch = new Branch(key, parent, step)));
+    const entry = this.get(key);
+    if (entry) entry.hasBranch = true;
+    else if (branch.isElement) (parent.slots ??= []).push(branch);
+    else (parent.fields ??= []).push(key);
+    return branch;
+  }
+
+  // Merging
+
+  #addAttribute(entry: ParsedEntry, parent: Branch, step: Step): Merge | undefined {
+    const { key, leaf } = entry;
+    const rival = this.get(key);
+    let branch = !rival || rival.hasBranch ? this.#branches?.get(key) : undefined;
+    if (this.#keepLater(entry, rival) === entry) {
+      const isBranch = leaf.kind === "object" || leaf.kind === "list" || leaf.kind === "atomic";
+      if (isBranch) branch ??= this.#branchAt(key, parent, step);
+      else if (!rival && !branch) (parent.fields ??= []).push(key);
+      entry.hasBranch = branch !== undefined;
+      if (rival) this.overwrittenBytes += longValueLength(rival.leaf);
+      this.#put(entry, rival);
+      if (parent === this.#root && key === SESSION_MARKER_KEY) this.#sessionMarker = entry;
+      if (!branch) markFieldStale(parent, entry);
+      markStale(branch ?? parent);
+    }
+    return mergeOf(this, entry, parent, branch, rival);
+  }
+
+  #addElement(entry: ParsedEntry, list: Branch, step: Step): Merge | undefined {
+    if (this.#addRanges(entry, list)) return undefined;
+    if (list.hasRangeOver(step)) return this.#drop(1);
+    const element = this.#branchAt(entry.key, list, step);
+    const rival = this.get(entry.key);
+    const isRemoval = entry.leaf.kind === "cleared";
+    const isLater = this.#keepLater(entry, rival) === entry;
+    if (element.isRemoved === isRemoval ? isLater : isRemoval) {
+      this.#put(entry, rival);
+      element.isRemoved = isRemoval;
+      if (isRemoval) this.#dropBeneath(element);
+      markStale(element);
+    }
+    return mergeOf(this, entry, list, element, rival);
+  }
+
+  /** Merges `entry` into `list` if it holds removal ranges. Returns whether it does. */
+  #addRanges(entry: ParsedEntry, list: Branch): boolean {
+    if (entry.leaf.kind !== "unknown") return false;
+    const removed = rangesOfPayload((entry.raw as unknown[])[2]);
+    if (!removed || entry.name !== rangesSlotId(entry.writer)) return false;
+    const others = list.ranges ?? [];
+    const isSuperseded = others.some((other) => {
+      const isNewerTwin = compareEntries(entry, other.entry) > 0 && removed.contains(other.removed);
+      return !isNewerTwin && other.removed.contains(removed);
+    });
+    if (isSuperseded) {
+      this.#drop(1);
+      return true;
+    }
+    const kept = others.filter((other) => !removed.contains(other.removed));
+    this.#drop(others.length - kept.length);
+    list.ranges = [...kept, { entry, removed }];
+    list.slots = list.slots?.filter((element) => {
+      if (!removed.has(element.name)) return true;
+      this.#dropAt(element.key);
+      return false;
+    });
+    markStale(list);
+    return true;
+  }
+
+  /** Returns whether `entry` was kept. */
+  #addToCounter(entry: ParsedEntry, counter: Branch, step: Step): boolean {
+    if (step.kind !== "cell" && step.kind !== "floor") {
+      counter.start = this.#keepLater(entry, counter.start);
+      return counter.start === entry;
+    }
+    if (step.kind === "cell") {
+      const cells = (counter.cells ??= new Map<WriterId, Entry>());
+      const cell = this.#keepLater(entry, cells.get(step.writer));
+      cells.set(step.writer, cell);
+      return cell === entry;
+    }
+    const floors = (counter.floors ??= new Map<WriterId, readonly Entry[]>());
+    const others = floors.get(step.writer) ?? [];
+    const isKept = !others.some((other) => isBelow(entry, other));
+    const kept = isKept ? [...others.filter((other) => !isBelow(other, entry)), entry] : others;
+    this.#drop(others.length + 1 - kept.length);
+    floors.set(step.writer, kept);
+    return isKept;
+  }
+
+  #keepLater<E extends Entry>(entry: E, rival: E | undefined): E {
+    if (!rival) return entry;
+    this.#drop(1);
+    return compareEntries(entry, rival) < 0 ? rival : entry;
+  }
+
+  /** Drops the entry at `key`, and everything beneath it. */
+  #dropAt(key: string): void {
+    if (this.delete(key)) this.#drop(1);
+    const branch = this.#branches?.get(key);
+    if (branch) this.#dropBeneath(branch);
+    this.#branches?.delete(key);
+    this.#lateChanges?.delete(key);
+  }
+
+  #dropBeneath(branch: Branch): void {
+    for (const key of branch.fields ?? []) this.#dropAt(key);
+    for (const { key } of branch.slots ?? []) this.#dropAt(key);
+    this.#drop(addPartsOf(branch, []).length);
+    branch.fields = branch.slots = branch.ranges = undefined;
+    branch.start = branch.cells = branch.floors = undefined;
+    branch.fieldViews = branch.staleFields = undefined;
+  }
+
+  #drop(count: number): undefined {
+    this.#keptCount -= count;
+  }
+
+  // What is shown
+  //
+  // A path can hold a scalar and, from concurrent writes, attributes, elements or increments beneath
+  // it. The kind with the latest live entry is shown (M12). An entry is live unless it is a deletion,
+  // is inside a removed element, is hidden by an assignment, or is a cell that is not above its floor.
+
+  #viewOf(attribute: Attribute, parent: Branch): View | undefined {
+    if (attribute instanceof ParsedEntry) {
+      const isLive = attribute.leaf.kind === "scalar" && this.#isShown(attribute, parent);
+      return isLive ? attribute : undefined;
+    }
+    if (attribute.isStale) {
+      attribute.view = this.#buildView(attribute);
+      attribute.isStale = false;
+    }
+    return attribute.view;
+  }
+
+  /** Whether no assignment hides an entry directly beneath `parent`. Notes those that are hidden. */
+  #isShown(entry: ParsedEntry, parent: Branch): boolean {
+    const { kind } = entry.leaf;
+    if (kind === "cleared" || kind === "unknown") return false;
+    const isShown = !isHidden(entry, parent);
+    if (isShown) this.#hidden?.delete(entry);
+    else (this.#hidden ??= new Set()).add(entry);
+    return isShown;
+  }
+
+  /**
+   * Updates the marker and the assignment that decide what is hidden beneath a branch. Returns the
+   * branch's own entry, if that is live.
+   */
+  #enter(branch: Branch): ParsedEntry | undefined {
+    const { parent } = branch;
+    let marker = parent ? this.get(branch.key) : this.#sessionMarker;
+    if (marker && parent && !this.#isShown(marker, parent)) marker = undefined;
+    // A list element is shown or hidden with all that is in it.
+    let assigned = branch.isElement ? undefined : parent?.assigned;
+    if (parent && marker?.role === ASSIGNED) assigned = marker;
+    if (marker !== branch.marker || assigned !== branch.assigned) {
+      branch.marker = marker;
+      branch.assigned = assigned;
+      this.#markPartsStale(branch);
+    }
+    return parent && marker;
+  }
+
+  #markPartsStale(branch: Branch): void {
+    for (const slot of branch.slots ?? []) slot.isStale = true;
+    branch.fieldViews = branch.staleFields = undefined;
+    for (const key of branch.fields ?? []) {
+      const field = this.#branches?.get(key);
+      if (field) field.isStale = true;
+    }
+  }
+
+  #buildView(branch: Branch): View | undefined {
+    const { key } = branch;
+    const entry = this.#enter(branch);
+    let own = entry?.leaf;
+    let rank: string | undefined;
+    if (branch.isElement) {
+      if (own?.kind !== "slot") return undefined;
+      rank = rankOf(own.position, branch.name);
+      own = own.content;
+    }
+    if (own?.kind === "cleared" || own?.kind === "unknown") own = undefined;
+    let fields = this.#fieldViews(branch);
+    this.#lateChanges?.delete(key);
+    if (own?.kind !== "object" && fields.size > 0 && branch.parent)
+      fields = this.#withoutLateChanges(key, fields);
+    const items = branch.slots ? this.#itemViews(branch, branch.slots) : NO_ITEMS;
+    const counter = counterView(branch);
+    const inList = latestOf(items);
+    const inCounter = counter && latestOfCounter(branch, counter);
+    const latest = laterEntry(
+      laterEntry(own && entry, fields.latest),
+      laterEntry(inList, inCounter),
+    );
+    if (!latest) return undefined;
+    // A copy that has been edited stays, so that no change is lost.
+    if (
+      rank &&
+      entry &&
+      hasLaterCopy(entry, branch.parent?.marker) &&
+      isSameCommit(entry, latest)
+    ) {
+      (this.#hidden ??= new Set()).add(entry);
+      return undefined;
+    }
+    let shown: Kind = "object";
+    if (latest === entry) shown = own?.kind as Kind;
+    else if (latest === inList) shown = "list";
+    else if (latest === inCounter) shown = "counter";
+    const hidden = branch.parent || !this.#hidden?.size ? undefined : this.hiddenKeys;
+    return { key, shown, own, rank, fields, items, counter, latest, hidden, memo: undefined };
+  }
+
+  /** Of a deleted object, only the fields that the deletion did not see are shown, at any depth. */
+  #withoutLateChanges(key: string, fields: Fields): Fields {
+    const note = this.seenByDeletion(key);
+    if (!note) return fields;
+    const seen = namesInNote(note);
+    const isLate = (view: View): boolean => {
+      const holdsNewFields = view.shown === "object" && !view.own;
+      return !holdsNewFields && seen.has(view.key.slice(key.length));
+    };
+    (this.#lateChanges ??= new Map()).set(key, fields.views.filter(isLate));
+    const kept = [...fields].filter(([, view]) => !isLate(view));
+    return Fields.of(
+      kept.map(([name]) => name),
+      kept.map(([, view]) => view),
+    );
+  }
+
+  #fieldViews(branch: Branch): Fields {
+    const { fields, staleFields } = branch;
+    if (!fields) return Fields.EMPTY;
+    let views = branch.fieldViews;
+    if (!views) {
+      const live: Attribute[] = [];
+      for (const key of fields) {
+        const attribute = (this.#branches?.get(key) ?? this.get(key)) as Attribute;
+        if (this.#viewOf(attribute, branch)) live.push(attribute);
+      }
+      sortBy(live, nameIn);
+      views = Fields.of(
+        live.map(nameIn),
+        live.map((attribute) => this.#viewOf(attribute, branch) as View),
+      );
+    } else if (staleFields) {
+      for (const stale of staleFields) views = views.with(stale.name, this.#viewOf(stale, branch));
+    }
+    branch.staleFields = undefined;
+    branch.fieldViews = views;
+    return views;
+  }
+
+  #itemViews(list: Branch, slots: readonly Branch[]): readonly View[] {
+    const items: View[] = [];
+    for (const slot of slots) {
+      const view = this.#viewOf(slot, list);
+      if (view) items.push(view);
+    }
+    return sortBy(items, rankIn);
+  }
+}
+
+const indexOf = ({ index }: StoredEntry): number => index;
+
+const keyIn = ({ key }: ParsedEntry): string => key;
+const nameIn = ({ name }: Attribute): string => name;
+const rankIn = ({ rank }: View): string => rank as string;
+
+/** Sorts in place. Setting up `sort` for a few parts would cost a login 8 % (bench: login). */
+export function sortBy<T>(parts: T[], textOf: (part: T) => string): T[] {
+  if (parts.length > SHORT_LIST_MAX) return parts.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+  for (let next = 1; next < parts.length; next++) {
+    const part = parts[next] as T;
+    let at = next;
+    for (; at > 0 && textOf(parts[at - 1] as T) > textOf(part); at--)
+      parts[at] = parts[at - 1] as T;
+    parts[at] = part;
+  }
+  return parts;
+}
+
+function longValueLength(leaf: Leaf): number {
+  const value = leaf.kind === "scalar" ? leaf.value : null;
+  const length = typeof value === "string" || value instanceof Uint8Array ? value.length : 0;
+  return length >= LONG_VALUE_MIN ? length : 0;
+}
+
+/** The writer id whose totals of a counter an entry holds; undefined for other entries. */
+export function counterWriterOf(entry: StoredEntry): WriterId | undefined {
+  const last = pathOf(entry)?.steps.at(-1);
+  return last?.kind === "cell" ? last.writer : undefined;
+}
+
+/** The path of an untrusted entry, or undefined if this version does not understand the entry. */
+export function pathOf({ raw, writer, path: known }: StoredEntry): Path | undefined {
+  if (known) return known;
+  if (!Array.isArray(raw)) return undefined;
+  const key: unknown = raw[0];
+  const hlc: unknown = raw[1];
+  if (typeof key !== "string" || !isHlc(hlc) || hlc > HLC_LIMIT) return undefined;
+  const path = parseKey(key);
+  const last = path?.steps[path.steps.length - 1];
+  // Only its own writer may write a cell.
+  return last?.kind === "cell" && !isCounterWriter(last.writer, { writer, hlc }) ? undefined : path;
+}
+
+/** Adds the entries that a branch holds itself: the parts of its counter, and its ranges. */
+function addPartsOf(branch: Branch, entries: StoredEntry[]): StoredEntry[] {
+  if (branch.start) entries.push(branch.start);
+  branch.cells?.forEach((cell) => entries.push(cell));
+  branch.floors?.forEach((floors) => entries.push(...floors));
+  branch.ranges?.forEach(({ entry }) => entries.push(entry));
+  return entries;
+}
+
+/** Whether floor `b` supersedes floor `a`. */
+function isBelow(a: Entry, b: Entry): boolean {
+  if (a.leaf.kind !== "totals") return b.leaf.kind === "totals" || compareEntries(a, b) <= 0;
+  if (b.leaf.kind !== "totals") return false;
+  assert(a !== b, "an entry was added twice");
+  return a.leaf.plus <= b.leaf.plus && a.leaf.minus <= b.leaf.minus;
+}
+
+function markStale(changed: Branch): void {
+  for (let branch: Branch | undefined = changed; branch; branch = branch.parent) {
+    if (branch.isStale) continue;
+    branch.isStale = true;
+    branch.view = undefined;
+    if (branch.parent && !branch.isElement) markFieldStale(branch.parent, branch);
+  }
+}
+
+function markFieldStale(object: Branch, attribute: Attribute): void {
+  if (!object.fieldViews) return;
+  const stale = object.staleFields;
+  const { changesAsTree, size } = object.fieldViews;
+  // A repeated attribute only costs time: its last patch wins.
+  const at = stale && !changesAsTree ? stale.findIndex(({ key }) => key === attribute.key) : -1;
+  if (!stale) object.staleFields = [attribute];
+  else if (at >= 0) stale[at] = attribute;
+  else if (stale.push(attribute) > (changesAsTree ? size * STALE_SHARE_MAX : STALE_FIELDS_MAX)) {
+    object.fieldViews = object.staleFields = undefined;
+  }
+}
+
+// Counters
+
+/** The entries of a counter. */
+export interface CounterParts {
+  start: Entry | undefined;
+  cells: Map<WriterId, Entry> | undefined;
+  floors: Map<WriterId, readonly Entry[]> | undefined;
+}
+
+/** The counter, if it has a start value or a cell above its floor. */
+export function counterView(branch: CounterParts): CounterView | undefined {
+  const isStarted = branch.start?.leaf.kind === "scalar";
+  if (!isStarted && !branch.cells) return undefined;
+  const cells: CellView[] = [];
+  let value = startOf(branch);
+  // Floating-point sums depend on their order, so every node adds in the order of the writers.
+  for (const writer of [...(branch.cells?.keys() ?? [])].sort((a, b) => a - b)) {
+    const leaf = branch.cells?.get(writer)?.leaf;
+    if (leaf?.kind !== "totals") continue;
+    const floor = floorOf(branch, writer);
+    if (leaf.plus <= floor.plus && leaf.minus <= floor.minus) continue;
+    cells.push({ writer, plus: leaf.plus, minus: leaf.minus });
+    value += Math.max(0, leaf.plus - floor.plus) - Math.max(0, leaf.minus - floor.minus);
+  }
+  if (!isStarted && cells.length === 0) return undefined;
+  return { start: isStarted ? branch.start : undefined, cells, value: finite(value) };
+}
+
+function startOf(branch: CounterParts): number {
+  return branch.start?.leaf.kind === "scalar" ? (branch.start.leaf.value as number) : 0;
+}
+
+function finite(value: number): number {
+  if (Number.isNaN(value)) return 0;
+  return Math.min(Math.max(value, -Number.MAX_VALUE), Number.MAX_VALUE) + 0;
+}
+
+function floorOf(branch: CounterParts, writer: WriterId): { plus: number; minus: number } {
+  let plus = 0;
+  let minus = 0;
+  for (const { leaf } of branch.floors?.get(writer) ?? []) {
+    if (leaf.kind !== "totals") continue;
+    plus = Math.max(plus, leaf.plus);
+    minus = Math.max(minus, leaf.minus);
+  }
+  return { plus, minus };
+}
+
+function latestOfCounter(branch: Branch, counter: CounterView): Entry | undefined {
+  let latest = counter.start;
+  for (const { writer } of counter.cells) latest = laterEntry(latest, branch.cells?.get(writer));
+  return latest;
+}
+
+// Merge reports
+//
+// Two writes are concurrent if neither author had seen the other's. Reports are best effort and
+// never affect the result: commits are only known while the document stays in memory.
+
+/** Two concurrent writes that met. */
+export interface Merge {
+  readonly law: Law;
+  /** The path on which they met. It may hold user data: hash it before it leaves the process. */
+  readonly key: string;
+  readonly winner: Stamp;
+  readonly loser: Stamp;
+}
+
+/**
+ * Call once for each new attribute or element, after it is merged. `branch` is the one at its key,
+ * or the removed element that it lies in. `rival` was the entry there before.
+ */
+function mergeOf(
+  entries: Entries,
+  entry: ParsedEntry,
+  parent: Branch,
+  branch: Branch | undefined,
+  rival: ParsedEntry | undefined,
+): Merge | undefined {
+  if (!entry.context) return undefined;
+  const sibling = parent.lastWritten;
+  parent.lastWritten = entry;
+  const isElement = branch?.isElement === true;
+  if (rival && areConcurrent(entry, rival)) {
+    const isAssigned = typeof entry.role === "number" || typeof rival.role === "number";
+    const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
+    const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
+    return report(law, entry, rival, entries.get(entry.key) === entry);
+  }
+  if (entry.leaf.kind === "cleared") {
+    const child = branch?.lastWritten;
+    const isMet = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
+    return isMet ? report("M4", entry, child) : undefined;
+  }
+  if (rival) return undefined;
+  const deletion = concurrentDeletion(entries, parent, entry);
+  if (deletion) return report("M4", entry, deletion);
+  if (!sibling || sibling.leaf.kind === "cleared" || !areConcurrent(entry, sibling)) {
+    return undefined;
+  }
+  if (isElement) return report("M5", entry, sibling);
+  return parent.isElement ? report("M7", entry, sibling) : undefined;
+}
+
+function report(
+  law: Law,
+  entry: ParsedEntry,
+  other: Entry,
+  wins = compareEntries(entry, other) > 0,
+): Merge {
+  const [winner, loser] = wins ? [entry, other] : [other, entry];
+  return { law, key: entry.key, winner: stampOf(winner), loser: stampOf(loser) };
+}
+
+function areConcurrent(entry: Entry, other: Entry): boolean {
+  if (entry.writer === other.writer || !entry.context || !other.context) return false;
+  const seen = versionOf(entry.context.seen, other.writer);
+  const seenByOther = versionOf(other.context.seen, entry.writer);
+  return other.context.rev > seen && entry.context.rev > seenByOther;
+}
+
+function lawOfOneKey(isElement: boolean, a: Leaf, b: Leaf): Law {
+  if (isElement) return a.kind === b.kind ? "M2" : "M6";
+  if (a.kind === "cleared" || b.kind === "cleared") return a.kind === b.kind ? "M2" : "M3";
+  if (a.kind !== b.kind) return "M12";
+  if (a.kind === "object") return "M1";
+  return a.kind === "list" ? "M5" : "M2";
+}
+
+function concurrentCell(counter: Branch, entry: Entry): Entry | undefined {
+  for (const cell of counter.cells?.values() ?? []) if (areConcurrent(entry, cell)) return cell;
+  return undefined;
+}
+
+function concurrentDeletion(entries: Entries, parent: Branch, entry: Entry): Entry | undefined {
+  for (let branch = parent; branch.parent; branch = branch.parent) {
+    const own = entries.get(branch.key);
+    if (own?.leaf.kind === "cleared" && areConcurrent(entry, own)) return own;
+  }
+  return undefined;
+}
+
+function stampOf({ hlc, writer }: Entry): Stamp {
+  return { hlc, writer };
+}

@@ -1,0 +1,48 @@
+/** What a document with generations shows. */
+import type { Hlc } from "../../ids.js";
+import { rawClock, type StoredEntry } from "./codec.js";
+import { Entries } from "./entries.js";
+import { type Generation, prefixIn } from "../life/generations.js";
+import type { View } from "./view.js";
+
+/**
+ * The view of the only generation that has content. `undefined` if none has, and "several" if they
+ * have to be merged.
+ */
+export function soleView(
+  root: View | undefined,
+  shown: readonly Generation[],
+): View | undefined | "several" {
+  if (!root) return undefined;
+  const prefix = shown[0]?.prefix;
+  const newest = prefix ? root.fields.get(prefix.slice(1)) : undefined;
+  if (newest && root.fields.size === 1) return newest;
+  const hasPlain = root.fields.names.some((name) => prefixIn(`/${name}`) === "");
+  const [only, another] = shown.filter((each) => each.prefix !== "" || hasPlain);
+  if (another || only?.prefix === "") return "several";
+  return only && root.fields.get(only.prefix.slice(1));
+}
+
+/** The entries of several generations as one document. Later writes are added one by one. */
+export class MergedGenerations {
+  readonly entries: Entries = new Entries();
+  /** For each prefix, the clock from which its entries count. */
+  readonly #since: ReadonlyMap<string, Hlc>;
+
+  constructor(since: ReadonlyMap<string, Hlc>, entries: readonly StoredEntry[]) {
+    this.#since = since;
+    for (const entry of entries) this.add(entry);
+  }
+
+  isOf(since: ReadonlyMap<string, Hlc>): boolean {
+    const own = this.#since;
+    return own.size === since.size && [...since].every(([prefix, hlc]) => own.get(prefix) === hlc);
+  }
+
+  add({ writer, index, raw }: StoredEntry): void {
+    if (!Array.isArray(raw) || typeof raw[0] !== "string") return;
+    const prefix = prefixIn(raw[0]);
+    if (rawClock(raw) < (this.#since.get(prefix) ?? Number.POSITIVE_INFINITY)) return;
+    this.entries.add({ writer, index, raw: [raw[0].slice(prefix.length), ...raw.slice(1)] });
+  }
+}

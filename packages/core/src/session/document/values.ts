@@ -1,0 +1,552 @@
+/**
+ * The values that a session can hold, in the order in which a write meets them: plain data from the
+ * application, its validated copy (`Content`), and the payload of an entry.
+ *
+ * As in JSON, `toJSON` is honoured, an undefined property is absent, and undefined list elements
+ * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
+ * silently become `{}` is refused.
+ */
+import { valueMessage, plainText } from "../../errors.js";
+import type { Bytes } from "../../ids.js";
+import { utf8Bytes } from "./bytes.js";
+import { encodeUints, parseUints } from "./codec.js";
+import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
+import type { MergeRules } from "./wholes.js";
+
+/** A value without parts. */
+export type Scalar = string | number | boolean | null | Uint8Array;
+
+/** A value that a session can hold. */
+export type JsonValue = Scalar | JsonObject | readonly JsonValue[];
+
+/** A session's attributes, or an object in them. */
+export interface JsonObject {
+  readonly [name: string]: JsonValue;
+}
+
+/**
+ * A validated value. `source` is the app's original object, whose identity shows what was assigned.
+ */
+export type Content =
+  | { readonly kind: "scalar"; readonly value: Scalar }
+  | { readonly kind: "atomic"; readonly whole: unknown }
+  | {
+      readonly kind: "object";
+      readonly fields: ReadonlyMap<string, Content>;
+      readonly source: object;
+    }
+  | { readonly kind: "list"; readonly items: readonly Content[]; readonly source: object }
+  | { readonly kind: "counter"; readonly total: number; readonly resetTo: number | undefined };
+
+/** The counters that a request declared or reset at and beneath a path. */
+export interface CounterIntents {
+  declared?: boolean;
+  /** The number that the counter was set to before the increments that follow. */
+  resetTo?: number | undefined;
+  parts?: Map<string, CounterIntents>;
+}
+
+// Validation
+
+/** How deep and how large a session may become by local writes. Merging is never refused. */
+export interface DiffLimits {
+  /** The bytes of keys and values together; shrinking is always allowed (P14). */
+  readonly bytesMax: Bytes;
+  /** How deeply values may nest. At most 100, which is the default too. */
+  readonly depthMax?: number;
+  /** Only for a caller that changes the objects it has read, instead of decoding new ones. */
+  readonly rules?: MergeRules | undefined;
+}
+
+/** The deepest nesting that documents can store. */
+export const DEPTH_MAX = 100;
+
+/** A value that a session cannot hold. Neither the session nor the value was changed. */
+export class UnsupportedValueError extends Error {
+  override readonly name = "UnsupportedValueError";
+  /** The value's path, such as `cart.items[3].when`. Empty for the session itself. */
+  readonly path: string;
+  /** The size that the session would have had, if it was refused as too large. */
+  readonly sizeBytes: Bytes | undefined;
+
+  constructor(path: readonly (string | number)[], problem: string, sizeBytes?: Bytes) {
+    const text = pathText(path);
+    super(plainText(`[session-mesh] session.${text || "(root)"}: ${problem}`));
+    this.path = text;
+    this.sizeBytes = sizeBytes;
+  }
+}
+
+function pathText(path: readonly (string | number)[]): string {
+  let text = "";
+  for (const part of path) {
+    if (typeof part === "number") text += `[${part}]`;
+    else if (/^[A-Za-z_$][\w$]*$/.test(part)) text += text === "" ? part : `.${part}`;
+    else text += `[${JSON.stringify(part)}]`;
+  }
+  return text;
+}
+
+class Atomic {
+  readonly value: unknown;
+
+  constructor(value: unknown) {
+    this.value = value;
+  }
+}
+
+/**
+ * Stores `value` as one unit: the later of two concurrent writes replaces all of it (M2), where
+ * objects and lists would otherwise merge. It reads back as a plain value, and stays one unit when
+ * it is changed or reassigned.
+ */
+export function atomic<T>(value: T): T {
+  return new Atomic(value) as T;
+}
+
+const ORIGINALS = new WeakMap<object, object>();
+
+/** Lets a store's own copy of an object or list count as the original, and not as an assignment. */
+export function asCopyOf<T extends object>(original: object, copy: T): T {
+  ORIGINALS.set(copy, original);
+  return copy;
+}
+
+/** Copies a Uint8Array, Buffer or ArrayBuffer. Returns undefined for anything else. */
+function bytesOf(value: object): Uint8Array | undefined {
+  if (value instanceof Uint8Array) return new Uint8Array(value);
+  if (value instanceof ArrayBuffer) return new Uint8Array(value.slice(0));
+  return undefined;
+}
+
+/** Whether two scalars are the same value. */
+export function equalScalars(a: Scalar, b: Scalar): boolean {
+  if (a === b) return true;
+  if (!(a instanceof Uint8Array) || !(b instanceof Uint8Array)) return false;
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
+
+/** Validates and copies all attributes of a session. */
+export function contentOf(
+  value: unknown,
+  limits: DiffLimits,
+  intents: CounterIntents | undefined,
+): Content & { readonly kind: "object" } {
+  const content = new Validator(limits.depthMax ?? DEPTH_MAX).read(value, intents);
+  if (content?.kind === "object") return content;
+  throw new UnsupportedValueError([], valueMessage("SM_SESSION_NOT_OBJECT", {}));
+}
+
+/** Validates and copies only the named attributes of a session. */
+export function contentOfFields(
+  value: object,
+  names: readonly string[],
+  limits: DiffLimits,
+  intents: CounterIntents | undefined,
+): ReadonlyMap<string, Content> {
+  return new Validator(limits.depthMax ?? DEPTH_MAX).fields(value, names, intents);
+}
+
+/** Boxed scalars, which JSON unwraps. */
+const BOXES: ReadonlySet<string> = new Set(["Number", "String", "Boolean"]);
+
+class Validator {
+  readonly #depthMax: number;
+  readonly #path: (string | number)[] = [];
+  /** The objects that contain the one being read. */
+  readonly #open: object[] = [];
+
+  constructor(depthMax: number) {
+    this.#depthMax = depthMax;
+  }
+
+  /** Undefined stands for an absent value. */
+  read(given: unknown, intents: CounterIntents | undefined): Content | undefined {
+    const value = this.#viaToJson(given);
+    switch (typeof value) {
+      case "undefined":
+        return undefined;
+      case "string":
+      case "boolean":
+        return { kind: "scalar", value };
+      case "number":
+        return this.#number(value, intents);
+      case "object":
+        return value === null ? { kind: "scalar", value } : this.#object(value, given, intents);
+      case "bigint":
+        return this.#refuseType("BigInt");
+      default:
+        return this.#refuseType(typeof value);
+    }
+  }
+
+  #viaToJson(value: unknown): unknown {
+    if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+    const toJson: unknown = (value as { toJSON?: unknown }).toJSON;
+    if (typeof toJson !== "function") return value;
+    return toJson.call(value, String(this.#path.at(-1) ?? ""));
+  }
+
+  #number(value: number, intents: CounterIntents | undefined): Content {
+    if (!Number.isFinite(value)) return { kind: "scalar", value: null };
+    // Minus zero becomes zero, as in JSON.
+    if (!intents?.declared) return { kind: "scalar", value: value + 0 };
+    return { kind: "counter", total: value + 0, resetTo: intents.resetTo };
+  }
+
+  #object(value: object, given: unknown, intents: CounterIntents | undefined): Content {
+    const bytes = bytesOf(value);
+    if (bytes) return { kind: "scalar", value: bytes };
+    if (this.#open.includes(value)) this.#refuse(valueMessage("SM_VALUE_CYCLE", {}));
+    if (this.#path.length > this.#depthMax) {
+      const depth = this.#depthMax;
+      this.#refuse(valueMessage("SM_VALUE_TOO_DEEP", { depth }));
+    }
+    this.#open.push(value);
+    const content = this.#parts(value, given, intents);
+    this.#open.pop();
+    return content;
+  }
+
+  #parts(value: object, given: unknown, intents: CounterIntents | undefined): Content {
+    const object = typeof given === "object" && given !== null ? given : value;
+    const source = ORIGINALS.get(object) ?? object;
+    if (value instanceof Atomic) return this.#whole(value.value);
+    if (Array.isArray(value)) return { kind: "list", items: this.#items(value, intents), source };
+    const tag = Object.prototype.toString.call(value).slice(8, -1);
+    if (BOXES.has(tag)) return this.read(value.valueOf(), intents) as Content;
+    if (tag !== "Object") this.#refuseType(tag);
+    return { kind: "object", fields: this.fields(value, Object.keys(value), intents), source };
+  }
+
+  #whole(value: unknown): Content {
+    const whole = this.read(value, undefined) ?? { kind: "scalar", value: null };
+    return whole.kind === "scalar" ? whole : { kind: "atomic", whole: wholeOfContent(whole) };
+  }
+
+  #items(list: readonly unknown[], intents: CounterIntents | undefined): Content[] {
+    const items: Content[] = [];
+    for (let i = 0; i < list.length; i++) {
+      this.#path.push(i);
+      const part = intents?.parts?.get(String(i));
+      if (part?.declared) {
+        this.#refuse(valueMessage("SM_VALUE_COUNTER", {}));
+      }
+      items.push(this.read(list[i], part) ?? { kind: "scalar", value: null });
+      this.#path.pop();
+    }
+    return items;
+  }
+
+  fields(
+    object: object,
+    names: readonly string[],
+    intents: CounterIntents | undefined,
+  ): Map<string, Content> {
+    const fields = new Map<string, Content>();
+    for (const name of names) {
+      this.#path.push(name);
+      const value: unknown = (object as Record<string, unknown>)[name];
+      const content = this.read(value, intents?.parts?.get(name));
+      if (content) fields.set(name, content);
+      this.#path.pop();
+    }
+    return fields;
+  }
+
+  #refuseType(type: string): never {
+    this.#refuse(valueMessage("SM_VALUE_TYPE", { type }));
+  }
+
+  #refuse(problem: string): never {
+    throw new UnsupportedValueError(this.#path, problem);
+  }
+}
+
+// Payloads
+//
+//   absent                    the value was deleted
+//   text, number, …, bytes    a scalar
+//   [1]  [2]                  the marker of an object, of a list
+//   [4, whole]                an `atomic` value: scalars, `[1, name, part, …]` and `[2, part, …]`
+//   [5, position, content]    a list element, whose content is one of the three above
+//   [6, plus, minus]          the totals of a counter's cell or floor
+//   [8, bytes]                text that UTF-8 cannot carry, two bytes per code unit
+//   [9, bytes]                ranges of removed list elements
+//   [10]                      the marker of a session that is one group
+//
+// Objects are stored as arrays, so that a name such as `__proto__` stays data in every decoder.
+// Other tags belong to a newer version: they are kept and never shown.
+
+/** A decoded payload. */
+export type Leaf =
+  | { readonly kind: "cleared" }
+  | { readonly kind: "scalar"; readonly value: Scalar }
+  | { readonly kind: "atomic"; readonly whole: unknown }
+  | { readonly kind: "object" }
+  | { readonly kind: "list" }
+  | { readonly kind: "slot"; readonly position: string; readonly content: Leaf }
+  | { readonly kind: "totals"; readonly plus: number; readonly minus: number }
+  | { readonly kind: "unknown" };
+
+const OBJECT = 1;
+const LIST = 2;
+const ATOMIC = 4;
+const SLOT = 5;
+const TOTALS = 6;
+const TEXT = 8;
+const RANGES = 9;
+
+/** It decodes as unknown, so no version shows it as an attribute. */
+export const SESSION_MARKER_PAYLOAD: readonly number[] = [10];
+
+const CLEARED: Leaf = { kind: "cleared" };
+const OBJECT_MARKER: Leaf = { kind: "object" };
+const LIST_MARKER: Leaf = { kind: "list" };
+const UNKNOWN: Leaf = { kind: "unknown" };
+
+/** The payload of a slot at `position` with the payload `content`. */
+export function slotPayload(position: string, content: unknown): unknown {
+  return [SLOT, position, content];
+}
+
+/** The payload of a counter's cell or floor. */
+export function totalsPayload(plus: number, minus: number): unknown {
+  return [TOTALS, plus, minus];
+}
+
+/** The payload that removes all these elements from a list. */
+export function rangesPayload(removed: SlotRanges): unknown {
+  return [RANGES, encodeUints(removed.encode())];
+}
+
+/** Whether a payload has the tag of removal ranges. */
+export function isRangesPayload(payload: unknown): payload is readonly unknown[] {
+  return Array.isArray(payload) && payload[0] === RANGES;
+}
+
+/** The inverse of `rangesPayload`. Returns undefined for any other payload. */
+export function rangesOfPayload(payload: unknown): SlotRanges | undefined {
+  const numbers =
+    isRangesPayload(payload) && payload[1] instanceof Uint8Array && parseUints(payload[1]);
+  return numbers ? SlotRanges.decode(numbers) : undefined;
+}
+
+/** Encodes `content`. For an object or list this is only the marker. */
+export function contentPayload(content: Content): unknown {
+  switch (content.kind) {
+    case "scalar":
+      return scalarPayload(content.value);
+    case "atomic":
+      return [ATOMIC, content.whole];
+    case "object":
+      return [OBJECT];
+    case "list":
+      return [LIST];
+    case "counter":
+      return content.total;
+  }
+}
+
+/** Encodes a decoded value, marker or list element again. */
+export function leafPayload(leaf: Leaf): unknown {
+  switch (leaf.kind) {
+    case "scalar":
+      return scalarPayload(leaf.value);
+    case "atomic":
+      return [ATOMIC, leaf.whole];
+    case "object":
+      return [OBJECT];
+    case "slot":
+      return slotPayload(leaf.position, leafPayload(leaf.content));
+    default:
+      return [LIST];
+  }
+}
+
+function scalarPayload(value: Scalar): unknown {
+  if (typeof value !== "string" || !hasLoneSurrogate(value)) return value;
+  const bytes = new Uint8Array(value.length * 2);
+  for (let i = 0; i < value.length; i++) {
+    const unit = value.charCodeAt(i);
+    bytes[2 * i] = unit >> 8;
+    bytes[2 * i + 1] = unit & 0xff;
+  }
+  return [TEXT, bytes];
+}
+
+/** Encodes `content` and all its parts as the body of an atomic value. */
+export function wholeOfContent(content: Content): unknown {
+  switch (content.kind) {
+    case "scalar":
+      return scalarPayload(content.value);
+    case "atomic":
+      return content.whole;
+    case "object": {
+      const parts: unknown[] = [OBJECT];
+      for (const name of [...content.fields.keys()].sort()) {
+        parts.push(scalarPayload(name), wholeOfContent(content.fields.get(name) as Content));
+      }
+      return parts;
+    }
+    case "list":
+      return [LIST, ...content.items.map(wholeOfContent)];
+    case "counter":
+      return content.total;
+  }
+}
+
+/** Decodes the untrusted payload of an entry whose path ends in `step`. */
+export function leafOf(payload: unknown, step: Step): Leaf {
+  if (payload === undefined) return CLEARED;
+  switch (step.kind) {
+    case "field":
+      return contentLeaf(payload);
+    case "slot":
+      return slotLeaf(payload);
+    case "start":
+      return typeof payload === "number" && Number.isFinite(payload)
+        ? { kind: "scalar", value: payload }
+        : UNKNOWN;
+    default:
+      return totalsLeaf(payload);
+  }
+}
+
+function contentLeaf(payload: unknown): Leaf {
+  const scalar = scalarOf(payload);
+  if (scalar !== undefined) return { kind: "scalar", value: scalar };
+  if (!Array.isArray(payload)) return UNKNOWN;
+  switch (payload[0]) {
+    case OBJECT:
+      return OBJECT_MARKER;
+    case LIST:
+      return LIST_MARKER;
+    case ATOMIC:
+      return isWhole(payload[1], 0) ? { kind: "atomic", whole: payload[1] } : UNKNOWN;
+    default:
+      return UNKNOWN;
+  }
+}
+
+function slotLeaf(payload: unknown): Leaf {
+  if (!Array.isArray(payload) || payload[0] !== SLOT || !isPosition(payload[1])) return UNKNOWN;
+  return { kind: "slot", position: payload[1], content: contentLeaf(payload[2]) };
+}
+
+function totalsLeaf(payload: unknown): Leaf {
+  if (!Array.isArray(payload) || payload[0] !== TOTALS) return UNKNOWN;
+  const [, plus, minus] = payload as unknown[];
+  return isTotal(plus) && isTotal(minus) ? { kind: "totals", plus, minus } : UNKNOWN;
+}
+
+const isTotal = (value: unknown): value is number =>
+  typeof value === "number" && value >= 0 && value <= Number.MAX_VALUE;
+
+/** Decodes a scalar. Returns undefined for any other payload. */
+function scalarOf(payload: unknown): Scalar | undefined {
+  switch (typeof payload) {
+    case "string":
+    case "boolean":
+      return payload;
+    case "number":
+      return Number.isFinite(payload) ? payload + 0 : undefined;
+    case "object":
+      if (payload === null || payload instanceof Uint8Array) return payload;
+      return Array.isArray(payload) && payload[0] === TEXT ? textOf(payload[1]) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function textOf(bytes: unknown): string | undefined {
+  if (!(bytes instanceof Uint8Array)) return undefined;
+  let text = "";
+  for (let i = 0; i + 1 < bytes.length; i += 2) {
+    text += String.fromCharCode(((bytes[i] as number) << 8) | (bytes[i + 1] as number));
+  }
+  return text;
+}
+
+function isWhole(part: unknown, depth: number): boolean {
+  if (scalarOf(part) !== undefined) return true;
+  if (!Array.isArray(part) || depth > STEPS_MAX) return false;
+  if (part[0] === LIST) return part.every((item, i) => i === 0 || isWhole(item, depth + 1));
+  if (part[0] !== OBJECT || part.length % 2 === 0) return false;
+  return part.every((item, i) => {
+    if (i === 0) return true;
+    return i % 2 === 1 ? typeof scalarOf(item) === "string" : isWhole(item, depth + 1);
+  });
+}
+
+/** Decodes the body of an atomic value into fresh plain data. */
+export function wholeValue(part: unknown): JsonValue {
+  const scalar = scalarOf(part);
+  if (scalar !== undefined) return scalar instanceof Uint8Array ? scalar.slice() : scalar;
+  const [kind, ...parts] = part as unknown[];
+  if (kind === LIST) return parts.map(wholeValue);
+  const object = {};
+  for (let i = 0; i < parts.length; i += 2) {
+    setOwn(object, scalarOf(parts[i]) as string, wholeValue(parts[i + 1]));
+  }
+  return object;
+}
+
+/** Sets an own property, even one named `__proto__`. */
+export function setOwn(object: object, name: string, value: unknown): void {
+  if (name !== "__proto__") (object as Record<string, unknown>)[name] = value;
+  else {
+    const attributes = { value, writable: true, enumerable: true, configurable: true };
+    Object.defineProperty(object, name, attributes);
+  }
+}
+
+/** Whether the bodies of two atomic values are equal. */
+export function equalWholes(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (Array.isArray(a) && Array.isArray(b)) {
+    return a.length === b.length && a.every((part, i) => equalWholes(part, b[i]));
+  }
+  return equalScalars(a as Scalar, b as Scalar);
+}
+
+// Sizes, as `sessionBytesMax` counts them
+
+/** What the name of an attribute adds to the size of its value. */
+export function sizeOfName(name: string): Bytes {
+  return 2 + utf8Bytes(name);
+}
+
+/** The bytes of a value: names and texts as UTF-8, eight for a number, two for each part. */
+export function sizeOfContent(content: Content): Bytes {
+  switch (content.kind) {
+    case "scalar":
+      return sizeOfScalar(content.value);
+    case "atomic":
+      return sizeOfWhole(content.whole);
+    case "counter":
+      return 8;
+    case "object": {
+      let size = 2;
+      for (const [name, field] of content.fields) size += sizeOfName(name) + sizeOfContent(field);
+      return size;
+    }
+    case "list":
+      return content.items.reduce((size, item) => size + 2 + sizeOfContent(item), 2);
+  }
+}
+
+function sizeOfWhole(part: unknown): Bytes {
+  if (Array.isArray(part))
+    return part.reduce((size: number, item) => size + 2 + sizeOfWhole(item), 0);
+  return sizeOfScalar(part as Scalar);
+}
+
+/** The size of a scalar. */
+export function sizeOfScalar(value: Scalar): Bytes {
+  if (typeof value === "string") return utf8Bytes(value);
+  if (value instanceof Uint8Array) return value.length;
+  return typeof value === "number" ? 8 : 4;
+}

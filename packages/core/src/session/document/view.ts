@@ -1,0 +1,532 @@
+/**
+ * What a session shows: an immutable tree of views, and the plain data that a request gets from it.
+ *
+ * A change replaces only the views on its path. A request therefore keeps the tree that it read at
+ * no cost.
+ */
+import type { Bytes, Hlc, WriterId } from "../../ids.js";
+import type { VersionVector } from "../../messages.js";
+import { NameTree, searchName, type Summary } from "./name-tree.js";
+import {
+  type Content,
+  type CounterIntents,
+  equalScalars,
+  equalWholes,
+  type JsonObject,
+  type JsonValue,
+  type Leaf,
+  type Scalar,
+  setOwn,
+  sizeOfContent,
+  sizeOfName,
+  sizeOfScalar,
+  wholeOfContent,
+  wholeValue,
+} from "./values.js";
+
+/** The commit that an update belongs to. It tells which writes were concurrent. */
+export interface UpdateContext {
+  readonly writer: WriterId;
+  /** Per-writer commit number, starting at 1. */
+  readonly rev: number;
+  /** The revisions of other writers that the author had. */
+  readonly seen: VersionVector;
+  /** The commit's clock. An update that contains a later entry is rejected. */
+  readonly hlc?: Hlc;
+}
+
+/** One write to one path. */
+export type Entry = {
+  readonly hlc: Hlc;
+  readonly writer: WriterId;
+  /** Its index in its writer's array. */
+  readonly index: number;
+  /** @deprecated The same as `index`. */
+  readonly clock: number;
+  readonly leaf: Leaf;
+  /** Undefined if the entry arrived in a whole document. */
+  readonly context: UpdateContext | undefined;
+  /** The entry as it is stored: `[key, hlc]`, `[key, hlc, payload]` or `[key, hlc, payload, role]`. */
+  readonly raw: unknown;
+};
+
+/** An entry, which may lack `index` if a program of version 0.5 or earlier has built it. */
+type ComparedEntry = Omit<Entry, "index"> & { readonly index?: number };
+
+/** Orders entries by hybrid logical clock, then by writer. */
+export function compareEntries(a: ComparedEntry, b: ComparedEntry): number {
+  return a.hlc - b.hlc || a.writer - b.writer || (a.index ?? a.clock) - (b.index ?? b.clock);
+}
+
+/** The later of two entries, either of which may be missing. */
+export function laterEntry(a: Entry | undefined, b: Entry | undefined): Entry | undefined {
+  if (!a || !b) return a ?? b;
+  return compareEntries(a, b) >= 0 ? a : b;
+}
+
+/** What kind of value shows. */
+export type Kind = "scalar" | "atomic" | "object" | "list" | "counter";
+
+/** The totals that one writer has added to a counter and subtracted from it. */
+export interface CellView {
+  readonly writer: WriterId;
+  readonly plus: number;
+  readonly minus: number;
+}
+
+/** A counter with a start value or a cell above its floor. */
+export interface CounterView {
+  readonly start: Entry | undefined;
+  /** The cells that are above their floors, sorted by writer. Floors are not subtracted. */
+  readonly cells: readonly CellView[];
+  readonly value: number;
+}
+
+/**
+ * A path that holds a value. Kinds that `shown` hides stay here, so that a write can clear them.
+ */
+export interface View {
+  readonly key: string;
+  readonly shown: Kind;
+  /** The value or marker at the path itself, unless deleted. For a list element, its content. */
+  readonly own: Leaf | undefined;
+  /** The sort key of a list element. */
+  readonly rank: string | undefined;
+  /** The live attributes beneath, by name. */
+  readonly fields: Fields;
+  /** The live elements beneath, in order. */
+  readonly items: readonly View[];
+  readonly counter: CounterView | undefined;
+  /** The latest live entry at or beneath the path. */
+  readonly latest: Entry;
+  /** Set only on a session's root: the keys of hidden values, so that a write can clear them. */
+  readonly hidden?: readonly string[] | undefined;
+  /** Cached results. A modified copy of a view must reset this. */
+  memo: { bytes?: Bytes; holdsElements?: boolean } | undefined;
+}
+
+type ViewMap = ReadonlyMap<string, View>;
+
+/** From this many attributes on, an object that no request reads as a whole becomes a tree. */
+const TREE_FIELDS_MIN = 128;
+
+/** The attributes of an object as parallel arrays, sorted by name. */
+interface Columns {
+  readonly names: readonly string[];
+  readonly views: readonly View[];
+  readonly primitives: readonly unknown[];
+}
+
+type Totals = { readonly latest: Entry; readonly bytes: Bytes };
+
+const TOTALS: Summary<View, Totals> = {
+  of: (name, view) => ({ latest: view.latest, bytes: sizeOfName(name) + sizeOfView(view) }),
+  join: (a, b) => ({ latest: laterEntry(a.latest, b.latest) as Entry, bytes: a.bytes + b.bytes }),
+};
+
+/**
+ * The attributes of an object: an immutable map, stored as parallel arrays sorted by name. Copying
+ * an array is a block move, so changing one attribute of a thousand stays cheap.
+ *
+ * A sidecar's hash can be far larger, and is read field by field. It is kept as a tree, and gets
+ * its arrays only on demand.
+ */
+export class Fields implements ViewMap {
+  static readonly EMPTY: Fields = Fields.of([], []);
+
+  readonly size: number;
+  #names: Columns["names"] | undefined;
+  #views: Columns["views"] | undefined;
+  #primitives: Columns["primitives"] | undefined;
+  #tree: NameTree<View, Totals> | undefined;
+  #latest: Entry | undefined;
+  #bytes: Bytes | undefined;
+  /** A request has read it as a whole, so its arrays will be needed again. */
+  isReadWhole = false;
+
+  private constructor(size: number, columns?: Columns) {
+    this.size = size;
+    this.#names = columns?.names;
+    this.#views = columns?.views;
+    this.#primitives = columns?.primitives;
+  }
+
+  /** `names` must be sorted. */
+  static of(names: readonly string[], views: readonly View[]): Fields {
+    return new Fields(names.length, { names, views, primitives: views.map(primitiveOf) });
+  }
+
+  get names(): readonly string[] {
+    return (this.#names ??= Array.from(this.entries(), ([name]) => name));
+  }
+
+  get views(): readonly View[] {
+    return (this.#views ??= Array.from(this.entries(), ([, view]) => view));
+  }
+
+  /** The primitive value of each attribute, or undefined if every reader needs its own copy. */
+  get primitives(): readonly unknown[] {
+    return (this.#primitives ??= this.views.map(primitiveOf));
+  }
+
+  /** Whether `with` costs about the same at any size. */
+  get changesAsTree(): boolean {
+    return this.size >= TREE_FIELDS_MIN && !this.isReadWhole;
+  }
+
+  /** A copy with one attribute replaced, added or, if `view` is undefined, removed. */
+  with(name: string, view: View | undefined): Fields {
+    if (this.changesAsTree) return this.withInTree(name, view);
+    const at = searchName(this.names, name);
+    const old = this.names[at] === name ? this.views[at] : undefined;
+    if (old === view) return this;
+    if (!view) return Fields.of(this.names.toSpliced(at, 1), this.views.toSpliced(at, 1));
+    if (!old)
+      return Fields.of(this.names.toSpliced(at, 0, name), this.views.toSpliced(at, 0, view));
+    const views = this.views.slice();
+    const primitives = this.primitives.slice();
+    views[at] = view;
+    primitives[at] = primitiveOf(view);
+    const next = new Fields(this.size, { names: this.names, views, primitives });
+    if (this.#latest && compareEntries(view.latest, this.#latest) >= 0) next.#latest = view.latest;
+    else if (this.#latest !== old.latest) next.#latest = this.#latest;
+    if (this.#bytes !== undefined) next.#bytes = this.#bytes - sizeOfView(old) + sizeOfView(view);
+    next.isReadWhole = this.isReadWhole;
+    return next;
+  }
+
+  private withInTree(name: string, view: View | undefined): Fields {
+    const tree = (this.#tree ??= NameTree.of(this.names, this.views));
+    const old = tree.get(name);
+    if (old === view) return this;
+    const next = new Fields(this.size + (view ? 1 : 0) - (old ? 1 : 0));
+    next.#tree = tree.with(name, view);
+    return next;
+  }
+
+  /** The latest live entry in any attribute. */
+  get latest(): Entry | undefined {
+    return (this.#latest ??= this.#tree?.summarize(TOTALS).latest ?? latestOf(this.views));
+  }
+
+  /** The size of the object, as `sessionBytesMax` counts it. */
+  get bytes(): Bytes {
+    if (this.#tree) return 2 + this.#tree.summarize(TOTALS).bytes;
+    return (this.#bytes ??= this.views.reduce(
+      (size, view, i) => size + sizeOfName(this.names[i] as string) + sizeOfView(view),
+      2,
+    ));
+  }
+
+  /** The index of `name`, or -1. `guess` is tried first. */
+  indexOf(name: string, guess = 0): number {
+    if (guess < this.size && this.names[guess] === name) return guess;
+    const at = searchName(this.names, name);
+    return this.names[at] === name ? at : -1;
+  }
+
+  get(name: string): View | undefined {
+    if (this.#tree) return this.#tree.get(name);
+    const at = this.indexOf(name);
+    return at < 0 ? undefined : this.views[at];
+  }
+
+  has(name: string): boolean {
+    return this.get(name) !== undefined;
+  }
+
+  keys(): ReturnType<ViewMap["keys"]> {
+    return this.names.values();
+  }
+
+  values(): ReturnType<ViewMap["values"]> {
+    return this.views.values();
+  }
+
+  entries(): ReturnType<ViewMap["entries"]> {
+    if (this.#tree) return this.#tree.entries();
+    return this.names.map((name, i): [string, View] => [name, this.views[i] as View]).values();
+  }
+
+  [Symbol.iterator](): ReturnType<ViewMap["entries"]> {
+    return this.entries();
+  }
+
+  forEach(visit: (view: View, name: string, map: ViewMap) => void, self?: unknown): void {
+    for (const [name, view] of this) visit.call(self, view, name, this);
+  }
+}
+
+/** The latest live entry in any of `views`. */
+export function latestOf(views: readonly View[]): Entry | undefined {
+  let latest: Entry | undefined;
+  for (const view of views) latest = laterEntry(latest, view.latest);
+  return latest;
+}
+
+function primitiveOf(view: View): unknown {
+  if (view.shown === "counter") return view.counter?.value ?? 0;
+  if (view.shown !== "scalar") return undefined;
+  const value = scalarOf(view.own);
+  return typeof value === "object" && value !== null ? undefined : value;
+}
+
+/** The value of a scalar leaf. */
+export function scalarOf(leaf: Leaf | undefined): Scalar {
+  return leaf?.kind === "scalar" ? leaf.value : null;
+}
+
+function wholeOf(leaf: Leaf | undefined): unknown {
+  return leaf?.kind === "atomic" ? leaf.whole : null;
+}
+
+// Reading
+
+/** What a request read. The views are immutable and shared with the document. */
+export interface Base {
+  /** Undefined for a session that holds nothing. */
+  readonly root: View | undefined;
+  /** The attribute or list element that each object and list was read from. */
+  readonly identities: Pick<ReadonlyMap<unknown, View>, "get" | "size"> & Iterable<[unknown, View]>;
+  /** Every object, list and byte array handed out. */
+  readonly handedOut: readonly unknown[];
+  /** The counters that the request declared or reset. */
+  intents: CounterIntents | undefined;
+  /** Only where `root` is costly: whether `value` is certainly what was read. */
+  isUntouched?(value: unknown): boolean;
+}
+
+/** One reading of a session. */
+export interface Snapshot {
+  /** Fresh plain data, which the request may change in place. */
+  readonly value: JsonObject;
+  readonly base: Base;
+}
+
+/** Copies what `root` shows into plain data. Parents are handed out before their parts. */
+export function readSnapshot(root: View | undefined): Snapshot {
+  const value = {};
+  const handedOut: unknown[] = [value];
+  const identities = new Map<unknown, View>();
+  const wholes: JsonValue[] = [];
+  const fill = (object: object, fields: Fields): void => {
+    fields.isReadWhole = true;
+    const { names, views, primitives } = fields;
+    names.forEach((name, i) => setOwn(object, name, primitives[i] ?? copyOf(views[i] as View)));
+  };
+  const copyOf = (view: View): unknown => {
+    const primitive = primitiveOf(view);
+    if (primitive !== undefined) return primitive;
+    const copy = view.shown === "object" ? {} : view.shown === "list" ? [] : copyWhole(view);
+    handedOut.push(copy);
+    identities.set(copy, view);
+    if (view.shown === "object") fill(copy as object, view.fields);
+    else if (view.shown !== "list") wholes.push(copy);
+    else for (const item of view.items) (copy as unknown[]).push(copyOf(item));
+    return copy;
+  };
+  if (root) fill(value, root.fields);
+  for (const whole of wholes) noteParts(whole, handedOut);
+  return { value, base: { root, identities, handedOut, intents: undefined } };
+}
+
+function copyWhole({ shown, own }: View): JsonValue {
+  return shown === "atomic" ? wholeValue(wholeOf(own)) : (scalarOf(own) as Uint8Array).slice();
+}
+
+/** Records the objects and lists of an atomic value. */
+export function noteParts(value: JsonValue, handedOut: unknown[]): void {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
+  handedOut.push(value);
+  for (const part of Object.values(value)) noteParts(part as JsonValue, handedOut);
+}
+
+/** Leads to the views of copies that were made in the order of `readSnapshot`. */
+export function identitiesOf(
+  root: View | undefined,
+  copies: readonly unknown[],
+): Base["identities"] {
+  const views = new Map<unknown, View>();
+  let at = 1;
+  const visit = (view: View): void => {
+    if (primitiveOf(view) === undefined) views.set(copies[at++], view);
+    if (view.shown === "object") view.fields.views.forEach(visit);
+    else if (view.shown === "list") view.items.forEach(visit);
+  };
+  root?.fields.views.forEach(visit);
+  return views;
+}
+
+// Comparing
+
+/**
+ * Whether `live` certainly equals what `view` shows. This copies nothing, and returns false for
+ * values that need validation before they can be compared.
+ */
+function isUntouched(view: View, live: unknown): boolean {
+  switch (view.shown) {
+    case "scalar": {
+      const value = scalarOf(view.own);
+      if (value === live) return true;
+      return live instanceof Uint8Array && equalScalars(value, live);
+    }
+    case "counter":
+      return view.counter?.value === live;
+    case "object":
+      return isUntouchedObject(view, live);
+    case "list":
+      if (!Array.isArray(live) || live.length !== view.items.length) return false;
+      return isUntouchedList(view.items, live);
+    case "atomic":
+      return false;
+  }
+}
+
+function isUntouchedObject({ fields }: View, live: unknown): boolean {
+  if (!isPlainObject(live)) return false;
+  const names = Object.keys(live);
+  if (names.length !== fields.size) return false;
+  for (let i = 0; i < names.length; i++) {
+    const name = names[i] as string;
+    const at = fields.indexOf(name, i);
+    if (at < 0 || !isUntouchedField(fields, at, live[name])) return false;
+  }
+  return true;
+}
+
+/** `isUntouched` for the attribute at an index. A primitive is compared without loading its view. */
+export function isUntouchedField(fields: Fields, at: number, live: unknown): boolean {
+  const primitive = fields.primitives[at];
+  return primitive === undefined ? isUntouched(fields.views[at] as View, live) : primitive === live;
+}
+
+function isUntouchedList(items: readonly View[], live: readonly unknown[]): boolean {
+  for (let i = 0; i < items.length; i++) {
+    if (!isUntouched(items[i] as View, live[i])) return false;
+  }
+  return true;
+}
+
+/** Whether `value` is an object without a class or `toJSON`. */
+export function isPlainObject(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null) return false;
+  if (typeof (value as { toJSON?: unknown }).toJSON === "function") return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
+}
+
+/** Whether `view` shows a value equal to `content`. */
+export function equalsView(view: View, content: Content): boolean {
+  switch (view.shown) {
+    case "scalar":
+      return content.kind === "scalar" && equalScalars(scalarOf(view.own), content.value);
+    case "counter":
+      return equalsNumber(view.counter?.value, content);
+    case "atomic":
+      return content.kind !== "scalar" && equalWholes(wholeOf(view.own), wholeOfContent(content));
+    case "object":
+      return content.kind === "object" && equalsObject(view, content.fields);
+    case "list":
+      if (content.kind !== "list" || content.items.length !== view.items.length) return false;
+      return view.items.every((item, i) => equalsView(item, content.items[i] as Content));
+  }
+}
+
+function equalsNumber(value: number | undefined, content: Content): boolean {
+  if (content.kind === "scalar") return content.value === value;
+  return content.kind === "counter" && content.total === value && content.resetTo === undefined;
+}
+
+function equalsObject(view: View, fields: ReadonlyMap<string, Content>): boolean {
+  if (fields.size !== view.fields.size) return false;
+  return view.fields.names.every((name, i) => {
+    const content = fields.get(name);
+    return content !== undefined && equalsView(view.fields.views[i] as View, content);
+  });
+}
+
+/** A text that equal values share and unequal ones do not. */
+export function canonicalContent(content: Content): string {
+  return canonicalWhole(wholeOfContent(content));
+}
+
+/** The {@link canonicalContent} of what `view` shows. */
+export function canonicalView(view: View): string {
+  return canonicalContent(contentOfView(view));
+}
+
+/** A number that equal values share. It is far cheaper than their canonical text. */
+export function hashOfContent(content: Content): number {
+  let sum = 0;
+  if (content.kind === "object") {
+    for (const field of content.fields.values()) sum = (sum + hashOfContent(field)) | 0;
+  } else if (content.kind === "list") {
+    for (const item of content.items) sum = (sum + hashOfContent(item)) | 0;
+  } else if (content.kind === "atomic") sum = hashOfValue(wholeValue(content.whole));
+  else sum = hashOfValue(content.kind === "scalar" ? content.value : content.total);
+  return sum;
+}
+
+/** The {@link hashOfContent} of what `view` shows. */
+export function hashOfView(view: View): number {
+  if (view.shown === "atomic") return hashOfValue(wholeValue(wholeOf(view.own)));
+  if (view.shown !== "object" && view.shown !== "list") return hashOfValue(primitiveOf(view));
+  const parts = view.shown === "list" ? view.items : view.fields.views;
+  let sum = 0;
+  for (const part of parts) sum = (sum + hashOfView(part)) | 0;
+  return sum;
+}
+
+/** Only the texts and numbers in a value count. */
+function hashOfValue(value: unknown): number {
+  let hash = 0;
+  if (typeof value === "number") hash = value * 1_024;
+  else if (typeof value === "string") {
+    for (let i = 0; i < value.length; i++) hash = (Math.imul(hash, 31) + value.charCodeAt(i)) | 0;
+  } else if (typeof value === "object" && value !== null && !(value instanceof Uint8Array)) {
+    return Object.values(value).reduce((sum: number, part) => (sum + hashOfValue(part)) | 0, 0);
+  }
+  return Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b);
+}
+
+function canonicalWhole(part: unknown): string {
+  if (part instanceof Uint8Array) return `b${part.join()}`;
+  if (!Array.isArray(part)) return JSON.stringify(part);
+  return `(${part.map(canonicalWhole).join()})`;
+}
+
+/** What `view` shows, as content. */
+function contentOfView(view: View): Content {
+  switch (view.shown) {
+    case "scalar":
+      return { kind: "scalar", value: scalarOf(view.own) };
+    case "counter":
+      return { kind: "scalar", value: view.counter?.value ?? 0 };
+    case "atomic":
+      return { kind: "atomic", whole: wholeOf(view.own) };
+    case "object": {
+      const fields = new Map<string, Content>();
+      for (const [name, field] of view.fields) fields.set(name, contentOfView(field));
+      return { kind: "object", fields, source: view };
+    }
+    case "list":
+      return { kind: "list", items: view.items.map(contentOfView), source: view };
+  }
+}
+
+/** Shorter text is measured again instead of caching its size. */
+const CACHED_TEXT_LENGTH_MIN = 256;
+
+/** The size of what `view` shows, as `sessionBytesMax` counts it. */
+export function sizeOfView(view: View): Bytes {
+  if (view.shown === "object") return view.fields.bytes;
+  if (view.shown === "scalar") {
+    const value = scalarOf(view.own);
+    const isLong = typeof value === "string" && value.length >= CACHED_TEXT_LENGTH_MIN;
+    if (!isLong) return sizeOfScalar(value);
+  }
+  return ((view.memo ??= {}).bytes ??=
+    view.shown === "list"
+      ? view.items.reduce((size, item) => size + 2 + sizeOfView(item), 2)
+      : sizeOfContent(contentOfView(view)));
+}

@@ -1,0 +1,135 @@
+/** When a session expires (P4): its last use, its idle time and its absolute end. */
+import type { Millis } from "../../ids.js";
+import type { Envelope, NamedField, VersionVector } from "../../messages.js";
+import { generationsIn, hasGenerations } from "./generations.js";
+import { type Fields, joinFields, maxField, NO_FIELDS, replaced } from "./named-fields.js";
+import { versionOf } from "./version-vector.js";
+
+/** Touches are rounded up to this fraction of the idle time, so most requests write nothing. */
+const QUANTA_PER_IDLE = 20;
+
+/** A later touch from another node can revive an idle-expired session, but not one that is over. */
+export type Lifetime = "live" | "idle-expired" | "over";
+
+/** The parts of an envelope that decide when a session expires. */
+export type Lifetimes = Pick<Envelope, "absoluteExpiresAtMs" | "idleMs" | "touchedAtMs"> &
+  Partial<Pick<Envelope, "idleStamp" | "named">>;
+
+/** When the session was last used, rounded up to a quantum of its idle time. */
+export function usedAtMs(envelope: Lifetimes): Millis {
+  const generations = envelope.named && generationsIn(envelope.named);
+  if (!generations) return exactUseOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
+  // Generations carry their own expiry, which a late write to an ended generation must not move.
+  const endMs = Math.max(generations.endMs, generations.keptUntilMs);
+  return Math.min(endMs, envelope.absoluteExpiresAtMs) - envelope.idleMs;
+}
+
+/** Whether `usedAtMs` can differ from `touchedAtMs`. */
+export function hasOwnUse(fields: Fields): boolean {
+  return hasExactUse(fields) || hasGenerations(fields);
+}
+
+/** When the session expires unless it is touched again. */
+export function expiresAtMs(envelope: Lifetimes): Millis {
+  return Math.min(usedAtMs(envelope) + envelope.idleMs, envelope.absoluteExpiresAtMs);
+}
+
+/** The state of the session at `nowMs`. */
+export function lifetimeAt(envelope: Lifetimes, nowMs: Millis): Lifetime {
+  if (nowMs >= envelope.absoluteExpiresAtMs) return "over";
+  return nowMs >= usedAtMs(envelope) + envelope.idleMs ? "idle-expired" : "live";
+}
+
+/** When a tombstone can be dropped. Any copy that arrives later has expired by its own envelope. */
+export function tombstoneForgottenAtMs(absoluteExpiresAtMs: Millis, clockMarginMs: Millis): Millis {
+  return absoluteExpiresAtMs + 2 * clockMarginMs;
+}
+
+/** The end of the quantum that contains `nowMs`. */
+export function touchQuantum(nowMs: Millis, idleMs: Millis): Millis {
+  const quantumMs = Math.max(1, Math.floor(idleMs / QUANTA_PER_IDLE));
+  return Math.ceil(nowMs / quantumMs) * quantumMs;
+}
+
+// The exact last use
+//
+// With an idle time of 30 days, `touchedAtMs` can be a day and a half ahead, and it never shrinks.
+// If the idle time is then cut to 2 s, the session would outlive it by that much. So a named field
+// carries the last use, until the idle time changes again or a touch passes `touchedAtMs`:
+//
+//   "<clock of the idle time>/<touchedAtMs at that time>/<last use>/<revision that set it>"
+//
+// The numbers have a fixed width, so the latest text is the greatest. Older versions pass it on.
+
+export const EXACT_USE = "used";
+const EXACT_USE_DIGITS = 16;
+
+interface ExactUse {
+  readonly idleHlc: number;
+  readonly touchedAtMs: Millis;
+  readonly usedAtMs: Millis;
+  readonly rev: number;
+}
+
+/** Every read of a session checks its expiry, so each field is parsed only once. */
+const parsedUses = new WeakMap<NamedField, ExactUse>();
+
+/** Whether the idle time was ever cut so short that the envelope carries an exact last use. */
+export function hasExactUse(fields: Fields): boolean {
+  return fields !== NO_FIELDS && fields.has(EXACT_USE);
+}
+
+/** Whether a writer that had seen these revisions knew of the shorter idle time. */
+export function knewIdle(envelope: Envelope, seen: VersionVector): boolean {
+  return versionOf(seen, envelope.idleStamp.writer) >= (exactUseOf(envelope)?.rev ?? 0);
+}
+
+/** Counts a use at or before `atMs` by a node that did not know of the shorter idle time. */
+export function withVagueUse(envelope: Envelope, atMs: Millis): Envelope {
+  const lastMs = Math.min(touchQuantum(atMs, envelope.idleMs), envelope.touchedAtMs);
+  return lastMs > usedAtMs(envelope) ? (withLaterUse(envelope, lastMs) ?? envelope) : envelope;
+}
+
+/** The field to write with a new idle time, if `touchedAtMs` is too far ahead for it. */
+export function firstExactUse(
+  before: Envelope,
+  { idleMs, idleStamp, touchedAtMs }: Envelope,
+  nowMs: Millis,
+  rev: number,
+): Fields | undefined {
+  const knownMs = hasExactUse(before.named) ? usedAtMs(before) : nowMs;
+  const lastMs = touchQuantum(Math.max(nowMs, knownMs), idleMs);
+  if (lastMs >= touchedAtMs) return undefined;
+  return formatUse({ idleHlc: idleStamp.hlc, touchedAtMs, usedAtMs: lastMs, rev });
+}
+
+/** Moves the exact use forward. Undefined if `touchedAtMs` has to move instead. */
+export function withLaterUse(envelope: Envelope, lastMs: Millis): Envelope | undefined {
+  const use = exactUseOf(envelope);
+  if (!use || lastMs > envelope.touchedAtMs) return undefined;
+  const later = formatUse({ ...use, usedAtMs: lastMs });
+  return replaced(envelope, { named: joinFields(envelope.named, later) });
+}
+
+function formatUse(use: ExactUse): Fields {
+  const text = [use.idleHlc, use.touchedAtMs, use.usedAtMs, use.rev]
+    .map((part) => String(part).padStart(EXACT_USE_DIGITS, "0"))
+    .join("/");
+  return new Map([[EXACT_USE, maxField(text)]]);
+}
+
+/** The exact use, if the envelope has one that still applies. */
+function exactUseOf(envelope: Lifetimes): ExactUse | undefined {
+  const field = envelope.named === NO_FIELDS ? undefined : envelope.named?.get(EXACT_USE);
+  if (typeof field?.value !== "string") return undefined;
+  let use = parsedUses.get(field);
+  if (!use) {
+    const numbers = field.value.split("/").map(Number);
+    const [idleHlc = NaN, touchedAtMs = NaN, lastMs = NaN, rev = 0] = numbers;
+    use = { idleHlc, touchedAtMs, usedAtMs: lastMs, rev };
+    parsedUses.set(field, use);
+  }
+  const applies =
+    use.idleHlc === envelope.idleStamp?.hlc && envelope.touchedAtMs <= use.touchedAtMs;
+  return applies && Number.isFinite(use.usedAtMs) ? use : undefined;
+}

@@ -1,0 +1,364 @@
+/**
+ * What nodes compare: the digest of each session, the sums of digests by partition, and coded cells.
+ *
+ * A digest covers the id, the state vector and the envelope. It leaves out the document's bytes,
+ * which are not canonical, and its deletions, which each node makes in its own time.
+ */
+import {
+  type Millis,
+  PARTITION_COUNT,
+  partitionOf,
+  type SessionId,
+  sessionIdFrom,
+  wordsOfSessionId,
+} from "../../ids.js";
+import {
+  CELL_BYTES,
+  CELLS_MAX,
+  type Envelope,
+  type Tombstone,
+  type NamedField,
+  type VersionVector,
+} from "../../messages.js";
+import { canonical, NO_FIELDS } from "../life/named-fields.js";
+
+/** Nodes compare digests only if they have the same version. */
+export const DIGEST_VERSION = 2;
+
+/** 64 bits in two lanes, which are ten times faster than a BigInt. */
+export interface Digest {
+  readonly a: number;
+  readonly b: number;
+}
+
+/** The digest of an envelope's named fields. Most commits leave it as it is. */
+export interface FieldsDigest extends Digest {
+  readonly of: Envelope["named"];
+}
+
+/** One session or tombstone as an audit sees it. */
+export interface AuditElement {
+  readonly session: SessionId;
+  readonly digest: Digest;
+  readonly changedAtMs: Millis;
+  /** Infinite for a tombstone. */
+  readonly expiresAtMs: Millis;
+}
+
+const NO_FIELDS_DIGEST: FieldsDigest = { of: NO_FIELDS, a: 0, b: 0 };
+const NO_DIGEST: Digest = { a: 0, b: 0 };
+const TWO_32 = 0x1_0000_0000;
+
+function scramble(x: number): number {
+  let z = x | 0;
+  z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
+  z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);
+  return z ^ (z >>> 16);
+}
+
+/** A keyed hash fed with numbers and strings; the order matters. */
+class Mixer {
+  #a: number;
+  #b: number;
+
+  constructor(key: readonly [number, number], tag: number) {
+    this.#a = scramble(key[0] ^ tag);
+    this.#b = scramble(key[1] + Math.imul(tag, 0x9e3779b9));
+  }
+
+  word(value: number): this {
+    this.#a = Math.imul(scramble(this.#a ^ value), 0xcc9e2d51);
+    this.#b = Math.imul(scramble((this.#b + value) | 0), 0x1b873593) ^ this.#a;
+    return this;
+  }
+
+  /** An integer of up to 53 bits, or a fraction by its text. */
+  number(value: number): this {
+    if (!Number.isSafeInteger(value)) return this.text(String(value));
+    return this.word(value >>> 0).word(Math.floor(value / TWO_32) | 0);
+  }
+
+  text(value: string): this {
+    const { length } = value;
+    const paired = length - (length % 2);
+    for (let i = 0; i < paired; i += 2) {
+      this.word(value.charCodeAt(i) | (value.charCodeAt(i + 1) << 16));
+    }
+    if (paired < length) this.word(value.charCodeAt(paired));
+    return this.word(length);
+  }
+
+  digest(): Digest {
+    return { a: scramble(this.#a) >>> 0, b: scramble(this.#b ^ this.#a) >>> 0 };
+  }
+}
+
+function hasAll(named: Envelope["named"], names: Envelope["named"]): boolean {
+  for (const name of names.keys()) if (!named.has(name)) return false;
+  return true;
+}
+
+/** The same text as `canonical(field)`, several times faster. */
+export function canonicalField({ join, value, stamp }: NamedField): string {
+  const stampText = `{"hlc":number${stamp.hlc},"writer":number${stamp.writer}}`;
+  return `{"join":"${join}","stamp":${stampText},"value":${canonical(value)}}`;
+}
+
+/** Computes digests under the cluster's key. */
+export class SessionDigester {
+  readonly #key: readonly [number, number];
+
+  constructor(key: readonly [number, number]) {
+    this.#key = key;
+  }
+
+  /** The id is part of the digest, so digests of different sessions can be added up. */
+  ofSession(
+    session: SessionId,
+    vector: VersionVector,
+    envelope: Envelope,
+    fields: FieldsDigest = this.ofFields(envelope.named),
+  ): Digest {
+    const mixer = new Mixer(this.#key, 1).text(session);
+    for (const value of vector) mixer.number(value);
+    mixer.word(2).number(envelope.createdAtMs).number(envelope.absoluteExpiresAtMs);
+    mixer.number(envelope.idleMs).number(envelope.idleStamp.hlc).number(envelope.idleStamp.writer);
+    mixer.number(envelope.touchedAtMs);
+    for (const value of envelope.revisions) mixer.number(value);
+    return mixer.word(fields.a).word(fields.b).digest();
+  }
+
+  /**
+   * The digest of the named fields. It is a sum, so their order does not matter, and it is updated
+   * from an earlier digest where possible.
+   */
+  ofFields(named: Envelope["named"], known?: FieldsDigest): FieldsDigest {
+    if (known?.of === named) return known;
+    if (named === NO_FIELDS) return NO_FIELDS_DIGEST;
+    const isUpdate = known !== undefined && hasAll(named, known.of);
+    let [a, b] = isUpdate ? [known.a, known.b] : [0, 0];
+    for (const [name, field] of named) {
+      const before = isUpdate ? known.of.get(name) : undefined;
+      if (before === field) continue;
+      const digest = this.#ofField(name, field);
+      const former = before ? this.#ofField(name, before) : NO_DIGEST;
+      a = (a + digest.a - former.a) | 0;
+      b = (b + digest.b - former.b) | 0;
+    }
+    return { of: named, a, b };
+  }
+
+  #ofField(name: string, field: NamedField): Digest {
+    return new Mixer(this.#key, 5).text(name).text(canonicalField(field)).digest();
+  }
+
+  /**
+   * The digest of a tombstone. It is the same on every node, whatever the node knew of the session.
+   */
+  ofTombstone(session: SessionId, tombstone: Tombstone): Digest {
+    return new Mixer(this.#key, 3).text(session).number(tombstone.absoluteExpiresAtMs).digest();
+  }
+
+  /** A keyed hash of a path, as events show it: 16 hexadecimal digits. */
+  ofPath(session: SessionId, path: string): string {
+    return hexOf(new Mixer(this.#key, 4).text(session).text(path).digest());
+  }
+}
+
+/** A digest as 16 hexadecimal digits. */
+export function hexOf({ a, b }: Digest): string {
+  return a.toString(16).padStart(8, "0") + b.toString(16).padStart(8, "0");
+}
+
+// Partition sums
+
+/** Each partition's weight in the root, so that swapping two of them changes it: 31ⁿ and 37ⁿ. */
+const ROOT_WEIGHTS: Digest[] = [{ a: 1, b: 1 }];
+while (ROOT_WEIGHTS.length < PARTITION_COUNT) {
+  const { a, b } = ROOT_WEIGHTS[0] as Digest;
+  ROOT_WEIGHTS.unshift({ a: Math.imul(a, 31), b: Math.imul(b, 37) });
+}
+
+/**
+ * The sums of digests by partition: equal sums mean equal sets. Digests are keyed, so collisions
+ * cannot be crafted outside the cluster.
+ */
+export class PartitionSums {
+  /** Lanes of each partition in turn: a, b, a, b, … */
+  readonly #sums = new Uint32Array(PARTITION_COUNT * 2);
+  /** The same set in a form that finds a few differences without lists. */
+  readonly cells: CodedCells = new CodedCells();
+  /** How many sessions and tombstones are summed. */
+  count = 0;
+
+  /** Replaces a digest. Undefined stands for a session that is absent. */
+  change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
+    const at = partitionOf(session) * 2;
+    this.#sums[at] = (this.#sums[at] ?? 0) - (before?.a ?? 0) + (after?.a ?? 0);
+    this.#sums[at + 1] = (this.#sums[at + 1] ?? 0) - (before?.b ?? 0) + (after?.b ?? 0);
+    this.count += Number(after !== undefined) - Number(before !== undefined);
+    this.cells.change(session, before, after);
+  }
+
+  of(partition: number): Digest {
+    return { a: this.#sums[2 * partition] ?? 0, b: this.#sums[2 * partition + 1] ?? 0 };
+  }
+
+  /** The sum over everything. */
+  root(): Digest {
+    let a = 0;
+    let b = 0;
+    ROOT_WEIGHTS.forEach((weight, partition) => {
+      a = (a + Math.imul(weight.a, this.#sums[2 * partition] as number)) >>> 0;
+      b = (b + Math.imul(weight.b, this.#sums[2 * partition + 1] as number)) >>> 0;
+    });
+    return { a, b };
+  }
+
+  /** The numbers of all partitions. */
+  partitions(): number[] {
+    return Array.from({ length: PARTITION_COUNT }, (_, partition) => partition);
+  }
+
+  /** The sums in their wire format. */
+  toArray(): number[] {
+    return [...this.#sums];
+  }
+
+  /** The partitions whose sums differ from `theirs` or are missing there. */
+  differing(theirs: readonly number[]): number[] {
+    const differing: number[] = [];
+    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
+      const at = partition * 2;
+      const isEqual = theirs[at] === this.#sums[at] && theirs[at + 1] === this.#sums[at + 1];
+      if (!isEqual) differing.push(partition);
+    }
+    return differing;
+  }
+}
+
+/** What `root` of {@link PartitionSums} becomes when one digest is replaced. */
+export function rootWith(
+  root: Digest,
+  session: SessionId,
+  before: Digest | undefined,
+  after: Digest,
+): Digest {
+  const { a, b } = ROOT_WEIGHTS[partitionOf(session)] as Digest;
+  return {
+    a: (root.a + Math.imul(a, after.a - (before?.a ?? 0))) >>> 0,
+    b: (root.b + Math.imul(b, after.b - (before?.b ?? 0))) >>> 0,
+  };
+}
+
+// Coded cells
+//
+// A rateless invertible Bloom lookup table over all (id, digest) pairs (Yang, Gilad, Alizadeh,
+// SIGCOMM 2024, https://arxiv.org/abs/2402.02668). Finding the difference of two sets takes about 1.4
+// cells for each pair that only one side has, however large the sets are.
+//
+// A cell is the exclusive or of its pairs. Every pair is in the first cell, and in ever fewer of the
+// later ones. Combining the cells of two nodes cancels the pairs that both have. A checksum reveals
+// cells with one pair left, and that pair is then removed from the others, until all are empty.
+//
+//   cell = 5 words for the id's 132 bits and 28 bits of checksum, 1 word for a lane of the digest
+
+const WORDS = CELL_BYTES / 4;
+const TWO_16 = 65_536;
+const NO_WORDS = new Uint32Array(0);
+
+/** Scratch space for one pair, so that a change allocates nothing. */
+const PAIR = new Uint32Array(WORDS);
+
+/** The first cells of one set, kept as it changes. */
+export class CodedCells {
+  readonly #count: number;
+  #words = NO_WORDS;
+
+  constructor(count: number = CELLS_MAX) {
+    this.#count = count;
+  }
+
+  /** Replaces a digest. Undefined stands for a session that is absent. */
+  change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
+    if (this.#words.length === 0) this.#words = new Uint32Array(this.#count * WORDS);
+    if (before) toggle(this.#words, encode(session, before.a));
+    if (after) toggle(this.#words, encode(session, after.a));
+  }
+
+  /** The first `count` cells in their wire format: big-endian words. */
+  first(count: number): Uint8Array {
+    const bytes = new Uint8Array(Math.min(count, this.#count) * CELL_BYTES);
+    const view = new DataView(bytes.buffer);
+    for (let i = 0; i < bytes.length / 4; i++) view.setUint32(i * 4, this.#words[i] ?? 0);
+    return bytes;
+  }
+
+  /** The sessions that differ from a peer's, or undefined if its cells are too few to tell. */
+  differing(theirs: Uint8Array): ReadonlySet<SessionId> | undefined {
+    const view = new DataView(theirs.buffer, theirs.byteOffset, theirs.length);
+    const cells = new Uint32Array(theirs.length / 4);
+    for (let i = 0; i < cells.length; i++) cells[i] = view.getUint32(i * 4) ^ (this.#words[i] ?? 0);
+    return peel(cells);
+  }
+}
+
+/** Removes pairs for as long as some cell has exactly one. */
+function peel(cells: Uint32Array): ReadonlySet<SessionId> | undefined {
+  const found = new Set<SessionId>();
+  const count = cells.length / WORDS;
+  const waiting = Array.from({ length: count }, (_, cell) => cell);
+  // Valid cells always run empty. `left` stops crafted cells from causing an endless loop.
+  for (let left = count * 2; waiting.length > 0 && left > 0;) {
+    const at = (waiting.pop() as number) * WORDS;
+    const session = pairAt(cells, at);
+    if (session === undefined) continue;
+    left -= 1;
+    found.add(session);
+    PAIR.set(cells.subarray(at, at + WORDS));
+    toggle(cells, PAIR, waiting);
+  }
+  return cells.every((word) => word === 0) ? found : undefined;
+}
+
+/** The id in a cell that has exactly one pair. */
+function pairAt(cells: Uint32Array, at: number): SessionId | undefined {
+  const words = [0, 1, 2, 3].map((i) => (cells[at + i] as number) & 0x3fff_ffff);
+  words.push((cells[at + 4] as number) & 0xfff);
+  const session = sessionIdFrom(words);
+  const pair = encode(session, cells[at + 5] as number);
+  for (let i = 0; i < WORDS; i++) if (pair[i] !== cells[at + i]) return undefined;
+  return session;
+}
+
+/** Adds or removes a pair, which is the same operation, and lists its cells in `changed`. */
+function toggle(cells: Uint32Array, pair: Uint32Array, changed?: number[]): void {
+  let random = hashOf(pair, 0x9e37_79b9);
+  for (let cell = 0; cell * WORDS < cells.length;) {
+    const at = cell * WORDS;
+    for (let i = 0; i < WORDS; i++) cells[at + i] = (cells[at + i] as number) ^ (pair[i] as number);
+    changed?.push(cell);
+    random = scramble(random + 0x9e37_79b9);
+    // Cell i gets one pair in every 1 + i / 2.
+    const share = TWO_16 / Math.sqrt((random >>> 0) + 1) - 1;
+    cell += Math.max(1, Math.ceil((cell + 1.5) * share));
+  }
+}
+
+/** The words of a pair, valid until the next call. */
+function encode(session: SessionId, lane: number): Uint32Array {
+  wordsOfSessionId(session, PAIR);
+  PAIR[5] = lane;
+  const check = hashOf(PAIR, 0x85eb_ca6b);
+  for (let i = 0; i < 4; i++) {
+    PAIR[i] = (PAIR[i] as number) | (((check >>> (i * 2)) & 3) << 30);
+  }
+  PAIR[4] = (PAIR[4] as number) | ((check >>> 8) << 12);
+  return PAIR;
+}
+
+function hashOf(words: Uint32Array, seed: number): number {
+  let hash = seed;
+  for (let i = 0; i < WORDS; i++) hash = scramble(hash ^ (words[i] as number)) + i;
+  return scramble(hash);
+}

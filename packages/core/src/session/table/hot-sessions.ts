@@ -1,0 +1,179 @@
+/** Which sessions stay open. It lists them in order of use, within the limits on their memory. */
+import type { Context } from "../../context.js";
+import type { Bytes, Millis } from "../../ids.js";
+import { RecentReads, RecentUses } from "./recent-uses.js";
+import type { Session } from "./session.js";
+
+/** A hot session is packed when it has not been used for this long. */
+const IDLE_MS: Millis = 10_000;
+/** Idle sessions may keep this share of `hotBytesMax`, so a small site never unpacks anything. */
+const IDLE_SHARE = 1 / 64;
+/** The table is overloaded if it has to evict sessions that were used this recently. */
+const OVERLOAD_MS: Millis = 5_000;
+/**
+ * How many newly opened sessions stay hot under overload, so that they last from read to commit.
+ */
+const NEWCOMERS_MAX = 256;
+/** A session that was not in use lately is packed again when this many more have been unpacked. */
+const UNPROVEN_MAX = 32;
+/** Packing several in a row is cheaper, because the code is then in the processor's cache. */
+const UNPROVEN_BATCH = 8;
+/**
+ * With this much overhead, about 300 values, it is packed as soon as it has been written and one more
+ * is unpacked. The garbage collector would otherwise copy all its objects twice (bench: list).
+ */
+const UNPROVEN_OVERHEAD_BYTES_MAX: Bytes = 128 * 1_024;
+
+/** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
+const PACKED_READS_MAX = 6;
+
+/** Packing this much takes a few milliseconds. */
+const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
+
+/** The hot sessions of a table. */
+export class HotSessions {
+  count = 0;
+  /** Their estimated memory. */
+  bytes: Bytes = 0;
+  readonly #context: Context;
+  readonly #flush: (session: Session) => void;
+  /** The ends of the list of hot sessions, in order of use. */
+  #oldest: Session | undefined;
+  #newest: Session | undefined;
+  /** The latest sessions that caused an eviction, oldest first. */
+  readonly #newcomers = new Set<Session>();
+  /** The latest sessions that were created or unpacked for a single use, oldest first. */
+  readonly #unproven: Session[] = [];
+  readonly #recentUses = new RecentUses(IDLE_MS);
+  #recentReads: RecentReads | undefined;
+
+  /** `flush` packs a session that has left the list, so that its memory is free for the next one. */
+  constructor(context: Context, flush: (session: Session) => void) {
+    this.#context = context;
+    this.#flush = flush;
+  }
+
+  /** Counts a read, and returns whether the session should stay packed. */
+  isSeldomRead({ id }: Session): boolean {
+    if (this.bytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return false;
+    const reads = (this.#recentReads ??= new RecentReads(IDLE_MS));
+    return reads.count(id, this.#context.elapsedMs()) <= PACKED_READS_MAX;
+  }
+
+  /** Opens a session if need be, and marks it as the most recently used. */
+  use(session: Session): void {
+    if (isInHotList(session)) return this.#moveToNewest(session);
+    this.#putOnTrial(session);
+    this.count += 1;
+    this.#link(session);
+    this.weigh(session);
+  }
+
+  /** Updates the memory of a hot session, and evicts others if it no longer fits. */
+  weigh(session: Session): void {
+    // An open document holds its values twice: decoded, and as it last encoded them.
+    const bytes = session.open().overheadBytes + 2 * session.takenBytes;
+    this.bytes += bytes - session.hotBytes;
+    session.hotBytes = bytes;
+    const { hotBytesMax, hotSessionsMax } = this.#context.limits;
+    while (this.bytes > hotBytesMax || this.count > hotSessionsMax) {
+      // The caller still works with this session, so it stays even if it alone is too large.
+      this.#moveToNewest(session);
+      if (this.#oldest === session) return;
+      const victim = this.#victimFor(session);
+      this.#pack(victim);
+      this.#context.emit({ type: "session-evicted", session: victim.id });
+    }
+  }
+
+  /**
+   * Chooses the session to evict, which is normally the least recently used one. But if more
+   * sessions take turns than fit, that would evict each one just before its next use. So under
+   * overload, newly opened sessions replace one another.
+   */
+  #victimFor(session: Session): Session {
+    const oldest = this.#oldest as Session;
+    const newcomers = this.#newcomers.add(session);
+    if (newcomers.size <= NEWCOMERS_MAX) return oldest;
+    const first = newcomers.values().next().value as Session;
+    newcomers.delete(first);
+    return this.#context.elapsedMs() - oldest.listedAtMs < OVERLOAD_MS ? first : oldest;
+  }
+
+  /** This emits no `session-evicted`, which tells operators that `hotBytesMax` is too low. */
+  packIdle(): void {
+    const idleSinceMs = this.#context.elapsedMs() - IDLE_MS;
+    const keptBytes = this.#context.limits.hotBytesMax * IDLE_SHARE;
+    const targetBytes = Math.max(keptBytes, this.bytes - IDLE_BYTES_PER_TICK);
+    while (this.bytes > targetBytes && this.#oldest && this.#oldest.listedAtMs <= idleSinceMs) {
+      this.#pack(this.#oldest);
+    }
+  }
+
+  /**
+   * On a large site, most sessions get one request in a while, and many visitors never return. Kept
+   * hot, they would only be work for the garbage collector. So a session stays hot from the second
+   * time that it is needed within `IDLE_MS`, as in the 2Q policy. Over 25,000 logins, that saves a
+   * third of the processor time and half of the memory.
+   */
+  #putOnTrial(session: Session): void {
+    if (this.bytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
+    if (this.#recentUses.isSecondUse(session.id, this.#context.elapsedMs())) return;
+    const large = this.#unproven.findIndex(isLargeAndWritten);
+    if (large >= 0) this.#pack(this.#unproven.splice(large, 1)[0] as Session);
+    if (this.#unproven.push(session) <= UNPROVEN_MAX + UNPROVEN_BATCH) return;
+    for (const each of this.#unproven.splice(0, UNPROVEN_BATCH)) {
+      if (isInHotList(each)) this.#pack(each);
+    }
+  }
+
+  #pack(session: Session): void {
+    this.remove(session);
+    this.#flush(session);
+  }
+
+  remove(session: Session): void {
+    this.#unlink(session);
+    this.#newcomers.delete(session);
+    this.count -= 1;
+    this.bytes -= session.hotBytes;
+    session.hotBytes = 0;
+  }
+
+  #moveToNewest(session: Session): void {
+    if (this.#newest === session) {
+      session.listedAtMs = this.#context.elapsedMs();
+      return;
+    }
+    this.#unlink(session);
+    this.#link(session);
+  }
+
+  #link(session: Session): void {
+    session.listedAtMs = this.#context.elapsedMs();
+    session.older = this.#newest;
+    if (this.#newest) this.#newest.newer = session;
+    else this.#oldest = session;
+    this.#newest = session;
+  }
+
+  #unlink(session: Session): void {
+    const { older, newer } = session;
+    if (older) older.newer = newer;
+    else this.#oldest = newer;
+    if (newer) newer.older = older;
+    else this.#newest = older;
+    session.older = undefined;
+    session.newer = undefined;
+  }
+}
+
+function isLargeAndWritten(session: Session): boolean {
+  // Long values count in `hotBytes` too, but they are few objects.
+  const mayBeLarge = session.hotBytes > UNPROVEN_OVERHEAD_BYTES_MAX && session.isHot;
+  return mayBeLarge && session.isDirty && session.overheadBytes > UNPROVEN_OVERHEAD_BYTES_MAX;
+}
+
+export function isInHotList(session: Session): boolean {
+  return session.hotBytes > 0;
+}

@@ -1,0 +1,329 @@
+/**
+ * Reads a packed session without opening its document.
+ *
+ * Most requests only read, and most sessions are packed when their next request comes. Their value is
+ * built straight from the entries. The views that a diff needs are built only when a request has
+ * changed something, and from the same bytes, so its write is compared with the version that it read.
+ *
+ * This reads documents in which nothing is left to decide: every live entry shows, beneath a marker of
+ * its kind. What some concurrent writes leave behind is for the rules in entries.ts.
+ */
+import type { Hlc, Stamp, WriterId } from "../../ids.js";
+import {
+  parseUpdate,
+  type StoredEntry,
+  type UpdateFormat,
+  type WriterSpan,
+} from "../document/codec.js";
+import { type CounterParts, counterView, pathOf, sortBy } from "../document/entries.js";
+import { type Path, rankOf, type SlotRanges, type Step } from "../document/keys.js";
+import { SessionDocument } from "../document/document.js";
+import type { Session } from "./session.js";
+import {
+  type CounterIntents,
+  equalScalars,
+  type JsonObject,
+  type JsonValue,
+  type Leaf,
+  leafOf,
+  rangesOfPayload,
+  setOwn,
+  wholeValue,
+} from "../document/values.js";
+import {
+  type Base,
+  type Entry,
+  identitiesOf,
+  isPlainObject,
+  noteParts,
+  type Snapshot,
+  type View,
+} from "../document/view.js";
+import {
+  ASSIGNED,
+  hasLaterCopy,
+  isHidden,
+  type Role,
+  roleIn,
+  SESSION_MARKER_KEY,
+} from "../document/wholes.js";
+
+const NO_PARTS: readonly Part[] = [];
+const OBJECT: Leaf = { kind: "object" };
+const ROOT_PATH: Path = { key: "", steps: [], keys: [] };
+
+/** An entry, and the live ones directly beneath it. */
+class Part {
+  readonly path: Path;
+  readonly hlc: Hlc;
+  readonly writer: WriterId;
+  readonly role: Role | undefined;
+  /** The name of an attribute, or the rank of a list element. */
+  order = "";
+  isElement = false;
+  /** For a list element, its content. For a counter, its number. */
+  leaf: Leaf;
+  isCounter = false;
+  parts: Part[] | undefined;
+
+  constructor(path: Path, leaf: Leaf, hlc = 0 as Hlc, writer = 0 as WriterId, role?: Role) {
+    this.path = path;
+    this.leaf = leaf;
+    this.hlc = hlc;
+    this.writer = writer;
+    this.role = role;
+  }
+
+  get isLive(): boolean {
+    return this.leaf.kind !== "cleared" && this.leaf.kind !== "unknown";
+  }
+}
+
+/** Arranges entries as a tree. A method returns false if the document has to be opened instead. */
+class Tree {
+  readonly root = new Part(ROOT_PATH, OBJECT);
+  /** The path of each entry, in the order of `add`. */
+  readonly paths: (Path | undefined)[] = [];
+  readonly #byKey = new Map<string, Part>();
+  #counters: Map<string, CounterParts & { readonly path: Path }> | undefined;
+  #ranges: [list: string, removed: SlotRanges][] | undefined;
+
+  add(entry: StoredEntry): boolean {
+    const path = pathOf(entry);
+    this.paths.push(path);
+    if (!path) return true;
+    const raw = entry.raw as readonly unknown[];
+    const step = path.steps[path.steps.length - 1] as Step;
+    const leaf = leafOf(raw[2], step);
+    const part = new Part(path, leaf, raw[1] as Hlc, entry.writer, roleIn(raw));
+    const count = this.#byKey.size;
+    if (this.#byKey.set(path.key, part).size === count) return false;
+    if (step.kind === "field") {
+      part.order = step.name;
+    } else if (step.kind !== "slot") {
+      this.#addToCounter(path, step, { leaf } as Entry);
+      part.leaf = { kind: "cleared" };
+    } else if (leaf.kind === "slot") {
+      part.order = rankOf(leaf.position, step.id);
+      part.isElement = true;
+      part.leaf = leaf.content;
+      return part.isLive;
+    } else {
+      const removed = rangesOfPayload(raw[2]);
+      if (removed) (this.#ranges ??= []).push([path.keys.at(-2) as string, removed]);
+    }
+    return true;
+  }
+
+  #addToCounter(path: Path, step: Step, entry: Entry): void {
+    const key = path.keys.at(-2) as string;
+    let counter = (this.#counters ??= new Map()).get(key) as CounterParts | undefined;
+    if (!counter) {
+      const above = { key, steps: path.steps.slice(0, -1), keys: path.keys.slice(0, -1) };
+      const added = { path: above, start: undefined, cells: undefined, floors: undefined };
+      this.#counters.set(key, (counter = added));
+    }
+    if (step.kind === "cell") (counter.cells ??= new Map()).set(step.writer, entry);
+    else if (step.kind === "floor") (counter.floors ??= new Map()).set(step.writer, [entry]);
+    else counter.start = entry;
+  }
+
+  /** Call this after the last entry. */
+  arrange(): boolean {
+    const marker = this.#byKey.get(SESSION_MARKER_KEY);
+    if (this.#counters && !this.#placeCounters(this.#counters)) return false;
+    for (const part of this.#byKey.values()) {
+      if (!part.isLive) continue;
+      const { keys } = part.path;
+      const parent = keys.length > 1 ? this.#byKey.get(keys[keys.length - 2] as string) : this.root;
+      if (parent?.leaf.kind !== (part.isElement ? "list" : "object")) return false;
+      if (part.isElement && hasLaterCopy(part, parent)) return false;
+      (parent.parts ??= []).push(part);
+    }
+    return !this.#hasRemovedElement() && sortIfShown(this.root, marker, undefined);
+  }
+
+  #placeCounters(counters: ReadonlyMap<string, CounterParts & { readonly path: Path }>): boolean {
+    for (const [key, counter] of counters) {
+      const shown = counterView(counter);
+      if (!shown) continue;
+      const step = counter.path.steps.at(-1);
+      if (step?.kind !== "field" || this.#byKey.get(key)?.isLive) return false;
+      const part = new Part(counter.path, { kind: "scalar", value: shown.value });
+      part.order = step.name;
+      part.isCounter = true;
+      this.#byKey.set(key, part);
+    }
+    return true;
+  }
+
+  #hasRemovedElement(): boolean {
+    return !!this.#ranges?.some(([list, removed]) =>
+      this.#byKey.get(list)?.parts?.some(({ path }) => {
+        const step = path.steps.at(-1);
+        return step?.kind === "slot" && removed.has(step.id);
+      }),
+    );
+  }
+}
+
+const orderOf = ({ order }: Part): string => order;
+
+/** Sorts what lies beneath a part. Returns false if an assignment hides any of it. */
+function sortIfShown({ parts }: Part, marker: Stamp | undefined, assigned: Stamp | undefined) {
+  if (!parts) return true;
+  const above = { marker, assigned };
+  for (const part of sortBy(parts, orderOf)) {
+    if (!part.isCounter && isHidden(part, above)) return false;
+    const inherited = part.isElement ? undefined : assigned;
+    if (!sortIfShown(part, part, part.role === ASSIGNED ? part : inherited)) return false;
+  }
+  return true;
+}
+
+/** One version of a packed session. */
+export class PackedRead {
+  readonly update: Uint8Array;
+  readonly root: Part;
+  readonly #spans: readonly WriterSpan[];
+  readonly #paths: Tree["paths"];
+
+  private constructor(update: Uint8Array, spans: readonly WriterSpan[], tree: Tree) {
+    this.update = update;
+    this.root = tree.root;
+    this.#spans = spans;
+    this.#paths = tree.paths;
+  }
+
+  /** Undefined if only the open document can say what this update shows. */
+  static of(update: Uint8Array, format: UpdateFormat): PackedRead | undefined {
+    const spans = parseUpdate(update, format);
+    if (!spans) return undefined;
+    const tree = new Tree();
+    for (const { entries } of spans) for (const entry of entries) if (!tree.add(entry)) return;
+    return tree.arrange() ? new PackedRead(update, spans, tree) : undefined;
+  }
+
+  /** The open document. Its entries and their keys are not parsed again (bench: list). */
+  open(): SessionDocument {
+    let at = 0;
+    const withPath = ({ writer, index, raw }: StoredEntry): StoredEntry => {
+      return { writer, index, raw, path: this.#paths[at++] };
+    };
+    const document = SessionDocument.create();
+    document.applyParsed(
+      this.#spans.map((span) => ({ ...span, entries: span.entries.map(withPath) })),
+    );
+    return document;
+  }
+
+  /** What `readSnapshot` gives for the open document. */
+  snapshot(): Snapshot {
+    const handedOut: unknown[] = [];
+    const wholes: JsonValue[] = [];
+    const value = valueOf(this.root, handedOut, wholes) as JsonObject;
+    for (const whole of wholes) noteParts(whole, handedOut);
+    return { value, base: new PackedBase(this, handedOut) };
+  }
+}
+
+/** Hands out the copies in the order of `readSnapshot`: parents first. */
+function valueOf({ leaf, parts }: Part, handedOut: unknown[], wholes: JsonValue[]): unknown {
+  if (leaf.kind === "object") {
+    const object = {};
+    handedOut.push(object);
+    for (const part of parts ?? NO_PARTS)
+      setOwn(object, part.order, valueOf(part, handedOut, wholes));
+    return object;
+  }
+  if (leaf.kind === "list") {
+    const list: unknown[] = [];
+    handedOut.push(list);
+    for (const part of parts ?? NO_PARTS) list.push(valueOf(part, handedOut, wholes));
+    return list;
+  }
+  if (leaf.kind === "scalar" && !(leaf.value instanceof Uint8Array)) return leaf.value;
+  const copy = wholeValue(leaf.kind === "atomic" ? leaf.whole : (leaf as { value: unknown }).value);
+  handedOut.push(copy);
+  wholes.push(copy);
+  return copy;
+}
+
+/** The base of a packed read. Its document is opened by the first use of `root` or `identities`. */
+export class PackedBase implements Base {
+  readonly handedOut: readonly unknown[];
+  intents: CounterIntents | undefined;
+  readonly #read: PackedRead;
+  #opened: Pick<Base, "root" | "identities"> | undefined;
+  /** Until a commit takes it over. */
+  #document: SessionDocument | undefined;
+  /** The next of `handedOut` that a comparison expects. */
+  #at = 0;
+
+  constructor(read: PackedRead, handedOut: readonly unknown[]) {
+    this.#read = read;
+    this.handedOut = handedOut;
+  }
+
+  get root(): View | undefined {
+    return this.#open().root;
+  }
+
+  get identities(): Base["identities"] {
+    return this.#open().identities;
+  }
+
+  /** The names of the attributes that were read, sorted. */
+  get names(): readonly string[] {
+    return this.#read.root.parts?.map(orderOf) ?? [];
+  }
+
+  #open(): Pick<Base, "root" | "identities"> {
+    if (this.#opened) return this.#opened;
+    this.#document = this.#read.open();
+    const { root } = this.#document;
+    return (this.#opened = { root, identities: identitiesOf(root, this.handedOut) });
+  }
+
+  /** Spares a commit from opening the same bytes again. */
+  lendTo(session: Session): void {
+    if (this.#document) session.openAs(this.#document, this.#read.update);
+    this.#document = undefined;
+  }
+
+  /** Whether `value` is certainly what was read, with every object and list in its place. */
+  isUntouched(value: unknown): boolean {
+    this.#at = 1;
+    return !this.intents && this.#hasParts(this.#read.root, value);
+  }
+
+  #hasParts({ leaf, parts: given }: Part, live: unknown): boolean {
+    const parts = given ?? NO_PARTS;
+    if (leaf.kind === "list") {
+      const list = live as readonly unknown[];
+      return list.length === parts.length && parts.every((part, i) => this.#is(part, list[i]));
+    }
+    if (!isPlainObject(live)) return false;
+    const names = Object.keys(live);
+    if (names.length !== parts.length) return false;
+    for (let i = 0; i < parts.length; i++) {
+      const part = parts[i] as Part;
+      const isOwn = names[i] === part.order || Object.hasOwn(live, part.order);
+      if (!isOwn || !this.#is(part, live[part.order])) return false;
+    }
+    return true;
+  }
+
+  #is(part: Part, live: unknown): boolean {
+    const { leaf } = part;
+    if (leaf.kind === "scalar" && !(leaf.value instanceof Uint8Array)) return leaf.value === live;
+    if (leaf.kind === "atomic" || live !== this.handedOut[this.#at++]) return false;
+    if (leaf.kind === "scalar") return equalScalars(leaf.value, live as Uint8Array);
+    return this.#hasParts(part, live);
+  }
+}
+
+/** The names of the attributes that a request has read, sorted. This opens no document. */
+export function namesIn(base: Base): readonly string[] {
+  return base instanceof PackedBase ? base.names : (base.root?.fields.names ?? []);
+}

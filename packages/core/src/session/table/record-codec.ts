@@ -1,0 +1,173 @@
+/**
+ * A record is a cold session, with its envelope, in the memory of records.ts. It never leaves the
+ * process, so its layout is free to change.
+ */
+import type { Bytes, Hlc, Millis, WriterId } from "../../ids.js";
+import type { Envelope, Join, NamedField, VersionVector } from "../../messages.js";
+import { ByteWriter, RecordReader, type RecordView } from "../document/bytes.js";
+import { readValue } from "../document/codec.js";
+import type { Digest, FieldsDigest } from "./digests.js";
+import { hasOwnUse, type Lifetimes, usedAtMs } from "../life/expiry.js";
+import { hasLoneSurrogate } from "../document/keys.js";
+import { NO_FIELDS } from "../life/named-fields.js";
+import { NO_BYTES, PackedDocument } from "./packed-document.js";
+import { EMPTY_VECTOR, joinVectors, versionOf } from "../life/version-vector.js";
+
+/** The properties of a session that its record keeps. */
+type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
+  stateVector: VersionVector;
+  documentHlcMax: Hlc;
+  changedAtMs: Millis;
+  heardAtMs: Millis;
+  firstSeq: number;
+  pushedSeq: number;
+  packed: PackedDocument | undefined;
+  measuredBytes: Bytes;
+  addedBytes: Bytes;
+  fieldsDigest: FieldsDigest | undefined;
+};
+
+const recordWriter = new ByteWriter();
+const fieldsWriter = new ByteWriter();
+
+/**
+ * Packs a session into a record, which is valid until the next call. Returns undefined if a field
+ * would not survive the round trip.
+ */
+export function packSession(
+  session: Readonly<RecordContent>,
+  digest: Digest,
+  fields: FieldsDigest,
+): Uint8Array | undefined {
+  const { idleStamp, revisions, stateVector } = session;
+  const fieldBytes = encodeFields(session.named);
+  if (!fieldBytes) return undefined;
+
+  const out = recordWriter.reset().uint32(digest.a).uint32(digest.b).float(session.changedAtMs);
+  out.float(session.absoluteExpiresAtMs).float(usedAtMs(session)).float(session.idleMs);
+  out.below(session.absoluteExpiresAtMs, session.createdAtMs);
+  const writers = joinVectors(revisions, stateVector);
+  let idleWriterNumber = 0;
+  out.number(writers.length / 2);
+  for (let i = 0; i < writers.length; i += 2) {
+    const writer = writers[i] as WriterId;
+    if (writer === idleStamp.writer) idleWriterNumber = i / 2 + 1;
+    out.float(writer).number(versionOf(revisions, writer)).number(versionOf(stateVector, writer));
+  }
+  out.float(idleStamp.hlc).number(idleWriterNumber);
+  if (idleWriterNumber === 0) out.number(idleStamp.writer);
+  out.number(fieldBytes.length);
+  if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
+  if (hasOwnUse(session.named)) out.float(session.touchedAtMs);
+  out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
+  out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
+  out.number(session.measuredBytes).number(session.addedBytes);
+  (session.packed ?? new PackedDocument()).write(out);
+  return out.end();
+}
+
+/** Fills `session` from a record, with which it then shares no memory. */
+export function unpackSession(record: RecordView, session: RecordContent): void {
+  // `digestIn` reads the first eight bytes.
+  const reader = new RecordReader(record).skip(AT.changedAt);
+  session.changedAtMs = reader.float();
+  session.absoluteExpiresAtMs = reader.float();
+  const lastUseMs = reader.float();
+  session.idleMs = reader.float();
+  session.createdAtMs = reader.below(session.absoluteExpiresAtMs);
+  const writers: WriterId[] = [];
+  session.revisions = session.stateVector = EMPTY_VECTOR;
+  for (let left = reader.number(); left > 0; left--) {
+    const writer = reader.float() as WriterId;
+    writers.push(writer);
+    session.revisions = appended(session.revisions, writer, reader.number());
+    session.stateVector = appended(session.stateVector, writer, reader.number());
+  }
+  const hlc = reader.float() as Hlc;
+  const idleWriterNumber = reader.number();
+  const writer = idleWriterNumber === 0 ? reader.number() : writers[idleWriterNumber - 1];
+  session.idleStamp = { hlc, writer: writer as WriterId };
+  session.fieldsDigest = readFields(reader);
+  session.named = session.fieldsDigest?.of ?? NO_FIELDS;
+  session.touchedAtMs = hasOwnUse(session.named) ? reader.float() : lastUseMs;
+  session.documentHlcMax = (hlc + reader.number()) as Hlc;
+  session.heardAtMs = reader.number();
+  session.pushedSeq = reader.number();
+  session.firstSeq = reader.below(session.pushedSeq);
+  session.measuredBytes = reader.number();
+  session.addedBytes = reader.number();
+  session.packed = PackedDocument.read(reader);
+}
+
+/** Audits and the search for expired sessions read these offsets without unpacking the record. */
+const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, usedAt: 24, idle: 32 } as const;
+
+/** The digest in a record. */
+export function digestIn({ view, fromInclusive }: RecordView): Digest {
+  return { a: view.getUint32(fromInclusive + AT.a), b: view.getUint32(fromInclusive + AT.b) };
+}
+
+/** When the session in a record last changed. */
+export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
+  return view.getFloat64(fromInclusive + AT.changedAt);
+}
+
+/** The lifetimes in a record. */
+export function lifetimesIn({ view, fromInclusive }: RecordView): Lifetimes {
+  return {
+    absoluteExpiresAtMs: view.getFloat64(fromInclusive + AT.absoluteExpiresAt),
+    touchedAtMs: view.getFloat64(fromInclusive + AT.usedAt),
+    idleMs: view.getFloat64(fromInclusive + AT.idle),
+  };
+}
+
+/** Extends a vector under construction. A literal has no spare capacity, unlike a grown array. */
+function appended(vector: VersionVector, writer: WriterId, count: number): VersionVector {
+  if (count === 0) return vector;
+  if (vector.length === 0) return [writer, count];
+  (vector as number[]).push(writer, count);
+  return vector;
+}
+
+const JOINS: readonly Join[] = ["max", "min", "or", "last"];
+
+/** Named fields as one flat array in Yjs' encoding, or undefined if that would alter a value. */
+function encodeFields(fields: Envelope["named"]): Uint8Array | undefined {
+  if (fields.size === 0) return NO_BYTES;
+  const flat: unknown[] = [];
+  for (const [name, { join, value, stamp }] of fields) {
+    if (!isPlain(value)) return undefined;
+    flat.push(name, JOINS.indexOf(join), value, stamp.hlc, stamp.writer);
+  }
+  return fieldsWriter.reset().value(flat).end();
+}
+
+function readFields(reader: RecordReader): FieldsDigest | undefined {
+  const length = reader.number();
+  if (length === 0) return undefined;
+  const a = reader.uint32() | 0;
+  const b = reader.uint32() | 0;
+  const bytes = new Uint8Array(length);
+  reader.copyTo(bytes, 0, length);
+  const flat = readValue(bytes) as unknown[];
+  const fields = new Map<string, NamedField>();
+  for (let i = 0; i < flat.length; i += 5) {
+    fields.set(flat[i] as string, {
+      join: JOINS[flat[i + 1] as number] as Join,
+      value: flat[i + 2],
+      stamp: { hlc: flat[i + 3] as Hlc, writer: flat[i + 4] as WriterId },
+    });
+  }
+  return { of: fields, a, b };
+}
+
+function isPlain(value: unknown): boolean {
+  if (value === null || typeof value === "boolean") return true;
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value === "string") return !hasLoneSurrogate(value);
+  if (Array.isArray(value)) return value.every(isPlain);
+  if (typeof value !== "object") return false;
+  if (value instanceof Uint8Array) return value.constructor === Uint8Array;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  return Object.entries(value).every(([key, inner]) => !hasLoneSurrogate(key) && isPlain(inner));
+}

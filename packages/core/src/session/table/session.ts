@@ -1,0 +1,537 @@
+/**
+ * One session as one object: its {@link SessionDocument}, and the envelope with its lifetimes,
+ * revisions and named fields.
+ *
+ * A hot session has a map from key to entry and a ready value. A cold one keeps the entries packed
+ * and only appends the deltas of peers, so a node that never reads a session rarely decodes it.
+ */
+import type { Context } from "../../context.js";
+import { assert } from "../../errors.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  type Millis,
+  type SessionId,
+  type WriterId,
+} from "../../ids.js";
+import type { Commit, DeltaItem, Envelope, StateItem, VersionVector } from "../../messages.js";
+import type { RecordView } from "../document/bytes.js";
+import { inspectUpdate } from "../document/codec.js";
+import { PackedDocument } from "./packed-document.js";
+import { digestIn, packSession, unpackSession } from "./record-codec.js";
+import { forgottenUpTo } from "../life/deleted-names.js";
+import type { Operation } from "../document/diff.js";
+import type { Digest, FieldsDigest, SessionDigester } from "./digests.js";
+import {
+  createEnvelope,
+  type EnvelopeChange,
+  envelopeHlcMax,
+  fieldsOfTouch,
+  withChange,
+  withoutStampsAfter,
+  withTouch,
+} from "../life/envelope.js";
+import { CUTOFF } from "../life/field-names.js";
+import { endedIn, generationsIn, isDeleted } from "../life/generations.js";
+import { hasLives, shownSince } from "../life/lives.js";
+import { NO_FIELDS, NO_STAMP, overlay, replaced, sizeOfFields } from "../life/named-fields.js";
+import { equalScalars } from "../document/values.js";
+import {
+  dominates,
+  EMPTY_VECTOR,
+  joinVectors,
+  versionOf,
+  withRenamed,
+  withVersion,
+} from "../life/version-vector.js";
+import type { View } from "../document/view.js";
+import { type Applied, OUTCOMES, SessionDocument } from "../document/document.js";
+
+/** A stamped local change. */
+export interface LocalChange extends EnvelopeChange {
+  readonly operations: readonly Operation[];
+  /** The writer id for increments, if not that of the stamp. */
+  readonly counterWriter?: WriterId;
+  /** Without it, lists keep all their single removals. */
+  readonly removalsMax?: number;
+}
+
+/** A session that holds no data, and only proves a deletion or a "log out everywhere". */
+type Proof = "deleted" | "cutoffs";
+
+export function proofIn(fields: Envelope["named"]): Proof | undefined {
+  if (isDeleted(fields)) return "deleted";
+  return fields.has(CUTOFF) ? "cutoffs" : undefined;
+}
+
+/** The measured size of a record without its document: envelope, vectors, id and index. */
+const RECORD_OVERHEAD_BYTES = 120;
+/** A larger document is not worth copying in and out of a record. */
+const RECORD_DOCUMENT_BYTES_MAX = 8_192;
+/** A cold session turns hot when its deltas exceed both this and the size of its document. */
+const COLD_ADDED_BYTES = 1_024;
+/** A hot document is measured again when its updates exceed both this and its last size. */
+const HOT_ADDED_BYTES = 4_096;
+const NO_WRITER = 0 as WriterId;
+const NO_ENVELOPE = createEnvelope({ nowMs: 0, idleMs: 0, absoluteMs: 0, stamp: NO_STAMP });
+
+/** A session on this node: its document, and the parts of an `Envelope`, which change in place. */
+export class Session extends SessionDocument {
+  readonly id: SessionId;
+  // Numbers start as numbers. If one were undefined first, V8 would allocate for each assignment.
+  createdAtMs: Millis = 0;
+  absoluteExpiresAtMs: Millis = 0;
+  idleMs: Millis = 0;
+  touchedAtMs: Millis = 0;
+  idleStamp: Envelope["idleStamp"];
+  revisions: VersionVector;
+  named: Envelope["named"];
+  /** When anything last changed, on the monotonic clock. */
+  changedAtMs: Millis = 0;
+  /** When a revision last arrived from a peer, on the monotonic clock. */
+  heardAtMs: Millis = 0;
+  /** The sequence numbers of this node's first and last commit to the session, or 0. */
+  firstSeq = 0;
+  pushedSeq = 0;
+
+  // The table's bookkeeping is kept here, so that a write touches no other object.
+  /** The neighbours in the list of hot sessions. */
+  older: Session | undefined;
+  newer: Session | undefined;
+  /** When it last moved to the newest end of that list, on the monotonic clock. */
+  listedAtMs: Millis = 0;
+  /** Its share of the table's `hotBytes`. 0 if it is not in the list. */
+  hotBytes: Bytes = 0;
+  /** Its share of the table's `bytes`. */
+  countedBytes: Bytes = 0;
+  /** Where the table has counted it, if the limits of sessions do not apply to it. */
+  countedAs: Proof | undefined = undefined;
+  /** Its digest, if that was computed since the last change. */
+  knownDigest: Digest | undefined;
+  /** Its share of the partition sums. */
+  summedDigest: Digest | undefined;
+  /** It has changed and waits to be flushed. */
+  isDirty = false;
+  /** Its record is up to date, so evicting it writes nothing. */
+  isRecorded = false;
+
+  /** The document while the session is cold, and until its first change after that. */
+  packed: PackedDocument | undefined;
+  /** The packed size of the document when it was last encoded, and of the updates since. */
+  measuredBytes: Bytes = 0;
+  addedBytes: Bytes = 0;
+  /** The last touch that this node itself sent to its peers, or 0. */
+  #sentTouchMs: Millis = 0;
+  readonly #digester: SessionDigester;
+  fieldsDigest: FieldsDigest | undefined;
+
+  constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
+    super();
+    this.id = id;
+    this.createdAtMs = envelope.createdAtMs;
+    this.absoluteExpiresAtMs = envelope.absoluteExpiresAtMs;
+    this.idleMs = envelope.idleMs;
+    this.idleStamp = envelope.idleStamp;
+    this.touchedAtMs = envelope.touchedAtMs;
+    this.revisions = envelope.revisions;
+    this.named = envelope.named.size > 0 ? envelope.named : NO_FIELDS;
+    this.#digester = digester;
+  }
+
+  /** A snapshot of the envelope, which later changes leave alone. */
+  get envelope(): Envelope {
+    return {
+      createdAtMs: this.createdAtMs,
+      absoluteExpiresAtMs: this.absoluteExpiresAtMs,
+      idleMs: this.idleMs,
+      idleStamp: this.idleStamp,
+      touchedAtMs: this.touchedAtMs,
+      revisions: this.revisions,
+      named: this.named,
+    };
+  }
+
+  /** The visible content. A stand-in shows only what was written since it began. */
+  get shown(): View | undefined {
+    const since = shownSince(this);
+    const generations = generationsIn(this.named);
+    if (generations) return this.open().rootOf(generations.shown, since ?? HLC_ZERO);
+    return since === undefined ? this.open().root : this.open().rootSince(since, this.named);
+  }
+
+  protected override get ended(): Hlc | undefined {
+    return endedIn(this.named);
+  }
+
+  /** The highest clock in the document and the envelope. The next commit must be above it. */
+  override get hlcMax(): Hlc {
+    return Math.max(this.documentHlcMax, envelopeHlcMax(this)) as Hlc;
+  }
+
+  /** The memory that the session takes when cold. Overwritten short values count for a while. */
+  get takenBytes(): Bytes {
+    return RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.measuredBytes + this.addedBytes;
+  }
+
+  // Local changes
+
+  /** Commits a local change and returns the delta for the peers. */
+  write(change: LocalChange): DeltaItem & { readonly commit: Commit } {
+    const { stamp } = change;
+    const isFirst = this.revisions.length === 0;
+    const rev = versionOf(this.revisions, stamp.writer) + 1;
+    const { operations, counterWriter, removalsMax } = change;
+    const wasEmpty = this.stateVector.length === 0;
+    const update =
+      operations.length > 0
+        ? this.open().commit(operations, stamp, rev, counterWriter, removalsMax)
+        : undefined;
+    if (update && wasEmpty && update.length <= HOT_ADDED_BYTES) this.#packFirstCommit(update);
+    else if (update) this.#documentChanged(update.length);
+    // The next commit must be above this one even if it left no entry.
+    this.raiseHlc(stamp.hlc);
+    const { envelope, changed } = withChange(this, change, rev);
+    this.advance(envelope);
+    this.revisions = withVersion(this.revisions, stamp.writer, rev);
+    return {
+      kind: "delta",
+      session: this.id,
+      fields: this.#withUnsentTouch(isFirst ? this.#fieldsOfBirth() : changed),
+      commit: { author: stamp.writer, rev, seen: this.revisions, hlc: stamp.hlc, update },
+    };
+  }
+
+  /** Notes a use. Returns a delta for the peers if it falls into a new quantum. */
+  touch(nowMs: Millis): DeltaItem | undefined {
+    const envelope = withTouch(this, nowMs);
+    if (envelope === this) return undefined;
+    this.advance(envelope);
+    this.#sentTouchMs = this.touchedAtMs;
+    return { kind: "delta", session: this.id, fields: fieldsOfTouch(this), commit: undefined };
+  }
+
+  /** Takes over an envelope that was derived from this session's. Revisions never go back. */
+  advance(envelope: Envelope): void {
+    if (envelope === this) return;
+    this.createdAtMs = envelope.createdAtMs;
+    this.absoluteExpiresAtMs = envelope.absoluteExpiresAtMs;
+    this.idleMs = envelope.idleMs;
+    this.idleStamp = envelope.idleStamp;
+    this.touchedAtMs = envelope.touchedAtMs;
+    this.revisions = joinVectors(this.revisions, envelope.revisions);
+    const { ended } = this;
+    this.named = envelope.named;
+    if (this.ended !== ended) this.#freeEnded();
+  }
+
+  /** A deletion frees its bytes at once, on every node. */
+  #freeEnded(): void {
+    const wasHot = this.isHot;
+    // No entry is later than the document's clock, so a deletion need not decode what it ends.
+    if (this.documentHlcMax <= (this.ended as Hlc)) this.dropAll();
+    else this.open().dropEnded();
+    this.packed = undefined;
+    this.measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.addedBytes = 0;
+    if (!wasHot) this.close();
+  }
+
+  #fieldsOfBirth(): DeltaItem["fields"] {
+    const { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named } = this;
+    return { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named };
+  }
+
+  /**
+   * A node that has a commit must also have its touch (P4). Another node may have made that touch
+   * without reaching all of this node's peers, so each node sends it once itself.
+   */
+  #withUnsentTouch(fields: DeltaItem["fields"]): DeltaItem["fields"] {
+    if (this.#sentTouchMs === this.touchedAtMs) return fields;
+    this.#sentTouchMs = this.touchedAtMs;
+    const sent = fieldsOfTouch(this);
+    const named = overlay(sent.named, fields.named);
+    Object.assign(sent, fields);
+    if (named) sent.named = named;
+    return sent;
+  }
+
+  /** Moves all stamps after `limit` to `hlc`. Returns the operations that the next commit needs. */
+  restamp(limit: Hlc, hlc: Hlc): Operation[] {
+    const operations = this.open().lowerStamps(limit, hlc);
+    this.advance(withoutStampsAfter(this, limit, hlc));
+    this.#measure();
+    return operations;
+  }
+
+  /** Makes the commits of `from` those of `to`, which has none yet. */
+  renameAuthor(from: WriterId, to: WriterId): void {
+    this.open().renameWriter(from, to);
+    this.revisions = withRenamed(this.revisions, from, to);
+    this.#measure();
+  }
+
+  // Changes from peers
+
+  /**
+   * Applies a commit that is new here. It is a gap if its author had seen revisions that are missing
+   * here, because without them it could show half of a change.
+   */
+  applyCommit(commit: Commit): Applied {
+    const { author, rev, seen, hlc, update } = commit;
+    const isNext = rev === versionOf(this.revisions, author) + 1;
+    const revisions = withVersion(this.revisions, author, rev);
+    const isGap = !isNext || !dominates(revisions, commit.seen);
+    if (isGap) return OUTCOMES.gap;
+    let result = OUTCOMES.applied;
+    if (update && this.isHot) {
+      result = this.apply(update, 1, { writer: author, rev, seen, hlc });
+      if (result.verdict === "applied") this.#documentChanged(update.length);
+    } else if (update) {
+      result = this.#appendPacked(update, 1, hlc);
+    }
+    if (result.verdict === "gap" || result.verdict === "rejected") return result;
+    this.raiseHlc(hlc);
+    this.revisions = revisions;
+    return result.verdict === "known" ? OUTCOMES.applied : result;
+  }
+
+  /** Merges the document of a whole copy. The caller joins the envelopes. */
+  applyState(item: StateItem): Applied {
+    const { update, hlcMax } = item;
+    const isEmpty = !this.isHot && !this.packed;
+    const result = isEmpty ? this.#appendPacked(update, 2, hlcMax) : this.#mergeCopy(item);
+    if (result.verdict === "applied" || result.verdict === "known") this.raiseHlc(hlcMax);
+    return result;
+  }
+
+  #mergeCopy(item: StateItem): Applied {
+    const { update, hlcMax, envelope } = item;
+    const wasHot = this.isHot;
+    const forgets = (forgottenUpTo(this) ?? forgottenUpTo(envelope)) !== undefined;
+    const unopened = wasHot || forgets ? undefined : this.#keepLaterCopy(item);
+    if (unopened) return unopened;
+    const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
+    const result = this.open().apply(update, 2, context, forgets);
+    if (result.verdict === "applied") this.#documentChanged(update.length);
+    if (!wasHot) this.close();
+    return result;
+  }
+
+  /**
+   * If one of two documents has all that the other has, it is their merge. That spares a node with an
+   * old disk, and its peers, from opening each session that has changed (bench: scale).
+   */
+  #keepLaterCopy({ update, hlcMax, envelope }: StateItem): Applied | undefined {
+    const inspected = inspectUpdate(update, 2, hlcMax);
+    if (!inspected) return OUTCOMES.rejected;
+    let theirs = EMPTY_VECTOR;
+    for (const { writer, fromInclusive, toExclusive } of inspected.spans) {
+      if (fromInclusive > 0) return undefined;
+      theirs = withVersion(theirs, writer, toExclusive);
+    }
+    if (dominates(this.stateVector, theirs)) return OUTCOMES.known;
+    const mayHaveEnded = (endedIn(envelope.named) ?? -1) < (this.ended ?? -1);
+    if (mayHaveEnded || !dominates(theirs, this.stateVector)) return undefined;
+    this.stateVector = theirs;
+    this.#pack(inspected.bytes);
+    return OUTCOMES.applied;
+  }
+
+  /**
+   * Validates an update and keeps it undecoded: a delta in format 1, or the first copy in format 2.
+   * An entry above `hlcMax` is rejected, because later writes could not supersede it.
+   */
+  #appendPacked(update: Uint8Array, format: 1 | 2, hlcMax: Hlc): Applied {
+    const inspected = inspectUpdate(update, format, hlcMax);
+    if (!inspected) return OUTCOMES.rejected;
+    let vector = this.stateVector;
+    let followsDirectly = true;
+    for (const { writer, fromInclusive, toExclusive } of inspected.spans) {
+      const known = versionOf(vector, writer);
+      if (fromInclusive > known) return OUTCOMES.gap;
+      if (fromInclusive < known) followsDirectly = false;
+      vector = withVersion(vector, writer, toExclusive);
+    }
+    const isNew = vector !== this.stateVector;
+    this.stateVector = vector;
+    if (format === 2) {
+      this.#pack(inspected.bytes);
+    } else if (isNew) {
+      this.packed ??= new PackedDocument();
+      this.addedBytes += this.packed.append(update, followsDirectly);
+    }
+    return isNew ? OUTCOMES.applied : OUTCOMES.known;
+  }
+
+  // Copies for peers and storage
+
+  /** A whole copy. Opens the document if it has deltas to fold. */
+  toState(): StateItem {
+    const update = this.packed?.toUpdate() ?? this.open().encode();
+    const { id, envelope, hlcMax } = this;
+    return { kind: "state", session: id, envelope, hlcMax, update };
+  }
+
+  /** A whole copy in parts. Each claims only the revisions of writers that are complete with it. */
+  toParts(bytesMax: Bytes): StateItem[] {
+    const { id, envelope, revisions, hlcMax } = this;
+    const parts = this.open().encodeParts(bytesMax);
+    const complete = new Set<WriterId>();
+    return parts.map(({ update, whole }, i) => {
+      for (const writer of whole) complete.add(writer);
+      const isLast = i === parts.length - 1;
+      const claimed = revisions.filter((_, at) => complete.has(revisions[at & ~1] as WriterId));
+      const partial = isLast ? envelope : replaced(envelope, { revisions: claimed });
+      return { kind: "state", session: id, envelope: partial, hlcMax, update };
+    });
+  }
+
+  // The digest
+
+  /** Marks the digest and the record as outdated. Call it at the end of each change. */
+  markChanged(elapsedMs: Millis): void {
+    this.#forgetNames();
+    this.changedAtMs = elapsedMs;
+    this.isRecorded = false;
+    this.knownDigest = undefined;
+  }
+
+  #forgetNames(): void {
+    const hlc = forgottenUpTo(this);
+    if (hlc === undefined) return;
+    const wasHot = this.isHot;
+    if (this.open().forgetUpTo(hlc)) this.#measure();
+    if (!wasHot) this.close();
+  }
+
+  /** Computed on the first read after a change. */
+  get digest(): Digest {
+    return (this.knownDigest ??= this.digestOf(this.digestedUnder(this), this));
+  }
+
+  /** Gives an event the digest of this moment, unless no listener reads it. */
+  withDigest<T extends object>(
+    event: T,
+    context: Pick<Context, "wantsDigests">,
+  ): T & { readonly digest: Digest } {
+    const extended = event as T & { digest: Digest };
+    if (context.wantsDigests?.() === false) return extended;
+    extended.digest = this.digest;
+    return extended;
+  }
+
+  /** A function that computes the digest of this moment. */
+  lazyDigest(): () => Digest {
+    const { knownDigest, envelope } = this;
+    const digested = this.digestedUnder(envelope);
+    return () => knownDigest ?? this.digestOf(digested, envelope);
+  }
+
+  /** The digest of this session when it had this vector and envelope. */
+  digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
+    this.fieldsDigest = this.#digester.ofFields(envelope.named, this.fieldsDigest);
+    return this.#digester.ofSession(this.id, stateVector, envelope, this.fieldsDigest);
+  }
+
+  // Hot and cold
+
+  /**
+   * Whether so many deltas have piled up that the document should be opened, since more are likely.
+   */
+  shouldTurnHot(deltasMax: number): boolean {
+    // The digest of a session that forgets names needs the open document after each change.
+    if (forgottenUpTo(this) !== undefined) return true;
+    const deltaCount = this.packed?.deltaCount ?? 0;
+    return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
+  }
+
+  /** Unpacks the document if it is packed. */
+  open(): this {
+    if (this.isHot) return this;
+    const writerCount = this.stateVector.length;
+    const { base, deltas = [] } = this.packed?.unpack() ?? {};
+    this.load(base, deltas);
+    assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
+    if (deltas.length > (base ? 0 : 1)) {
+      // The folded document replaces the record, so that the next reader need not fold again.
+      this.packed = undefined;
+      this.isRecorded = false;
+    }
+    return this;
+  }
+
+  /** Its one packed update, unless lives or generations decide which entries show. */
+  get soleUpdate(): ReturnType<PackedDocument["sole"]> {
+    const isPlain = !this.isHot && !hasLives(this.named) && !generationsIn(this.named);
+    return isPlain ? this.packed?.sole() : undefined;
+  }
+
+  /** Opens it with a document that was loaded from `update`, if that is still what it holds. */
+  openAs(document: SessionDocument, update: Uint8Array): void {
+    const own = this.soleUpdate;
+    if (own && equalScalars(own.update, update)) this.takeOver(document);
+  }
+
+  /** Packs the document if it is open. */
+  close(): void {
+    if (this.isHot && !this.packed) this.#pack(this.encode());
+    this.unload();
+  }
+
+  #pack(encoded: Uint8Array): void {
+    this.packed = PackedDocument.of(encoded);
+    this.measuredBytes = this.packed.length;
+    this.addedBytes = 0;
+  }
+
+  /** Many sessions get no second commit. Not encoding them again saves a tenth of a login. */
+  #packFirstCommit(update: Uint8Array): void {
+    this.packed = new PackedDocument();
+    this.measuredBytes = this.packed.append(update, true);
+    this.addedBytes = 0;
+  }
+
+  #documentChanged(addedBytes: Bytes): void {
+    this.packed = undefined;
+    this.addedBytes += addedBytes - this.takeOverwrittenBytes();
+    if (this.addedBytes < 0) {
+      this.measuredBytes = Math.max(0, this.measuredBytes + this.addedBytes);
+      this.addedBytes = 0;
+    }
+    if (this.#hasGrownBy(HOT_ADDED_BYTES)) this.#measure();
+  }
+
+  /** Encoding leaves out overwritten entries, so they stop counting against the limits. */
+  #measure(): void {
+    this.packed = undefined;
+    this.measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.addedBytes = 0;
+  }
+
+  #hasGrownBy(bytesMin: Bytes): boolean {
+    return this.addedBytes > Math.max(bytesMin, this.measuredBytes);
+  }
+
+  // Records
+
+  /**
+   * The record of a cold session, valid until the next call. Undefined if the session must stay an
+   * object, because it is large or has a field that a record would not return unchanged.
+   */
+  toRecord(): Uint8Array | undefined {
+    assert(!this.isHot, "a hot session cannot become a record", this.id);
+    if (this.measuredBytes + this.addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
+    return packSession(this, this.digest, this.#digester.ofFields(this.named, this.fieldsDigest));
+  }
+
+  static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): Session {
+    const session = new Session(id, NO_ENVELOPE, digester);
+    unpackSession(record, session);
+    session.summedDigest = session.knownDigest = digestIn(record);
+    session.countedBytes = session.takenBytes;
+    session.countedAs = proofIn(session.named);
+    session.isRecorded = true;
+    return session;
+  }
+}

@@ -1,0 +1,65 @@
+/** Drops what has expired from a table, in slices that do not hold up requests. */
+import type { Limits } from "../../config.js";
+import { type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
+import { lifetimeAt } from "../life/expiry.js";
+import type { SessionSummary, SessionTable } from "./table.js";
+
+/** Such a slice takes a few milliseconds. */
+const EXPIRY_CHECKS_PER_SLICE = 1_000;
+/** A sweep ends early when it has met this many expired sessions that must stay. */
+const KEPT_PER_SWEEP_MAX = 20_000;
+
+/** The position of a table's sweep. */
+export class Sweeper {
+  readonly #table: SessionTable;
+  readonly #limits: Limits;
+  #nextCollectedPartition = 0;
+  #sweep: { partitionsLeft: number; keptCount: number } | undefined;
+
+  constructor(table: SessionTable, limits: Limits) {
+    this.#table = table;
+    this.#limits = limits;
+  }
+
+  /**
+   * Does the next slice of a sweep over all partitions, which drops expired sessions and tombstones.
+   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). While
+   * `keptBeforeMs` is set, the sessions from before it stay, and so do all tombstones. Returns whether
+   * the sweep has more slices.
+   */
+  collect(
+    nowMs: Millis,
+    isSettled: (summary: SessionSummary) => boolean,
+    keptBeforeMs: Millis = 0,
+    keepsTombstones = false,
+  ): boolean {
+    const table = this.#table;
+    const { clockMarginMs } = this.#limits;
+    const deadMs = nowMs - clockMarginMs;
+    const forgotten: SessionId[] = [];
+    const sweep = (this.#sweep ??= { partitionsLeft: PARTITION_COUNT, keptCount: 0 });
+    let checks = 0;
+    while (sweep.partitionsLeft > 0 && checks + forgotten.length < EXPIRY_CHECKS_PER_SLICE) {
+      sweep.partitionsLeft -= 1;
+      const partition = this.#nextCollectedPartition;
+      this.#nextCollectedPartition = (partition + 1) % PARTITION_COUNT;
+      for (const summary of table.expiredIn(partition, deadMs)) {
+        checks += 1;
+        const isOver = lifetimeAt(summary, deadMs) === "over";
+        const isKept =
+          keptBeforeMs > 0 && (table.get(summary.session)?.createdAtMs ?? 0) < keptBeforeMs;
+        if (!isKept && (isOver || isSettled(summary)))
+          table.drop(summary.session, isOver ? "absolute" : "idle");
+        else sweep.keptCount += 1;
+      }
+      if (keptBeforeMs > 0 || keepsTombstones) continue;
+      for (const id of table.tombstones.forgettable(partition, nowMs, clockMarginMs)) {
+        forgotten.push(id);
+      }
+    }
+    if (sweep.partitionsLeft === 0 || sweep.keptCount >= KEPT_PER_SWEEP_MAX)
+      this.#sweep = undefined;
+    table.forgetTombstones(forgotten);
+    return this.#sweep !== undefined;
+  }
+}

@@ -1,0 +1,682 @@
+/**
+ * All sessions and tombstones of a node.
+ *
+ *   record ──get──▶ cold object ──use──▶ hot object (document open)
+ *      ▲───flush────────┘ ▲─────evict───────┘
+ *
+ * A change only marks its session dirty. Flushing it later computes the digest, updates the
+ * partition sums and, for a cold session, writes the record. So many writes share one flush.
+ *
+ * Invariants:
+ * 1. An id has a session or a tombstone, never both (M9).
+ * 2. Every session has a record, by which scans find it. If it also has an object, the object counts.
+ * 3. The sums include the current digest of everything that is not dirty.
+ * 4. Limits refuse local growth. Merging is never refused (P14).
+ */
+import { setNewest } from "../../config.js";
+import { Arrivals } from "./arrivals.js";
+import type { Context } from "../../context.js";
+import { assert } from "../../errors.js";
+import {
+  type Bytes,
+  compareStamps,
+  type Hlc,
+  hlcToMillis,
+  type Millis,
+  PARTITION_COUNT,
+  type SessionId,
+  type WriterId,
+} from "../../ids.js";
+import type {
+  DeltaItem,
+  Envelope,
+  Item,
+  StateItem,
+  Tombstone,
+  TombstoneItem,
+} from "../../messages.js";
+import type { DiskQueue } from "../../disk/disk-queue.js";
+import { changedAtIn, digestIn, lifetimesIn } from "./record-codec.js";
+import type { Operation } from "../document/diff.js";
+import {
+  type AuditElement,
+  type Digest,
+  hexOf,
+  PartitionSums,
+  rootWith,
+  SessionDigester,
+} from "./digests.js";
+import { envelopeOfBirth, joinEnvelopes, withFields } from "../life/envelope.js";
+import {
+  expiresAtMs,
+  hasExactUse,
+  knewIdle,
+  lifetimeAt,
+  type Lifetimes,
+  usedAtMs,
+  withVagueUse,
+} from "../life/expiry.js";
+import { HotSessions, isInHotList } from "./hot-sessions.js";
+import { isSurelyOf } from "../life/lives.js";
+import { replaced } from "../life/named-fields.js";
+import { PackedRead } from "./packed-read.js";
+import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
+import { type Applied, OUTCOMES } from "../document/document.js";
+import { type LocalChange, proofIn, Session } from "./session.js";
+import { Tombstones } from "./tombstones.js";
+import { EMPTY_VECTOR, versionOf } from "../life/version-vector.js";
+import type { View } from "../document/view.js";
+
+/** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
+export const DIRTY_SESSIONS_MAX = 16_384;
+/** Each of these slices takes a few milliseconds. */
+const FLUSHES_PER_TICK = 1_024;
+const TOMBSTONES_PER_TICK = 8_192;
+
+/** A page's requests come in bursts, so up to this many sessions stay dirty until they are quiet. */
+const BUSY_SESSIONS_MAX = 2_048;
+const QUIET_MS: Millis = 1_000;
+
+/** How many dropped sessions with local commits are remembered. Each takes about 100 bytes. */
+const DROPPED_SESSIONS_MAX = 16_384;
+
+/** The outcome of a peer's item. */
+export interface Merged extends Applied {
+  /** The session, if the item was applied. */
+  readonly changed?: Session;
+}
+
+/** How much the table contains. */
+export interface TableCounts {
+  readonly hot: number;
+  /** The estimated memory of the hot sessions. */
+  readonly hotBytes: Bytes;
+  readonly cold: number;
+  readonly tombstones: number;
+  /** The memory that all sessions would take when cold. */
+  readonly bytes: Bytes;
+}
+
+/** What decides whether an expired session can be dropped. */
+export interface SessionSummary extends Lifetimes {
+  readonly session: SessionId;
+  readonly changedAtMs: Millis;
+}
+
+/** The table of sessions. */
+export class SessionTable {
+  readonly digester: SessionDigester;
+  readonly tombstones: Tombstones = new Tombstones();
+  readonly arrivals: Arrivals;
+  readonly #context: Context;
+  readonly #diskQueue: DiskQueue;
+  readonly #hot: HotSessions;
+  readonly #sums = new PartitionSums();
+  readonly #records = new RecordMap();
+  /** The sessions that are hot, dirty, or unfit for a record. */
+  readonly #objects = new Map<SessionId, Session>();
+  readonly #dirty = new Set<Session>();
+  /** The session last read from its record or written to it. A request looks it up several times. */
+  #lastCold: Session | undefined;
+  /** The expiry times of the sessions that this node wrote to and recently dropped as idle. */
+  readonly #dropped = new Map<SessionId, Millis>();
+  #bytes: Bytes = 0;
+  readonly #proofs = { deleted: { count: 0, bytes: 0 }, cutoffs: { count: 0, bytes: 0 } };
+
+  constructor(context: Context, diskQueue: DiskQueue) {
+    this.arrivals = new Arrivals(context);
+    this.#context = context;
+    this.#diskQueue = diskQueue;
+    this.#hot = new HotSessions(context, (session) => this.#flush(session));
+    this.digester = new SessionDigester(context.config.digestKey);
+  }
+
+  // Lookups
+
+  get counts(): TableCounts {
+    return {
+      hot: this.#hot.count,
+      hotBytes: this.#hot.bytes,
+      cold: this.#records.count - this.#hot.count,
+      tombstones: this.tombstones.count,
+      bytes: this.#bytes,
+    };
+  }
+
+  /** The part of `counts` that consists of deleted sessions, which are kept only as proof. */
+  get deleted(): { readonly count: number; readonly bytes: Bytes } {
+    return this.#proofs.deleted;
+  }
+
+  /** The part of `counts` that holds the cutoffs of "log out everywhere". */
+  get cutoffs(): { readonly count: number; readonly bytes: Bytes } {
+    return this.#proofs.cutoffs;
+  }
+
+  /** How many sessions and tombstones there are. */
+  get size(): number {
+    return this.#records.count + this.tombstones.count;
+  }
+
+  has(id: SessionId): boolean {
+    return this.#objects.has(id) || this.#records.has(id);
+  }
+
+  /** Do not keep the result beyond the current input: a record can give each caller a new object. */
+  get(id: SessionId): Session | undefined {
+    const session = this.#objects.get(id);
+    if (session) return session;
+    const last = this.#lastCold;
+    if (last?.id === id && last.isRecorded) return last;
+    const record = this.#records.get(id);
+    return record && (this.#lastCold = Session.fromRecord(id, record, this.digester));
+  }
+
+  tombstone(id: SessionId): Tombstone | undefined {
+    const isImpossible = this.tombstones.count === 0 || this.#objects.has(id);
+    return isImpossible ? undefined : this.tombstones.get(id);
+  }
+
+  /** The ids of all sessions, or of those in one partition. */
+  *ids(only?: number): Iterable<SessionId> {
+    for (let partition = only ?? 0; partition <= (only ?? PARTITION_COUNT - 1); partition++) {
+      yield* this.#records.sessionsOf(partition);
+    }
+  }
+
+  *sessions(): Iterable<Session> {
+    for (const id of this.ids()) {
+      const session = this.get(id);
+      if (session) yield session;
+    }
+  }
+
+  // Local changes
+
+  /** The caller has checked that the id has neither a session nor a tombstone. */
+  create(id: SessionId, envelope: Envelope): Session {
+    this.#records.set(id, PLACEHOLDER);
+    const session = this.use(new Session(id, envelope, this.digester));
+    this.#changed(session);
+    this.#context.emit(session.withDigest({ type: "session-created", session: id }, this.#context));
+    return session;
+  }
+
+  /** Commits a local change and returns the delta to push. Only operations open the document. */
+  commit(session: Session, change: LocalChange): DeltaItem {
+    if (isInHotList(session) || change.operations.length > 0) this.use(session);
+    const item = session.write(change);
+    this.arrivals.add(session.id, item.commit.author);
+    this.#changed(session, item);
+    const event = {
+      type: "session-committed",
+      session: session.id,
+      stamp: change.stamp,
+      rev: item.commit.rev,
+      operationCount: change.operations.length,
+      deltaBytes: item.commit.update?.length ?? 0,
+    } as const;
+    this.#context.emit(session.withDigest(event, this.#context));
+    return item;
+  }
+
+  /** Moves a session's stamps after `limit` to `hlc`. Returns what must be committed again. */
+  restamp(session: Session, limit: Hlc, hlc: Hlc): Operation[] {
+    const operations = this.use(session).restamp(limit, hlc);
+    this.#changed(session);
+    return operations;
+  }
+
+  /** Moves a writer's commits to a new writer id. Returns the copy to push. */
+  renameAuthor(session: Session, from: WriterId, to: WriterId): StateItem {
+    this.use(session).renameAuthor(from, to);
+    this.arrivals.add(session.id, to);
+    const copy = session.toState();
+    this.#changed(session);
+    return copy;
+  }
+
+  /** Notes a use. Returns the delta to push if it falls into a new quantum. */
+  touch(session: Session, nowMs: Millis): DeltaItem | undefined {
+    const item = session.touch(nowMs);
+    if (!item) return undefined;
+    this.#changed(session, item);
+    const { id, touchedAtMs } = session;
+    const event = { type: "session-touched", session: id, touchedAtMs } as const;
+    this.#context.emit(session.withDigest(event, this.#context));
+    return item;
+  }
+
+  /** Destroys a session for good (M9). Returns whether anything changed. */
+  destroy(id: SessionId, tombstone: Tombstone): boolean {
+    const { absoluteExpiresAtMs, regeneratedAtMs } = tombstone;
+    const session = this.get(id);
+    const before = this.#tombstoneDigest(id);
+    // The tombstone must outlive this copy, whose expiry the destroying node may not have known.
+    const endMs = Math.max(absoluteExpiresAtMs, session?.absoluteExpiresAtMs ?? 0);
+    const destroyedAtMs = this.dateOf(tombstone);
+    if (!this.tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs, destroyedAtMs })) {
+      return false;
+    }
+    if (session) this.#remove(session);
+    this.#sums.change(id, before, this.#tombstoneDigest(id));
+    this.#diskQueue.changed(id);
+    return true;
+  }
+
+  /** When a session was destroyed. Version 0.5 did not store that, so its creation time is used. */
+  dateOf({ destroyedAtMs, regeneratedAtMs, absoluteExpiresAtMs }: Tombstone): Millis {
+    if (destroyedAtMs !== undefined || regeneratedAtMs > 0) return destroyedAtMs ?? regeneratedAtMs;
+    const createdAtMs = absoluteExpiresAtMs - this.#context.limits.absoluteMs;
+    return Math.max(0, Math.min(createdAtMs, this.#context.wallMs()));
+  }
+
+  // Changes from peers
+  //
+  // A session that expired before `deadMs` has expired even on the slowest allowed clock.
+
+  mergeDelta(item: DeltaItem, deadMs: Millis): Merged {
+    const { session: id, commit } = item;
+    const known = this.get(id);
+    if (!known && this.tombstone(id)) return OUTCOMES.known;
+    const { clockMarginMs, coldDeltasMax } = this.#context.limits;
+    if (known && !isSurelyOf(known, commit, clockMarginMs, deadMs)) return OUTCOMES.gap;
+    const session = known ?? this.#bornOf(item);
+    if (!session) return OUTCOMES.gap;
+
+    let envelope = withFields(session, item.fields);
+    const isNewCommit = commit && commit.rev > versionOf(session.revisions, commit.author);
+    if (!isNewCommit && envelope === session) return OUTCOMES.known;
+    if (hasExactUse(envelope.named)) {
+      const unaware = session.idleStamp === envelope.idleStamp ? [] : [session.hlcMax];
+      if (commit && !knewIdle(envelope, commit.seen)) unaware.push(commit.hlc);
+      envelope = this.#withVagueUses(envelope, unaware, deadMs);
+    }
+    const result = isNewCommit ? session.applyCommit(commit) : OUTCOMES.applied;
+    if (result.verdict !== "applied") return result;
+
+    session.advance(envelope);
+    if (isNewCommit) {
+      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      this.arrivals.add(id, commit.author);
+    }
+    // Packing a new session later lets it be acknowledged sooner. In a burst, it is packed at once.
+    const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;
+    this.#changed(session, known && { commit: isNewCommit ? commit : undefined }, expectsMore);
+    if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
+    if (session.isHot || session.shouldTurnHot(coldDeltasMax)) this.use(session);
+    return { verdict: "applied", merges: result.merges, changed: session };
+  }
+
+  mergeState(item: StateItem, deadMs: Millis = Number.NEGATIVE_INFINITY): Merged {
+    const { session: id, envelope: theirs } = item;
+    if (this.tombstone(id)) return OUTCOMES.known;
+    const known = this.get(id);
+    const session =
+      known ?? new Session(id, replaced(theirs, { revisions: EMPTY_VECTOR }), this.digester);
+    const ownHlc = session.hlcMax;
+    const result = session.applyState(item);
+    if (result.verdict === "rejected" || result.verdict === "gap") return result;
+
+    let envelope = joinEnvelopes(session, theirs);
+    if (known && result.verdict === "known" && envelope === session) {
+      this.#save(session);
+      return result;
+    }
+    if (hasExactUse(envelope.named)) {
+      const unaware = compareStamps(session.idleStamp, envelope.idleStamp) === 0 ? [] : [ownHlc];
+      if (compareStamps(theirs.idleStamp, envelope.idleStamp) !== 0) unaware.push(item.hlcMax);
+      envelope = this.#withVagueUses(envelope, unaware, deadMs);
+    }
+    if (!known || envelope.revisions !== session.revisions) {
+      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      this.arrivals.addCopy(item, session.revisions);
+    }
+    session.advance(envelope);
+    this.#changed(session);
+    return { verdict: "applied", merges: result.merges, changed: session };
+  }
+
+  /** The session that a delta creates, or undefined if it builds on earlier ones. */
+  #bornOf({ session: id, fields, commit }: DeltaItem): Session | undefined {
+    const envelope = commit?.rev === 1 ? envelopeOfBirth(fields) : undefined;
+    return envelope && new Session(id, envelope, this.digester);
+  }
+
+  /** Counts commits that were unaware of a shorter idle time as uses, allowing for clock skew. */
+  #withVagueUses(envelope: Envelope, clocks: readonly Hlc[], deadMs: Millis): Envelope {
+    if (clocks.length === 0) return envelope;
+    const atMs = Math.min(Math.max(...clocks.map(hlcToMillis)), deadMs);
+    return withVagueUse(envelope, atMs + this.#context.limits.clockMarginMs);
+  }
+
+  // Copies for peers and storage
+
+  /** False if this node's change number `seq` belongs to a session that it has dropped since. */
+  isCurrent(seq: number, change: Item): boolean {
+    if (change.kind !== "delta" || this.tombstone(change.session)) return true;
+    if (!change.commit) return this.has(change.session);
+    const firstSeq = this.get(change.session)?.firstSeq ?? 0;
+    return firstSeq > 0 && seq >= firstSeq;
+  }
+
+  /** A whole copy of a session, or its tombstone. */
+  toItem(id: SessionId): StateItem | TombstoneItem | undefined {
+    return this.#itemOf(id, this.get(id));
+  }
+
+  /**
+   * Like `toItem`, for a disk that takes a copy after every change. So a session that has to be
+   * opened for it counts as used, which saves 4 % of a write.
+   */
+  toStoredItem(id: SessionId): StateItem | TombstoneItem | undefined {
+    const session = this.get(id);
+    if (session && !session.isHot && session.packed?.isWhole !== true) this.use(session);
+    return this.#itemOf(id, session);
+  }
+
+  #itemOf(id: SessionId, session: Session | undefined): StateItem | TombstoneItem | undefined {
+    if (!session) {
+      const tombstone = this.tombstone(id);
+      return tombstone && { kind: "tombstone", session: id, ...tombstone };
+    }
+    const item = session.toState();
+    if (session.isHot && !isInHotList(session)) this.#save(session);
+    return item;
+  }
+
+  /** A whole copy of a session that is too large for one frame. */
+  toParts(id: SessionId, bytesMax: Bytes): StateItem[] {
+    const session = this.get(id);
+    const parts = session?.toParts(bytesMax) ?? [];
+    if (session && !isInHotList(session)) this.#save(session);
+    return parts;
+  }
+
+  // Audits
+
+  /** The sums of all digests, after flushing what is dirty. Do not keep them beyond a change. */
+  currentSums(): PartitionSums {
+    this.#flushDirty(DIRTY_SESSIONS_MAX);
+    return this.#sums;
+  }
+
+  /** The sessions and tombstones of one partition. */
+  elementsOf(partition: number): AuditElement[] {
+    const elements: AuditElement[] = [];
+    this.#records.visit(partition, (record) => {
+      const id = sessionOf(record);
+      const object = this.#objects.get(id);
+      elements.push({
+        session: id,
+        digest: object?.digest ?? digestIn(record),
+        changedAtMs: object?.changedAtMs ?? changedAtIn(record),
+        expiresAtMs: expiresAtMs(object ?? lifetimesIn(record)),
+      });
+    });
+    this.tombstones.visit(partition, (id, tombstone) => {
+      const digest = this.digester.ofTombstone(id, tombstone);
+      elements.push({ session: id, digest, changedAtMs: -Infinity, expiresAtMs: Infinity });
+    });
+    return elements;
+  }
+
+  elementOf(id: SessionId): AuditElement | undefined {
+    const session = this.get(id);
+    const digest = session?.digest ?? this.#tombstoneDigest(id);
+    const changedAtMs = session?.changedAtMs ?? Number.NEGATIVE_INFINITY;
+    const endMs = session ? expiresAtMs(session) : Number.POSITIVE_INFINITY;
+    return digest && { session: id, digest, changedAtMs, expiresAtMs: endMs };
+  }
+
+  /** How many sessions and tombstones one partition has. */
+  sizeOf(partition: number): number {
+    return this.#records.countOf(partition) + this.tombstones.countOf(partition);
+  }
+
+  /** The sum and count of some partitions, without the sessions that had expired by a time. */
+  liveSum(partitions: readonly number[], expiredByMs: Millis): Digest & { count: number } {
+    const sums = this.currentSums();
+    let [a, b, count] = [0, 0, 0];
+    for (const partition of partitions) {
+      const sum = sums.of(partition);
+      a = (a + sum.a) >>> 0;
+      b = (b + sum.b) >>> 0;
+      count += this.sizeOf(partition);
+      this.#records.visitDue(partition, expiredByMs, (record) => {
+        const object = isPlaceholder(record) ? this.#objects.get(sessionOf(record)) : undefined;
+        if (expiresAtMs(object ?? lifetimesIn(record)) > expiredByMs) return;
+        const digest = object?.digest ?? digestIn(record);
+        a = (a - digest.a) >>> 0;
+        b = (b - digest.b) >>> 0;
+        count -= 1;
+      });
+    }
+    return { a, b, count };
+  }
+
+  /**
+   * The sum over all sessions and tombstones at this moment, which is equal on equal nodes. The
+   * digests of dirty sessions are computed only if the result is called.
+   */
+  lazyFingerprint(): () => string {
+    const root = this.#sums.root();
+    const dirty = Array.from(this.#dirty, (session) => ({
+      id: session.id,
+      before: session.summedDigest,
+      digest: session.lazyDigest(),
+    }));
+    return () =>
+      hexOf(
+        dirty.reduce((sum, { id, before, digest }) => rootWith(sum, id, before, digest()), root),
+      );
+  }
+
+  #tombstoneDigest(id: SessionId): Digest | undefined {
+    const tombstone = this.tombstones.get(id);
+    return tombstone && this.digester.ofTombstone(id, tombstone);
+  }
+
+  // Expiry
+
+  /** Forgets a slice of the tombstones from before a horizon. */
+  forgetTombstonesBefore(horizonMs: Millis): void {
+    const forgotten: SessionId[] = [];
+    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
+      if (forgotten.length >= TOMBSTONES_PER_TICK) break;
+      for (const id of this.tombstones.before(partition, horizonMs)) forgotten.push(id);
+    }
+    this.forgetTombstones(forgotten);
+  }
+
+  forgetTombstones(forgotten: readonly SessionId[]): void {
+    if (forgotten.length === 0) return;
+    for (const id of forgotten) {
+      this.#sums.change(id, this.#tombstoneDigest(id), undefined);
+      this.tombstones.remove(id);
+      this.#diskQueue.changed(id);
+    }
+    this.#context.emit({ type: "tombstones-collected", count: forgotten.length });
+  }
+
+  /** Drops an expired session without leaving a tombstone. */
+  drop(id: SessionId, reason: "absolute" | "idle" | "room"): void {
+    const session = this.get(id);
+    if (!session) return;
+    if (reason !== "absolute" && session.firstSeq > 0) {
+      setNewest(this.#dropped, id, expiresAtMs(session), DROPPED_SESSIONS_MAX);
+    }
+    this.#remove(session);
+    this.#diskQueue.changed(id);
+    this.#context.emit({ type: "session-collected", session: id, reason });
+  }
+
+  /** Whether this node recently dropped the same session, with commits of its own. */
+  wasDropped({ id, createdAtMs }: Session): boolean {
+    return createdAtMs < (this.#dropped.get(id) ?? Number.NEGATIVE_INFINITY);
+  }
+
+  /** Whether this node may have dropped a session of this id, with commits of its own. */
+  mayHaveDropped(id: SessionId): boolean {
+    return this.#dropped.has(id) || this.#dropped.size === DROPPED_SESSIONS_MAX;
+  }
+
+  expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
+    const expired: SessionSummary[] = [];
+    this.#records.visitDue(partition, deadMs, (record) => {
+      const recorded = isPlaceholder(record) ? undefined : lifetimesIn(record);
+      if (recorded && lifetimeAt(recorded, deadMs) === "live") return;
+      const id = sessionOf(record);
+      const object = this.#objects.get(id);
+      const lifetimes = object ?? recorded;
+      assert(lifetimes !== undefined, "a placeholder has no object", id);
+      if (lifetimeAt(lifetimes, deadMs) === "live") return;
+      expired.push({
+        session: id,
+        changedAtMs: object?.changedAtMs ?? changedAtIn(record),
+        absoluteExpiresAtMs: lifetimes.absoluteExpiresAtMs,
+        idleMs: lifetimes.idleMs,
+        touchedAtMs: usedAtMs(lifetimes),
+      });
+    });
+    return expired;
+  }
+
+  #remove(session: Session): void {
+    if (isInHotList(session)) this.#hot.remove(session);
+    this.#dirty.delete(session);
+    this.#objects.delete(session.id);
+    this.#lastCold = undefined;
+    this.#records.remove(session.id);
+    this.#tally(session, -1);
+    this.#sums.change(session.id, session.summedDigest, undefined);
+  }
+
+  // Flushing
+
+  /** Does a slice of the work that writes have put off. */
+  tick(): void {
+    if (this.#dirty.size > BUSY_SESSIONS_MAX) this.#flushDirty(FLUSHES_PER_TICK);
+    else this.#flushQuiet();
+    this.#hot.packIdle();
+  }
+
+  /**
+   * Call this at the end of every change. Pass `delta` if the session existed, and only its
+   * envelope and that commit are new. The flush is put off if more changes are likely.
+   */
+  #changed(
+    session: Session,
+    delta?: Pick<DeltaItem, "commit">,
+    expectsMore = isInHotList(session),
+  ): void {
+    session.markChanged(this.#context.elapsedMs());
+    const isKept = delta !== undefined && this.#diskQueue.keepsChanges;
+    const change = isKept ? { envelope: session.envelope, commit: delta.commit } : undefined;
+    this.#diskQueue.changed(session.id, change);
+    this.#count(session);
+    if (isInHotList(session)) this.#hot.weigh(session);
+    if (expectsMore && session.isDirty) return;
+    if (!expectsMore || this.#dirty.size >= DIRTY_SESSIONS_MAX) return this.#flush(session);
+    session.isDirty = true;
+    this.#dirty.add(session);
+    if (!isInHotList(session)) this.#keep(session);
+  }
+
+  /** Saves a change that does not affect the digest, such as folded deltas or a raised clock. */
+  #save(session: Session): void {
+    session.isRecorded = false;
+    this.#flush(session);
+  }
+
+  #flushDirty(countMax: number): void {
+    let left = countMax;
+    for (const session of this.#dirty) {
+      if (left-- === 0) return;
+      this.#flush(session);
+    }
+  }
+
+  #flushQuiet(): void {
+    const quietSinceMs = this.#context.elapsedMs() - QUIET_MS;
+    let left = FLUSHES_PER_TICK;
+    for (const session of this.#dirty) {
+      if (session.changedAtMs <= quietSinceMs && left-- > 0) this.#flush(session);
+    }
+  }
+
+  #flush(session: Session): void {
+    const { id, digest, summedDigest } = session;
+    if (session.isDirty) this.#dirty.delete(session);
+    session.isDirty = false;
+    if (digest !== summedDigest) this.#sums.change(id, summedDigest, digest);
+    session.summedDigest = digest;
+    // The old record could claim a longer life than the session has now.
+    if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER, expiresAtMs(session));
+
+    session.close();
+    if (!session.isRecorded) {
+      this.#count(session);
+      const record = session.toRecord();
+      this.#records.set(id, record ?? PLACEHOLDER, expiresAtMs(session));
+      session.isRecorded = record !== undefined;
+    }
+    if (session.isRecorded) this.#release(session);
+    else this.#keep(session);
+  }
+
+  #count(session: Session): void {
+    this.#tally(session, -1);
+    session.countedBytes = session.takenBytes;
+    session.countedAs = proofIn(session.named);
+    this.#tally(session, 1);
+  }
+
+  #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
+    this.#bytes += sign * countedBytes;
+    if (!countedAs) return;
+    this.#proofs[countedAs].count += sign;
+    this.#proofs[countedAs].bytes += sign * countedBytes;
+  }
+
+  #keep(session: Session): void {
+    this.#assertOnlyObject(session);
+    this.#objects.set(session.id, session);
+  }
+
+  #release(session: Session): void {
+    this.#assertOnlyObject(session);
+    this.#objects.delete(session.id);
+    this.#lastCold = session;
+  }
+
+  /** Two objects for one session would lose each other's writes. */
+  #assertOnlyObject(session: Session): void {
+    const kept = this.#objects.get(session.id) ?? session;
+    assert(kept === session, "an outdated object of a session is in use", session.id);
+  }
+
+  // Hot sessions
+
+  /** Reads a session and leaves it packed. Undefined if the caller should `use` it instead. */
+  readPacked(session: Session): PackedRead | undefined {
+    const sole = !session.isHot && this.#hot.isSeldomRead(session) ? session.soleUpdate : undefined;
+    return sole && PackedRead.of(sole.update, sole.format);
+  }
+
+  /**
+   * What a session shows, as views. If it stays packed, they are built in the object that `get` has
+   * made from its record. A write that follows keeps that object, and otherwise it is garbage.
+   */
+  show(session: Session): View | undefined {
+    const isOfRecord = !this.#objects.has(session.id) && session.packed?.isWhole === true;
+    return (isOfRecord && this.#hot.isSeldomRead(session) ? session : this.use(session)).shown;
+  }
+
+  /** Makes a session hot and marks it as the most recently used. */
+  use(session: Session): Session {
+    if (!isInHotList(session)) this.#keep(session);
+    this.#hot.use(session);
+    return session;
+  }
+}
