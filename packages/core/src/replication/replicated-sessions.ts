@@ -123,7 +123,7 @@ export class ReplicatedSessions {
 
   /**
    * Merges an item into the table, unless it is unreadable, stamped too far ahead, or for a session
-   * that has ended. The rules for concurrent writes are in session/entries.ts.
+   * that has ended. The rules for concurrent writes are in session/document/entries.ts.
    */
   merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const { table } = this;

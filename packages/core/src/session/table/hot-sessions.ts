@@ -113,8 +113,8 @@ export class HotSessions {
   /**
    * On a large site, most sessions get one request in a while, and many visitors never return. Kept
    * hot, they would only be work for the garbage collector. So a session stays hot from the second
-   * time that it is needed within `IDLE_MS`, as in the 2Q policy. Over 25,000 logins, that saves a
-   * third of the processor time and half of the memory.
+   * time that it is needed within `IDLE_MS`, as in the 2Q policy. Without that, a burst of logins
+   * takes three times the memory.
    */
   #putOnTrial(session: Session): void {
     if (this.bytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
