@@ -31,17 +31,17 @@ export const KEY_CANARIES: readonly Canary[] = [
     replace: "if (this.#copyIn(window) || isUnsure) this.#destroy(window, false);",
   }),
   canary("hasty-creation", "a creation ends generations that live behind a cut", [LOST], {
-    file: `${SESSION}/generation-commit.ts`,
+    file: `${SESSION}/document/generation-commit.ts`,
     find: "endsEarlier && hasEarlier ? seen :",
     replace: "true ? ((hlc - 1) as Hlc) :",
   }),
   canary("short-del", "DEL ends only the generations that its node has seen", [DELETED], {
-    file: `${SESSION}/generation-commit.ts`,
+    file: `${SESSION}/document/generation-commit.ts`,
     find: "value: moment.hlc });",
     replace: "value: known?.all[0]?.born ?? 0 });",
   }),
   canary("revived-generation", "an expired value shows in the next one", [EXPIRED, LOST], {
-    file: `${SESSION}/generations.ts`,
+    file: `${SESSION}/life/generations.ts`,
     find: "if (each.endMs <= startMs) continue;",
     replace: "",
   }),
