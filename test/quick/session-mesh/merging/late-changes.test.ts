@@ -65,6 +65,17 @@ test("a late change does not show when the session forgets its deletions", async
   expect(await apart([(s) => (s.n = 1)])).toEqual({ n: 1 });
 });
 
+test("a later push goes with its deleted object, unless a new object is assigned", async () => {
+  const cart = { currency: "EUR", items: [1] };
+  const { apart } = await startWith({ pushed: cart, assigned: structuredClone(cart) });
+  const checkOut: Change = (s) => delete s.pushed && delete s.assigned;
+  const add: Change = (s) => {
+    s.pushed.items.push(2);
+    s.assigned = { ...s.assigned, items: [...s.assigned.items, 2] };
+  };
+  expect(await apart([checkOut], [add])).toEqual({ assigned: { ...cart, items: [1, 2] } });
+});
+
 test("a deleted object of nothing but lists keeps a new element", async () => {
   const { apart } = await startWith({ flash: { info: ["old"] } });
   const left = await apart([(s) => delete s.flash], [(s) => s.flash.info.push("new")]);
