@@ -79,8 +79,7 @@ async function start(): Promise<void> {
   const server = createServer(shop);
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   const port = await listenFrom(server, Number(values.port));
-  // The demo's balancer notices a stop sooner than the default allows for.
-  drainOnSignal(mesh, server, { readinessDelayMs: 5_000 });
+  drainOnSignal(mesh, server);
   emit({ type: "listening", port, meshAddress: mesh.address, meshPort, adminUrl });
   setInterval(() => emit(statusOf(mesh, degraded)), STATUS_INTERVAL_MS).unref();
 }
