@@ -28,6 +28,7 @@ export const warOf = (name: string): Buffer =>
       {
         name: Buffer.from(name),
         "WEB-INF/settings": Buffer.from("default"),
+        "index.jsp": Buffer.from(name === "other page" ? name : ""),
         sample: Buffer.from(""),
       },
       { mtime: "2020-02-02" },

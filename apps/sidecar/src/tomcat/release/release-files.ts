@@ -1,9 +1,10 @@
 /** All that a deploy changes on the disk, and the way back. */
-import { existsSync, lstatSync, readlinkSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
 import { SetupError } from "../../host/setup-error.js";
 import type { Application } from "./application.js";
+import { changesPages, emptyFolder, hasStuckFile } from "./compiled-pages.js";
 import type { KeptFile } from "./kept-file.js";
 import { firstOwnFile } from "./own-files.js";
 import { asUser, type User } from "./rights.js";
@@ -28,12 +29,12 @@ export interface Layout {
 export class ReleaseFiles {
   readonly war: KeptFile;
   readonly isResumed: boolean;
-  /** Why compiled pages of another release are left, if any are. */
-  stalePages: string | undefined;
   readonly #layout: Layout;
   readonly #release: War;
   readonly #isSameRelease: boolean;
   readonly #folders: UnpackedFolder[];
+  readonly #oldContents: Contents[];
+  readonly #pageWarnings = new Set<string>();
   #isPutBackDue = false;
 
   /** `isResumed`: a run that was killed has kept the last good release. */
@@ -45,11 +46,12 @@ export class ReleaseFiles {
     this.isResumed = isResumed;
     const old = asUser(user, () => [...(isResumed ? [war.old] : []), war.path].flatMap(ifReadable));
     this.#isSameRelease = old[0]?.bytes.equals(release.bytes) === true;
+    this.#oldContents = old.map(({ contents }) => contents);
     const setting = {
       user,
       war: war.path,
       resumedWar: isResumed ? war.old : undefined,
-      oldContents: old.map(({ contents }) => contents),
+      oldContents: this.#oldContents,
       newContents: () => contentsOf(release),
       newCopy,
     };
@@ -99,13 +101,25 @@ export class ReleaseFiles {
    */
   removeCompiledPages(): void {
     const { user, compiledPages } = this.#layout;
-    try {
-      for (const each of compiledPages)
-        asUser(user, () => rmSync(each, { recursive: true, force: true }));
-    } catch (error) {
-      // A rollback must go on.
-      this.stalePages = `Tomcat's user cannot delete the old compiled pages in ${compiledPages.join(", ")} (${(error as NodeJS.ErrnoException).code})`;
+    for (const each of compiledPages) {
+      try {
+        asUser(user, () => emptyFolder(each));
+      } catch (error) {
+        this.#pageWarnings.add(
+          `Warning: Tomcat's user cannot delete ${each} (${(error as NodeJS.ErrnoException).code}), so pages may run old code. Give that folder to this user, and deploy again.`,
+        );
+      }
     }
+  }
+
+  /** A folder of compiled pages that cannot be deleted, if the release changes any page. */
+  stalePages(): string | undefined {
+    const { user, compiledPages } = this.#layout;
+    return compiledPages.find(
+      (each) =>
+        hasStuckFile(user, each) &&
+        this.#oldContents.some((old) => changesPages(old, contentsOf(this.#release))),
+    );
   }
 
   /** Returns what it has done. */
@@ -165,9 +179,9 @@ export class ReleaseFiles {
     return lines;
   }
 
-  /** Lines that name each copy. */
+  /** Lines that name each copy, and the compiled pages that are left. */
   notes(): string[] {
-    return this.#folders.flatMap((each) => each.notes());
+    return [...this.#folders.flatMap((each) => each.notes()), ...this.#pageWarnings];
   }
 }
 

@@ -1,4 +1,6 @@
+import { execFileSync } from "node:child_process";
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -65,7 +67,7 @@ function machineWith(old: string | undefined) {
       .catch((error: Error) => lines.push(error.message));
     return lines.join("\n");
   };
-  return { base, tomcat, war, newCopy, deploy };
+  return { base, layout, tomcat, war, newCopy, deploy };
 }
 
 const SERVES = /The new release of \/shop serves\.$/;
@@ -113,6 +115,24 @@ describe.each([false, true])("with restart: %s", (restart) => {
     expect(textOf(tomcat.contextFile)).toBe("<Context/>");
     expect(existsSync(war.old)).toBe(options.rollback === false);
     expect(newCopy).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    ["new", false, /Warning: .* cannot delete.*serves\.$/s, "new"],
+    ["other page", false, /^Tomcat's user cannot delete.*\n.*SM_RELEASE_REFUSED/, "old"],
+    ["other page", true, /Warning: .* cannot delete.*serves\.$/s, "other page"],
+  ])("compiled pages that must stay: %s, forced: %s", async (release, force, output, runs) => {
+    const { base, layout, tomcat, deploy } = machineWith("old");
+    if (layout.user.uid === 0) {
+      // Root can delete anything.
+      layout.user.uid = 65_534;
+      execFileSync("chown", ["-R", String(layout.user.uid), base]);
+    }
+    chmodSync(dirname(tomcat.compiledPage), 0o555);
+    const said = await deploy(release, { restart, force });
+    chmodSync(dirname(tomcat.compiledPage), 0o755);
+    expect(said).toMatch(output);
+    expect(tomcat.release).toBe(runs);
   });
 
   test.each(["throws", "500", "hangs", "new"])("a deploy of %s loses no file", async (release) => {

@@ -127,6 +127,11 @@ export class Rollout {
   /** The last chance to refuse. */
   async #prepare(): Promise<Standing> {
     const { app, page, flags, lastStartMs = 0 } = this.#plan;
+    const stale = flags.force ? undefined : this.#files.stalePages();
+    if (stale) {
+      this.#say(`Tomcat's user cannot delete ${stale}. Give that folder to this user.`);
+      throw setupError("SM_RELEASE_REFUSED", { reason: "the old compiled pages would stay" });
+    }
     try {
       this.#files.copyOwnFiles();
     } finally {
@@ -241,7 +246,6 @@ export class Rollout {
           return fails("Tomcat has loaded other files than those of the WAR");
         if (isNew && findings?.includes("superseded"))
           return fails("a later version gets the new visitors");
-        if (isNew && this.#files.stalePages) return fails(this.#files.stalePages);
         if (!page) return { kind: "unproven", text: reason };
         verdict = judgePage(
           page,
