@@ -30,11 +30,25 @@ export function withCommands(page: string): string {
 /** The page explains these once, so a command only names them. */
 const COMMON_FLAGS = ["--node NAME", "--json"];
 
+/** Commands that share most of their flags with an earlier one, which explains them. */
+const MODELS: Readonly<Record<string, string>> = {
+  join: "init",
+  export: "import",
+  "tomcat uninstall": "tomcat install",
+  "tomcat deploy": "tomcat check",
+};
+
 function markdownOf(command: Command): string {
   const entries = entriesOf(command);
   const own = entries.filter(([term]) => !COMMON_FLAGS.includes(term));
   const common = COMMON_FLAGS.filter((flag) => entries.some(([term]) => term === flag));
-  const lines = own.map(([term, help]) => `- \`${term}\`: ${help}\n`);
+  const model = allCommands().find(({ name }) => name === MODELS[command.name]);
+  const explained = new Map(model && entriesOf(model));
+  const shared = own.filter(([term, help]) => explained.get(term) === help).map(([term]) => term);
+  const lines = own
+    .filter(([term]) => !shared.includes(term))
+    .map(([term, help]) => `- \`${term}\`: ${help}\n`);
+  if (shared.length > 0) lines.unshift(`- \`${shared.join("`, `")}\`: as for \`${model?.name}\`\n`);
   if (common.length > 0) lines.push(`- \`${common.join("`, `")}\`\n`);
   const usage = `\`${usageOf(command)}\`: ${sentenceOf(command)}`;
   return `## ${command.name}\n\n${usage}\n\n${lines.join("")}`;
