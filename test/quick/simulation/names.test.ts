@@ -18,6 +18,10 @@ test.each([
   [{ nemesis: { sequence: ["halfs"] } }, /fault "halfs"/],
   [{ nemesis: { weights: { halfs: 1 } } }, /fault "halfs"/],
   [{ nemesis: { sequence: "crash" } }, /as a list/],
+  [{ nemisis: { only: ["crash"] } }, /key "nemisis".*nemesis/],
+  [{ nemesis: { onyl: ["crash"] } }, /key "onyl".*only/],
+  [{ network: { loss: 0.5 } }, /key "loss".*lossRate/],
+  [{ nemesis: "crash" }, /an object for "nemesis"/],
   [{ nodes: 2, wrongClock: { machine: "n3" } }, /node "n3". The nodes are n1, n2\./],
 ])("the command line refuses the override %j", (override, message) => {
   expect(() => check(override)).toThrow(message);
