@@ -9,11 +9,12 @@ export const admin = async (app: App, path: string): Promise<string> =>
 
 /** Each method returns the text of the answer, or the path that it leads to. */
 export class Device {
-  readonly #browser = new Browser();
+  readonly #browser: Browser;
   readonly #chain: string;
   #location = "";
 
-  constructor(chain: string) {
+  constructor(chain: string, browser = new Browser()) {
+    this.#browser = browser;
     this.#chain = chain;
   }
 
@@ -33,6 +34,21 @@ export class Device {
 
   logIn(app: App, username: string): Promise<string> {
     return this.ask(app, "/login", { username, password: "demo" });
+  }
+
+  /** Both clicks are under way before either ends. As in a browser, the first answer is dropped. */
+  async doubleClick(
+    apps: readonly App[],
+    username: string,
+    order: readonly number[],
+  ): Promise<string> {
+    const clicks = [new Device(this.#chain, this.#browser.copy()), this].map((device, at) =>
+      device.ask(apps[at]!, `/login?gate=${at}`, { username, password: "demo" }),
+    );
+    const meet = (at: number) => admin(apps[at]!, `meet?gate=${at}`);
+    await Promise.all([meet(0), meet(1)]);
+    for (const at of order) await Promise.all([meet(at), clicks[at]]);
+    return clicks[1]!;
   }
 
   async logInAt(provider: Provider, app: App, sub: string, sid: string): Promise<string> {

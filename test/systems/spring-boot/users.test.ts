@@ -187,6 +187,25 @@ function differentialTests(): void {
     });
   }
 
+  test.each(["replacing", "displacing", "refusing"])(
+    "a double click logs in, and its logout leaves no session: chain %s",
+    async (chain) => {
+      // One plain server loses the login if the dropped click ends first.
+      for (const [order, ...apps] of [
+        [[1, 0], plain, plain],
+        [[1, 0], one, two],
+        [[0, 1], one, two],
+      ] as const) {
+        const [device, name] = [new Device(chain), `hasty-${chain}`];
+        await device.user(apps[0]);
+        expect(await device.doubleClick(apps, name, order)).toBe("/in");
+        for (const app of apps) expect(await device.user(app)).toBe(name);
+        await device.ask(apps[0], "/logout", {});
+        expect(await admin(apps[1], `list?name=${name}`)).toBe("[]");
+      }
+    },
+  );
+
   test("a login by code that registers itself is listed at once, and counted", async () => {
     for (const app of [plain, one]) {
       const device = new Device("refusing");

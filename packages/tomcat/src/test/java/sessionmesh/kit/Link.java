@@ -4,15 +4,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 
 /** A port that forwards to another on loopback. Without a target, it closes every connection. */
 public final class Link {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new ArrayList<>();
   private int target;
+  private volatile Consumer<String> beforeChunk = chunk -> {};
 
   public Link() throws IOException {
     Cleanup.whenOver(this::cut);
@@ -37,6 +40,14 @@ public final class Link {
     target = port;
   }
 
+  /** What contains this text waits at the gate. */
+  public void holdAt(String text, Gate gate) {
+    beforeChunk =
+        chunk -> {
+          if (chunk.contains(text)) gate.pass();
+        };
+  }
+
   public synchronized void cut() throws IOException {
     target = 0;
     for (Socket each : sockets) each.close();
@@ -55,11 +66,15 @@ public final class Link {
     }
   }
 
-  private static void copy(Socket from, Socket to) throws IOException {
+  private void copy(Socket from, Socket to) throws IOException {
     try (from;
         to) {
       to.setTcpNoDelay(true);
-      from.getInputStream().transferTo(to.getOutputStream());
+      byte[] chunk = new byte[8192];
+      for (int length; (length = from.getInputStream().read(chunk)) >= 0; ) {
+        beforeChunk.accept(new String(chunk, 0, length, StandardCharsets.ISO_8859_1));
+        to.getOutputStream().write(chunk, 0, length);
+      }
     }
   }
 

@@ -3,7 +3,10 @@ package shop;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
@@ -23,6 +26,8 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import sessionmesh.tomcat.MeshUsers;
 
 /** Any name can log in. Names that begin with "single" may have one session, "double" two. */
@@ -31,6 +36,7 @@ class Accounts {
   private final ObjectProvider<SessionRegistry> registry;
   private final MeshUsers users;
   private final CountDownLatch loading = new CountDownLatch(1);
+  private final Map<String, Phaser> gates = new ConcurrentHashMap<>();
 
   Accounts(ObjectProvider<SessionRegistry> registry, MeshUsers users) {
     this.registry = registry;
@@ -44,7 +50,21 @@ class Accounts {
 
   @Bean
   UserDetailsService everybody() {
-    return name -> User.withUsername(name).password("{noop}demo").build();
+    return name -> {
+      var current = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
+      String gate = current.getRequest().getParameter("gate");
+      if (gate != null) {
+        meet(gate);
+        meet(gate);
+      }
+      return User.withUsername(name).password("{noop}demo").build();
+    };
+  }
+
+  /** A test calls this twice: to wait until a login is at its gate, and to let it go on. */
+  @GetMapping("/admin/meet")
+  void meet(String gate) {
+    gates.computeIfAbsent(gate, name -> new Phaser(2)).arriveAndAwaitAdvance();
   }
 
   @Bean

@@ -20,10 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Gate;
 import sessionmesh.kit.Link;
 import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
+import sessionmesh.kit.Task;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.MeshSingleSignOn;
 
@@ -127,6 +129,38 @@ class SignOnTest {
     assertEquals(status, page.status());
     assertFalse(page.text().contains("user ada"));
     assertTrue(holder.cookies.containsKey(COOKIE));
+  }
+
+  private static Server.Code loggingInAfter(Runnable wait) {
+    return (request, response) -> {
+      request.getSession();
+      wait.run();
+      request.login("ada", Server.PASSWORD);
+      return "ok";
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "true,false", "true,true"})
+  void aDoubleClickSignsOnAndOneLogoutEndsBothLogins(boolean isSimultaneous, boolean endsFirst)
+      throws Exception {
+    Link link = Link.to(Sidecar.shared(1).port);
+    Server one = start();
+    Server two = start(manager -> manager.setPort(link.port()));
+    Browser ada = new Browser();
+    one.set(ada, "cart", "tea");
+    Browser dropped = ada.copy();
+    Gate gate = new Gate();
+    if (isSimultaneous) link.holdAt("renamed-", gate);
+    Runnable wait = isSimultaneous ? () -> {} : gate::pass;
+    Task<?> second = two.begin(ada, "/", gate, loggingInAfter(wait));
+    one.serve(dropped, loggingInAfter(() -> {}));
+    gate.open();
+    second.result();
+    assertEquals("ada tea", join(one, ada, "/shop") + " " + one.get(ada, "cart"));
+
+    one.use(endsFirst ? dropped : ada, HttpSession::invalidate);
+    untilEquals("nobody nobody", () -> two.who(ada) + " " + two.who(dropped));
   }
 
   @Test

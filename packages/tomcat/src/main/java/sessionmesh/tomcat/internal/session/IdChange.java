@@ -87,11 +87,8 @@ final class IdChange {
   private String moveToSibling() {
     String otherId = session.isLive() ? session.sync.findNewId(client) : null;
     if (otherId == null) return null;
-    Renames.Latest other;
-    do {
-      other = Renames.latest(client, otherId);
-      if (other.hasEnded()) return null;
-    } while (other.isFound() && !Renames.addSibling(client, other, newId));
+    Renames.Latest other = Renames.addSibling(client, otherId, newId);
+    if (other.hasEnded()) return null;
 
     Map<String, byte[]> fields = session.content.all();
     if (other.isFound()) dropWhatIsGone(fields, other.loaded.fields);

@@ -366,6 +366,7 @@ final class SessionSync {
     Renames.record(client, oldId, ownId);
     joinSignOn(ownId);
     destroy(oldId, true);
+    Renames.joinSimultaneous(client, oldId, ownId);
   }
 
   private void joinSignOn(String ownId) {

@@ -4,11 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import sessionmesh.tomcat.internal.value.Digest;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
@@ -25,6 +27,7 @@ public final class Renames {
   public static final String FORMER_IDS = "f";
   public static final String SIBLINGS = "r";
   private static final String NEW_ID = "id";
+  private static final int HASH_BYTES = 6;
   private static final int LISTED_MAX = 4;
   private static final long KEPT_MS = 120_000;
 
@@ -66,8 +69,28 @@ public final class Renames {
   public static void record(MeshClient sessions, String oldId, String newId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = KEPT_MS;
-    options.change.set.put(NEW_ID, newId.getBytes(StandardCharsets.UTF_8));
+    byte[] value = newId.getBytes(StandardCharsets.UTF_8);
+    options.change.set.put(NEW_ID, value);
+    // Another Tomcat may overwrite the first field, but not this one. Names are never sealed.
+    byte[] hash = Arrays.copyOf(Digest.sha256(value), HASH_BYTES);
+    options.change.set.put(NEW_ID + ":" + Base64.getUrlEncoder().encodeToString(hash), value);
     sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
+  }
+
+  /**
+   * Makes siblings of the sessions that Tomcats have made from one id at the same moment. Each
+   * calls this after it has recorded its own, so at least one of two sees the other.
+   */
+  public static void joinSimultaneous(MeshClient sessions, String oldId, String ownId) {
+    Set<String> others = new LinkedHashSet<>();
+    for (byte[] each : sessions.beside("renamed").read(oldId, false).fields.values()) {
+      others.addAll(idsIn(each));
+    }
+    others.remove(ownId);
+    for (String id : others) {
+      Latest other = addSibling(sessions, id, ownId);
+      if (!other.hasEnded()) addSibling(sessions, ownId, other.id);
+    }
   }
 
   /** Reads the session that has or had this id. */
@@ -93,8 +116,16 @@ public final class Renames {
     return found;
   }
 
+  /** Names a sibling in the session that has or had `id`, if that is found, and returns it. */
+  public static Latest addSibling(MeshClient sessions, String id, String siblingId) {
+    while (true) {
+      Latest session = latest(sessions, id);
+      if (!session.isFound() || saveSibling(sessions, session, siblingId)) return session;
+    }
+  }
+
   /** Returns false if that session has lost its id since it was read. */
-  public static boolean addSibling(MeshClient sessions, Latest session, String siblingId) {
+  private static boolean saveSibling(MeshClient sessions, Latest session, String siblingId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = session.loaded.idleMs;
     options.keepsIdleTime = true;
