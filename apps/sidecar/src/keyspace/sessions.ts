@@ -221,12 +221,15 @@ export class Sessions {
     const isNew = !key.copy;
     const isUpToDate = namedVersionOf(key) === save.version;
     const ttlMs = save.keepsTtl && key.copy ? ttlOf(key.copy) : save.ttlMs;
+    // A new idle time is awaited too, or a change of the id on another machine could undo it.
+    const changesTtl = key.copy !== undefined && ttlOf(key.copy) !== ttlMs;
     const isWrite = key.change(save.fields, expiryOf(key, ttlMs)) || isNew;
     this.logins.saved(key, save.fields);
     const version = isUpToDate ? namedVersionOf(key) : NO_VERSION;
-    const { acks, degraded } = isWrite
-      ? this.#judged(await this.#acknowledgements.of(key.writtenSeq))
-      : NO_ACKS;
+    const { acks, degraded } =
+      isWrite || changesTtl
+        ? this.#judged(await this.#acknowledgements.of(key.writtenSeq))
+        : NO_ACKS;
     const status = isWrite ? "committed" : "unchanged";
     // The session may have changed while the peers were awaited.
     const now = this.#keys.sessionKey(id);
