@@ -72,8 +72,7 @@ public final class AttributeMap extends AbstractMap<String, Object>
     read(name, false);
     boolean wasRemoved = !content.has(name);
     Object before = content.set(name, value, visits.get());
-    if (before != value) bindings.onReplaced(name, before, value, wasRemoved);
-    return before;
+    return before == value ? before : bindings.onReplaced(name, before, value, wasRemoved);
   }
 
   @Override

@@ -42,13 +42,12 @@ public final class Bindings {
   }
 
   /**
-   * Tomcat has told the new value, and is about to tell the old one. That needs a valueBound first
-   * if a request has kept it beyond its removal elsewhere, or beyond a hand-over.
+   * Returns the old value for Tomcat to unbind. Null if a request has only kept it beyond its
+   * removal elsewhere, or beyond a hand-over, so that it is not bound here.
    */
-  void onReplaced(String name, Object before, Object value, boolean wasRemoved) {
+  Object onReplaced(String name, Object before, Object value, boolean wasRemoved) {
     boolean wasBound = onSet(name, value) != null;
-    if ((isHandedOver || wasRemoved) && !wasBound && Activation.binds(before))
-      tellBound.accept(name, before);
+    return (isHandedOver || wasRemoved) && !wasBound && Activation.binds(before) ? null : before;
   }
 
   /** Another Tomcat's value has become an object here. */

@@ -107,6 +107,11 @@ public final class Authentication {
     return fields.containsKey(REQUEST) && fields.containsKey(OpenFields.PRINCIPAL);
   }
 
+  /** Whether the user of these fields has been shown the form, and has not logged in yet. */
+  public static boolean awaitsPassword(Map<String, byte[]> fields) {
+    return fields.containsKey(REQUEST) && !fields.containsKey(OpenFields.USER);
+  }
+
   /** Whether a FORM login needs this field until it is complete. */
   public static boolean isOfForm(String field) {
     return REQUEST.equals(field) || SESSION_ID.equals(field);

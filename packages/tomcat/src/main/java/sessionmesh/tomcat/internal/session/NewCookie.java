@@ -35,10 +35,14 @@ final class NewCookie {
     };
   }
 
-  /** Tomcat also changes the id when it only shows its login form. */
+  /**
+   * Tomcat also changes the id when it only shows its login form. Any other change may have been a
+   * login.
+   */
   static boolean hidesLoginBehindForm(MeshSession placeholder) {
-    return Authentication.isAsked(placeholder)
-        && latestFields(placeholder, placeholder.life.cameAs).containsKey(OpenFields.USER);
+    if (!Authentication.isAsked(placeholder)) return false;
+    Map<String, byte[]> other = latestFields(placeholder, placeholder.life.cameAs);
+    return !other.isEmpty() && !Authentication.awaitsPassword(other);
   }
 
   /** A browser that has not followed its FORM login's redirect may never have got that cookie. */

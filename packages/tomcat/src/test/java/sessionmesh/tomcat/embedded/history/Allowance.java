@@ -11,6 +11,8 @@ enum Allowance {
   SIBLING(
       "If that request changes the id too, as in a double-clicked login, it gets a session of its own, made from its copy."),
   FORM_AFTER_LOGIN("Nor does Tomcat's login form replace the cookie of a login."),
+  ROUTE(
+      "With `rebindRoute`, a response can repeat the id that its request came with, as long as that id is valid."),
   LATE_LOGOUT(
       "A request that is running on another Tomcat learns of the logout when it saves, or within seconds.");
 

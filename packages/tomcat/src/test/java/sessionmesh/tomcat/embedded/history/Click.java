@@ -40,6 +40,7 @@ final class Click {
   /** Of its latest step. */
   int place;
 
+  String cameWith;
   boolean hasOldId;
   boolean isOver;
   HttpSession session;

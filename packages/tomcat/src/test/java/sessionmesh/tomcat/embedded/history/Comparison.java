@@ -23,6 +23,7 @@ final class Comparison {
     this.ours = ours;
     faults.addAll(ours.faults);
     if (plain.hasSparedCookie) allowed.add(Allowance.OLD_ID);
+    if (ours.hasSparedCookie) allowed.add(Allowance.ROUTE);
     for (int at = 0; at <= steps.size(); at++) {
       if (!compare(at, plain.results.get(at), ours.results.get(at))) return;
     }
@@ -74,7 +75,12 @@ final class Comparison {
     if (anyCrossing((one, other) -> changesId(one, at) && changesId(other, at)))
       return Allowance.SIBLING;
     boolean hasLogin =
-        ours.clicks.values().stream().anyMatch(each -> writes(each, "principal", at));
+        ours.clicks.values().stream()
+            .anyMatch(
+                each ->
+                    writes(each, "principal", at)
+                        || each.changes.stream()
+                            .anyMatch(place -> place > each.firstPlace && place < at));
     boolean hasLateForm =
         ours.clicks.values().stream()
             .anyMatch(

@@ -44,11 +44,15 @@ class HistoriesTest {
           "1:A/ 2:B/ 2:set.y 2:remove.x 2:end 1:signIn 1:end",
           "1:A/ 1:login 1:end 2:A/ 3:B/ 3:logout 3:end 2:changeId 2:end",
           "1:A/ 1:login 1:end 2:A/ 3:B/ 3:changeId 3:logout 3:remove.x 3:end 2:changeId 2:end",
+          "1:A/ 2:B/ 1:idle 1:end 2:changeId 2:end",
           // Requests during a login.
           "1:A/ 1:signIn 2:A/ 1:end 2:set.y 2:flush 2:look 2:end",
           "1:B/ 2:A/ 2:signIn 2:end 1:end",
           "1:B/ 2:A/ 2:signIn 2:end 1:changeId 1:end",
           "1:B/ 2:A/ 2:login 2:end 1:changeId 1:end",
+          // A value that a request has kept beyond its removal is unbound once.
+          "1:A/ 2:B/ 2:look 1:remove.seat 1:end B:watch 2:invalidate 2:end",
+          "1:A/ 2:B/ 2:look 1:remove.seat 1:end B:watch 2:bind.seat 2:end",
           // The login form twice, also after a login whose answer was lost.
           "1:A/secure 1:drop 1:end 2:B/secure 2:end 3:A/j_security_check 4:B/secure 4:end",
           "1:A/secure 1:end 2:A/j_security_check 2:drop 3:B/secure 3:end 4:A/j_security_check",

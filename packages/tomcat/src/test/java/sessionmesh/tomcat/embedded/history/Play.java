@@ -22,7 +22,7 @@ final class Play {
   /** What is wrong, whatever another site does. */
   final List<String> faults = new ArrayList<>();
 
-  /** Whether the plain Tomcat was spared a cookie, as {@link Allowance#OLD_ID} says. */
+  /** Whether a cookie was ignored: for OLD_ID on the plain Tomcat, and for ROUTE on ours. */
   boolean hasSparedCookie;
 
   private final Browser user = new Browser();
@@ -70,7 +70,7 @@ final class Play {
             && click.hasOldId
             && click.changes.isEmpty()
             && (click.logouts.isEmpty() || click.session == null);
-    if (isSpared) hasSparedCookie |= !click.cookies().isEmpty();
+    if (isSpared || repeatsValidId(click)) hasSparedCookie |= !click.cookies().isEmpty();
     else user.cookies.putAll(click.cookies());
     return result;
   }
@@ -79,8 +79,21 @@ final class Play {
     Click click = new Click(machineIn(step.action()), results.size());
     clicks.put(step.actor(), click);
     String id = String.valueOf(Routes.idOf(user.id()));
-    click.hasOldId = machines.stream().anyMatch(each -> each.oldIds.contains(id));
+    click.cameWith = id;
+    click.hasOldId = isOld(id);
     return click.send(step.action().substring(1), user);
+  }
+
+  private boolean isOld(String id) {
+    return machines.stream().anyMatch(each -> each.oldIds.contains(id));
+  }
+
+  /** Whether it would take the browser back from another session to one that has kept its id. */
+  private boolean repeatsValidId(Click click) throws Exception {
+    String id = click.cameWith;
+    return id.equals(Routes.idOf(click.cookies().get("JSESSIONID")))
+        && !id.equals(Routes.idOf(user.id()))
+        && !isOld(id);
   }
 
   private Machine machineIn(String word) {
