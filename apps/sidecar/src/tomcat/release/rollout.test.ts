@@ -8,6 +8,7 @@ import {
   readFileSync,
   readlinkSync,
   renameSync,
+  realpathSync,
   rmSync,
   statfsSync,
   statSync,
@@ -27,8 +28,8 @@ type Options = Partial<RolloutFlags & Plan & { fileName: string; isResumed: bool
 const textOf = (...path: string[]): string => readFileSync(join(...path), "utf8");
 const kept = (path: string): KeptFile => new KeptFile(path, dirname(path));
 
-function machineWith(old: string | undefined) {
-  const base = mkdtempSync(join(tmpdir(), "rollout-"));
+function machineWith(old: string | undefined, parent = tmpdir()) {
+  const base = mkdtempSync(join(parent, "rollout-"));
   onTestFinished(() => rmSync(base, { recursive: true }));
   const tomcat = new ModelTomcat(base);
   write(tomcat.contextFile, "<Context/>");
@@ -122,7 +123,8 @@ describe.each([false, true])("with restart: %s", (restart) => {
     ["other page", false, /^Tomcat's user cannot delete.*\n.*SM_RELEASE_REFUSED/, "old"],
     ["other page", true, /Warning: .* cannot delete.*serves\.$/s, "other page"],
   ])("compiled pages that must stay: %s, forced: %s", async (release, force, output, runs) => {
-    const { base, layout, tomcat, deploy } = machineWith("old");
+    // Another user may be unable to reach this one's temporary folder.
+    const { base, layout, tomcat, deploy } = machineWith("old", realpathSync("/tmp"));
     if (layout.user.uid === 0) {
       // Root can delete anything.
       layout.user.uid = 65_534;
