@@ -277,7 +277,7 @@ export class Membership {
     let leftAtMs = Number.POSITIVE_INFINITY;
     for (const { fact, sinceMs } of this.roster.members()) {
       if (fact.state !== "left" || !this.#dialer.isSilent(fact.address)) continue;
-      leftAtMs = Math.min(leftAtMs, sinceMs);
+      if (!this.roster.isAddressTaken(fact)) leftAtMs = Math.min(leftAtMs, sinceMs);
     }
     return Number.isFinite(leftAtMs) ? this.#context.elapsedMs() - leftAtMs : undefined;
   }

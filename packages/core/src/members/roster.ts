@@ -180,7 +180,7 @@ export class Roster {
     const wanted = new Map<string, NodeId>();
     for (const { fact } of this.members()) {
       const mayReturn = fact.state === "left" || this.#disbelieved.has(fact.node);
-      const isWanted = isExpected(fact) || (mayReturn && !this.#isAddressTaken(fact));
+      const isWanted = isExpected(fact) || (mayReturn && !this.isAddressTaken(fact));
       const isOther = fact.address !== "" && fact.address !== this.self.address;
       if (isWanted && isOther) wanted.set(fact.address, fact.node);
     }
@@ -241,7 +241,7 @@ export class Roster {
   /** Adds the members of the last run as down, so that they are dialled and waited for (P9). */
   remember(facts: readonly MemberFact[]): void {
     for (const fact of facts) {
-      if (fact.node === this.self.node || this.get(fact.node) || this.#isAddressTaken(fact))
+      if (fact.node === this.self.node || this.get(fact.node) || this.isAddressTaken(fact))
         continue;
       this.#add({ ...fact, incarnation: 0, state: "down", draining: false }, "remembered");
     }
@@ -268,7 +268,7 @@ export class Roster {
     if (fact.state === "gone" && !(member && isRemembered(fact))) return;
     if (fact.incarnation > (member?.fact.incarnation ?? 0) + LEAP_MAX) return;
     const wouldAppear = !(member && isExpected(member.fact)) && fact.state !== "left";
-    if (wouldAppear && this.#isAddressTaken(fact)) return;
+    if (wouldAppear && this.isAddressTaken(fact)) return;
     if (!member) {
       if (wouldAppear) this.#add(fact, "heard from a peer");
       return;
@@ -457,7 +457,8 @@ export class Roster {
     }
   }
 
-  #isAddressTaken(fact: MemberFact): boolean {
+  /** Whether this node, or a linked one, has that member's address now. */
+  isAddressTaken(fact: MemberFact): boolean {
     const isOwn = fact.address !== "" && fact.address === this.self.address;
     return isOwn || this.#othersAt(fact).some(({ link }) => link !== undefined);
   }

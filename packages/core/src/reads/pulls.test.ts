@@ -190,6 +190,27 @@ describe("P9: a pull", () => {
     expect([outcome(), pull(node)()]).toMatchObject([{ status: "unknown" }, { status: "absent" }]);
   });
 
+  test("does not look for a member that left behind an address that its successor holds", () => {
+    const node = new TestNode("a", { seeds: ["b:1"] }).meet("b");
+    const timeOut = () => node.replica.dialFailed("b:1", { code: "unreachable", detail: "" });
+    const pullNew = () =>
+      node.wait((ticket) => node.replica.pull(ticket, S, { bornAtMs: node.nowMs }));
+    node.hear("b", { type: "leave" });
+    node.lose("b");
+    timeOut();
+    const alone = pullNew();
+    node.pass(5_000);
+    expect(alone()).toMatchObject({ status: "unknown" });
+
+    node.open("c", "b:1");
+    node.hello("c", { member: factOf("c", { address: "b:1" }) });
+    // An earlier dial ends only now, and no further one follows.
+    timeOut();
+    const outcome = pullNew();
+    answer(node, "c");
+    expect(outcome()).toMatchObject({ status: "absent" });
+  });
+
   test("ends for all requests with the first copy, and still merges a later one", () => {
     const node = trio();
     const [first, second] = [pull(node), pull(node)];
