@@ -244,4 +244,23 @@ class OutageTest {
     Patience.untilEquals("1", () -> far.get(user, "x"));
     Patience.untilEquals("2", () -> near.get(user, "y"));
   }
+
+  @Test
+  void anIdThatItsRequestMadeAndEndedInACutGetsNoStandIn() throws Exception {
+    Pair pair = new Pair();
+    Server near = site.start(manager -> manager.setPort(pair.near.port));
+    near.set(user, "x", 1);
+    pair.cut();
+    Browser.Page page =
+        near.serve(
+            user,
+            (request, response) -> {
+              request.getSession().invalidate();
+              request.getSession();
+              String ended = request.changeSessionId();
+              request.getSession().invalidate();
+              return request.getSession(false) + " " + ended.equals(request.getSession().getId());
+            });
+    assertEquals("null false", page.toString());
+  }
 }

@@ -110,6 +110,8 @@ final class IdChange {
   private String takeId() {
     String oldId = session.getIdInternal();
     session.held.rename(session, newId);
+    // After a logout, Tomcat looks for this id, of which the mesh may never have heard.
+    if (exchange != null) exchange.remember(session.services.application.context, newId, session);
     session.content.noteOtherChange();
     return oldId;
   }
