@@ -36,8 +36,7 @@ final class Comparison {
     names.removeIf(name -> Objects.equals(right.get(name), seen.get(name)));
     for (String name : names) {
       Allowance reason = ofName(name, at);
-      if (reason == null)
-        reason = ofSession(at, !seen.containsKey(name) && History.MARK.equals(name));
+      if (reason == null) reason = ofSession(at, History.MARK.equals(name), seen.containsKey(name));
       if (reason == null) {
         String step = at < steps.size() ? steps.get(at).toString() : "the last look";
         faults.add(step + " gives " + seen + ", not " + right);
@@ -66,13 +65,19 @@ final class Comparison {
     return isLate ? Allowance.LATE_WRITE : null;
   }
 
-  /** Why the browser may have another session by now. `isLost`: it lacks the first one. */
-  private Allowance ofSession(int at, boolean isLost) {
+  /** Why the browser may have another session by now. The mark tells whether it has its first. */
+  private Allowance ofSession(int at, boolean isMark, boolean isSeen) {
+    boolean isLost = isMark && !isSeen;
+    boolean isRevived = isMark && isSeen && at == steps.size() && ours.hasEndedMarked();
+    if (isRevived) return null;
     if (anyCrossing(
         (one, other) ->
             one.logouts.keySet().stream().anyMatch(each -> each <= at && each < other.place)))
       return Allowance.LATE_LOGOUT;
-    if (anyCrossing((one, other) -> changesId(one, at) && changesId(other, at)))
+    // Each of two siblings has the mark, so a browser loses it only with a dropped cookie.
+    boolean hasDrop = steps.stream().anyMatch(each -> "drop".equals(each.action()));
+    boolean mayBeSibling = !isLost || hasDrop || at < steps.size();
+    if (mayBeSibling && anyCrossing((one, other) -> changesId(one, at) && changesId(other, at)))
       return Allowance.SIBLING;
     boolean hasLogin =
         ours.clicks.values().stream()

@@ -1,12 +1,14 @@
 package sessionmesh.tomcat.embedded.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -59,6 +61,18 @@ class HistoriesTest {
           "1:A/ 1:error 1:changeId 1:end",
           "1:A/ 2:B/ 1:drop 1:signIn A:restart 1:end A:reload B:restart 2:signIn 2:end");
 
+  /** For each allowance, a history that needs it. */
+  private static final Map<Allowance, String> EXCUSED =
+      Map.of(
+          Allowance.UNSEEN, "1:A/ 2:B/ 1:set.y 2:look 1:end 2:end",
+          Allowance.SAME_ATTRIBUTE, "1:A/ 2:B/ 1:add.cart 2:add.cart 1:end 2:end",
+          Allowance.OLD_ID, "1:A/ 1:signIn 2:A/ 1:end 2:set.y 2:end",
+          Allowance.LATE_WRITE, "1:A/ 2:B/ 1:signIn 1:end 2:set.y 2:end",
+          Allowance.SIBLING, "1:A/ 2:B/ 1:signIn 1:set.y 1:end 2:signIn 2:end",
+          Allowance.FORM_AFTER_LOGIN, "1:A/ 1:login 2:A/secure 1:end 2:end",
+          Allowance.ROUTE, "1:B/ 1:signIn 2:B/ 2:signIn 2:end 3:A/ 1:end 3:end",
+          Allowance.LATE_LOGOUT, "1:A/ 2:B/ 2:look 1:invalidate 1:end 2:look 2:end");
+
   private Machine plain;
   private Machine one;
   private Machine two;
@@ -68,6 +82,27 @@ class HistoriesTest {
     String manual = Files.readString(Path.of("../../docs/reference/TOMCAT-MANAGER.md"));
     for (Allowance each : Allowance.values())
       assertTrue(manual.contains(each.sentence), each.name());
+  }
+
+  /** The canaries: an allowance must not excuse everything that follows it. */
+  @Test
+  void noAllowanceHidesALostOrARevivedSession() throws Exception {
+    start(true);
+    for (Allowance each : Allowance.values()) {
+      History history = History.parse(EXCUSED.get(each));
+      Play right = new Play(history, plain, plain);
+      Play ours = new Play(history, one, two);
+      Comparison found = new Comparison(history, right, ours);
+      assertEquals(List.of(), found.faults, each.name());
+      assertTrue(found.allowed.contains(each), each.name());
+
+      int end = history.steps().size();
+      Map<String, String> wrong = new HashMap<>(ours.results.get(end));
+      if (wrong.remove(History.MARK) == null) wrong.put(History.MARK, "1");
+      right.results.set(end, ours.results.get(end));
+      ours.results.set(end, wrong);
+      assertFalse(new Comparison(history, right, ours).faults.isEmpty(), each.name());
+    }
   }
 
   // Each of its waits has a limit, and thousands of seeds take longer than a usual test may.

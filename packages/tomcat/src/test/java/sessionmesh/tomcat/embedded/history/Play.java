@@ -40,10 +40,12 @@ final class Play {
         "the Tomcats agree after " + history, () -> look(one, "end").equals(look(two, "end")));
     Map<String, String> last = look(two, "invalidate");
     results.add(last);
-    boolean isLoggedOut =
-        last.containsKey(History.MARK)
-            || clicks.values().stream().anyMatch(each -> each.logouts.containsValue(true));
-    endAll(isLoggedOut);
+    endAll(last.containsKey(History.MARK) || hasEndedMarked());
+  }
+
+  /** Whether a request of the history has logged out of the first session. */
+  boolean hasEndedMarked() {
+    return clicks.values().stream().anyMatch(each -> each.logouts.containsValue(true));
   }
 
   private Map<String, String> chore(Step step) throws Exception {
