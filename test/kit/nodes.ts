@@ -2,6 +2,7 @@
 import { createServer } from "node:http";
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
+import { vi } from "vitest";
 import { whenOver } from "./cleanup.js";
 import { untilJoined } from "./links.js";
 import { listenOnLoopback } from "./ports.js";
@@ -16,6 +17,15 @@ export const startCluster: typeof createTestCluster = async (options) => {
   whenOver(() => cluster.close());
   return cluster;
 };
+
+/**
+ * For `beforeEach`, where milliseconds decide: only the cluster's clock moves the date. Otherwise a
+ * node's time lags by as long as its peer's heartbeat took, so a later write can count as earlier.
+ */
+export function stopDate(): () => void {
+  vi.useFakeTimers({ toFake: ["Date", "performance"], now: Date.UTC(2026, 10, 23, 8) });
+  return () => void vi.useRealTimers();
+}
 
 /** Starts a node on a real socket and the real clock. Its log is dropped unless `log` is set. */
 export async function startNode(options: MeshOptions = {}): Promise<Mesh> {

@@ -65,7 +65,9 @@ async function startSite(options: Options = {}) {
     if (timing === "apart") cluster.stall(cluster.nodes[0]);
     await ask(dropped ? browser.copy() : browser, door, 0, first);
     if (timing !== "apart") await cluster.settle();
-    await cluster.clock.advance(2);
+    // A node's time lags by as long as its peer's heartbeat took, and the second write must be later.
+    const lagsMs = cluster.nodes.map((mesh) => Math.abs(mesh.status().clockOffsetMs));
+    await cluster.clock.advance(5 + Math.max(...lagsMs));
     mayGo.open();
     await (early ?? askSecond());
     await cluster.heal();

@@ -1,8 +1,10 @@
 /** What follows after an object was deleted (M4) or a list was begun (M5) on two nodes at once. */
 import type { Mesh, SessionHandle } from "session-mesh";
-import { expect, test } from "vitest";
-import { startCluster } from "../../../kit/index.js";
+import { beforeEach, expect, test } from "vitest";
+import { startCluster, stopDate } from "../../../kit/index.js";
 import type { Live } from "./idioms.js";
+
+beforeEach(stopDate);
 
 type Change = (session: Live, handle: SessionHandle) => unknown;
 

@@ -3,8 +3,15 @@
  */
 import { createMesh, DEFAULT_LIMITS, type UserSession } from "session-mesh";
 import { beforeEach, expect, test } from "vitest";
-import { opened, startCluster, startNode, statusesOf, stored } from "../../../kit/index.js";
-import { login, stopDate, UNAWARE, WITH_USERS } from "./logins.js";
+import {
+  opened,
+  startCluster,
+  startNode,
+  statusesOf,
+  stored,
+  stopDate,
+} from "../../../kit/index.js";
+import { login, UNAWARE, WITH_USERS } from "./logins.js";
 
 beforeEach(stopDate);
 

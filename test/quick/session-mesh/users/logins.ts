@@ -1,7 +1,6 @@
 /** What the tests of "log out everywhere" share. */
 import type { Mesh } from "session-mesh";
 import type { TestNodeOptions } from "session-mesh/testing";
-import { vi } from "vitest";
 import { stored } from "../../../kit/index.js";
 
 /** Nodes that know where a session names its user, and wait for all peers. */
@@ -12,9 +11,3 @@ export const UNAWARE = { userAttribute: undefined } as unknown as TestNodeOption
 
 /** A session of a user who logs in now. */
 export const login = (mesh: Mesh, id: unknown): Promise<string> => stored(mesh, { user: { id } });
-
-/** For `beforeEach`: cutoffs are exact to the millisecond, so only the cluster's clock may move the date. */
-export function stopDate(): () => void {
-  vi.useFakeTimers({ toFake: ["Date", "performance"], now: Date.UTC(2026, 10, 23, 8) });
-  return () => void vi.useRealTimers();
-}

@@ -3,8 +3,8 @@
  */
 import { atomic, type Event, type Mesh } from "session-mesh";
 import { beforeEach, describe, expect, test } from "vitest";
-import { opened, startCluster, statusesOf, stored } from "../../../kit/index.js";
-import { login, stopDate, UNAWARE, WITH_USERS } from "./logins.js";
+import { opened, startCluster, statusesOf, stored, stopDate } from "../../../kit/index.js";
+import { login, UNAWARE, WITH_USERS } from "./logins.js";
 
 beforeEach(stopDate);
 
