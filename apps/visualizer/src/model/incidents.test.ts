@@ -39,3 +39,18 @@ test("a node that had shut down has restarted, but one that was out of reach may
   expect(linesFor(["left", "-"], ["running", "0.8.0"]).at(-1)).toBe("c is up, after a restart");
   expect(linesFor(["down", "-"], ["running", "0.8.0"]).at(-1)).toBe("c is up");
 });
+
+test("a partition that heals link by link is not reported as a new cut", () => {
+  const incidents = new Incidents();
+  const lines = [[["a"], ["b", "c"]], [["a", "b", "c"]]].flatMap((sides, index) => {
+    const members = [{ name: "a", state: "running" }];
+    const health = {
+      members,
+      sides,
+      cuts: [["a", "b"]],
+      connecting: new Map(),
+    } as unknown as Health;
+    return [0, 1_000].flatMap((ms) => incidents.update(health, index * 2_000 + ms, undefined));
+  });
+  expect(lines.at(-1)?.text).toBe("no longer parted, but still cut: a – b");
+});

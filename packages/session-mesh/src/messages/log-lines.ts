@@ -174,7 +174,7 @@ export const LOG_LINES = {
     remedy: "Repair it, and wait one idle time before the next step or a rollback.",
   },
   SM_STALE_READS: {
-    problem: "{node} has recently marked {count} responses as stale.",
+    problem: "{node} has recently marked {count} of its responses as stale.",
     remedy:
       "If a node crashed, these users lost changes. Otherwise look for a cut or a slow node, or raise `limits.tokenDeadlineMs`.",
   },

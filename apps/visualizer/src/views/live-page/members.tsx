@@ -57,6 +57,12 @@ export function Members(properties: {
           </tbody>
         </table>
       </div>
+      {headings.includes("LAG") && (
+        <p class="key">
+          CLOCK is the difference from the cluster's time. LAG is the age of the oldest unconfirmed
+          change.
+        </p>
+      )}
       {properties.children}
     </section>
   );

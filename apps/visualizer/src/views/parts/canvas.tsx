@@ -1,7 +1,7 @@
 /**
  * A canvas that is sharp on every screen and is drawn at most once a frame.
  */
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Player } from "../../player.js";
 import type { Theme } from "../../theme.js";
 import type { Size } from "./mesh-layout.js";
@@ -22,7 +22,7 @@ interface Properties {
   readonly player: Player;
   readonly draw: (paper: Paper) => void;
   /**
-   * Keeps the previous drawing, and redraws only as often as text changes. Such a canvas is
+   * Keeps the previous drawing, and redraws together with the text around it. Such a canvas is
    * rendered separately; without a GPU, others are copied in every frame.
    */
   readonly isKept?: boolean;
@@ -34,6 +34,7 @@ export function Canvas({ player, draw, isKept = false, onSize }: Properties): pr
   const element = useRef<HTMLCanvasElement>(null);
   const latest = useRef({ draw, onSize });
   latest.current = { draw, onSize };
+  const paintKept = useRef<(() => void) | null>(null);
 
   useEffect(() => {
     const shown = element.current;
@@ -60,13 +61,15 @@ export function Canvas({ player, draw, isKept = false, onSize }: Properties): pr
       if (!isKept) pen.clearRect(0, 0, size.width, size.height);
       latest.current.draw({ pen, size, theme: player.theme, colour: colours });
     };
-    const stopDrawing = isKept ? player.onTell(paint) : player.onFrame(paint);
+    if (isKept) paintKept.current = paint;
+    const stopDrawing = isKept ? undefined : player.onFrame(paint);
     return () => {
       observer.disconnect();
-      stopDrawing();
+      stopDrawing?.();
     };
   }, [player, isKept]);
 
+  useLayoutEffect(() => paintKept.current?.());
   useEffect(() => player.redraw());
   return <canvas ref={element} aria-hidden="true" />;
 }

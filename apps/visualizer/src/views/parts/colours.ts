@@ -26,7 +26,8 @@ function colourAt(index: number, theme: Theme): string {
 /** The backgrounds that stand for equal and for different copies in a legend. */
 export function copyColours(theme: Theme): { equal: string; different: string } {
   const { whole, sides } = PALETTES[theme];
-  return { equal: whole, different: `linear-gradient(90deg, ${sides[0]} 50%, ${sides[1]} 50%)` };
+  const stripes = `${sides[0]} 33%, ${sides[1]} 33% 67%, ${sides[2]} 67%`;
+  return { equal: whole, different: `linear-gradient(90deg, ${stripes})` };
 }
 
 /** Blues and greens, far from the red of a failure. Neighbours also differ in lightness. */

@@ -96,11 +96,12 @@ function Legend({ player, hasHead }: { readonly player: Player; readonly hasHead
     <>
       <ul class="matrix-legend" aria-label="Colours of the copies">
         <li style={{ "--copy": equal }}>equal copies</li>
-        <li style={{ "--copy": different }}>copies that differ</li>
+        <li style={{ "--copy": different }}>one colour for each differing copy</li>
         <li style={{ "--copy": "var(--line)" }}>no copy, or unknown</li>
       </ul>
       <p class="key">
-        A row is a session, and a column is a node{hasHead ? "" : ` (${names.join(", ")})`}.
+        A row is a session, and a column is a node{hasHead ? "" : ` (${names.join(", ")})`}. A frame
+        marks the selected row.
       </p>
     </>
   );
