@@ -1,13 +1,17 @@
 /** The checkout that is measured: this one, or another that has been built. */
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Library from "session-mesh";
 import type * as Express from "session-mesh/express";
 import type * as Lmdb from "session-mesh/lmdb";
 
-/** Node's arguments for its sidecar. */
+/** Node's arguments for its sidecar, as its packages start it on a large machine. */
 export function sidecarOf(checkout: string): string[] {
-  return [join(checkout, "apps/sidecar/dist/main.js")];
+  const launcher = join(checkout, "scripts/launcher.sh");
+  const text = existsSync(launcher) ? readFileSync(launcher, "utf8") : "";
+  const young = text.match(/--max-semi-space-size=\d+/) ?? [];
+  return [...young, join(checkout, "apps/sidecar/dist/main.js")];
 }
 
 /** The sources of its Tomcat manager. */

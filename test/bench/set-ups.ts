@@ -1,8 +1,10 @@
 /** Sidecars as `session-mesh init` sets them up, and Redis with the same guarantee. */
 import { scratchDirectory } from "../kit/folders.js";
 import { RespConnection } from "../kit/resp-connection.js";
-import { BUILT, type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars.js";
+import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars.js";
+import { ROOT } from "../kit/sources.js";
 import { until } from "../kit/until.js";
+import { sidecarOf } from "./builds.js";
 import { commandText, type Request } from "./lines.js";
 import { type RedisServer, startRedis } from "./redis.js";
 
@@ -35,7 +37,10 @@ const portOf = (address: string): number => Number(address.split(":").at(-1));
 /** Two sidecars that have compared their sessions. The second one dials the first by `route`. */
 export async function startPair(
   config: SidecarConfig,
-  { program = BUILT, route = (port) => port }: { program?: readonly string[]; route?: Route } = {},
+  {
+    program = sidecarOf(ROOT),
+    route = (port) => port,
+  }: { program?: readonly string[]; route?: Route } = {},
 ): Promise<Store & { readonly peerPort: number; readonly admins: readonly string[] }> {
   const [first] = (await startSidecars(1, config, program)) as [Sidecar];
   const seeds = [`127.0.0.1:${await route(portOf(first.mesh))}`];

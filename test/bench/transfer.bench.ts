@@ -17,7 +17,7 @@ export async function transferBench(keys: number, checkout: string): Promise<Res
     const places = [`127.0.0.1:${redis.port}`, "--sidecar", `127.0.0.1:${sidecars.port}`];
     const env = { ...process.env, SESSION_MESH_REDIS_PASSWORD: PASSWORD };
     const startMs = performance.now();
-    const program = new Program(process.execPath, [...main, verb, ...places], { env });
+    const program = new Program(process.execPath, [main.at(-1)!, verb, ...places], { env });
     await program.exited;
     const ours = (performance.now() - startMs) / 1_000;
     if (!program.stdout.startsWith(`Copied ${keys} keys`)) throw new Error(program.output);
