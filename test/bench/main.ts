@@ -6,6 +6,7 @@ import { ROOT } from "../kit/sources.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { loginBench } from "./login.bench.js";
+import { memoryPeakBench } from "./memory-peak.bench.js";
 import { memoryBench } from "./memory.bench.js";
 import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
@@ -30,6 +31,7 @@ const published: Record<string, Part> = {
   keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
+  "memory-peak": () => memoryPeakBench(sized(20_000)),
   sizes: sizesBench,
 };
 

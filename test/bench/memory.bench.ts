@@ -7,7 +7,6 @@
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { RedisStore } from "connect-redis";
@@ -17,7 +16,7 @@ import { freePort } from "../kit/ports.js";
 import type { RedisServer } from "./redis.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, startPair } from "./set-ups.js";
-import { sampleSession } from "./workload.js";
+import { memoryOf, sampleSession } from "./workload.js";
 
 const SESSIONS = 100_000;
 const AT_ONCE = 500;
@@ -59,11 +58,9 @@ export async function memoryBench(redis: RedisServer | undefined): Promise<Resul
   ];
 }
 
-/** In megabytes. NaN outside Linux. */
+/** In megabytes. */
 function residentOf(pid: number | undefined): number {
-  if (process.platform !== "linux" || pid === undefined) return Number.NaN;
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  return (Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1]) * 1_024) / 1e6;
+  return pid === undefined ? Number.NaN : memoryOf(pid, "VmRSS") / 1e6;
 }
 
 /** One of two sidecars with storage, after its usual warm-up. */
