@@ -56,6 +56,14 @@ export function copy(
   else for (let i = 0; i < count; i++) to[toAt + i] = from[fromAt + i] as number;
 }
 
+/** V8 runs this loop several times faster in a function that only ever sees bytes. */
+export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
+  const { length } = a;
+  if (length !== b.length) return false;
+  for (let i = 0; i < length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
+
 /** A reusable buffer that writes the encodings of lib0, and those of records. */
 export class ByteWriter {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(BUFFER_BYTES_MIN);

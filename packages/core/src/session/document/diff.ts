@@ -123,7 +123,7 @@ function changesOf(base: Base, value: unknown, limits: DiffLimits): Difference {
   differ.fields(ROOT_KEY, views, touched);
   const { sweeps } = differ;
   const operations = sweeps.length > 0 ? [...sweeps, ...differ.operations] : differ.operations;
-  const isGrowth = operations.length > 0 && checkedSize(views, touched, limits) > views.bytes;
+  const isGrowth = operations.length > 0 && checkedGrowth(views, touched, limits) > 0;
   return { operations, touched, isGrowth };
 }
 
@@ -213,21 +213,23 @@ function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimi
   return { contents, deleted: fields.names.filter((name) => !kept.has(name)) };
 }
 
-/** The new size. Refuses a session that is over the limit and larger than it was (P14). */
-function checkedSize(views: Fields, { contents, deleted }: Touched, limits: DiffLimits): number {
-  let size = views.bytes;
+/** How many bytes are added. Refuses a session that grows and is then over the limit (P14). */
+function checkedGrowth(views: Fields, { contents, deleted }: Touched, limits: DiffLimits): number {
+  let added = 0;
   let largest = "";
   let largestGrowth = -1;
-  for (const name of deleted) size -= sizeOfName(name) + sizeOfView(views.get(name) as View);
+  for (const name of deleted) added -= sizeOfName(name) + sizeOfView(views.get(name) as View);
   for (const [name, content] of contents) {
     const before = views.get(name);
     const growth = sizeOfContent(content) - (before ? sizeOfView(before) : 0);
-    size += before ? growth : growth + sizeOfName(name);
+    added += before ? growth : growth + sizeOfName(name);
     if (growth <= largestGrowth) continue;
     largest = name;
     largestGrowth = growth;
   }
-  if (size <= limits.bytesMax || size <= views.bytes) return size;
+  if (added <= 0) return added;
+  const size = views.bytes + added;
+  if (size <= limits.bytesMax) return added;
   const problem = valueMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
   throw new UnsupportedValueError([largest], problem, size);
 }

@@ -8,7 +8,7 @@
  */
 import { valueMessage, plainText } from "../../errors.js";
 import type { Bytes } from "../../ids.js";
-import { utf8Bytes } from "./bytes.js";
+import { equalBytes, utf8Bytes } from "./bytes.js";
 import { encodeUints, parseUints } from "./codec.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
 import type { MergeRules } from "./wholes.js";
@@ -122,10 +122,7 @@ function bytesOf(value: object): Uint8Array | undefined {
 /** Whether two scalars are the same value. */
 export function equalScalars(a: Scalar, b: Scalar): boolean {
   if (a === b) return true;
-  if (!(a instanceof Uint8Array) || !(b instanceof Uint8Array)) return false;
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
+  return a instanceof Uint8Array && b instanceof Uint8Array && equalBytes(a, b);
 }
 
 /** Validates and copies all attributes of a session. */

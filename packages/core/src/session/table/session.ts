@@ -187,7 +187,8 @@ export class Session extends SessionDocument {
       operations.length > 0
         ? this.open().commit(operations, stamp, rev, counterWriter, removalsMax)
         : undefined;
-    if (update && wasEmpty && update.length <= HOT_ADDED_BYTES) this.#packFirstCommit(update);
+    if (update && wasEmpty && update.length <= RECORD_DOCUMENT_BYTES_MAX)
+      this.#packFirstCommit(update);
     else if (update) this.#documentChanged(update.length);
     // The next commit must be above this one even if it left no entry.
     this.raiseHlc(stamp.hlc);
