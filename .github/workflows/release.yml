@@ -13,20 +13,30 @@ jobs:
     timeout-minutes: 120
     permissions:
       actions: read
-      checks: read
     steps:
       - name: Every job of CI has passed on the tagged commit
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          run=$(gh run list --workflow ci.yml --event push --commit "$GITHUB_SHA" --json databaseId --jq '.[0].databaseId // empty')
-          if [ -z "$run" ]; then
-            echo "::error::CI has not run on $GITHUB_SHA. Push it to main, and run this workflow again."
-            exit 1
-          fi
-          gh run watch "$run" --interval 60
-          test "$(gh run view "$run" --json conclusion --jq .conclusion)" = success
+          # The run can appear after the tag, and `gh run watch` gives up at the API's first 502.
+          misses=0
+          while [ "$misses" -lt 5 ]; do
+            state=$(gh run list --workflow ci.yml --event push --commit "$GITHUB_SHA" \
+              --json status,conclusion --jq '.[0] // empty | .status + " " + .conclusion') || state=""
+            case $state in
+              "completed success") exit 0 ;;
+              completed*)
+                echo "::error::CI has not passed on $GITHUB_SHA ($state). When it has, run this workflow again."
+                exit 1
+                ;;
+              "") misses=$((misses + 1)) ;;
+              *) misses=0 ;;
+            esac
+            sleep 60
+          done
+          echo "::error::Found no run of CI on $GITHUB_SHA. Push it to main, and run this workflow again."
+          exit 1
 
   build:
     needs: tested
