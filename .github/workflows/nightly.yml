@@ -54,6 +54,8 @@ jobs:
       options: --init
     env:
       TEST_NEWEST: "1"
+      # With this file, a skipped test fails the job.
+      SESSION_MESH_GAPS_FILE: /tmp/gaps
     steps:
       - uses: actions/checkout@v4
         with:
@@ -62,6 +64,8 @@ jobs:
       - run: apt-get update && apt-get install --yes --no-install-recommends chromium
       - run: npm install --global bun deno && bun --version && deno --version
       - run: npm test -- test/systems/repo/package/examples.alone.test.ts test/systems/session-mesh/login-libraries
+      - if: ${{ failure() }}
+        run: cat "$SESSION_MESH_GAPS_FILE"
 
   test:
     needs: draw
