@@ -105,9 +105,16 @@ function ailmentProblems({ health: { node }, ailments, condition, place }: NodeS
   return found;
 }
 
-/** If a node has no peer at all, it is the one at fault, since the others agree with each other. */
+/** Its restart would leave the site without a ready node. */
+const SERVES_ALONE =
+  "Repair or stop the outdated machine first: a node that is refused at its start does not serve.";
+
+/**
+ * A node without a peer is the one at fault, since the others agree with each other, unless it was
+ * serving before its seed refused it.
+ */
 function refusalProblems(state: NodeState): Finding[] {
-  const { health, refusals, machines } = state;
+  const { health, refusals, machines, obstacles } = state;
   const hasPeer = health.members.some(({ isLinked }) => isLinked);
   return refusals.map(({ address, code, detail, byPeer }) => {
     const name =
@@ -117,10 +124,16 @@ function refusalProblems(state: NodeState): Finding[] {
       awayMachineAt(state, address);
     const subject = name ?? address;
     const peer = name === undefined ? address || "a peer" : `${name} at ${address}`;
+    const servesAlone =
+      !hasPeer && obstacles.length === 0 && health.seeds.some((seed) => seed.address === address);
+    const node = hasPeer || servesAlone ? subject || "a peer" : health.node;
+    const remedy = servesAlone
+      ? `${REFUSAL_REMEDIES[code]} ${SERVES_ALONE}`
+      : REFUSAL_REMEDIES[code];
     return finding(
-      { id: "node-refused", node: hasPeer ? subject || "a peer" : health.node, subject },
+      { id: "node-refused", node, subject },
       byPeer ? "SM_REFUSED_BY_PEER" : "SM_PEER_REFUSED",
-      { peer, code, detail, remedy: REFUSAL_REMEDIES[code] },
+      { peer, code, detail, remedy },
     );
   });
 }

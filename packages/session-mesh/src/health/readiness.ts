@@ -31,6 +31,8 @@ export interface ReadinessFacts {
   /** Addresses of others to join. */
   readonly seeds: readonly string[];
   readonly requirePeers: boolean;
+  /** It has been ready on the storage of an earlier run, so it holds its cluster's sessions. */
+  readonly hasResumed?: boolean;
   /** Others dial this node by IPv6, and it listens only on IPv4. */
   readonly lacksIpv6?: boolean;
 }
@@ -115,13 +117,13 @@ function describeRefusal({ address, code, detail, byPeer }: Refusal): string {
 
 function joinObstacles(
   { hasJoined, refusals, members, filling }: Status,
-  { seeds, requirePeers, lacksIpv6 }: ReadinessFacts,
+  { seeds, requirePeers, hasResumed, lacksIpv6 }: ReadinessFacts,
 ): Obstacle[] {
   // A node without seeds may be the seed of the cluster whose version it refuses.
   const refused = refusals.filter(
     ({ address, code }) => seeds.includes(address) || code === "protocol",
   );
-  if (!hasJoined && refused.length > 0) {
+  if (!hasJoined && !hasResumed && refused.length > 0) {
     return refused.map((refusal) => ({
       reason: (seeds.includes(refusal.address) ? "seed " : "") + describeRefusal(refusal),
       remedy: remedyFor(refusal),

@@ -121,6 +121,7 @@ export class Mesh {
   #address = "";
   #isStarted = false;
   #isLeaving = false;
+  #hasResumed = false;
   #failure: unknown;
   #closing: Promise<CloseOutcome> | undefined;
   readonly #hurry = new AbortController();
@@ -361,13 +362,16 @@ export class Mesh {
 
   #judge(health: ReplicaHealth): Verdict {
     const { options, discovery } = this.#parts;
-    return judgeReadiness(health, {
+    const verdict = judgeReadiness(health, {
       isAlive: this.isAlive,
       isLeaving: this.#isLeaving,
       seeds: discovery.seeds(),
       lacksIpv6: discovery.lacksIpv6,
       requirePeers: options.requirePeers && options.seeds.length > 0,
+      hasResumed: this.#hasResumed,
     });
+    this.#hasResumed ||= verdict.ready && this.#stored.isOfEarlierRun;
+    return verdict;
   }
 
   #watchProblems(): ProblemWatch {

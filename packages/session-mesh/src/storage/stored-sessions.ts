@@ -80,6 +80,7 @@ export class StoredSessions {
   /** The journal that a crash has left, until it is passed to the replica. */
   #leftJournal: Uint8Array | undefined;
   #isGradual = false;
+  #isOfEarlierRun = false;
   #writtenAtMs: Millis = 0;
 
   constructor(parts: StoredSessionsParts) {
@@ -89,6 +90,11 @@ export class StoredSessions {
   /** Whether anything is stored. */
   get isOpen(): boolean {
     return this.#open !== undefined;
+  }
+
+  /** Whether a node of this cluster had used the storage before this start. It may be empty. */
+  get isOfEarlierRun(): boolean {
+    return this.#isOfEarlierRun;
   }
 
   /** Whether the storage takes changes in place of whole records. */
@@ -111,6 +117,7 @@ export class StoredSessions {
       this.#open = await this.#openOwn(storage).catch((error) => this.#without(storage, error));
     }
     try {
+      this.#isOfEarlierRun = this.#open?.manifest() !== undefined;
       await this.#claim().catch((error: unknown) => this.#failing(reasonOf(error)));
       return await rest();
     } catch (error) {
