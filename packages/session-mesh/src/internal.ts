@@ -10,7 +10,8 @@ export { processMemory } from "./runtime/process-memory.js";
 export type { Users } from "./sessions/users.js";
 export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
-export type { TomcatFacts } from "./health/tomcat-facts.js";
+export type { TomcatFacts, TomcatKeys } from "./health/tomcat-facts.js";
+export { areCompatible, incompatibleWith, placesOf } from "./health/tomcat-keys.js";
 export {
   type ApplicationRow,
   applicationRows,

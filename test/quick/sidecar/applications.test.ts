@@ -47,6 +47,40 @@ test("status claims only what was reported, and fails for an application only if
   expect(await a.status("shop")).toMatch(/^0 No problem found: .* \/shop serves on a and b\./);
 });
 
+test("status fails exactly if a Tomcat cannot read what another writes", async () => {
+  const [a, b] = await twoMachines();
+  const digestsOf = (keys: string) => keys.replace(/\w/g, (key) => key.repeat(8));
+  const statusWith = async (ofA: string, ofB: string | undefined, isRequired = true) => {
+    for (const [machine, keys] of [[a, ofA] as const, [b, ofB] as const]) {
+      await machine.report("/shop", "serving");
+      const required = String(isRequired && keys !== "");
+      const facts =
+        keys === undefined ? [] : ["keyDigests", digestsOf(keys), "keyRequired", required];
+      await machine.redis.call("MESH.FACTS", "/shop", "catalinaBase", "/srv", ...facts);
+    }
+    return a.status();
+  };
+  const steps = ["1", "1,2", "2,1", "2"];
+  for (const [i, ofA] of steps.entries()) {
+    for (const [j, ofB] of steps.entries()) {
+      expect(await statusWith(ofA, ofB), `${ofA} and ${ofB}`).toMatch(
+        Math.abs(i - j) <= 1
+          ? /^0 No problem found(?![^]*not compared)/
+          : /^1 The Tomcats on a and on b have different keys for \/shop.*tomcat install/,
+      );
+    }
+  }
+  expect(await statusWith("1", "")).toMatch(/^1 /);
+  expect(await statusWith("", "")).toMatch(/^0 /);
+  expect(await statusWith("1", "2", false)).toMatch(/^0 /);
+  expect(await statusWith("1", undefined)).toMatch(/^0 [^]*keys were not compared on b\./);
+  await statusWith("1", "2");
+  await b.report("/shop", "failed");
+  await b.report("/wiki", "serving");
+  await b.redis.call("MESH.FACTS", "/wiki", "keyDigests", digestsOf("3"), "keyRequired", "true");
+  expect(await a.status()).toMatch(/^0 /);
+});
+
 test("a Tomcat's facts stay on its machine, and end with its application", async () => {
   const [a, b] = await twoMachines();
   const facts = "war /srv/shop.war later 1 connector http://[::1]:80 connector x startMs 70";

@@ -9,7 +9,7 @@ import { refill } from "../machine/refill.js";
 import { printApache } from "../tomcat/apache.js";
 import { grant } from "../tomcat/grant.js";
 import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
-import { namesakeAdvice } from "../tomcat/namesakes.js";
+import { namesakeAdvice, refuseOtherKeys } from "../tomcat/namesakes.js";
 import { checkVerb } from "../tomcat/release/check.js";
 import { deployVerb } from "../tomcat/release/deploy.js";
 import { watchingRestart } from "../tomcat/release/restart-watch.js";
@@ -27,7 +27,8 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     serve: (given) => serveCommand(given, log),
     "tomcat install": (given) =>
       watchingRestart("tomcat install", given, async (beforeStop) => {
-        const base = await installTomcat(given.directory, { ...given, beforeStop });
+        const flags = { ...given, beforeStop, beforeFirst: refuseOtherKeys };
+        const base = await installTomcat(given.directory, flags);
         for (const line of await namesakeAdvice(base)) say(line);
       }),
     "tomcat uninstall": (given) =>

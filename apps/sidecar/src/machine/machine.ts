@@ -6,7 +6,13 @@ import { randomBytes } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
-import { checkPaths, errorMessage, hostPort, type PathCheck } from "session-mesh/internal";
+import {
+  areCompatible,
+  checkPaths,
+  errorMessage,
+  hostPort,
+  type PathCheck,
+} from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { loadConfig } from "../config/load.js";
 import { readSecretFile } from "../config/secrets.js";
@@ -22,6 +28,7 @@ import { disableService, prepareUser, startService } from "./service.js";
 import { SetupError, setupError } from "../host/setup-error.js";
 import { requireRoot } from "../host/system.js";
 import { encodeToken, type Token } from "./token.js";
+import { asReported, linesOf } from "./tomcat-keys.js";
 
 /** The flags of both verbs. */
 export interface MachineFlags {
@@ -45,7 +52,7 @@ export async function init(flags: MachineFlags & { readonly fromToken?: boolean 
   requireRoot("init");
   const lost = flags.fromToken || isTokenRedirected() ? await readToken() : undefined;
   if (lost) refuseOtherKeys(lost);
-  const keys = { cluster: "default", secrets: [newKey()], idKey: newKey(), tomcatKey: newKey() };
+  const keys = { cluster: "default", secrets: [newKey()], idKey: newKey(), tomcatKeys: [newKey()] };
   const cluster: Token = { ...(lost ?? keys), seeds: [] };
   const settings = existsSync(layout.CONFIG_FILE) ? undefined : await choose(flags, cluster);
   if (settings && lost) await refuseSurvivors(settings, lost);
@@ -73,6 +80,9 @@ export async function join(flags: MachineFlags & { readonly wait: number }): Pro
   const settings = existsSync(layout.CONFIG_FILE) ? undefined : await choose(flags, token);
   if (settings) await checkNetwork(settings, token, flags.wait * 1_000);
   await setUp(token, settings, flags);
+  const file = layout.TOMCAT_KEY_FILE;
+  if (!areCompatible(asReported(linesOf(file)), asReported(token.tomcatKeys)))
+    say(`Warning: ${errorMessage("SM_SETUP_TOKEN_KEYS", { file })}`);
   say("\n`session-mesh status` shows the cluster. Delete your copy of the token.");
 }
 
@@ -103,17 +113,17 @@ async function choose(flags: MachineFlags, { cluster, seeds }: Token): Promise<M
   return { node, cluster, host, port, redisPort, adminPort, seeds: others };
 }
 
-function refuseOtherKeys({ cluster, secrets, idKey, tomcatKey }: Token): void {
+function refuseOtherKeys({ cluster, secrets, idKey, tomcatKeys }: Token): void {
   const refuse = (file: string): never => {
     throw setupError("SM_SETUP_OTHER_CLUSTER", { file });
   };
   const expected = [
-    [layout.SECRET_FILE, secrets],
-    [layout.ID_KEY_FILE, [idKey]],
-    [layout.TOMCAT_KEY_FILE, [tomcatKey]],
+    [layout.SECRET_FILE, secrets, readSecretFile],
+    [layout.ID_KEY_FILE, [idKey], readSecretFile],
+    [layout.TOMCAT_KEY_FILE, tomcatKeys, linesOf],
   ] as const;
-  for (const [file, keys] of expected) {
-    if (existsSync(file) && !readSecretFile(file).some((key) => keys.includes(key))) refuse(file);
+  for (const [file, keys, read] of expected) {
+    if (existsSync(file) && !read(file).some((key) => keys.includes(key))) refuse(file);
   }
   if (!existsSync(layout.CONFIG_FILE)) return;
   const config = readMachineConfig();
@@ -189,7 +199,7 @@ async function setUp(
   changes.folder(layout.KEY_FOLDER, { ...forService, mode: 0o750 });
   changes.folder(layout.STATE_FOLDER, { ...account, mode: 0o700 });
   changes.folder(`${layout.STATE_FOLDER}/control`, { ...account, mode: 0o700 });
-  changes.create(layout.TOMCAT_KEY_FILE, `${cluster.tomcatKey}\n`, ROOT_ONLY);
+  changes.create(layout.TOMCAT_KEY_FILE, `${cluster.tomcatKeys.join("\n")}\n`, ROOT_ONLY);
   if (settings) {
     changes.create(layout.SECRET_FILE, `${cluster.secrets.join("\n")}\n`, forService);
     changes.create(layout.ID_KEY_FILE, `${cluster.idKey}\n`, forService);
@@ -230,7 +240,9 @@ function checkExisting({ listen, redis, admin, secret, idKey }: Config, flags: M
 /** Each machine has a token, so a machine can join after the first one is lost. */
 function tokenOf({ cluster, secret = [], idKey = "", listen, advertise, seeds }: Config): Token {
   const own = advertise ?? hostPort(listen.host, listen.port);
-  const [tomcatKey = ""] = readSecretFile(layout.TOMCAT_KEY_FILE);
+  const tomcatKeys = linesOf(layout.TOMCAT_KEY_FILE);
+  if (tomcatKeys.length === 0)
+    throw setupError("SM_SETUP_TOMCAT_KEY", { file: layout.TOMCAT_KEY_FILE });
   const secrets = [secret].flat().filter((each) => !each.includes("\r"));
-  return { cluster, secrets, idKey, tomcatKey, seeds: [...new Set([own, ...seeds])] };
+  return { cluster, secrets, idKey, tomcatKeys, seeds: [...new Set([own, ...seeds])] };
 }

@@ -6,7 +6,7 @@ describe("the token", () => {
     cluster: "läden",
     secrets: ["a".repeat(64), "b".repeat(64)],
     idKey: "c".repeat(64),
-    tomcatKey: "d".repeat(64),
+    tomcatKeys: ["d".repeat(64), "e".repeat(64)],
     seeds: ["[fd00::5]:7946"],
   };
   const text = encodeToken(token);

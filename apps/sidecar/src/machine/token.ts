@@ -14,7 +14,8 @@ export interface Token {
   readonly cluster: string;
   readonly secrets: readonly string[];
   readonly idKey: string;
-  readonly tomcatKey: string;
+  /** The first one signs. */
+  readonly tomcatKeys: readonly string[];
   readonly seeds: readonly string[];
 }
 
@@ -31,11 +32,15 @@ const schema = z.object({
   secrets: z.array(line).min(1),
   idKey: line,
   tomcatKey: line,
+  /** Only during a key change. Versions before 0.13 ignore it. */
+  otherTomcatKeys: z.array(line).default([]),
   seeds: z.array(line),
 });
 
-export function encodeToken({ cluster, secrets, idKey, tomcatKey, seeds }: Token): string {
-  const json = JSON.stringify({ cluster, secrets, idKey, tomcatKey, seeds });
+export function encodeToken({ cluster, secrets, idKey, tomcatKeys, seeds }: Token): string {
+  const [tomcatKey, ...others] = tomcatKeys;
+  const otherTomcatKeys = others.length > 0 ? others : undefined;
+  const json = JSON.stringify({ cluster, secrets, idKey, tomcatKey, otherTomcatKeys, seeds });
   const body = Buffer.from(json).toString("base64url");
   return `${PREFIX}.${body}.${checksumOf(body)}`;
 }
@@ -48,7 +53,10 @@ export function decodeToken(text: string): Token {
     throw setupError("SM_SETUP_TOKEN", { problem });
   }
   try {
-    return schema.parse(JSON.parse(Buffer.from(body, "base64url").toString()));
+    const json: unknown = JSON.parse(Buffer.from(body, "base64url").toString());
+    const { tomcatKey, otherTomcatKeys, ...rest } = schema.parse(json);
+    // Versions before 0.13 kept the blanks around a key, which the Manager ignores.
+    return { ...rest, tomcatKeys: [tomcatKey.trim(), ...otherTomcatKeys] };
   } catch {
     throw setupError("SM_SETUP_TOKEN", { problem: "a damaged token" });
   }

@@ -1,20 +1,28 @@
-/** Finds the applications that will share their sessions with those of another Tomcat. */
+/** Compares a Tomcat's applications with those of the same names that other Tomcats report. */
 import {
+  type ApplicationRow,
   applicationRows,
   askCluster,
+  errorMessage,
   findLocalNodes,
+  incompatibleWith,
   NAMESAKE_HINT,
-  placeOf,
+  placesOf,
 } from "session-mesh/internal";
-import { applicationsOf, deployedManager, nameInMesh } from "./release/application.js";
+import { say } from "../host/changes.js";
+import { SetupError } from "../host/setup-error.js";
+import { asReported } from "../machine/tomcat-keys.js";
+import {
+  type Application,
+  applicationsOf,
+  defaultName,
+  deployedManager,
+  nameInMesh,
+} from "./release/application.js";
 import { realOf, tomcatInFiles } from "./release/running-tomcat.js";
 import { isMeshManager } from "./install/context-xml.js";
-
-/** An application that another Tomcat reports. */
-interface Reported {
-  readonly name: string;
-  readonly place: string;
-}
+import type { KeyFile } from "./install/key-copy.js";
+import { findOverrides } from "./install/overrides.js";
 
 /** Lines for `install`, which also works without a sidecar. */
 export async function namesakeAdvice(base: string): Promise<string[]> {
@@ -27,33 +35,77 @@ export async function namesakeAdvice(base: string): Promise<string[]> {
   }
 }
 
-export function adviceOn(base: string, reported: readonly Reported[]): string[] {
+export function adviceOn(base: string, reported: readonly ApplicationRow[]): string[] {
   if (reported.length === 0) return [];
   const shared = applicationsOf(tomcatInFiles(base)).filter((app) => {
     const manager = deployedManager(app);
     return manager !== undefined && isMeshManager(manager);
   });
   const lines = [...new Set(shared.map(nameInMesh))].sort().flatMap((name) => {
-    const places = new Set(reported.flatMap((each) => (each.name === name ? each.place : [])));
-    return places.size > 0 ? `"${name}" also runs on ${[...places].join(", ")}.` : [];
+    const places = placesOf(reported.filter((each) => each.name === name));
+    return places === "" ? [] : `"${name}" also runs on ${places}.`;
   });
   return lines.length > 0 ? [...lines, NAMESAKE_HINT] : [];
 }
 
-async function reportedBesides(base: string): Promise<Reported[]> {
+/** Precedes a first `install`. Without an answer it goes on, and `namesakeAdvice` says why. */
+export async function refuseOtherKeys(base: string, keyFile: KeyFile): Promise<void> {
+  const reported = await reportedBesides(base).catch(() => []);
+  for (const line of reviewKeys(base, keyFile, reported)) say(line);
+}
+
+/**
+ * Throws if an application that is about to be shared runs elsewhere with other keys. If only other
+ * applications do, it returns a warning, because one of them may be deployed here later.
+ */
+export function reviewKeys(
+  base: string,
+  { file, keys }: KeyFile,
+  reported: readonly ApplicationRow[],
+): string[] {
+  const incompatible = incompatibleWith(asReported(keys), reported);
+  if (incompatible.length === 0) return [];
+  const names = applicationsWithoutManager(base).map(defaultName);
+  const shared = incompatible.filter(({ name }) => names.includes(name));
+  const describe = (rows: readonly ApplicationRow[]): string =>
+    errorMessage("SM_SETUP_OTHER_TOMCAT_KEY", {
+      file,
+      applications: [...new Set(rows.map(({ name }) => name))].join(", "),
+      places: placesOf(rows),
+    });
+  if (shared.length > 0) throw new SetupError(`${describe(shared)}\nNothing was changed.`);
+  return [`Warning: ${describe(incompatible)}`];
+}
+
+/** Those that get the Manager of the global `context.xml`. */
+function applicationsWithoutManager(base: string): Application[] {
+  const files = findOverrides(base)
+    .filter(({ kind }) => kind === "manager" || kind === "mesh-manager")
+    .map(({ file }) => file);
+  return applicationsOf(tomcatInFiles(base)).filter(
+    ({ contextFile, war, folder, declared }) =>
+      ![contextFile, war, `${folder}/META-INF/context.xml`].some((file) => files.includes(file)) &&
+      !declared?.children.some(({ name }) => name === "Manager"),
+  );
+}
+
+async function reportedBesides(base: string): Promise<ApplicationRow[]> {
   const { nodes } = await findLocalNodes();
   const sidecar = nodes.find(({ report }) => report.applications);
   if (!sidecar) return [];
   const { node, tomcatFacts = [] } = sidecar.report;
   const siblings = tomcatFacts
     .filter(({ catalinaBase }) => realOf(catalinaBase) !== base)
-    .map(({ name, catalinaBase }) => ({
+    .map(({ name, catalinaBase, keys }): ApplicationRow => ({
       name,
-      place: placeOf({ node, tomcat: plain(catalinaBase) }),
+      node,
+      tomcat: plain(catalinaBase),
+      state: "serving",
+      ...(keys && { keys }),
     }));
-  const remote = applicationRows(await askCluster(sidecar.target))
-    .filter((row) => row.node !== node && row.state !== "unknown")
-    .map((row) => ({ name: row.name, place: placeOf(row) }));
+  const remote = applicationRows(await askCluster(sidecar.target)).filter(
+    (row) => row.node !== node && row.state !== "unknown",
+  );
   return [...siblings, ...remote];
 }
 

@@ -2,8 +2,9 @@ import { expect, test } from "vitest";
 import type { ApplicationRow } from "../health/application-view.js";
 import { applicationChecks } from "./application-checks.js";
 
+const keys = { digests: ["0123abcd"], isRequired: true };
 const shop = (...states: ApplicationRow["state"][]): ApplicationRow[] =>
-  states.map((state, index) => ({ name: "/shop", node: "ab".charAt(index), state }));
+  states.map((state, index) => ({ name: "/shop", node: "ab".charAt(index), state, keys }));
 
 const FACTS = { name: "/shop", catalinaBase: "/one", noticeMs: 7_000 };
 const WELL = {
@@ -22,6 +23,11 @@ test.each([
   ["a second Tomcat", { tomcats: ["/one", "/two"] }, /^warning .*\/two is not connected.*$/],
   ["a silent Tomcat", { rows: shop("unknown", "serving"), facts: [] }, /^warning .*not connected/],
   ["an old jar", { facts: [] }, /^untested .*too old to say\.$/],
+  [
+    "a peer of 0.12",
+    { rows: [...shop("serving"), { name: "/shop", node: "b", state: "serving" as const }] },
+    /^untested Tomcat's keys were not compared on b\..*$/,
+  ],
   ["a failed application", { rows: shop("failed", "serving") }, /^warning \/shop has failed on a/],
   ["a peer without it", { rows: shop("serving", "unknown") }, /^warning .*no other machine/],
   ["a peer that starts it", { rows: shop("serving", "starting") }, /^warning .*no other machine/],

@@ -7,6 +7,7 @@ import {
 } from "../health/application-view.js";
 import { hasEnded } from "../health/applications.js";
 import type { TomcatFacts } from "../health/tomcat-facts.js";
+import { uncomparedNotes } from "../health/tomcat-keys.js";
 import { duration } from "../messages/finding.js";
 import type { Check } from "./output.js";
 
@@ -58,7 +59,8 @@ export function applicationChecks({ node, rows, facts, tomcats }: Machine): Chec
     ),
   );
   const shared = rows.filter((row) => own.some(({ name }) => name === row.name));
-  return [...ofTomcats, ...ofApplications, ...namesakeNotes(shared).map(warning)];
+  const ofKeys = uncomparedNotes(shared).map((text): Check => ({ result: "untested", text }));
+  return [...ofTomcats, ...ofApplications, ...ofKeys, ...namesakeNotes(shared).map(warning)];
 }
 
 /** The rows are those of one application. */

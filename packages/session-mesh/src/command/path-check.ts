@@ -16,7 +16,11 @@ import { createWebSocketTransport } from "../transports/ws.js";
 const RETRY_MS: Millis = 500;
 
 /** The result of testing one seed. */
-export type PathCheck = { readonly seed: string } & (
+export type PathCheck = {
+  readonly seed: string;
+  /** The name of the node that has answered there. */
+  readonly node?: string | undefined;
+} & (
   | { readonly result: "ok" }
   | { readonly result: "unreachable" | "no-way-back" | "refused"; readonly reason: string }
   | { readonly result: "clock"; readonly aheadMs: Millis }
@@ -57,18 +61,21 @@ async function checkPath(
 ): Promise<PathCheck> {
   let wayBack: { failure?: string } = { failure: "no answer" };
   let aheadMs = 0;
+  let node: string | undefined;
   const heard = (frame: Uint8Array): void => {
     const message = isCheckFrame(frame) ? undefined : decodeFrame(frame);
     if (!message) wayBack = JSON.parse(checkText(frame));
-    else if (message.type === "hello") aheadMs = message.wallMs - Date.now();
+    if (message?.type !== "hello") return;
+    aheadMs = message.wallMs - Date.now();
+    node = message.member.node;
   };
   const failure = await visit(endpoint, seed, { address, heard });
   if (failure) {
     const result = failure.code === "unreachable" ? failure.code : "refused";
     return { seed, result, reason: failure.detail };
   }
-  if (Math.abs(aheadMs) > clockMarginMs) return { seed, result: "clock", aheadMs };
+  if (Math.abs(aheadMs) > clockMarginMs) return { seed, node, result: "clock", aheadMs };
   if (wayBack.failure !== undefined)
-    return { seed, result: "no-way-back", reason: wayBack.failure };
-  return { seed, result: "ok" };
+    return { seed, node, result: "no-way-back", reason: wayBack.failure };
+  return { seed, node, result: "ok" };
 }

@@ -1,6 +1,12 @@
 /** What the applications on this machine have told its sidecar. It is kept in memory only. */
 import { type Millis, plainText } from "@session-mesh/core";
-import { isLasting, type NamedFacts, shortName, type TomcatFacts } from "./tomcat-facts.js";
+import {
+  isLasting,
+  type NamedFacts,
+  shortName,
+  type TomcatFacts,
+  type TomcatKeys,
+} from "./tomcat-facts.js";
 
 /** The states that an application can report. */
 export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", "gone"] as const;
@@ -35,6 +41,8 @@ export interface Application {
   readonly isDeploying?: boolean;
   /** The time since the last health check of its Tomcat, if regular ones have stopped. */
   readonly uncheckedMs?: Millis;
+  /** Absent if its Tomcat has not reported them. */
+  readonly keys?: TomcatKeys;
   /** It is gone because it was undeployed. */
   readonly isRemoved?: true;
   /** The release of the parallel version that gets the new visitors instead. */
@@ -126,11 +134,12 @@ export class Applications {
 
   list(): Application[] {
     return this.#remembered().map((entry) => {
-      const { isDeploying, checksStoppedAtMs, heardAtMs } = entry;
+      const { isDeploying, checksStoppedAtMs, heardAtMs, facts } = entry;
       const application = {
         ...entry.application,
         ...this.#tomcatOf(entry),
         ...(isDeploying !== undefined && { isDeploying }),
+        ...(facts?.keys && silenceOf(entry) < SILENCE_MS && { keys: facts.keys }),
         ...(checksStoppedAtMs !== undefined && {
           uncheckedMs: Math.round(heardAtMs - checksStoppedAtMs),
         }),
@@ -179,13 +188,14 @@ export function hasEnded({ state }: { readonly state: string }): boolean {
   return state === "failed" || state === "gone";
 }
 
-/** Shortens a list to so many characters of JSON: first by attributes, then by applications. */
+/** Shortens a list to so many characters of JSON: by attributes, keys, and then applications. */
 export function fitted(applications: readonly Application[], lengthMax: number): Application[] {
   let list = [...applications];
   const isTooLong = (): boolean => JSON.stringify(list).length > lengthMax;
   for (const max of [4, 1, 0]) {
     if (isTooLong()) list = list.map((each) => withAttributesMax(each, max));
   }
+  if (isTooLong()) list = list.map(({ keys: _, ...rest }) => rest);
   while (list.length > 0 && isTooLong()) list.pop();
   return list;
 }

@@ -1,5 +1,13 @@
-/** What only a running Tomcat knows of an application. It stays on that machine. */
+/** What only a running Tomcat knows of an application. Only `keys` leaves that machine. */
 import type { Millis } from "@session-mesh/core";
+
+/** The keys that a Manager has loaded from its `keyFile`. */
+export interface TomcatKeys {
+  /** A short hash of each key. Tomcat writes with the first key, and reads with all. */
+  readonly digests: readonly string[];
+  /** It seals sessions, or trusts only signed values, so its peers need the same key. */
+  readonly isRequired: boolean;
+}
 
 /** Tomcat's user can report anything, so no path in it is trusted. */
 export interface TomcatFacts {
@@ -33,6 +41,8 @@ export interface TomcatFacts {
   readonly uncheckedMs?: Millis | undefined;
   /** Whether any application of this Tomcat is being replaced. A jar of 0.10 does not say. */
   readonly isDeploying?: boolean | undefined;
+  /** Absent until the Manager has started, and before 0.13. */
+  readonly keys?: TomcatKeys | undefined;
 }
 
 /** Facts as a sidecar hands them to the commands of its machine. */

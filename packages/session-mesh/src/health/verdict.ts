@@ -12,6 +12,7 @@ import {
 } from "./application-view.js";
 import { hasEnded } from "./applications.js";
 import type { ClusterReport } from "./cluster-view.js";
+import { uncomparedNotes } from "./tomcat-keys.js";
 
 const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
@@ -19,7 +20,7 @@ const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "C
 export interface Verdict {
   /** The node whose view this is. */
   readonly node: string;
-  /** Whether the nodes have no problem. Their applications do not count. */
+  /** Whether there is no problem. The states of the applications do not count. */
   readonly isWell: boolean;
   /** An application has ended, serves on one machine only, or has releases that differ. */
   readonly hasWarning: boolean;
@@ -30,7 +31,7 @@ export interface Verdict {
   /** The headings, then a row for each node. A row may lack its last cells. */
   readonly table: readonly (readonly string[])[];
   readonly applications: readonly ApplicationRow[];
-  /** On releases that differ, parallel versions, and attributes that are not shared. */
+  /** On unknown keys, differing releases, parallel versions, and attributes that are not shared. */
   readonly notes: readonly string[];
   /** Of each node that has answered. */
   readonly counts: readonly {
@@ -57,7 +58,7 @@ export function verdictOf(cluster: ClusterReport): Verdict {
       ...vanished.map(({ node, condition }) => [node, condition]),
     ],
     applications,
-    notes: [namesakeNotes, versionNotes, attributeNotes].flatMap((notesOf) =>
+    notes: [uncomparedNotes, namesakeNotes, versionNotes, attributeNotes].flatMap((notesOf) =>
       notesOf(applications),
     ),
     counts: members.flatMap(({ report }) =>

@@ -43,7 +43,7 @@ export const PROBLEM_IDS = [
 ] as const;
 
 /** These appear only in a view of the whole cluster, and in no log, metric or alert. */
-const VIEW_IDS = ["node-restarting", "node-unknown"] as const;
+const VIEW_IDS = ["tomcat-keys-differ", "node-restarting", "node-unknown"] as const;
 
 const ORDER: readonly ProblemId[] = [...PROBLEM_IDS, ...VIEW_IDS];
 

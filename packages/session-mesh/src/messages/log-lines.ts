@@ -29,6 +29,12 @@ export const LOG_LINES = {
     problem: "{peer} runs, and is still connecting to {node}.",
     remedy: "After a restart or a network failure, this takes a few seconds.",
   },
+  SM_TOMCAT_KEYS_DIFFER: {
+    problem:
+      "The Tomcats on {one} and on {other} have different keys for {applications}: users who move between them are logged out.",
+    remedy:
+      "Copy /etc/session-mesh/tomcat-key from a machine with the current keys to the others, and run `session-mesh tomcat install --restart` there.",
+  },
   SM_NODE_RESTARTING: {
     problem: "{node} is restarting: it was told to stop, and is not back yet.",
     remedy:

@@ -8,7 +8,8 @@ import { grant } from "../grant.js";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
-import { adviceOn } from "../namesakes.js";
+import { asReported } from "../../machine/tomcat-keys.js";
+import { adviceOn, reviewKeys } from "../namesakes.js";
 import { findOverrides } from "./overrides.js";
 import { reviewTomcat } from "./review.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
@@ -124,13 +125,32 @@ test("install names each application that shares its name with one of another To
   const names = ["/", "/shop", "/a/b", "/wiki", "notes", "/own", "/blog", "staff/blog", "/else"];
   const lines = adviceOn(
     base,
-    names.map((name) => ({ name, place: "m5" })),
+    names.map((name) => ({ name, node: "m5", state: "serving" })),
   );
   expect(lines).toEqual([
     ...["/", "/a/b", "/shop", "notes", "staff/blog"].map((name) => `"${name}" also runs on m5.`),
     expect.stringContaining("`sessionMeshInstance`"),
   ]);
-  expect(adviceOn(base, [{ name: "/else", place: "m5" }])).toEqual([]);
+  expect(adviceOn(base, [{ name: "/else", node: "m5", state: "serving" }])).toEqual([]);
+});
+
+test("a first install refuses other keys only for an application that it would share", () => {
+  const base = tomcatWith({
+    "conf/server.xml": `<Server><Service><Engine name="E" defaultHost="h"><Host name="h">
+      <Context path="/declared" docBase="/srv/b"><Manager/></Context></Host></Engine></Service></Server>`,
+    "conf/context.xml": '<Context><Manager pathname="SESSIONS.ser"/></Context>',
+    "webapps/shop.war": zipOf("index.html", ""),
+    "webapps/own.war": zipOf("META-INF/context.xml", "<Context><Manager/></Context>"),
+  });
+  const review = (name: string, keys: string[], state: "serving" | "gone" = "serving") =>
+    reviewKeys(base, { file: "tomcat-key", keys: ["old", "new"] }, [
+      { name, node: "m5", state, keys: asReported(keys) },
+    ]);
+  expect(() => review("/shop", ["new"])).toThrow("differ from those of /shop on m5");
+  expect(review("/shop", ["new", "old"])).toEqual([]);
+  expect(review("/shop", ["new"], "gone")).toEqual([]);
+  for (const name of ["/own", "/declared", "/later"])
+    expect(review(name, ["new"])).toEqual([expect.stringMatching(/^Warning: /)]);
 });
 
 describe("Tomcat's version", () => {

@@ -20,19 +20,22 @@ import {
   withoutManager,
 } from "./context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "./find.js";
-import { hasOwnKeys, KeyCopy, keyFileOfTomcat } from "./key-copy.js";
+import { hasOwnKeys, KeyCopy, type KeyFile, keyFileOfTomcat } from "./key-copy.js";
 import { resolveRootLinks } from "./links.js";
+import { orderWarnings, removeOrder, writeOrder } from "./order.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat } from "./processes.js";
 import { adviceFor } from "./review.js";
 import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
-import { findUnit, orderAfterSidecar, removeOrder } from "./units.js";
+import { findUnit } from "./units.js";
 
 interface Flags {
   readonly restart?: boolean;
   readonly user?: string;
   /** Runs while the Tomcat that is about to be restarted still serves. */
   beforeStop?(base: string): Promise<void>;
+  /** Runs before a Tomcat without the Manager is changed, and may refuse its keys. */
+  beforeFirst?(base: string, keyFile: KeyFile): Promise<void>;
 }
 
 const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Context>\n';
@@ -99,6 +102,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   const jar = readJar(basename(files.jar(release)));
   const key = new KeyCopy(files.key);
   const password = redis.password === undefined ? undefined : `${redis.password}\n`;
+  if (after !== before) await flags.beforeFirst?.(base, key.used);
 
   const changes = new Changes();
   const edit = (): void => {
@@ -108,7 +112,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
     for (const other of TOMCATS) if (other !== release) changes.remove(files.jar(other));
     key.write(changes, secret);
     if (password) changes.write(files.password, password, secret);
-    if (unit) orderAfterSidecar(unit, changes);
+    if (unit) writeOrder(unit, changes);
     rewrite(files.server, server, bound.text, changes);
     for (const port of bound.ports) say(`  The Connector on ${port} now has bindOnInit="false".`);
     if (after === before) return;
@@ -126,6 +130,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
 
   reviewManagers(before, files.context, wanted);
   for (const line of [...key.warnings(), ...adviceFor(base, unit)]) say(line);
+  for (const line of unit ? orderWarnings(unit) : []) say(`Warning: ${line}`);
   for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
   return base;
 }

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { digestOf, keysIn, mayOverwrite } from "./key-copy.js";
+import { keysIn } from "../../machine/tomcat-keys.js";
+import { digestOf, mayOverwrite } from "./key-copy.js";
 
 /** Each letter is a key. The steps of a replacement are a, ab, ba and b. */
 const keysOf = (letters: string): string[] => letters.split("");

@@ -9,12 +9,9 @@ import { type Access, type Changes, hasContent, writeWhole } from "../../host/ch
 import { KEY_COPIES_FOLDER, TOKEN_FILE, TOMCAT_KEY_FILE, USERS_FOLDER } from "../../host/layout.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { decodeToken } from "../../machine/token.js";
+import { keysIn, linesOf } from "../../machine/tomcat-keys.js";
 import { findBases } from "./find.js";
 import { entriesOf } from "./overrides.js";
-
-/** The Manager's limits. */
-const KEY_LENGTH_MIN = 16;
-const FILE_BYTES_MAX = 65_536;
 
 export const keyFileOfTomcat = (base: string): string => join(base, "conf/session-mesh-key");
 
@@ -44,24 +41,6 @@ export function mayOverwrite({ source, copy, agreed, former }: Evidence): boolea
   return hasNoOwnKey && stepsIn(source) > stepsIn(copy);
 }
 
-/** As the Manager reads them. None if it would refuse the file. */
-export function keysIn(file: string): string[] {
-  const keys = linesOf(file);
-  return keys.every((key) => key.length >= KEY_LENGTH_MIN) ? keys : [];
-}
-
-function linesOf(file: string): string[] {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (!stats?.isFile() || stats.size > FILE_BYTES_MAX) return [];
-  const bytes = readFileSync(file);
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
-  return new TextDecoder(encoding)
-    .decode(bytes)
-    .split(/[\r\n]/)
-    .map((line) => line.trim())
-    .filter((line) => line !== "" && !line.startsWith("#"));
-}
-
 const digestFileOf = (copy: string): string => join(KEY_COPIES_FOLDER, digestOf([copy]));
 
 /** Whether this copy may hold a replacement that the machine's file lacks. */
@@ -80,18 +59,25 @@ function formerKey(): string | undefined {
   if (![TOKEN_FILE, TOMCAT_KEY_FILE].every(existsSync)) return undefined;
   if (statSync(TOMCAT_KEY_FILE).mtimeMs <= statSync(TOKEN_FILE).mtimeMs) return undefined;
   try {
-    return decodeToken(readFileSync(TOKEN_FILE, "utf8")).tomcatKey;
+    return decodeToken(readFileSync(TOKEN_FILE, "utf8")).tomcatKeys[0];
   } catch (error) {
     if (error instanceof SetupError) return undefined;
     throw error;
   }
 }
 
+/** Keys, and the file from which they come. */
+export interface KeyFile {
+  readonly file: string;
+  readonly keys: readonly string[];
+}
+
 /** One copy, and what a command is to do with it. */
 export class KeyCopy {
+  /** What the copy will hold. */
+  readonly used: KeyFile;
   readonly #file: string;
   readonly #content: Buffer;
-  readonly #digest: string;
   readonly #isKept: boolean;
   readonly #isNew: boolean;
 
@@ -106,7 +92,7 @@ export class KeyCopy {
     const used = this.#isKept ? file : TOMCAT_KEY_FILE;
     const keys = keysIn(used);
     if (keys.length === 0) throw setupError("SM_SETUP_TOMCAT_KEY", { file: used });
-    this.#digest = digestOf(keys);
+    this.used = { file: used, keys };
   }
 
   isUpToDate(): boolean {
@@ -117,9 +103,10 @@ export class KeyCopy {
     if (this.#isKept) return;
     changes.write(this.#file, this.#content, access);
     const digestFile = digestFileOf(this.#file);
-    if (hasContent(digestFile, this.#digest)) return;
+    const digest = digestOf(this.used.keys);
+    if (hasContent(digestFile, digest)) return;
     mkdirSync(dirname(digestFile), { recursive: true, mode: 0o700 });
-    writeWhole(digestFile, this.#digest, { uid: 0, gid: 0, mode: 0o600 });
+    writeWhole(digestFile, digest, { uid: 0, gid: 0, mode: 0o600 });
   }
 
   /** Tomcat's user can write a copy, so only the administrator may pass its keys on to others. */

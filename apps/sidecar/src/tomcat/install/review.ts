@@ -6,9 +6,10 @@ import { isReadable } from "../../host/system.js";
 import { readEntry } from "./archive.js";
 import { isMeshManager, managersOf } from "./context-xml.js";
 import { findBases } from "./find.js";
+import { lacksOrder, orderWarnings } from "./order.js";
 import { entriesOf } from "./overrides.js";
 import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
-import { findUnit, lacksOrder, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
+import { findUnit, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
 import { entitiesIn } from "./xml.js";
 
 /** The Manager's defaults. */
@@ -99,8 +100,12 @@ export function reviewTomcat(base: string): Check[] {
       `The current jar, which \`tomcat deploy\` needs for some safeguards, is not in ${base}/lib. ${remedy}`,
     );
   }
-  const isKnown = lacks.length > 0 || (isCurrent && allUnread(base).length === 0);
-  return [...(isKnown ? [verdict] : []), ...advice.map(untested)];
+  const ofOrder = (unit ? orderWarnings(unit) : []).map((text): Check => ({
+    result: "warning",
+    text,
+  }));
+  const isWhole = isCurrent && allUnread(base).length === 0 && ofOrder.length === 0;
+  return [...(lacks.length > 0 || isWhole ? [verdict] : []), ...ofOrder, ...advice.map(untested)];
 }
 
 /** What `install` leaves to the administrator. */

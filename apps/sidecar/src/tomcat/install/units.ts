@@ -1,22 +1,14 @@
-/** The systemd unit that runs a Tomcat, whatever its name: its order, and its time to stop. */
-import { existsSync, readdirSync, realpathSync, rmdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-import type { Changes } from "../../host/changes.js";
-import { hasSystemd, query, run } from "../../host/system.js";
-import { environmentIn, UNIT } from "../../host/unit.js";
+/** The systemd unit that runs a Tomcat, whatever its name, and its time to stop. */
+import { existsSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { hasSystemd, query } from "../../host/system.js";
+import { environmentIn } from "../../host/unit.js";
 import { runningTomcats, unitOf } from "./processes.js";
-
-const ORDER = `# From "session-mesh tomcat install": Tomcat starts after the sidecar, and stops before it.
-[Unit]
-After=${UNIT}
-`;
 
 const SECONDS: Readonly<Record<string, number>> = { us: 1e-6, ms: 1e-3, s: 1, min: 60 };
 
 /** What shutdown.sh waits without an argument. */
 const SCRIPT_SECONDS = 5;
-
-const orderFile = (unit: string): string => `/etc/systemd/system/${unit}.d/10-session-mesh.conf`;
 
 const show = (unit: string, property: string): string =>
   query("systemctl", "show", `--property=${property}`, "--value", "--", unit) ?? "";
@@ -49,27 +41,6 @@ export function findUnit(base: string): string | undefined {
   return (
     runningTomcats().filter(isIt).map(unitOf).find(Boolean) ?? definedTomcats().find(isIt)?.unit
   );
-}
-
-const isOrdered = (unit: string): boolean => show(unit, "After").split(" ").includes(UNIT);
-
-/** The sidecar's unit orders the usual Tomcats itself, which does not show while it is masked. */
-export const lacksOrder = (unit: string): boolean =>
-  show(UNIT, "LoadState") === "loaded" && !isOrdered(unit);
-
-export function orderAfterSidecar(unit: string, changes: Changes): void {
-  if (isOrdered(unit)) return;
-  changes.folder(dirname(orderFile(unit)), { uid: 0, gid: 0, mode: 0o755 });
-  changes.write(orderFile(unit), ORDER, { uid: 0, gid: 0, mode: 0o644 });
-  run("systemctl", "daemon-reload");
-}
-
-export function removeOrder(unit: string, changes: Changes): void {
-  const file = orderFile(unit);
-  if (!existsSync(file)) return;
-  changes.remove(file);
-  if (readdirSync(dirname(file)).length === 0) rmdirSync(dirname(file));
-  run("systemctl", "daemon-reload");
 }
 
 /** After how many seconds of a stop systemd kills the unit. */

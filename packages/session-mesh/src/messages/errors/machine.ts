@@ -25,6 +25,16 @@ export const MACHINE_ERRORS = {
     problem: "{given} is not an address of this machine, which has {addresses}.",
     remedy: "Pass one of those with `--address`, without a port.",
   },
+  SM_SETUP_FOREIGN_HOST: {
+    problem:
+      "The sidecar cannot start, because `listen.host` is {host}, which is not this machine.",
+    remedy: "Set `listen.host` in {file} to this machine's address, and run this command again.",
+  },
+  SM_SETUP_ORIGINAL_RUNS: {
+    problem: "{node} still runs at {address}, so this machine is a clone, and has not moved.",
+    remedy:
+      "Stop the original for good, or set this machine up anew: docs/guides/RECOVERY.md#join-a-machine-anew has the steps.",
+  },
   SM_SETUP_LOOPBACK: {
     problem: "The other machines cannot reach {host}.",
     remedy: "Pass another `--address`, or none.",
@@ -50,7 +60,13 @@ export const MACHINE_ERRORS = {
   SM_SETUP_OTHER_CLUSTER: {
     problem: "{file} does not match the token, and keys are never overwritten.",
     remedy:
-      "Use a current token of this cluster, or to leave it, stop the sidecar and move /etc/session-mesh, /etc/session-mesh.json and /var/lib/session-mesh away.",
+      "Use a current token of this cluster, or follow docs/guides/RECOVERY.md#join-a-machine-anew to get into the token's cluster.",
+  },
+  SM_SETUP_TOKEN_KEYS: {
+    problem:
+      "Tomcat's keys in {file} and in the token are more than one step of a key change apart.",
+    remedy:
+      "Use a current token, or copy that file from a machine with the current keys and run `session-mesh tomcat install --restart`.",
   },
   SM_SETUP_CONFIGURED: {
     problem: "{file} exists, and differs from `{flag}`.",

@@ -65,6 +65,12 @@ export const TOMCAT_ERRORS = {
     remedy:
       "Read {log}, or wait if it only starts slowly, and restart no other Tomcat until this one serves.",
   },
+  SM_SETUP_OTHER_TOMCAT_KEY: {
+    problem:
+      "The keys in {file} differ from those of {applications} on {places}, so users who move would be logged out.",
+    remedy:
+      "Replace that file by /etc/session-mesh/tomcat-key of a machine with the current keys, and run this command again.",
+  },
   SM_SETUP_TOMCAT_KEY: {
     problem: "Tomcat would not start with the keys in {file}.",
     remedy: "Write one key of at least 16 characters on each line.",

@@ -15,6 +15,9 @@ const TEXT_BYTES_MAX = 400;
 const FACTS_MAX = 64;
 const PATH_BYTES_MAX = 4_096;
 
+/** A key change needs two keys. A Tomcat with more than 16 counts as not compared. */
+const KEY_DIGESTS = /^([\da-f]{8}(,|$)){0,16}$/;
+
 function report(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const text = (at: number): string => args[at]?.toString("utf8", 0, TEXT_BYTES_MAX) ?? "";
   const isRemoved = text(3) === "removed";
@@ -51,6 +54,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     words.filter((_, at) => at > 2 && at % 2 === 1 && words[at - 1] === name);
   const text = (name: string): string => all(name)[0] ?? "";
   const number = (name: string): number | undefined => parseNatural(Buffer.from(text(name)));
+  const [digests] = all("keyDigests").filter((each) => KEY_DIGESTS.test(each));
   const told: TomcatFacts = {
     catalinaBase: text("catalinaBase"),
     host: text("host"),
@@ -71,6 +75,10 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     checkIntervalMs: number("checkIntervalMs"),
     uncheckedMs: number("uncheckedMs"),
     isDeploying: text("deploying") === "" ? undefined : text("deploying") === "true",
+    keys:
+      digests === undefined
+        ? undefined
+        : { digests: digests.match(/\w+/g) ?? [], isRequired: text("keyRequired") === "true" },
   };
   const isHeard = keyspace.mesh.inspector.applications?.hearFacts(words[1] ?? "", told);
   return isHeard ? OK : error("ERR no such instance; send MESH.REPORT first");

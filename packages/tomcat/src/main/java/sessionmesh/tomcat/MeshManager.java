@@ -1,6 +1,7 @@
 package sessionmesh.tomcat;
 
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.catalina.Context;
@@ -41,6 +42,7 @@ import sessionmesh.tomcat.internal.sidecar.Timeouts;
 import sessionmesh.tomcat.internal.users.UserIndex;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
 import sessionmesh.tomcat.internal.value.ClassAllowList;
+import sessionmesh.tomcat.internal.value.KeyDigests;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
@@ -67,6 +69,7 @@ public final class MeshManager extends ManagerOptions {
   private volatile Sessions store;
   private volatile UserIndex userIndex;
   private volatile ClusterUsers users;
+  private volatile List<Object> keyFacts = Collections.emptyList();
   private SignOns signOns;
   private SessionWatcher watcher;
 
@@ -87,13 +90,19 @@ public final class MeshManager extends ManagerOptions {
         context,
         () -> openReports(context),
         () -> ServerReadiness.of(context).isStopping(),
-        () -> ServerReadiness.of(context).facts());
+        () -> factsOf(context));
     // An application can fail before its Manager starts, and health checks must learn of that.
     if (getEngine() != null && getEngine().getService() != null) ServerReadiness.of(context);
     for (Valve each : context.getPipeline().getValves()) {
       if (each instanceof MeshValve) return;
     }
     context.getPipeline().addValve(new MeshValve());
+  }
+
+  private List<Object> factsOf(Context context) {
+    List<Object> facts = ServerReadiness.of(context).facts();
+    facts.addAll(keyFacts);
+    return facts;
   }
 
   private ReportClient openReports(Context context) throws LifecycleException {
@@ -155,6 +164,7 @@ public final class MeshManager extends ManagerOptions {
 
     ClassAllowList allowed = new ClassAllowList(allow, allowWebappClasses);
     if (allowed.hasStar && keys.isEmpty()) LOG.error(Problem.SM_TOMCAT_NO_KEY.message(app.name));
+    keyFacts = KeyDigests.facts(keys, isSealed || allowed.hasStar || context.getPrivileged());
     AttributeCodec codec = newCodec(keys, app.name, app.loader);
     AttributeRules attributes = new AttributeRules(codec, this::isExplicit, kept(app, allowed));
 
@@ -190,6 +200,7 @@ public final class MeshManager extends ManagerOptions {
       watcher.stop();
       store.close();
     }
+    keyFacts = Collections.emptyList();
     super.stopInternal();
   }
 

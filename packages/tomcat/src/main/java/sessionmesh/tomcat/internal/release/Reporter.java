@@ -61,7 +61,7 @@ public final class Reporter implements LifecycleListener {
 
   /**
    * `isDraining`: whether the whole Tomcat is about to stop. `checks`: the facts about its health
-   * checks.
+   * checks and keys.
    */
   public static void watch(
       Context context, Opener opener, BooleanSupplier isDraining, Supplier<List<Object>> checks) {
