@@ -80,6 +80,11 @@ export class Server {
     return new Program("nsenter", this.enter(`exec ${command}`), { env: ENVIRONMENT });
   }
 
+  /** A shell command that runs its next argument on this machine, as `ssh` would. */
+  get remoteShell(): string {
+    return ["nsenter", ...this.enter('eval "$0"')].map((word) => `'${word}'`).join(" ");
+  }
+
   /** Copies a file of the real machine into /tmp. */
   upload(file: string): void {
     copyFileSync(file, this.#pathOf(`/tmp/${basename(file)}`));

@@ -3,39 +3,41 @@
  * Debian's Tomcat and Apache, and HAProxy before them. It begins with the previous release, and
  * the tests build on each other.
  */
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, listen, Program, runNode, scratchDirectory, until } from "../../../kit/index.js";
-import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { Browser, runNode } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars.js";
-import { buildWars, startBalancer, Users, withAddresses } from "./deploy-shop.js";
-import { copyPackages, guide, type Site } from "./machines.js";
-import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
-import { hasHistory, previousPackage } from "./previous-package.js";
+import { Users } from "./deploy-shop.js";
+import {
+  blocks,
+  expectServed,
+  expectStatusTrue,
+  expectWell,
+  GuideSite,
+  MINUTES,
+  NEW_CHECK,
+  PROXY_LINES,
+  READY,
+  untilPasses,
+  WEBAPPS,
+  whyNoSite,
+} from "./guide-site.js";
+import { guide } from "./machines.js";
+import type { SystemdServer } from "./machines-systemd.js";
+import { hasHistory } from "./previous-package.js";
 
-const MINUTES = 60_000;
-const WEBAPPS = "/var/lib/tomcat10/webapps";
 const KEY_FILE = "/var/lib/tomcat10/conf/session-mesh-key";
 const NEW_KEY = "the-key-that-replaces-the-first";
-const APACHE_SITE = "/etc/apache2/sites-available/000-default.conf";
 
-const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/usr/sbin/haproxy"];
-const whyNot =
-  needed.find((path) => !existsSync(path))?.concat(" is missing") ?? (await whyNoSystemd());
+const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The life of the guide's site is not tested: ${whyNot}\n`);
 if (!hasHistory) process.stderr.write("The site is not upgraded: the repository has no history\n");
 
-const blocks = (heading: string, language: string): string[] =>
-  blocksOf(sectionOf("docs/guides/TOMCAT.md", heading), language).map(withAddresses);
-const [PROXY_LINES = ""] = blocks("Your proxy", "apache");
-const [NEW_CHECK = ""] = blocks("Your proxy", "haproxy");
-const [RESTART = ""] = blocks("Verify", "sh");
-const [DEPLOY = ""] = blocks("Deploy a new version", "sh");
-const [UPGRADE = ""] = blocksOf(sectionOf("docs/guides/UPGRADING.md", "A Tomcat site"), "sh");
-const [DISCONNECT = "", REMOVE = ""] = blocks("Remove session-mesh", "sh");
+const RESTART = /-- (sh roll.*)/.exec(blocks("TOMCAT", "Verify").join(""))![1]!;
+const [DEPLOY = ""] = blocks("TOMCAT", "Deploy a new version");
+const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
+const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT", "Remove session-mesh");
 const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
 
 /** A second instance, whose root application is another than that of the first. */
@@ -47,73 +49,20 @@ const ADD_STAFF = `
     /lib/systemd/system/tomcat10.service >/etc/systemd/system/staff.service
   systemctl daemon-reload`;
 
-const scratch = scratchDirectory();
-let site: Site<SystemdServer>;
+const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
-let balancer: { url: string; program: Program } | undefined;
 let users: Users | undefined;
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
-function untilPasses(server: SystemdServer, script: string): Promise<unknown> {
-  const passes = async () => (await server.try(`${script} || ! sleep 0.5`)).code === 0;
-  return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
-}
-
-/** Replaces the load balancer by a sticky one with this backend, and returns its URL. */
-async function balanceBy(backend: string): Promise<string> {
-  await balancer?.program.stop();
-  const sticky = backend.replaceAll(/^ +server (\w+) .*/gm, "$& cookie $1");
-  const rest = "cookie ROUTE insert indirect\ntimeout connect 5s\ntimeout server 60s\n";
-  balancer = await startBalancer(site, scratch.path, sticky + rest);
-  return balancer.url;
-}
-
-/** A script of the guide, for a machine from which `ssh` and `curl` reach the site. */
-async function fromOutside(script: string): Promise<{ file: string; outputs: string[] }> {
-  const outputs: string[] = [];
-  const sshd = createServer(async (request, response) => {
-    const server = request.url === `/${one.address}` ? one : two;
-    const { code, output } = await server.try(await text(request));
-    outputs.push(output);
-    response.writeHead(code === 0 ? 200 : 500).end(output);
-  });
-  const file = join(scratch.path, "script.sh");
-  writeFileSync(
-    file,
-    `ssh() { to=$1; shift; command curl -sS --fail-with-body -d "$*" ${await listen(sshd)}/$to; }
-    scp() { :; } # The machines have the files already.
-    curl() { ip netns exec ${site.network.hub.namespace} curl "$@"; }\n${script}`,
-  );
-  return { file, outputs };
-}
-
-/** Returns the output of each `ssh`. */
-async function runFromOutside(script: string): Promise<string[]> {
-  const { file, outputs } = await fromOutside(script);
-  const program = new Program("sh", [file]);
-  expect(await program.exited, program.output).toBe(0);
-  return outputs;
-}
-
-/** Judges the requests since the last call. The users keep their carts. */
-function expectUsersServed(): void {
-  const visits = users?.visits.splice(0) ?? [];
-  const faults = visits.flatMap(({ fault }) => fault ?? []);
-  process.stderr.write(`${faults.length} of ${visits.length} requests failed\n`);
-  expect(visits.length).toBeGreaterThan(100);
-  expect(faults.slice(0, 10)).toEqual([]);
-}
-
-/** Fills a cart, and lets `verify` watch restart.sh as that user. */
-async function verifyRestart(url: string, ...words: string[]): Promise<unknown> {
-  const [browser, cookies] = [new Browser(), join(scratch.path, "cookie.txt")];
+/** Fills a cart, and lets `verify` watch a restart of both Tomcats as that user. */
+async function verifyRestart(url: string, page = ""): Promise<unknown> {
+  const [browser, cookies] = [new Browser(), join(site.folder, "cookie.txt")];
   await browser.get(`${url}/shop/cart?add`);
   writeFileSync(cookies, browser.cookieHeader);
   const flags = ["--cookie-file", cookies, "--expect", "1", "--after", "1", "--json"];
-  const { file } = await fromOutside(RESTART);
-  const command = ["--", "sh", file, ...words];
-  const verify = runNode([...BUILT, "verify", `${url}/shop/cart`, ...flags, ...command]);
+  const { file } = await site.save(`page=${page} ${RESTART}`);
+  const verify = runNode([...BUILT, "verify", `${url}/shop/cart`, ...flags, "--", "sh", file]);
   await verify.exited;
   process.stderr.write(verify.stdout);
   return JSON.parse(verify.stdout);
@@ -121,35 +70,20 @@ async function verifyRestart(url: string, ...words: string[]): Promise<unknown> 
 
 describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
-    copyPackages(scratch.path, ".deb");
-    buildWars(scratch.path, 2);
-    site = await openSystemdSite(2);
-    [one, two] = site.servers as [SystemdServer, SystemdServer];
-    for (const server of site.servers) {
-      for (const file of readdirSync(scratch.path).filter((name) => /\.(deb|war)$/.test(name)))
-        server.upload(join(scratch.path, file));
-      if (hasHistory) server.upload(await previousPackage());
-      server.write("/etc/apache2/shop.conf", PROXY_LINES.replace(/.*ready.*\n/, ""));
-    }
-    const first = hasHistory ? "/tmp/previous.deb" : "./session-mesh_*.deb";
-    await onBoth(`
-      mv /tmp/session-mesh_* /tmp/*.war .
-      rm -r ${WEBAPPS}/ROOT; for name in shop ROOT; do cp shop-1.war ${WEBAPPS}/$name.war; done
-      echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
-      a2enmod proxy proxy_http; sed -i '/<\\/VirtualHost>/i Include shop.conf' ${APACHE_SITE}
-      systemctl start tomcat10 apache2; ${guide("apt install").replace(/\S+\.deb/, first)}`);
-    for (const server of site.servers) await untilPasses(server, "curl -fs localhost/shop/cart");
+    [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
+    const first = hasHistory ? "./previous.deb" : "./session-mesh_*.deb";
+    await onBoth(`cp shop-1.war ${WEBAPPS}/ROOT.war; systemctl start tomcat10 apache2
+      ${guide("apt install").replace(/\S+\.deb/, first)}`);
+    for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
   }, 10 * MINUTES);
 
   afterAll(async () => {
     await users?.leave();
-    await balancer?.program.stop();
-    await site?.close();
-    scratch.remove();
+    await site.close();
   }, MINUTES);
 
   test("loses a login at a restart before the set-up", async () => {
-    expect(await verifyRestart(await balanceBy(OLD_CHECK), "/shop/cart")).toMatchObject({
+    expect(await verifyRestart(await site.balanceBy(OLD_CHECK), "/shop/cart")).toMatchObject({
       commandExitCode: 0,
       incidents: expect.arrayContaining([expect.objectContaining({ kind: "lost" })]),
     });
@@ -160,48 +94,56 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
     await two.run(guide("session-mesh join"));
     const outputs: string[] = [];
-    for (const server of site.servers) {
+    for (const server of [one, two]) {
       outputs.push(await server.run(guide("session-mesh tomcat install --restart")));
       server.write("/etc/apache2/shop.conf", PROXY_LINES);
       await server.run("systemctl reload apache2");
-      await untilPasses(server, "curl -fs localhost/META-INF/session-mesh/ready?app=/shop");
+      await untilPasses(server, `curl -fs '${READY}'`);
     }
     expect(outputs.map((output) => output.includes('"/shop" also runs on'))).toEqual([false, true]);
-    const url = await balanceBy(NEW_CHECK);
+    const url = await site.balanceBy(NEW_CHECK);
     await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
     users = new Users(url);
-    // The manual of 0.11 has these steps taken in each Manager's `keyFile`.
+    // A site that installed by hand takes these steps in each Manager's `keyFile`.
     await onBoth(`echo ${NEW_KEY} >>${KEY_FILE}`);
     expect(await verifyRestart(url)).toMatchObject({ ok: true, isLoginTested: true });
     await onBoth(`sed -i '1{h;d};2G' ${KEY_FILE}`);
-    await runFromOutside(RESTART);
+    await site.run(RESTART);
     // The old key is removed when its sessions have ended.
     await users.leave();
-    expectUsersServed();
+    expectServed(users);
     users = new Users(url);
     await onBoth(`sed -i 2d ${KEY_FILE}`);
   });
 
   test.skipIf(!hasHistory)("keeps its users and its key through the upgrade", async () => {
-    const outputs = await runFromOutside(withAddresses(UPGRADE).replace(/_\S+\.deb/, "_*.deb"));
+    const upgrade = UPGRADE.replace(/_\S+\.deb/, "_*.deb");
+    const outputs = await site.run(upgrade, one.address);
+    const name = /"node": "(.*)"/.exec(two.read("/etc/session-mesh.json"))![1];
+    for (const verb of ["status", "doctor"])
+      expect(await one.run(`session-mesh ${verb}`)).toContain(`keys were not compared on ${name}.`);
+    expect((await expectStatusTrue(one)).compared).toEqual([one.address]);
+    outputs.push(...(await site.run(upgrade, two.address)));
+    await expectWell(two);
     const installed = expect.stringMatching(/Started Tomcat.*key stays as it is.*\/shop serves/s);
     expect(outputs.filter((each) => each.includes("Stopped Tomcat"))).toEqual([
       installed,
       installed,
     ]);
     expect(await onBoth(`cat ${KEY_FILE}`)).toEqual([`${NEW_KEY}\n`, `${NEW_KEY}\n`]);
-    expectUsersServed();
+    expectServed(users);
   });
 
   test("deploys after it has followed the warning about its key", async () => {
-    for (const server of site.servers) {
+    for (const server of [one, two]) {
       const [copy = ""] = /cp [^`]+/.exec(await server.run("session-mesh tomcat install")) ?? [];
       expect(await server.run(`${copy}; session-mesh tomcat install`)).not.toContain("Warning");
     }
     await onBoth("cp shop-2.war shop.war");
-    await runFromOutside(DEPLOY);
+    await site.run(DEPLOY);
     await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
-    expectUsersServed();
+    await expectWell(one);
+    expectServed(users);
   });
 
   test("keeps the logins of a second instance apart, and tells its Tomcats apart", async () => {
@@ -222,6 +164,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect(
       await one.run("session-mesh tomcat check shop.war --tomcat /srv/staff --app /"),
     ).toContain("all 2 sessions");
+    await expectStatusTrue(two);
     expect((await one.try("session-mesh tomcat deploy shop-2.war")).output).toContain("--tomcat");
   });
 
@@ -240,7 +183,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     } finally {
       await users?.leave();
     }
-    expectUsersServed();
+    expectServed(users);
   });
 
   test("refuses a deploy while the other machine's Apache is stopped", async () => {
@@ -250,15 +193,16 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       "session-mesh tomcat deploy shop.war --tomcat /var/lib/tomcat10",
     );
     await two.run("systemctl start apache2");
+    await expectWell(two);
     expect(output).toMatch(/health checks of \S+ have stopped.*SM_RELEASE_LAST_MACHINE/s);
   });
 
   test("serves after the removal", async () => {
-    const url = await balanceBy(OLD_CHECK);
+    const url = await site.balanceBy(OLD_CHECK);
     await one.run(`systemctl stop staff
       session-mesh tomcat uninstall /srv/staff
       rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
-    const outputs = await runFromOutside(DISCONNECT.replace("/shop/", "/shop/cart"));
+    const outputs = await site.run(DISCONNECT.replace("/shop/", "/shop/cart"));
     const warning = expect.stringMatching(
       /404.*old health check.*log in again.*Stopped Tomcat.*\/shop serves/s,
     );

@@ -1,0 +1,177 @@
+/** The site of the Tomcat guide, and the commands with which its administrator reaches it. */
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect } from "vitest";
+import { listen, Program, scratchDirectory, until } from "../../../kit/index.js";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
+import { copyPackages, type Result, type Site } from "./machines.js";
+import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
+import { hasHistory, previousPackage } from "./previous-package.js";
+
+export const MINUTES = 60_000;
+export const WEBAPPS = "/var/lib/tomcat10/webapps";
+export const READY = "localhost/META-INF/session-mesh/ready?app=/shop";
+const APACHE_SITE = "/etc/apache2/sites-available/000-default.conf";
+
+export const blocks = (page: string, heading: string, language = "sh"): string[] =>
+  blocksOf(sectionOf(`docs/guides/${page}.md`, heading), language).map(withAddresses);
+
+export const [PROXY_LINES = ""] = blocks("TOMCAT", "Your proxy", "apache");
+export const [NEW_CHECK = ""] = blocks("TOMCAT", "Your proxy", "haproxy");
+const [ROLL = ""] = blocks("TOMCAT", "Verify");
+
+/** Why the site cannot run here; undefined if it can. */
+export async function whyNoSite(...tools: string[]): Promise<string | undefined> {
+  const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/usr/sbin/haproxy"];
+  const missing = [...needed, ...tools].find((path) => !existsSync(path));
+  return missing?.concat(" is missing") ?? (await whyNoSystemd());
+}
+
+export function untilPasses(server: SystemdServer, script: string): Promise<unknown> {
+  const passes = async () => (await server.try(`${script} || ! sleep 0.5`)).code === 0;
+  return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
+}
+
+/** Judges the requests since the last call. The users keep their carts. */
+export function expectServed(users: Users | undefined): void {
+  const visits = users?.visits.splice(0) ?? [];
+  const faults = visits.flatMap(({ fault }) => fault ?? []);
+  process.stderr.write(`${faults.length} of ${visits.length} requests failed\n`);
+  expect(visits.length).toBeGreaterThan(100);
+  expect(faults.slice(0, 10)).toEqual([]);
+}
+
+/** Whether a user keeps the cart who fills it on the Tomcat at one address and goes to another. */
+export async function canMove(user: SystemdServer, from: string, to: string): Promise<boolean> {
+  const visit = (place: string) => `curl -fsS -b jar -c jar -H 'Host: shop' '${place}'`;
+  const visits = [`${from}:8080/shop/cart?add`, `${to}:8080/shop/cart`].map(visit);
+  return (await user.run(`rm -f jar; ${visits.join("; ")}`)) === "11";
+}
+
+/**
+ * The rule of the site's life: if `status` says "No problem found", a user can move between any two
+ * Tomcats that it has compared. Returns what it said, and the addresses of those Tomcats.
+ */
+export async function expectStatusTrue(
+  server: SystemdServer,
+): Promise<{ headline: string; compared: string[] }> {
+  const { headline, members, applications } = JSON.parse(
+    (await server.try("session-mesh status --json")).output,
+  ) as {
+    headline: string;
+    members: { node: string; address: string }[];
+    applications: { node: string; name: string; state: string; keys?: object }[];
+  };
+  const nodes = applications
+    .filter(({ name, state, keys }) => name === "/shop" && state === "serving" && keys)
+    .map(({ node }) => node);
+  const compared = members
+    .flatMap(({ node, address }) => (nodes.includes(node) ? new URL(address).hostname : []))
+    .sort();
+  const pairs = compared.flatMap((a) => compared.flatMap((b) => (a === b ? [] : { a, b })));
+  for (const { a, b } of headline.startsWith("No problem found") ? pairs : [])
+    expect(await canMove(server, a, b), `from ${a} to ${b}: ${headline}`).toBe(true);
+  return { headline, compared };
+}
+
+/** Waits until `status` finds no problem with so many compared Tomcats, and holds it to the rule. */
+export async function expectWell(server: SystemdServer, count = 2): Promise<void> {
+  let last = "";
+  const isWell = async (): Promise<boolean> => {
+    const { headline, compared } = await expectStatusTrue(server);
+    last = headline;
+    return headline.startsWith("No problem found") && compared.length === count;
+  };
+  await server.try("session-mesh status --wait 90");
+  for (let tries = 0; tries < 30; tries++) if (await isWell()) return;
+  expect.unreachable(last);
+}
+
+/** Machines with a real systemd, Debian's Tomcat and Apache, and HAProxy before the first two. */
+export class GuideSite {
+  readonly folder: string;
+  readonly #scratch = scratchDirectory();
+  #site: Site<SystemdServer> | undefined;
+  #balancer: Program | undefined;
+
+  constructor() {
+    this.folder = this.#scratch.path;
+  }
+
+  get network(): Site["network"] {
+    return this.#site!.network;
+  }
+
+  /** Each machine has the packages and the WARs in /root, but runs nothing yet. */
+  async open(count: number): Promise<readonly SystemdServer[]> {
+    copyPackages(this.folder, ".deb");
+    buildWars(this.folder, 2);
+    this.#site = await openSystemdSite(count);
+    for (const server of this.#site.servers) {
+      for (const file of readdirSync(this.folder).filter((name) => /\.(deb|war)$/.test(name)))
+        server.upload(join(this.folder, file));
+      if (hasHistory) server.upload(await previousPackage());
+      server.write("/etc/apache2/shop.conf", PROXY_LINES.replace(/.*ready.*\n/, ""));
+      await server.run(`
+        mv /tmp/*.deb /tmp/*.war .; rm -r ${WEBAPPS}/ROOT; cp shop-1.war ${WEBAPPS}/shop.war
+        echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
+        a2enmod proxy proxy_http; sed -i '/<\\/VirtualHost>/i Include shop.conf' ${APACHE_SITE}`);
+    }
+    return this.#site.servers;
+  }
+
+  async close(): Promise<void> {
+    await this.#balancer?.stop();
+    await this.#site?.close();
+    this.#scratch.remove();
+  }
+
+  /** Replaces the load balancer by a sticky one with this backend, and returns its URL. */
+  async balanceBy(backend: string): Promise<string> {
+    await this.#balancer?.stop();
+    const sticky = backend.replaceAll(/^ +server (\w+) .*/gm, "$& cookie $1");
+    const rest = "cookie ROUTE insert indirect\ntimeout connect 5s\ntimeout server 60s\n";
+    const { url, program } = await startBalancer(this.#site!, this.folder, sticky + rest);
+    this.#balancer = program;
+    return url;
+  }
+
+  /**
+   * Saves the guide's roll.sh, and a script beside it, on a machine from which `ssh` and `curl`
+   * reach the site. `outputs` fills with the output of each `ssh`.
+   */
+  async save(script: string, hosts?: string): Promise<{ file: string; outputs: string[] }> {
+    const outputs: string[] = [];
+    const sshd = createServer(async (request, response) => {
+      const server = this.#site!.servers.find(({ address }) => request.url === `/${address}`)!;
+      const { code, output } = await server.try(await text(request));
+      outputs.push(output);
+      response.writeHead(code === 0 ? 200 : 500).end(output);
+    });
+    const tools = `
+      ssh() { to=$1; shift; command curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to; }
+      scp() { :; } # The machines have the files already.
+      curl() { ip netns exec ${this.network.hub.namespace} curl "$@"; }\n`;
+    const roll = hosts === undefined ? ROLL : ROLL.replace(/^hosts=.*/, `hosts="${hosts}"`);
+    writeFileSync(join(this.folder, "roll.sh"), tools + roll);
+    const file = join(this.folder, "script.sh");
+    writeFileSync(file, `cd '${this.folder}'${tools}${script}`);
+    return { file, outputs };
+  }
+
+  async try(script: string, hosts?: string): Promise<Result & { outputs: string[] }> {
+    const { file, outputs } = await this.save(script, hosts);
+    const program = new Program("sh", [file]);
+    return { code: Number(await program.exited), output: program.output, outputs };
+  }
+
+  /** Returns the output of each `ssh`. */
+  async run(script: string, hosts?: string): Promise<string[]> {
+    const { code, output, outputs } = await this.try(script, hosts);
+    expect(code, output).toBe(0);
+    return outputs;
+  }
+}
