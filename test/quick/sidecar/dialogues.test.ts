@@ -1,14 +1,14 @@
 /**
  * Recorded dialogues with two linked sidecars: every reply, byte for byte, and the sessions that the
- * keys are stored in. The clock moves only when a dialogue waits. After an intended change, record them
- * again with `vitest --update` and read the difference.
+ * keys are stored in. The clock moves only when a dialogue waits. Each file is also its own script:
+ * `vitest --update` replays its commands, and records only the replies and the sessions again.
  */
+import { readFileSync } from "node:fs";
 import type { Mesh } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/records";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createPrng, type Prng } from "../../../packages/core/src/context.js";
-import { streamOf } from "./draws/streams.js";
-import { type CommandStep, encodeStep, printStep, quoted } from "./transcript.js";
+import { createCommandTable } from "../../../apps/sidecar/src/protocols/resp/commands/table.js";
+import { type CommandStep, encodeStep, printStep, quoted, readSteps } from "./transcript.js";
 import type { Step } from "./transcript.js";
 import { openDoorOf } from "../../kit/front-door.js";
 import { CuttableNetwork, startNode } from "../../kit/index.js";
@@ -17,7 +17,10 @@ import { encodeFrame, type Frame } from "../../kit/resp-frame.js";
 
 const START_MS = Date.UTC(2030, 0, 1);
 const TICK_MS = 250;
-const RANDOM_REPLY = /^(randomkey|hrandfield|srandmember)$/i;
+const REPLY = " → ";
+const STORED = "stored:";
+/** These have random replies, describe the process or its commands, or would end a dialogue. */
+const UNRECORDED = /^(randomkey|info|memory|command|quit|flushall|flushdb)$/;
 /** Both happen at random moments and change replies: an audit shows that a session is shared. */
 const NO_RANDOM_WORK = { collectIntervalMs: 3_600_000, auditIntervalMs: 3_600_000 };
 
@@ -78,7 +81,7 @@ async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string>
     }
   }
   for (const client of clients.values()) client.close();
-  return [...lines, "stored:", ...stored(meshes[0] as Mesh), ""].join("\n");
+  return [...lines, STORED, ...stored(meshes[0] as Mesh), ""].join("\n");
 }
 
 function isPipelinedAfter({ connection }: CommandStep, next: Turn | undefined): boolean {
@@ -91,7 +94,7 @@ async function exchange(client: RespConnection, batch: readonly CommandStep[]): 
   const frames = await client.send(bytes, batch.length);
   return batch.map((step, index) => {
     const reply = withoutWriters(step.args[0], frames[index] as Frame);
-    return `${printStep(step)} → ${quoted(encodeFrame(reply))}`;
+    return `${printStep(step)}${REPLY}${quoted(encodeFrame(reply))}`;
   });
 }
 
@@ -118,64 +121,34 @@ function stored({ records }: Mesh): string[] {
   });
 }
 
-function keyCommand(random: Prng): string {
-  const [key, n] = [random.pick(["k1", "k2", "k3", "lock:1"]), random.range(0, 4)];
-  return random.pick([
-    `SET ${key} ${n}`,
-    `SETEX ${key} 4 ${n}`,
-    `GET ${key}`,
-    `INCR ${key}`,
-    `PTTL ${key}`,
-    `EXPIRE ${key} 4`,
-    `DEL ${key} h`,
-    `HSET h f${n} ${key}`,
-    `HDEL h f${n}`,
-    "HGETALL h",
-    "MGET k1 k2 k3",
-    "GET json:1",
-    `SETEX json:1 9 {"user":1,"f${n}":${n}}`,
-    "DBSIZE",
-  ]);
+/** The turns of a recording, without its replies. A line that was just added has none yet. */
+function turnsOf(name: string): Turn[] {
+  const text = readFileSync(new URL(`dialogues/${name}.txt`, import.meta.url), "utf8");
+  const lines = text.slice(0, text.indexOf(`\n${STORED}\n`)).split("\n");
+  return lines.flatMap((line): Turn[] =>
+    line === "cut" || line === "heal" ? [line] : readSteps(line.split(REPLY)[0]!),
+  );
 }
 
-function sessionCommand(random: Prng): string {
-  const [key, n] = [random.pick(["s1", "s2", "s3"]), random.range(0, 4)];
-  const mode = random.pick(["create", "update", "update", "restore", "adopt"]);
-  if (random.chance(0.05)) return `MESH.DESTROY ${key}${random.pick(["", " REGENERATED"])}`;
-  return random.pick([
-    `MESH.LOAD ${key}`,
-    `MESH.LOAD ${key} NOTOUCH ID ${key}`,
-    `MESH.SAVE ${key} 4000 ${mode} SET 1 f${n} ${random.range(0, 3)}`,
-    `MESH.SAVE ${key} ${n * 2_000} ${mode} NOTOKEN DEL 1 f${n}`,
-    `MESH.SAVE ${key} 4000 ${mode} BEFORE ${n * START_MS}`,
-  ]);
-}
+const DIALOGUES = [
+  { name: "commands", lifetimeMs: 30 * 86_400_000 },
+  { name: "keys", lifetimeMs: 20_000 },
+  { name: "sessions", lifetimeMs: 20_000 },
+].map((dialogue) => ({ ...dialogue, turns: turnsOf(dialogue.name) }));
 
-/** Commands on both sides of three network cuts, over several windows. */
-function acrossCuts(draw: (random: Prng) => string): Turn[] {
-  const random = createPrng(1);
-  const phase = (): Turn[] =>
-    Array.from({ length: 50 }, () => [
-      // The time always moves, so that no two writes tie.
-      { waitMs: random.pick([30, 30, 100, 900]) },
-      { connection: random.pick(["a", "b"]), args: draw(random).split(" "), isPipelined: false },
-    ]).flat();
-  const cut = (): Turn[] => ["cut", ...phase(), "heal", ...phase()];
-  return [...phase(), ...cut(), ...cut(), ...cut()];
-}
-
-const commands = streamOf(1, 1_000).filter(
-  (step) => "waitMs" in step || !RANDOM_REPLY.test(step.args[0] ?? ""),
-);
-
-test.each([
-  { name: "commands", turns: commands, lifetimeMs: 30 * 86_400_000 },
-  { name: "keys", turns: acrossCuts(keyCommand), lifetimeMs: 20_000 },
-  { name: "sessions", turns: acrossCuts(sessionCommand), lifetimeMs: 20_000 },
-])(
+test.each(DIALOGUES)(
   "answers the dialogue of $name as recorded",
   { timeout: 60_000 },
   async ({ name, turns, lifetimeMs }) => {
     await expect(await play(turns, lifetimeMs)).toMatchFileSnapshot(`dialogues/${name}.txt`);
   },
 );
+
+test("every command of Redis that the sidecar has is in a dialogue", () => {
+  const steps = DIALOGUES.flatMap(({ turns }) => turns).filter((turn) => typeof turn === "object");
+  const sent = new Set(steps.map((step) => "args" in step && step.args[0]?.toLowerCase()));
+  const missing = createCommandTable().names.filter(
+    (name) => !sent.has(name) && !name.startsWith("mesh.") && !UNRECORDED.test(name),
+  );
+  expect(missing, `Add lines above "${STORED}" in commands.txt`).toEqual([]);
+});
