@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
-import { PREVIOUS } from "../compat/versions/build-release.js";
+import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
 import { BOOTS, Builder, starter } from "./build.js";
 import { type Action, admin, Device, play } from "./devices.js";
 import { Provider } from "./provider.js";
@@ -276,7 +276,7 @@ function mixedTests(): void {
   let old: App;
   beforeAll(async () => {
     old = await start(1, {}, await builder.withRelease(jar, PREVIOUS));
-    expect(old.program.output).toContain("(jar 0.11.0)");
+    expect(old.program.output).toContain(`(jar ${PREVIOUS_VERSION})`);
     return () => old.program.stop();
   }, 10 * MINUTES);
 

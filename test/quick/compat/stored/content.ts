@@ -17,6 +17,16 @@ export const SESSIONS: Readonly<Record<string, object>> = {
   large: { text: "0123456789".repeat(4_000) },
 };
 
+/**
+ * A session whose value depends on its notes. Two nodes change it at once: one deletes `user` while
+ * the other changes its `role`, and both start `menu`. Without the notes, `user` would be back and
+ * `menu` would be doubled.
+ */
+export const NOTED = {
+  before: { user: { id: 1, role: "member" } },
+  after: { menu: ["tea", "cake"] },
+};
+
 /** Commands for the Redis port, before and after that restart. */
 export const WRITES = [
   [
@@ -60,6 +70,8 @@ export interface About {
   /** The id of each of `SESSIONS`. */
   readonly ids: Readonly<Record<string, string>>;
   readonly loggedOutId: string;
+  /** The ids of `NOTED`, written before and after the restart. */
+  readonly notedIds?: readonly string[];
   /** A sealed session with a login: its cookie, its key, and the key's fields. */
   readonly tomcat?: {
     readonly id: string;

@@ -8,7 +8,7 @@ import { MachinesFile } from "../../../../apps/sidecar/src/daemon/machines-file.
 import type { FrontDoor } from "../../../kit/front-door.js";
 import { tempFolder, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import { fieldsOf, READS, SESSIONS } from "./content.js";
+import { fieldsOf, NOTED, READS, SESSIONS } from "./content.js";
 import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "./fixtures.js";
 
 const DAY_MS = 86_400_000;
@@ -24,10 +24,12 @@ function valueOf({ mesh }: FrontDoor, id: string): unknown {
   return opened.status === "found" ? opened.session.value : opened.status;
 }
 
-async function expectWhole(door: FrontDoor, { ids, loggedOutId, tomcat }: Fixture): Promise<void> {
+async function expectWhole(door: FrontDoor, fixture: Fixture): Promise<void> {
+  const { ids, notedIds = [], loggedOutId, tomcat } = fixture;
   for (const [name, id] of Object.entries(ids)) {
     expect(valueOf(door, id), name).toEqual({ ...SESSIONS[name], views: 3 });
   }
+  for (const id of notedIds) expect(valueOf(door, id)).toEqual(NOTED.after);
   expect(valueOf(door, loggedOutId)).toBe("destroyed");
   const { client, call } = await connect(door);
   for (const [line, reply] of Object.entries(READS)) expect(await call(line), line).toEqual(reply);
@@ -46,7 +48,7 @@ async function expectOpens(fixture: Fixture, how: "stopped" | "crashed"): Promis
 }
 
 test("every release has its fixture", () => {
-  const versions = ["0.1.0", "0.5.0", "0.6.0", "0.8.1", "0.9.0", "0.10.0", "0.11.0"];
+  const versions = ["0.1.0", "0.5.0", "0.6.0", "0.8.1", "0.9.0", "0.10.0", "0.11.0", "0.12.0"];
   expect(FIXTURES.map(({ version }) => version)).toEqual(expect.arrayContaining(versions));
 });
 
@@ -104,6 +106,27 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
     test("left its list of machines", () => {
       const { stored } = new MachinesFile(join(fixture.folder, "peers.json"), expect.unreachable);
       expect(stored).toContainEqual(expect.objectContaining({ node: "a", isMachine: true }));
+    });
+  }
+
+  if (isSince("0.12")) {
+    test("left notes that still hold after a change and a restart", async () => {
+      expect(fixture.notedIds).toHaveLength(2);
+      goBackTo(fixture);
+      const dataDir = unpack(fixture, "crashed");
+      const door = await startOn(dataDir);
+      for (const id of fixture.notedIds!) {
+        const opened = door.mesh.sessions.open(id);
+        if (opened.status !== "found") throw new Error(opened.status);
+        opened.session.value["user"] = { id: 2 };
+        (opened.session.value["menu"] as string[]).shift();
+        await opened.session.commit();
+      }
+      await door.close();
+      const restarted = await startOn(dataDir);
+      for (const id of fixture.notedIds!) {
+        expect(valueOf(restarted, id)).toEqual({ user: { id: 2 }, menu: ["cake"] });
+      }
     });
   }
 });

@@ -2,12 +2,14 @@
  * `write-stored.ts CHECKOUT`: lets the release that is built in CHECKOUT write its fixture to
  * test/quick/compat/stored. Its library, its sidecar and its jar do all the writing.
  */
+import { deepStrictEqual } from "node:assert";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Mesh } from "session-mesh";
 import { scratchDirectory } from "../../../kit/folders.js";
+import { peersOf } from "../../../kit/links.js";
 import { freePort } from "../../../kit/ports.js";
 import { Program } from "../../../kit/program.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
@@ -59,10 +61,10 @@ async function startSidecar(): Promise<Program> {
 }
 
 /** Runs `work` on a node of the library, whose sessions the sidecar stores. */
-async function withApp<T>(work: (app: Mesh) => Promise<T>): Promise<T> {
+async function withApp<T>(work: (app: Mesh) => Promise<T>, name = "app"): Promise<T> {
   const app = await released.createMesh({
     ...content.CLUSTER,
-    node: "app",
+    node: name,
     listen: { host: "127.0.0.1", port: await freePort() },
     seeds: [`127.0.0.1:${meshPort}`],
   });
@@ -94,6 +96,29 @@ async function load(app: Mesh, id: string) {
   const found = await app.sessions.load(id);
   if (found.status !== "found") throw new Error(`The release has lost a session: ${found.status}`);
   return found.session;
+}
+
+/** Writes `NOTED`. Both commits are in one turn of the event loop, so neither node knows the other's. */
+async function overlap(one: Mesh, two: Mesh): Promise<string> {
+  const id = await create(one, content.NOTED.before);
+  const [deleting, changing] = [await load(one, id), await load(two, id)];
+  delete deleting.value["user"];
+  Object.assign(changing.value["user"] as object, { role: "admin" });
+  for (const { value } of [deleting, changing]) value["menu"] = [...content.NOTED.after.menu];
+  await Promise.all([deleting.commit(ACKED), changing.commit(ACKED)]);
+  const shown = JSON.parse(JSON.stringify((await load(one, id)).value));
+  deepStrictEqual(shown, content.NOTED.after);
+  return id;
+}
+
+async function writeNoted(): Promise<string[]> {
+  if (!isSince("0.12")) return [];
+  return withApp((one) =>
+    withApp(async (two) => {
+      await until("the apps are linked", () => peersOf(one).includes(two.node));
+      return [await overlap(one, two)];
+    }, "app-2"),
+  );
 }
 
 async function logInAtTomcat(): Promise<content.About["tomcat"]> {
@@ -134,6 +159,7 @@ async function write(): Promise<content.About> {
       ids[name] = await create(app, value);
     return create(app, { user: "bob" });
   });
+  const notedIds = await writeNoted();
   await send(content.WRITES[0]);
   await sidecar.stop("SIGTERM");
 
@@ -150,6 +176,7 @@ async function write(): Promise<content.About> {
     }
     await (await load(app, loggedOutId)).destroy(ACKED);
   });
+  notedIds.push(...(await writeNoted()));
   await send(content.WRITES[1]);
   if (isSince("0.6")) {
     const backup = run(
@@ -169,7 +196,13 @@ async function write(): Promise<content.About> {
   for (const name of ["peers.json", "peers.machines.json"]) {
     if (existsSync(inScratch(name))) cpSync(inScratch(name), inScratch(`out/${name}`));
   }
-  return { writtenAt: new Date().toISOString(), ids, loggedOutId, ...(tomcat && { tomcat }) };
+  return {
+    writtenAt: new Date().toISOString(),
+    ids,
+    notedIds,
+    loggedOutId,
+    ...(tomcat && { tomcat }),
+  };
 }
 
 try {

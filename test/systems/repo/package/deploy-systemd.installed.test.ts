@@ -14,6 +14,7 @@ import { sharedSetup } from "../../../kit/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, type Site } from "./machines.js";
+import { PREVIOUS_VERSION } from "../../compat/versions/build-release.js";
 import { previousPackage } from "./previous-package.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
 import {
@@ -211,7 +212,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     "copies a new WAR over the old one",
     unnoticed(async () => {
       await two.run(`cp shop-2.war ${WAR}`);
-      await untilPasses(two, `! curl -fs localhost:8080${READY}`);
+      await untilPasses(two, `(if curl -fs localhost:8080${READY}; then exit 1; fi)`);
       // Apache has left by now, and may have sent this request a moment ago.
       expect(await two.run("curl -fsS 'localhost:8080/shop/cart?ms=10000'")).toBe("0");
       await untilVersion(two, 2);
@@ -289,7 +290,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     "stops one Tomcat and drains the other's sidecar, so that none is ready",
     unnoticed(async () => {
       await two.run("systemctl stop tomcat10");
-      await one.run(`session-mesh drain; ! curl -fs localhost:8080${READY}`);
+      await one.run(`session-mesh drain; if curl -fs localhost:8080${READY}; then exit 1; fi`);
       await sleep(3_000);
       await two.run("systemctl start tomcat10");
       await untilReady(two);
@@ -333,7 +334,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       two.upload(await previousPackage());
       await two.run("dpkg -i /tmp/previous.deb");
       await untilPasses(two, "curl -fs localhost:9464/readyz");
-      expect(await runningVersions()).toEqual(["0.11.0", version].sort());
+      expect(await runningVersions()).toEqual([PREVIOUS_VERSION, version].sort());
       await two.run("session-mesh tomcat install --restart");
       await untilPasses(two, "curl -fs localhost:8080/shop/cart");
       const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
