@@ -1,11 +1,12 @@
 /** The repository's own rules, checked over its files, and each rule checked on a bad sample. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ENTRY_POINTS, withEntryPoints } from "../../../scripts/entry-points.js";
 import { MUTANTS } from "../../kit/mutants/list.js";
 import { whyOutdated } from "../../kit/mutants/mutant.js";
 import { kitCopies } from "./tidy/kit-copies.js";
+import { ignoredNegations } from "./tidy/negations.js";
 import * as rules from "./tidy/rules.js";
 import { anchorOf } from "../../kit/manual.js";
 import { ROOT, sources } from "../../kit/sources.js";
@@ -66,9 +67,13 @@ describe("architecture", () => {
     expect(rules.simApart(code)).toEqual([]);
   });
   test("invariant 5: an adapter imports only types from its framework", () => {
-    expect(rules.frameworkTypesOnly(code)).toEqual([]);
+    const manifest = readFileSync(join(ROOT, "packages/session-mesh/package.json"), "utf8");
+    const own = Object.keys(JSON.parse(manifest).dependencies);
+    expect(rules.frameworkTypesOnly(code, own)).toEqual([]);
     const path = "packages/session-mesh/src/adapters/koa.ts";
-    expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
+    for (const text of ['import Koa from "koa";', 'import { Server } from "@hapi/hapi";']) {
+      expect(rules.frameworkTypesOnly([{ path, text }], own)).toHaveLength(1);
+    }
   });
   test("a folder of the sidecar imports only those below it, and only core decides what is stale", () => {
     expect(rules.sidecarLayers(code)).toEqual([]);
@@ -116,6 +121,10 @@ describe("style", () => {
     expect(
       rules.leftovers(code.filter(({ path }) => !path.startsWith("test/quick/repo/tidy"))),
     ).toEqual([]);
+  });
+  test("no shell script has a negated check that cannot fail", () => {
+    const scripts = sources("").filter(({ path }) => !path.startsWith("test/quick/repo/tidy"));
+    expect(ignoredNegations(scripts)).toEqual([]);
   });
   test("files are named after what is in them", () => {
     expect(rules.fileNames(code)).toEqual([]);
@@ -177,6 +186,16 @@ describe("documents", () => {
     expect(missing).toEqual([]);
   });
 
+  test("have a changelog with a date for each release that has stored data", () => {
+    const changelog = readFileSync(join(ROOT, "CHANGELOG.md"), "utf8");
+    const entries = [...changelog.matchAll(/^## (.+)\n\n(\d{4}-\d\d-\d\d$)?/gm)];
+    const dated = entries.filter(([, , date]) => date).map(([, version]) => version);
+    // The newest entry gets its date with its release.
+    expect(entries.slice(1).filter(([, , date]) => !date)).toEqual([]);
+    const stored = readdirSync(join(ROOT, "test/quick/compat/stored"));
+    expect(stored.filter((name) => /^\d/.test(name) && !dated.includes(name))).toEqual([]);
+  });
+
   test("are all linked from the index", () => {
     const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
     const pages = sources(".md").flatMap(({ path }) => /^docs\/(.+\/.+)/.exec(path)?.[1] ?? []);
@@ -211,6 +230,21 @@ describe("the repository's rules", () => {
   ])("a private copy of %s is reported outside the kit: %s", (name, text) => {
     expect(kitCopies([at("test/bad.test.ts", text)])).toEqual([expect.stringContaining(name)]);
     expect(kitCopies([at("test/kit/good.ts", text)])).toEqual([]);
+  });
+  test.each([
+    [1, "run(`rm -rf lists; ! command -v node; ${install}`);"],
+    [1, 'run("! pgrep java; echo gone");'],
+    [1, "set -e\n! grep -q secret log\necho clean\n"],
+    [1, "drain && ! curl -f ready; stop"],
+    [1, "for f in a b; do ! test -e $f; done"],
+    [1, 'run("drain; ! curl -f ready");'],
+    [0, "if ! command -v node; then exit 1; fi"],
+    [0, "if [ ! -f a ] || ! grep -q b a; then exit 1; fi"],
+    [0, "! systemctl is-active a || exit 1; stop"],
+    [0, "run(`curl -f ready || ! sleep 1`);"],
+    [0, "is_green() { ! grep -q FAILED steps; }"],
+  ])("report %i negation that `sh -e` ignores in %j", (count, text) => {
+    expect(ignoredNegations([at("test/bad.sh", text)])).toHaveLength(count);
   });
   test("report a clock in core", () => {
     const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");

@@ -169,15 +169,19 @@ export function simApart(files: readonly Source[]): Findings {
     );
 }
 
-const FRAMEWORK_IMPORT =
-  /^import (?!type )[^;]* from "(express|fastify|koa|hono|h3|next)[\w/-]*"/gm;
+const PACKAGE_IMPORT = /^import (?!type )(?:[^;]* from )?"(?!\.|node:)((?:@[\w.-]+\/)?[\w.-]+)/gm;
 
-/** Invariant 5: an adapter imports only types from its framework. */
-export function frameworkTypesOnly(files: readonly Source[]): Findings {
+/** Invariant 5: an adapter imports only types from a package that the library does not depend on. */
+export function frameworkTypesOnly(
+  files: readonly Source[],
+  dependencies: readonly string[],
+): Findings {
   return files
     .filter(({ path }) => path.startsWith("packages/session-mesh/src/adapters/") && !isTest(path))
     .flatMap(({ path, text }) =>
-      [...text.matchAll(FRAMEWORK_IMPORT)].map(([, name]) => `${path}: imports code from ${name}`),
+      [...text.matchAll(PACKAGE_IMPORT)]
+        .filter(([, name = ""]) => !dependencies.includes(name))
+        .map(([, name]) => `${path}: imports code from ${name}`),
     );
 }
 

@@ -77,7 +77,9 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     const install = guide("apt install").replace(/_amd64/, "_*");
     for (const server of [one, two]) {
       // Debian's lists would take apt longer to read than the rest of the test.
-      await server.run(`rm -rf /var/lib/apt/lists/*; ! command -v node; ${install}`);
+      await server.run(
+        `rm -rf /var/lib/apt/lists/*; if command -v node; then exit 1; fi; ${install}`,
+      );
     }
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(await one.run("session-mesh --version")).toBe(`${version}\n`);

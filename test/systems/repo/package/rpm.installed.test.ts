@@ -37,7 +37,7 @@ test(
     expect(await server.run(`${REDIS} get user`)).toBe("ada\n");
 
     expect(await server.run("rpm --erase session-mesh")).toContain("Keys and sessions stay");
-    await server.run("test ! -e /usr/lib/session-mesh; ! pgrep -u session-mesh");
+    await server.run("test ! -e /usr/lib/session-mesh; if pgrep -u session-mesh; then exit 1; fi");
     await rpm("--install");
     expect(await server.run(`${REDIS} get user`)).toBe("ada\n");
   },
