@@ -43,6 +43,15 @@ function build(): string {
   }
 }
 
+/** Read as text, because `npm run visualizer` does not build what that file imports. */
+function problemIds(): string[] {
+  const path = "packages/session-mesh/src/messages/finding.ts";
+  const list = /PROBLEM_IDS = \[.*?\]/s.exec(readFileSync(ROOT + path, "utf8"))?.[0];
+  const ids = list?.match(/(?<=")[\w-]+(?=")/g);
+  if (!ids) throw new Error(`${path} has no list PROBLEM_IDS`);
+  return ids;
+}
+
 const GUIDE_HEAD = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Monitoring</title>
 <meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
 <style>body { font: 16px/1.5 system-ui; max-width: 60em; margin: auto; padding: 1em }</style>`;
@@ -64,7 +73,11 @@ function guide(): Plugin {
 export default defineConfig({
   // Served from any path, by a node's admin endpoint too.
   base: "./",
-  define: { __BUILD__: JSON.stringify(build()), __PROMISES__: JSON.stringify(descriptions()) },
+  define: {
+    __BUILD__: JSON.stringify(build()),
+    __PROMISES__: JSON.stringify(descriptions()),
+    __PROBLEM_IDS__: JSON.stringify(problemIds()),
+  },
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
   plugins: canary ? [defect(canary), guide()] : [guide()],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },

@@ -5,6 +5,10 @@ import type { Health, Member, Verdict } from "../../model/health.js";
 import type { Batch } from "../../sources/source.js";
 import "../../style/live.css";
 import { durationText, secondsOf } from "../parts/time.js";
+import { causesFirst, joinAlike } from "./alarm-lines.js";
+
+/** The order of `session-mesh status`, which vite.config.ts takes from the library. */
+declare const __PROBLEM_IDS__: readonly string[];
 
 const COLUMNS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
@@ -19,7 +23,7 @@ export function Members(properties: {
   return (
     <section class="panel members" aria-labelledby="members-title">
       <ul class="alarms" aria-label="Alarms">
-        {problems.map(({ id, text, remedy }, index) => (
+        {joinAlike(problems).map(({ id, text, remedy }, index) => (
           <li key={index}>
             <strong>{withCode(text)}</strong> {withCode(remedy)}{" "}
             <a href={`monitoring.html#${id}`} target="_blank" rel="noreferrer">
@@ -74,13 +78,14 @@ function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
     const rows = health.members.map(({ name }) => [name, "unknown"]);
     return { problems: [], table: [COLUMNS.slice(0, 2), ...rows], source: "" };
   }
+  const alarms = causesFirst(alarmsOf(health), __PROBLEM_IDS__);
   if (verdict === "none") {
     const rows = health.members.map((member) => [member.name, ...cellsOf(member)]);
     const source = `Oldest undelivered write: ${oldestText(health)}`;
-    return { problems: alarmsOf(health), table: [COLUMNS, ...rows], source };
+    return { problems: alarms, table: [COLUMNS, ...rows], source };
   }
   // The node takes those behind a partition for dead.
-  const problems = health.sides.length > 1 ? alarmsOf(health) : verdict.problems;
+  const problems = health.sides.length > 1 ? alarms : verdict.problems;
   return { problems, table: verdict.table, source: `as ${verdict.node} saw them a moment ago` };
 }
 

@@ -1,0 +1,36 @@
+/** The list of problems as the page shows it. */
+import type { Problem } from "../../model/health.js";
+
+/** A number that is a word of its own, with its unit. Those in names and addresses are not. */
+const FIGURE = /(?<=^| )\d+(?:\.\d+)?(?: (?:ms|s|min|h|d|%|[KMG]iB))?(?=[.,:]?(?: |$))/g;
+
+/** Sorts by `order`, the ids with causes before their symptoms. Unknown ids come last. */
+export function causesFirst(problems: readonly Problem[], order: readonly string[]): Problem[] {
+  const rank = ({ id }: Problem): number => (order.includes(id) ? order.indexOf(id) : order.length);
+  return problems.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** Joins problems that differ only in their node and their figures, and keeps both of these. */
+export function joinAlike(problems: readonly Problem[]): Problem[] {
+  const lines = new Map<string, { first: Problem; others: string[] }>();
+  for (const problem of problems) {
+    const { id, node, text, remedy } = problem;
+    const unnamed = withoutName(text, node);
+    const key = JSON.stringify([id, unnamed.replace(FIGURE, "#"), remedy]);
+    const figures = unnamed.match(FIGURE);
+    const line = lines.get(key);
+    if (line) line.others.push(figures ? `${node} (${figures.join(", ")})` : node);
+    else lines.set(key, { first: problem, others: [] });
+  }
+  const list = new Intl.ListFormat("en-GB");
+  return [...lines.values()].map(({ first, others }) =>
+    others.length === 0
+      ? first
+      : { ...first, text: `${first.text} The same goes for ${list.format(others)}.` },
+  );
+}
+
+function withoutName(text: string, node: string): string {
+  const name = node.replace(/[^\w\s]/g, "\\$&");
+  return text.replace(new RegExp(`(?<=^| )${name}(?=[.,:]?(?: |$))`), "\0");
+}
