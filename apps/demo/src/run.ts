@@ -13,7 +13,7 @@ import { Terminal } from "./outcome/terminal.js";
 import { summaryLine, timesLine, verdictTable } from "./outcome/verdict-table.js";
 import { Partition } from "./partition.js";
 import { SESSION_COOKIE } from "./shop.js";
-import { playStoryline } from "./storyline.js";
+import { playStoryline, show } from "./storyline.js";
 import { liveTable } from "./table.js";
 import { live } from "./users/crowd.js";
 import type { Ended, Ledger } from "./users/ledger.js";
@@ -85,7 +85,7 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   });
 
   say("the users stop; every session on every process is compared with what the users were told");
-  controlServer.tell({ step: "Check", sentence: CHECKING });
+  await show(controlServer, "Check", CHECKING);
   await readBack({ processes: cluster.processes, ledgers, retired, tally });
   tally.degraded = cluster.degraded;
   terminal.stop();

@@ -45,7 +45,7 @@ export async function playStoryline(options: StorylineOptions): Promise<void> {
 }
 
 /** Shows a step, and waits if somebody is there to read it. */
-async function show(page: ControlServer, step: Step, sentence: string): Promise<void> {
+export async function show(page: ControlServer, step: Step, sentence: string): Promise<void> {
   page.tell({ step, sentence });
   if (page.isWatched) await sleep(READ_MS);
 }
@@ -101,13 +101,14 @@ async function joinOne({ cluster, tally, say, page }: StorylineOptions): Promise
 
 async function partAndHeal(options: StorylineOptions): Promise<void> {
   const { partition, tally, say, page, isEnoughApart } = options;
-  say("network cut: the cluster is split in two, and each side has its own load balancer");
+  await show(page, "Partition", "All servers are connected. Next, the network splits in two.");
+  say("network partition: the cluster is split in two, and each side has its own load balancer");
   const [here, there] = await partition.cut();
   say(
     `  no connection between ${here.join(", ")} and ${there.join(", ")}; some users change sides`,
   );
   const sides = `${here.join(", ")} cannot reach ${there.join(", ")}`;
-  await show(page, "Network cut", `${sides}. Both sides keep serving, so their copies differ.`);
+  await show(page, "Partition", `${sides}. Both sides keep serving, so their copies differ.`);
   const startedAtMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedAtMs;
   const isEnough = (): boolean => elapsedMs() >= APART_MS.min && isEnoughApart();

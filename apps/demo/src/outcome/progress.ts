@@ -2,7 +2,7 @@
 import type { Verdict } from "./promises.js";
 import type { Report } from "./report.js";
 
-const STEPS = ["Warm-up", "Deploy", "Crash", "New server", "Network cut", "Heal", "Check"] as const;
+const STEPS = ["Warm-up", "Deploy", "Crash", "New server", "Partition", "Heal", "Check"] as const;
 
 export type Step = (typeof STEPS)[number];
 

@@ -113,9 +113,9 @@ async function partAndHeal(options: StorylineOptions): Promise<void> {
   const { site, routes, tally, say, isEnoughApart } = options;
   const { machines } = site;
   if (!machines.areCutWhole && !site.places.some(({ sidecar }) => sidecar)) {
-    return say("network cut skipped: without root, only links between sidecars can be cut");
+    return say("network partition skipped: without root, only links between sidecars can be cut");
   }
-  say("network cut: the machines cannot reach each other, and each serves some of the users");
+  say("network partition: the machines cannot reach each other, and each serves some of the users");
   await routes.part();
   const startedAtMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedAtMs;
