@@ -415,8 +415,7 @@ export class LocalSessions {
     if (change.base instanceof PackedBase) change.base.lendTo(session);
     const plan = this.#reuse.plan(session, wanted, !known, nowMs);
     // The commit can write the session's record, so its numbers are set first.
-    session.pushedSeq = this.#pusher.log.headSeq + 1;
-    session.firstSeq ||= session.pushedSeq;
+    session.markPushed(this.#pusher.log.headSeq + 1);
     const writes = plan.operations.length > 0 ? this.#fit(session, plan, nowMs) : plan;
     const item = table.commit(session, {
       operations: writes.operations,
@@ -571,7 +570,7 @@ export class LocalSessions {
     }
     const operations = table.restamp(session, limit, this.#sessions.nextHlc());
     // The changes in the log have the former stamps, and are not sent any more.
-    if (session.firstSeq > 0) session.firstSeq = this.#pusher.log.headSeq + 1;
+    if (session.firstSeq > 0) session.markWithdrawnBefore(this.#pusher.log.headSeq + 1);
     this.commit(session.id, { operations, fields: new Map(), isVital: true });
   }
 

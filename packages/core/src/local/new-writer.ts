@@ -33,7 +33,8 @@ export function becomeNewWriter(context: Context, parts: Parts, peer: NodeId): v
   for (const session of sessions.table.sessions()) {
     if (session.pushedSeq <= confirmedSeq) continue;
     // The changes in the log have the former id, and are not sent any more.
-    session.firstSeq = session.pushedSeq = pusher.log.headSeq + 1;
+    session.markWithdrawnBefore(pusher.log.headSeq + 1);
+    session.markPushed(pusher.log.headSeq + 1);
     pusher.push(sessions.table.renameAuthor(session, authorIn(session, former), writer));
     count += 1;
   }

@@ -2,7 +2,7 @@
 import type { Context } from "../../context.js";
 import type { Bytes, Millis } from "../../ids.js";
 import { RecentReads, RecentUses } from "./recent-uses.js";
-import type { Session } from "./session.js";
+import type { Session, Writable } from "./session.js";
 
 /** A hot session is packed when it has not been used for this long. */
 const IDLE_MS: Millis = 10_000;
@@ -29,6 +29,10 @@ const PACKED_READS_MAX = 6;
 
 /** Packing this much takes a few milliseconds. */
 const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
+
+type Place = Writable<"older" | "newer" | "listedAtMs" | "hotBytes">;
+
+const placeOf = (session: Session): Place => session;
 
 /** The hot sessions of a table. */
 export class HotSessions {
@@ -74,7 +78,7 @@ export class HotSessions {
     // An open document holds its values twice: decoded, and as it last encoded them.
     const bytes = session.open().overheadBytes + 2 * session.takenBytes;
     this.bytes += bytes - session.hotBytes;
-    session.hotBytes = bytes;
+    placeOf(session).hotBytes = bytes;
     const { hotBytesMax, hotSessionsMax } = this.#context.limits;
     while (this.bytes > hotBytesMax || this.count > hotSessionsMax) {
       // The caller still works with this session, so it stays even if it alone is too large.
@@ -137,12 +141,12 @@ export class HotSessions {
     this.#newcomers.delete(session);
     this.count -= 1;
     this.bytes -= session.hotBytes;
-    session.hotBytes = 0;
+    placeOf(session).hotBytes = 0;
   }
 
   #moveToNewest(session: Session): void {
     if (this.#newest === session) {
-      session.listedAtMs = this.#context.elapsedMs();
+      placeOf(session).listedAtMs = this.#context.elapsedMs();
       return;
     }
     this.#unlink(session);
@@ -150,21 +154,21 @@ export class HotSessions {
   }
 
   #link(session: Session): void {
-    session.listedAtMs = this.#context.elapsedMs();
-    session.older = this.#newest;
-    if (this.#newest) this.#newest.newer = session;
+    placeOf(session).listedAtMs = this.#context.elapsedMs();
+    placeOf(session).older = this.#newest;
+    if (this.#newest) placeOf(this.#newest).newer = session;
     else this.#oldest = session;
     this.#newest = session;
   }
 
   #unlink(session: Session): void {
     const { older, newer } = session;
-    if (older) older.newer = newer;
+    if (older) placeOf(older).newer = newer;
     else this.#oldest = newer;
-    if (newer) newer.older = older;
+    if (newer) placeOf(newer).older = older;
     else this.#newest = older;
-    session.older = undefined;
-    session.newer = undefined;
+    placeOf(session).older = undefined;
+    placeOf(session).newer = undefined;
   }
 }
 

@@ -13,19 +13,24 @@ import { NO_FIELDS } from "../life/named-fields.js";
 import { NO_BYTES, PackedDocument } from "./packed-document.js";
 import { EMPTY_VECTOR, joinVectors, versionOf } from "../life/version-vector.js";
 
-/** The properties of a session that its record keeps. */
-type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
-  stateVector: VersionVector;
-  documentHlcMax: Hlc;
-  changedAtMs: Millis;
-  heardAtMs: Millis;
-  firstSeq: number;
-  pushedSeq: number;
-  packed: PackedDocument | undefined;
-  measuredBytes: Bytes;
-  addedBytes: Bytes;
-  fieldsDigest: FieldsDigest | undefined;
-};
+/** The public fields of a session that its record keeps. */
+interface PublicContent extends Envelope {
+  readonly stateVector: VersionVector;
+  readonly documentHlcMax: Hlc;
+  readonly changedAtMs: Millis;
+  readonly heardAtMs: Millis;
+  readonly firstSeq: number;
+  readonly pushedSeq: number;
+}
+
+/** The private ones. */
+interface PrivateContent {
+  readonly digest: Digest;
+  readonly fieldsDigest: FieldsDigest | undefined;
+  readonly packed: PackedDocument | undefined;
+  readonly measuredBytes: Bytes;
+  readonly addedBytes: Bytes;
+}
 
 const recordWriter = new ByteWriter();
 const fieldsWriter = new ByteWriter();
@@ -35,10 +40,10 @@ const fieldsWriter = new ByteWriter();
  * would not survive the round trip.
  */
 export function packSession(
-  session: Readonly<RecordContent>,
-  digest: Digest,
-  fields: FieldsDigest,
+  session: PublicContent,
+  content: PrivateContent & { readonly fieldsDigest: FieldsDigest },
 ): Uint8Array | undefined {
+  const { digest, fieldsDigest: fields, packed, measuredBytes, addedBytes } = content;
   const { idleStamp, revisions, stateVector } = session;
   const fieldBytes = encodeFields(session.named);
   if (!fieldBytes) return undefined;
@@ -61,42 +66,60 @@ export function packSession(
   if (hasOwnUse(session.named)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
-  out.number(session.measuredBytes).number(session.addedBytes);
-  (session.packed ?? new PackedDocument()).write(out);
+  out.number(measuredBytes).number(addedBytes);
+  (packed ?? new PackedDocument()).write(out);
   return out.end();
 }
 
-/** Fills `session` from a record, with which it then shares no memory. */
-export function unpackSession(record: RecordView, session: RecordContent): void {
-  // `digestIn` reads the first eight bytes.
+/** The content of a record, with which it shares no memory. */
+export function unpackSession(record: RecordView): PublicContent & PrivateContent {
   const reader = new RecordReader(record).skip(AT.changedAt);
-  session.changedAtMs = reader.float();
-  session.absoluteExpiresAtMs = reader.float();
+  const changedAtMs = reader.float();
+  const absoluteExpiresAtMs = reader.float();
   const lastUseMs = reader.float();
-  session.idleMs = reader.float();
-  session.createdAtMs = reader.below(session.absoluteExpiresAtMs);
+  const idleMs = reader.float();
+  const createdAtMs = reader.below(absoluteExpiresAtMs);
   const writers: WriterId[] = [];
-  session.revisions = session.stateVector = EMPTY_VECTOR;
+  let revisions = EMPTY_VECTOR;
+  let stateVector = EMPTY_VECTOR;
   for (let left = reader.number(); left > 0; left--) {
     const writer = reader.float() as WriterId;
     writers.push(writer);
-    session.revisions = appended(session.revisions, writer, reader.number());
-    session.stateVector = appended(session.stateVector, writer, reader.number());
+    revisions = appended(revisions, writer, reader.number());
+    stateVector = appended(stateVector, writer, reader.number());
   }
   const hlc = reader.float() as Hlc;
   const idleWriterNumber = reader.number();
   const writer = idleWriterNumber === 0 ? reader.number() : writers[idleWriterNumber - 1];
-  session.idleStamp = { hlc, writer: writer as WriterId };
-  session.fieldsDigest = readFields(reader);
-  session.named = session.fieldsDigest?.of ?? NO_FIELDS;
-  session.touchedAtMs = hasOwnUse(session.named) ? reader.float() : lastUseMs;
-  session.documentHlcMax = (hlc + reader.number()) as Hlc;
-  session.heardAtMs = reader.number();
-  session.pushedSeq = reader.number();
-  session.firstSeq = reader.below(session.pushedSeq);
-  session.measuredBytes = reader.number();
-  session.addedBytes = reader.number();
-  session.packed = PackedDocument.read(reader);
+  const fieldsDigest = readFields(reader);
+  const named = fieldsDigest?.of ?? NO_FIELDS;
+  const touchedAtMs = hasOwnUse(named) ? reader.float() : lastUseMs;
+  const documentHlcMax = (hlc + reader.number()) as Hlc;
+  const heardAtMs = reader.number();
+  const pushedSeq = reader.number();
+  const firstSeq = reader.below(pushedSeq);
+  const measuredBytes = reader.number();
+  const addedBytes = reader.number();
+  return {
+    createdAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    idleStamp: { hlc, writer: writer as WriterId },
+    touchedAtMs,
+    revisions,
+    named,
+    stateVector,
+    documentHlcMax,
+    changedAtMs,
+    heardAtMs,
+    firstSeq,
+    pushedSeq,
+    digest: digestIn(record),
+    fieldsDigest,
+    packed: PackedDocument.read(reader),
+    measuredBytes,
+    addedBytes,
+  };
 }
 
 /** Audits and the search for expired sessions read these offsets without unpacking the record. */

@@ -19,12 +19,11 @@ import type { Commit, DeltaItem, Envelope, StateItem, VersionVector } from "../.
 import type { RecordView } from "../document/bytes.js";
 import { inspectUpdate } from "../document/codec.js";
 import { PackedDocument } from "./packed-document.js";
-import { digestIn, packSession, unpackSession } from "./record-codec.js";
+import { packSession, unpackSession } from "./record-codec.js";
 import { forgottenUpTo } from "../life/deleted-names.js";
 import type { Operation } from "../document/diff.js";
 import type { Digest, FieldsDigest, SessionDigester } from "./digests.js";
 import {
-  createEnvelope,
   type EnvelopeChange,
   envelopeHlcMax,
   fieldsOfTouch,
@@ -35,7 +34,7 @@ import {
 import { CUTOFF } from "../life/field-names.js";
 import { endedIn, generationsIn, isDeleted } from "../life/generations.js";
 import { hasLives, shownSince } from "../life/lives.js";
-import { NO_FIELDS, NO_STAMP, overlay, replaced, sizeOfFields } from "../life/named-fields.js";
+import { NO_FIELDS, overlay, replaced, sizeOfFields } from "../life/named-fields.js";
 import { equalScalars } from "../document/values.js";
 import {
   dominates,
@@ -65,6 +64,9 @@ export function proofIn(fields: Envelope["named"]): Proof | undefined {
   return fields.has(CUTOFF) ? "cutoffs" : undefined;
 }
 
+/** The sessions that are also counted apart. */
+export type Category = Proof;
+
 /** The measured size of a record without its document: envelope, vectors, id and index. */
 const RECORD_OVERHEAD_BYTES = 120;
 /** A larger document is not worth copying in and out of a record. */
@@ -74,57 +76,71 @@ const COLD_ADDED_BYTES = 1_024;
 /** A hot document is measured again when its updates exceed both this and its last size. */
 const HOT_ADDED_BYTES = 4_096;
 const NO_WRITER = 0 as WriterId;
-const NO_ENVELOPE = createEnvelope({ nowMs: 0, idleMs: 0, absoluteMs: 0, stamp: NO_STAMP });
 
-/** A session on this node: its document, and the parts of an `Envelope`, which change in place. */
+/** The fields of a session that one owner may assign. */
+export type Writable<Field extends keyof Session> = { -readonly [Name in Field]: Session[Name] };
+
+type OwnFields = Writable<
+  keyof Envelope | "changedAtMs" | "heardAtMs" | "firstSeq" | "pushedSeq" | "isRecorded"
+>;
+
+/**
+ * A session on this node. It is a single object, so that it is small and a write touches no other.
+ * Its public fields are read-only, and each group has one owner, which assigns it through `Writable`.
+ */
 export class Session extends SessionDocument {
   readonly id: SessionId;
-  // Numbers start as numbers. If one were undefined first, V8 would allocate for each assignment.
-  createdAtMs: Millis = 0;
-  absoluteExpiresAtMs: Millis = 0;
-  idleMs: Millis = 0;
-  touchedAtMs: Millis = 0;
-  idleStamp: Envelope["idleStamp"];
-  revisions: VersionVector;
-  named: Envelope["named"];
-  /** When anything last changed, on the monotonic clock. */
-  changedAtMs: Millis = 0;
-  /** When a revision last arrived from a peer, on the monotonic clock. */
-  heardAtMs: Millis = 0;
-  /** The sequence numbers of this node's first and last commit to the session, or 0. */
-  firstSeq = 0;
-  pushedSeq = 0;
 
-  // The table's bookkeeping is kept here, so that a write touches no other object.
-  /** The neighbours in the list of hot sessions. */
-  older: Session | undefined;
-  newer: Session | undefined;
-  /** When it last moved to the newest end of that list, on the monotonic clock. */
-  listedAtMs: Millis = 0;
-  /** Its share of the table's `hotBytes`. 0 if it is not in the list. */
-  hotBytes: Bytes = 0;
-  /** Its share of the table's `bytes`. */
-  countedBytes: Bytes = 0;
-  /** Where the table has counted it, if the limits of sessions do not apply to it. */
-  countedAs: Proof | undefined = undefined;
-  /** Its digest, if that was computed since the last change. */
-  knownDigest: Digest | undefined;
-  /** Its share of the partition sums. */
-  summedDigest: Digest | undefined;
-  /** It has changed and waits to be flushed. */
-  isDirty = false;
+  // This class owns the envelope, which changes in place.
+  // Numbers start as numbers. If one were undefined first, V8 would allocate for each assignment.
+  readonly createdAtMs: Millis = 0;
+  readonly absoluteExpiresAtMs: Millis = 0;
+  readonly idleMs: Millis = 0;
+  readonly touchedAtMs: Millis = 0;
+  readonly idleStamp: Envelope["idleStamp"];
+  readonly revisions: VersionVector;
+  readonly named: Envelope["named"];
+
+  // It also owns the history on this node, which the `mark` methods change.
+  /** When anything last changed, on the monotonic clock. */
+  readonly changedAtMs: Millis = 0;
+  /** When a revision last arrived from a peer, on the monotonic clock. */
+  readonly heardAtMs: Millis = 0;
+  /** The sequence numbers of this node's first and last commit to the session, or 0. */
+  readonly firstSeq: number = 0;
+  readonly pushedSeq: number = 0;
   /** Its record is up to date, so evicting it writes nothing. */
-  isRecorded = false;
+  readonly isRecorded: boolean = false;
+
+  // `HotSessions` owns its place in the list of hot sessions.
+  readonly older: Session | undefined;
+  readonly newer: Session | undefined;
+  /** When it last moved to the newest end of that list, on the monotonic clock. */
+  readonly listedAtMs: Millis = 0;
+  /** Its estimated memory while it is in the list, and otherwise 0. */
+  readonly hotBytes: Bytes = 0;
+
+  // `Usage` owns what it has counted for the session.
+  readonly countedBytes: Bytes = 0;
+  readonly countedAs: Category | undefined = undefined;
+
+  // `SessionTable` owns the state of flushing.
+  /** Its share of the partition sums. */
+  readonly summedDigest: Digest | undefined;
+  /** It has changed and waits to be flushed. */
+  readonly isDirty: boolean = false;
 
   /** The document while the session is cold, and until its first change after that. */
-  packed: PackedDocument | undefined;
+  #packed: PackedDocument | undefined;
   /** The packed size of the document when it was last encoded, and of the updates since. */
-  measuredBytes: Bytes = 0;
-  addedBytes: Bytes = 0;
+  #measuredBytes: Bytes = 0;
+  #addedBytes: Bytes = 0;
   /** The last touch that this node itself sent to its peers, or 0. */
   #sentTouchMs: Millis = 0;
+
   readonly #digester: SessionDigester;
-  fieldsDigest: FieldsDigest | undefined;
+  #knownDigest: Digest | undefined;
+  #fieldsDigest: FieldsDigest | undefined;
 
   constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
     super();
@@ -137,6 +153,10 @@ export class Session extends SessionDocument {
     this.revisions = envelope.revisions;
     this.named = envelope.named.size > 0 ? envelope.named : NO_FIELDS;
     this.#digester = digester;
+  }
+
+  get #own(): OwnFields {
+    return this;
   }
 
   /** A snapshot of the envelope, which later changes leave alone. */
@@ -171,7 +191,9 @@ export class Session extends SessionDocument {
 
   /** The memory that the session takes when cold. Overwritten short values count for a while. */
   get takenBytes(): Bytes {
-    return RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.measuredBytes + this.addedBytes;
+    return (
+      RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.#measuredBytes + this.#addedBytes
+    );
   }
 
   // Local changes
@@ -194,7 +216,7 @@ export class Session extends SessionDocument {
     this.raiseHlc(stamp.hlc);
     const { envelope, changed } = withChange(this, change, rev);
     this.advance(envelope);
-    this.revisions = withVersion(this.revisions, stamp.writer, rev);
+    this.#own.revisions = withVersion(this.revisions, stamp.writer, rev);
     return {
       kind: "delta",
       session: this.id,
@@ -215,14 +237,14 @@ export class Session extends SessionDocument {
   /** Takes over an envelope that was derived from this session's. Revisions never go back. */
   advance(envelope: Envelope): void {
     if (envelope === this) return;
-    this.createdAtMs = envelope.createdAtMs;
-    this.absoluteExpiresAtMs = envelope.absoluteExpiresAtMs;
-    this.idleMs = envelope.idleMs;
-    this.idleStamp = envelope.idleStamp;
-    this.touchedAtMs = envelope.touchedAtMs;
-    this.revisions = joinVectors(this.revisions, envelope.revisions);
+    this.#own.createdAtMs = envelope.createdAtMs;
+    this.#own.absoluteExpiresAtMs = envelope.absoluteExpiresAtMs;
+    this.#own.idleMs = envelope.idleMs;
+    this.#own.idleStamp = envelope.idleStamp;
+    this.#own.touchedAtMs = envelope.touchedAtMs;
+    this.#own.revisions = joinVectors(this.revisions, envelope.revisions);
     const { ended } = this;
-    this.named = envelope.named;
+    this.#own.named = envelope.named;
     if (this.ended !== ended) this.#freeEnded();
   }
 
@@ -232,9 +254,9 @@ export class Session extends SessionDocument {
     // No entry is later than the document's clock, so a deletion need not decode what it ends.
     if (this.documentHlcMax <= (this.ended as Hlc)) this.dropAll();
     else this.open().dropEnded();
-    this.packed = undefined;
-    this.measuredBytes = PackedDocument.lengthOf(this.encode());
-    this.addedBytes = 0;
+    this.#packed = undefined;
+    this.#measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.#addedBytes = 0;
     if (!wasHot) this.close();
   }
 
@@ -268,7 +290,7 @@ export class Session extends SessionDocument {
   /** Makes the commits of `from` those of `to`, which has none yet. */
   renameAuthor(from: WriterId, to: WriterId): void {
     this.open().renameWriter(from, to);
-    this.revisions = withRenamed(this.revisions, from, to);
+    this.#own.revisions = withRenamed(this.revisions, from, to);
     this.#measure();
   }
 
@@ -293,14 +315,14 @@ export class Session extends SessionDocument {
     }
     if (result.verdict === "gap" || result.verdict === "rejected") return result;
     this.raiseHlc(hlc);
-    this.revisions = revisions;
+    this.#own.revisions = revisions;
     return result.verdict === "known" ? OUTCOMES.applied : result;
   }
 
   /** Merges the document of a whole copy. The caller joins the envelopes. */
   applyState(item: StateItem): Applied {
     const { update, hlcMax } = item;
-    const isEmpty = !this.isHot && !this.packed;
+    const isEmpty = !this.isHot && !this.#packed;
     const result = isEmpty ? this.#appendPacked(update, 2, hlcMax) : this.#mergeCopy(item);
     if (result.verdict === "applied" || result.verdict === "known") this.raiseHlc(hlcMax);
     return result;
@@ -359,8 +381,8 @@ export class Session extends SessionDocument {
     if (format === 2) {
       this.#pack(inspected.bytes);
     } else if (isNew) {
-      this.packed ??= new PackedDocument();
-      this.addedBytes += this.packed.append(update, followsDirectly);
+      this.#packed ??= new PackedDocument();
+      this.#addedBytes += this.#packed.append(update, followsDirectly);
     }
     return isNew ? OUTCOMES.applied : OUTCOMES.known;
   }
@@ -369,7 +391,7 @@ export class Session extends SessionDocument {
 
   /** A whole copy. Opens the document if it has deltas to fold. */
   toState(): StateItem {
-    const update = this.packed?.toUpdate() ?? this.open().encode();
+    const update = this.#packed?.toUpdate() ?? this.open().encode();
     const { id, envelope, hlcMax } = this;
     return { kind: "state", session: id, envelope, hlcMax, update };
   }
@@ -388,14 +410,34 @@ export class Session extends SessionDocument {
     });
   }
 
-  // The digest
+  // History
 
   /** Marks the digest and the record as outdated. Call it at the end of each change. */
   markChanged(elapsedMs: Millis): void {
     this.#forgetNames();
-    this.changedAtMs = elapsedMs;
-    this.isRecorded = false;
-    this.knownDigest = undefined;
+    this.#own.changedAtMs = elapsedMs;
+    this.#own.isRecorded = false;
+    this.#knownDigest = undefined;
+  }
+
+  /** Marks the record as outdated by a change that leaves the digest as it is. */
+  markUnrecorded(): void {
+    this.#own.isRecorded = false;
+  }
+
+  markHeard(elapsedMs: Millis): void {
+    this.#own.heardAtMs = Math.floor(elapsedMs);
+  }
+
+  /** This node's change number `seq` is a commit to the session. */
+  markPushed(seq: number): void {
+    this.#own.pushedSeq = seq;
+    this.#own.firstSeq ||= seq;
+  }
+
+  /** This node's changes to the session before number `seq` must not be sent any more. */
+  markWithdrawnBefore(seq: number): void {
+    this.#own.firstSeq = seq;
   }
 
   #forgetNames(): void {
@@ -406,9 +448,16 @@ export class Session extends SessionDocument {
     if (!wasHot) this.close();
   }
 
+  // The digest
+
+  /** The digest, if that was computed since the last change. */
+  get knownDigest(): Digest | undefined {
+    return this.#knownDigest;
+  }
+
   /** Computed on the first read after a change. */
   get digest(): Digest {
-    return (this.knownDigest ??= this.digestOf(this.digestedUnder(this), this));
+    return (this.#knownDigest ??= this.digestOf(this.digestedUnder(this), this));
   }
 
   /** Gives an event the digest of this moment, unless no listener reads it. */
@@ -431,8 +480,8 @@ export class Session extends SessionDocument {
 
   /** The digest of this session when it had this vector and envelope. */
   digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
-    this.fieldsDigest = this.#digester.ofFields(envelope.named, this.fieldsDigest);
-    return this.#digester.ofSession(this.id, stateVector, envelope, this.fieldsDigest);
+    this.#fieldsDigest = this.#digester.ofFields(envelope.named, this.#fieldsDigest);
+    return this.#digester.ofSession(this.id, stateVector, envelope, this.#fieldsDigest);
   }
 
   // Hot and cold
@@ -443,7 +492,7 @@ export class Session extends SessionDocument {
   shouldTurnHot(deltasMax: number): boolean {
     // The digest of a session that forgets names needs the open document after each change.
     if (forgottenUpTo(this) !== undefined) return true;
-    const deltaCount = this.packed?.deltaCount ?? 0;
+    const deltaCount = this.#packed?.deltaCount ?? 0;
     return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
   }
 
@@ -451,21 +500,26 @@ export class Session extends SessionDocument {
   open(): this {
     if (this.isHot) return this;
     const writerCount = this.stateVector.length;
-    const { base, deltas = [] } = this.packed?.unpack() ?? {};
+    const { base, deltas = [] } = this.#packed?.unpack() ?? {};
     this.load(base, deltas);
     assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
     if (deltas.length > (base ? 0 : 1)) {
       // The folded document replaces the record, so that the next reader need not fold again.
-      this.packed = undefined;
-      this.isRecorded = false;
+      this.#packed = undefined;
+      this.#own.isRecorded = false;
     }
     return this;
+  }
+
+  /** Whether the document is packed as a single update, so that a copy takes no merging. */
+  get isPackedWhole(): boolean {
+    return this.#packed?.isWhole === true;
   }
 
   /** Its one packed update, unless lives or generations decide which entries show. */
   get soleUpdate(): ReturnType<PackedDocument["sole"]> {
     const isPlain = !this.isHot && !hasLives(this.named) && !generationsIn(this.named);
-    return isPlain ? this.packed?.sole() : undefined;
+    return isPlain ? this.#packed?.sole() : undefined;
   }
 
   /** Opens it with a document that was loaded from `update`, if that is still what it holds. */
@@ -476,63 +530,81 @@ export class Session extends SessionDocument {
 
   /** Packs the document if it is open. */
   close(): void {
-    if (this.isHot && !this.packed) this.#pack(this.encode());
+    if (this.isHot && !this.#packed) this.#pack(this.encode());
     this.unload();
   }
 
   #pack(encoded: Uint8Array): void {
-    this.packed = PackedDocument.of(encoded);
-    this.measuredBytes = this.packed.length;
-    this.addedBytes = 0;
+    this.#packed = PackedDocument.of(encoded);
+    this.#measuredBytes = this.#packed.length;
+    this.#addedBytes = 0;
   }
 
   /** Many sessions get no second commit. Not encoding them again saves a tenth of a login. */
   #packFirstCommit(update: Uint8Array): void {
-    this.packed = new PackedDocument();
-    this.measuredBytes = this.packed.append(update, true);
-    this.addedBytes = 0;
+    this.#packed = new PackedDocument();
+    this.#measuredBytes = this.#packed.append(update, true);
+    this.#addedBytes = 0;
   }
 
   #documentChanged(addedBytes: Bytes): void {
-    this.packed = undefined;
-    this.addedBytes += addedBytes - this.takeOverwrittenBytes();
-    if (this.addedBytes < 0) {
-      this.measuredBytes = Math.max(0, this.measuredBytes + this.addedBytes);
-      this.addedBytes = 0;
+    this.#packed = undefined;
+    this.#addedBytes += addedBytes - this.takeOverwrittenBytes();
+    if (this.#addedBytes < 0) {
+      this.#measuredBytes = Math.max(0, this.#measuredBytes + this.#addedBytes);
+      this.#addedBytes = 0;
     }
     if (this.#hasGrownBy(HOT_ADDED_BYTES)) this.#measure();
   }
 
   /** Encoding leaves out overwritten entries, so they stop counting against the limits. */
   #measure(): void {
-    this.packed = undefined;
-    this.measuredBytes = PackedDocument.lengthOf(this.encode());
-    this.addedBytes = 0;
+    this.#packed = undefined;
+    this.#measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.#addedBytes = 0;
   }
 
   #hasGrownBy(bytesMin: Bytes): boolean {
-    return this.addedBytes > Math.max(bytesMin, this.measuredBytes);
+    return this.#addedBytes > Math.max(bytesMin, this.#measuredBytes);
   }
 
   // Records
 
   /**
-   * The record of a cold session, valid until the next call. Undefined if the session must stay an
-   * object, because it is large or has a field that a record would not return unchanged.
+   * The record of a cold session, which the caller must store. It is valid until the next call.
+   * Undefined if the session must stay an object, because it is large or has a field that a record
+   * would not return unchanged.
    */
   toRecord(): Uint8Array | undefined {
     assert(!this.isHot, "a hot session cannot become a record", this.id);
-    if (this.measuredBytes + this.addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
-    return packSession(this, this.digest, this.#digester.ofFields(this.named, this.fieldsDigest));
+    if (this.#measuredBytes + this.#addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
+    const record = packSession(this, {
+      digest: this.digest,
+      fieldsDigest: this.#digester.ofFields(this.named, this.#fieldsDigest),
+      packed: this.#packed,
+      measuredBytes: this.#measuredBytes,
+      addedBytes: this.#addedBytes,
+    });
+    this.#own.isRecorded = record !== undefined;
+    return record;
   }
 
   static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): Session {
-    const session = new Session(id, NO_ENVELOPE, digester);
-    unpackSession(record, session);
-    session.summedDigest = session.knownDigest = digestIn(record);
-    session.countedBytes = session.takenBytes;
-    session.countedAs = proofIn(session.named);
-    session.isRecorded = true;
+    const content = unpackSession(record);
+    const session = new Session(id, content, digester);
+    session.stateVector = content.stateVector;
+    session.documentHlcMax = content.documentHlcMax;
+    const own = session.#own;
+    own.changedAtMs = content.changedAtMs;
+    own.heardAtMs = content.heardAtMs;
+    own.firstSeq = content.firstSeq;
+    own.pushedSeq = content.pushedSeq;
+    own.isRecorded = true;
+    session.#packed = content.packed;
+    session.#measuredBytes = content.measuredBytes;
+    session.#addedBytes = content.addedBytes;
+    session.#knownDigest = content.digest;
+    session.#fieldsDigest = content.fieldsDigest;
     return session;
   }
 }

@@ -62,8 +62,9 @@ import { replaced } from "../life/named-fields.js";
 import { PackedRead } from "./packed-read.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, OUTCOMES } from "../document/document.js";
-import { type LocalChange, proofIn, Session } from "./session.js";
+import { type LocalChange, Session, type Writable } from "./session.js";
 import { Tombstones } from "./tombstones.js";
+import { noteCounted, type Share, Usage } from "./usage.js";
 import { EMPTY_VECTOR, versionOf } from "../life/version-vector.js";
 import type { View } from "../document/view.js";
 
@@ -103,6 +104,8 @@ export interface SessionSummary extends Lifetimes {
   readonly changedAtMs: Millis;
 }
 
+const flushStateOf = (session: Session): Writable<"summedDigest" | "isDirty"> => session;
+
 /** The table of sessions. */
 export class SessionTable {
   readonly digester: SessionDigester;
@@ -120,8 +123,7 @@ export class SessionTable {
   #lastCold: Session | undefined;
   /** The expiry times of the sessions that this node wrote to and recently dropped as idle. */
   readonly #dropped = new Map<SessionId, Millis>();
-  #bytes: Bytes = 0;
-  readonly #proofs = { deleted: { count: 0, bytes: 0 }, cutoffs: { count: 0, bytes: 0 } };
+  readonly #usage = new Usage();
 
   constructor(context: Context, diskQueue: DiskQueue) {
     this.arrivals = new Arrivals(context);
@@ -139,18 +141,18 @@ export class SessionTable {
       hotBytes: this.#hot.bytes,
       cold: this.#records.count - this.#hot.count,
       tombstones: this.tombstones.count,
-      bytes: this.#bytes,
+      bytes: this.#usage.bytes,
     };
   }
 
   /** The part of `counts` that consists of deleted sessions, which are kept only as proof. */
-  get deleted(): { readonly count: number; readonly bytes: Bytes } {
-    return this.#proofs.deleted;
+  get deleted(): Share {
+    return this.#usage.of("deleted");
   }
 
   /** The part of `counts` that holds the cutoffs of "log out everywhere". */
-  get cutoffs(): { readonly count: number; readonly bytes: Bytes } {
-    return this.#proofs.cutoffs;
+  get cutoffs(): Share {
+    return this.#usage.of("cutoffs");
   }
 
   /** How many sessions and tombstones there are. */
@@ -169,7 +171,11 @@ export class SessionTable {
     const last = this.#lastCold;
     if (last?.id === id && last.isRecorded) return last;
     const record = this.#records.get(id);
-    return record && (this.#lastCold = Session.fromRecord(id, record, this.digester));
+    if (!record) return undefined;
+    const cold = Session.fromRecord(id, record, this.digester);
+    flushStateOf(cold).summedDigest = cold.digest;
+    noteCounted(cold);
+    return (this.#lastCold = cold);
   }
 
   tombstone(id: SessionId): Tombstone | undefined {
@@ -297,7 +303,7 @@ export class SessionTable {
 
     session.advance(envelope);
     if (isNewCommit) {
-      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      session.markHeard(this.#context.elapsedMs());
       this.arrivals.add(id, commit.author);
     }
     // Packing a new session later lets it be acknowledged sooner. In a burst, it is packed at once.
@@ -329,7 +335,7 @@ export class SessionTable {
       envelope = this.#withVagueUses(envelope, unaware, deadMs);
     }
     if (!known || envelope.revisions !== session.revisions) {
-      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+      session.markHeard(this.#context.elapsedMs());
       this.arrivals.addCopy(item, session.revisions);
     }
     session.advance(envelope);
@@ -371,7 +377,7 @@ export class SessionTable {
    */
   toStoredItem(id: SessionId): StateItem | TombstoneItem | undefined {
     const session = this.get(id);
-    if (session && !session.isHot && session.packed?.isWhole !== true) this.use(session);
+    if (session && !session.isHot && !session.isPackedWhole) this.use(session);
     return this.#itemOf(id, session);
   }
 
@@ -548,7 +554,7 @@ export class SessionTable {
     this.#objects.delete(session.id);
     this.#lastCold = undefined;
     this.#records.remove(session.id);
-    this.#tally(session, -1);
+    this.#usage.remove(session);
     this.#sums.change(session.id, session.summedDigest, undefined);
   }
 
@@ -574,18 +580,18 @@ export class SessionTable {
     const isKept = delta !== undefined && this.#diskQueue.keepsChanges;
     const change = isKept ? { envelope: session.envelope, commit: delta.commit } : undefined;
     this.#diskQueue.changed(session.id, change);
-    this.#count(session);
+    this.#usage.count(session);
     if (isInHotList(session)) this.#hot.weigh(session);
     if (expectsMore && session.isDirty) return;
     if (!expectsMore || this.#dirty.size >= DIRTY_SESSIONS_MAX) return this.#flush(session);
-    session.isDirty = true;
+    flushStateOf(session).isDirty = true;
     this.#dirty.add(session);
     if (!isInHotList(session)) this.#keep(session);
   }
 
   /** Saves a change that does not affect the digest, such as folded deltas or a raised clock. */
   #save(session: Session): void {
-    session.isRecorded = false;
+    session.markUnrecorded();
     this.#flush(session);
   }
 
@@ -608,35 +614,19 @@ export class SessionTable {
   #flush(session: Session): void {
     const { id, digest, summedDigest } = session;
     if (session.isDirty) this.#dirty.delete(session);
-    session.isDirty = false;
+    flushStateOf(session).isDirty = false;
     if (digest !== summedDigest) this.#sums.change(id, summedDigest, digest);
-    session.summedDigest = digest;
+    flushStateOf(session).summedDigest = digest;
     // The old record could claim a longer life than the session has now.
     if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER, expiresAtMs(session));
 
     session.close();
     if (!session.isRecorded) {
-      this.#count(session);
-      const record = session.toRecord();
-      this.#records.set(id, record ?? PLACEHOLDER, expiresAtMs(session));
-      session.isRecorded = record !== undefined;
+      this.#usage.count(session);
+      this.#records.set(id, session.toRecord() ?? PLACEHOLDER, expiresAtMs(session));
     }
     if (session.isRecorded) this.#release(session);
     else this.#keep(session);
-  }
-
-  #count(session: Session): void {
-    this.#tally(session, -1);
-    session.countedBytes = session.takenBytes;
-    session.countedAs = proofIn(session.named);
-    this.#tally(session, 1);
-  }
-
-  #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
-    this.#bytes += sign * countedBytes;
-    if (!countedAs) return;
-    this.#proofs[countedAs].count += sign;
-    this.#proofs[countedAs].bytes += sign * countedBytes;
   }
 
   #keep(session: Session): void {
@@ -669,7 +659,7 @@ export class SessionTable {
    * made from its record. A write that follows keeps that object, and otherwise it is garbage.
    */
   show(session: Session): View | undefined {
-    const isOfRecord = !this.#objects.has(session.id) && session.packed?.isWhole === true;
+    const isOfRecord = !this.#objects.has(session.id) && session.isPackedWhole;
     return (isOfRecord && this.#hot.isSeldomRead(session) ? session : this.use(session)).shown;
   }
 
