@@ -227,6 +227,7 @@ export class Replica {
       this.#onAuditResult(result);
     }
     this.#deciders.review();
+    this.#sessions.table.measureExcess();
   }
 
   /** A starting node may not have read a session from its disk yet. This reads it ahead of its turn. */

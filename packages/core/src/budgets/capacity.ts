@@ -2,7 +2,7 @@
  * What a node does at `sessionsMax` and `sessionsBytesMax` (P14).
  *
  *   below the limit   everything is accepted
- *   at the limit      expired sessions are dropped early; if none is left, new sessions are refused
+ *   at the limit      overwritten values and expired sessions go; then new sessions are refused
  *   in the reserve    existing sessions still grow and change their ids
  *   beyond it         only changes that add nothing are accepted
  *
@@ -87,17 +87,19 @@ export class Capacity {
   }
 
   get #used(): Record<CapacityLimit, number> {
-    const { counts, cutoffs, deleted } = this.#sessions.table;
+    const { counts, cutoffs, deleted, limitedBytes } = this.#sessions.table;
     return {
       sessionsMax: counts.hot + counts.cold - deleted.count - cutoffs.count,
-      sessionsBytesMax: counts.bytes - deleted.bytes - cutoffs.bytes,
+      sessionsBytesMax: limitedBytes,
     };
   }
 
   /**
-   * Drops expired sessions if space is needed. If a limit is still reached, reports and returns it.
+   * Frees space if it is needed. If a limit is still reached, reports and returns it. `held` is the
+   * caller's object of the session `kept`.
    */
-  refusal(demand: Demand, kept?: SessionId): CapacityLimit | undefined {
+  refusal(demand: Demand, kept?: SessionId, held?: Session): CapacityLimit | undefined {
+    if (this.#reached(demand) === "sessionsBytesMax") this.#sessions.table.measureAll(held);
     if (this.#reached(demand) === undefined) return undefined;
     this.#dropExpired(kept);
     const limit = this.#reached(demand);

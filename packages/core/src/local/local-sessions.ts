@@ -618,9 +618,10 @@ export class LocalSessions {
     if (!known) return this.capacity.refusal(change.usesReserve ? "replacement" : "session", id);
     // A deleted key that is set again is usually the lock of a user who is logged in, so it may use
     // the reserve.
-    if (kind === "begin" && isDeleted(known.named)) return this.capacity.refusal("replacement", id);
+    if (kind === "begin" && isDeleted(known.named))
+      return this.capacity.refusal("replacement", id, known);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
-    return isGrowth ? this.capacity.refusal("growth", id) : undefined;
+    return isGrowth ? this.capacity.refusal("growth", id, known) : undefined;
   }
 
   #create(session: SessionId, birth: Birth): Session {

@@ -2,8 +2,8 @@
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { hexOf, PartitionSums } from "./digests.js";
 import { SessionDocument } from "../document/document.js";
-import { proofIn } from "./session.js";
 import type { SessionTable } from "./table.js";
+import { categoryOf } from "./usage.js";
 
 /** One session or tombstone in an inspection. */
 export interface InspectedCopy {
@@ -47,10 +47,10 @@ export function inspectTable(table: SessionTable): Inspection {
   for (const session of table.sessions()) counted += session.countedBytes;
   const { bytes } = table.counts;
   if (counted !== bytes) faults.push(`the bytes, ${bytes} for ${counted}`);
-  const proofs = Array.from(table.sessions(), ({ named }) => proofIn(named));
-  for (const kind of ["deleted", "cutoffs"] as const) {
+  const categories = Array.from(table.sessions(), categoryOf);
+  for (const kind of ["deleted", "cutoffs", "estimated"] as const) {
     const { count } = table[kind];
-    const found = proofs.filter((each) => each === kind).length;
+    const found = categories.filter((each) => each === kind).length;
     if (found !== count) faults.push(`the count of ${kind}, ${count} for ${found}`);
   }
   return { copies, faults };

@@ -50,7 +50,7 @@ export function packSession(
 
   const out = recordWriter.reset().uint32(digest.a).uint32(digest.b).float(session.changedAtMs);
   out.float(session.absoluteExpiresAtMs).float(usedAtMs(session)).float(session.idleMs);
-  out.below(session.absoluteExpiresAtMs, session.createdAtMs);
+  out.number(addedBytes).below(session.absoluteExpiresAtMs, session.createdAtMs);
   const writers = joinVectors(revisions, stateVector);
   let idleWriterNumber = 0;
   out.number(writers.length / 2);
@@ -66,7 +66,7 @@ export function packSession(
   if (hasOwnUse(session.named)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
-  out.number(measuredBytes).number(addedBytes);
+  out.number(measuredBytes);
   (packed ?? new PackedDocument()).write(out);
   return out.end();
 }
@@ -78,6 +78,7 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
   const absoluteExpiresAtMs = reader.float();
   const lastUseMs = reader.float();
   const idleMs = reader.float();
+  const addedBytes = reader.number();
   const createdAtMs = reader.below(absoluteExpiresAtMs);
   const writers: WriterId[] = [];
   let revisions = EMPTY_VECTOR;
@@ -99,7 +100,6 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
   const pushedSeq = reader.number();
   const firstSeq = reader.below(pushedSeq);
   const measuredBytes = reader.number();
-  const addedBytes = reader.number();
   return {
     createdAtMs,
     absoluteExpiresAtMs,
@@ -123,7 +123,15 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
 }
 
 /** Audits and the search for expired sessions read these offsets without unpacking the record. */
-const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, usedAt: 24, idle: 32 } as const;
+const AT = {
+  a: 0,
+  b: 4,
+  changedAt: 8,
+  absoluteExpiresAt: 16,
+  usedAt: 24,
+  idle: 32,
+  added: 40,
+} as const;
 
 /** The digest in a record. */
 export function digestIn({ view, fromInclusive }: RecordView): Digest {
@@ -133,6 +141,11 @@ export function digestIn({ view, fromInclusive }: RecordView): Digest {
 /** When the session in a record last changed. */
 export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
   return view.getFloat64(fromInclusive + AT.changedAt);
+}
+
+/** `isEstimated` of the session in a record. */
+export function isEstimatedIn({ view, fromInclusive }: RecordView): boolean {
+  return view.getUint8(fromInclusive + AT.added) > 0;
 }
 
 /** The lifetimes in a record. */

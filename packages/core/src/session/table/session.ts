@@ -64,8 +64,8 @@ export function proofIn(fields: Envelope["named"]): Proof | undefined {
   return fields.has(CUTOFF) ? "cutoffs" : undefined;
 }
 
-/** The sessions that are also counted apart. */
-export type Category = Proof;
+/** The sessions that are also counted apart. An `estimated` one may hold overwritten values. */
+export type Category = Proof | "estimated";
 
 /** The measured size of a record without its document: envelope, vectors, id and index. */
 const RECORD_OVERHEAD_BYTES = 120;
@@ -132,7 +132,7 @@ export class Session extends SessionDocument {
 
   /** The document while the session is cold, and until its first change after that. */
   #packed: PackedDocument | undefined;
-  /** The packed size of the document when it was last encoded, and of the updates since. */
+  /** The packed size of the document when it was last encoded, and above 0 after any update since. */
   #measuredBytes: Bytes = 0;
   #addedBytes: Bytes = 0;
   /** The last touch that this node itself sent to its peers, or 0. */
@@ -189,11 +189,16 @@ export class Session extends SessionDocument {
     return Math.max(this.documentHlcMax, envelopeHlcMax(this)) as Hlc;
   }
 
-  /** The memory that the session takes when cold. Overwritten short values count for a while. */
+  /** The memory that the session takes when cold. Overwritten values count until `measure`. */
   get takenBytes(): Bytes {
     return (
       RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.#measuredBytes + this.#addedBytes
     );
+  }
+
+  /** Whether the document has changed since it was measured, so that `takenBytes` may be too high. */
+  get isEstimated(): boolean {
+    return this.#addedBytes > 0;
   }
 
   // Local changes
@@ -255,9 +260,8 @@ export class Session extends SessionDocument {
     if (this.documentHlcMax <= (this.ended as Hlc)) this.dropAll();
     else this.open().dropEnded();
     this.#packed = undefined;
-    this.#measuredBytes = PackedDocument.lengthOf(this.encode());
-    this.#addedBytes = 0;
-    if (!wasHot) this.close();
+    if (wasHot) this.#measure();
+    else this.close();
   }
 
   #fieldsOfBirth(): DeltaItem["fields"] {
@@ -382,7 +386,9 @@ export class Session extends SessionDocument {
       this.#pack(inspected.bytes);
     } else if (isNew) {
       this.#packed ??= new PackedDocument();
-      this.#addedBytes += this.#packed.append(update, followsDirectly);
+      const addedBytes = this.#packed.append(update, followsDirectly);
+      if (this.#packed.isWhole) this.#measuredBytes = this.#packed.length;
+      else this.#addedBytes += addedBytes;
     }
     return isNew ? OUTCOMES.applied : OUTCOMES.known;
   }
@@ -550,11 +556,20 @@ export class Session extends SessionDocument {
   #documentChanged(addedBytes: Bytes): void {
     this.#packed = undefined;
     this.#addedBytes += addedBytes - this.takeOverwrittenBytes();
-    if (this.#addedBytes < 0) {
-      this.#measuredBytes = Math.max(0, this.#measuredBytes + this.#addedBytes);
-      this.#addedBytes = 0;
+    if (this.#addedBytes < 1) {
+      this.#measuredBytes = Math.max(0, this.#measuredBytes + this.#addedBytes - 1);
+      this.#addedBytes = 1;
     }
     if (this.#hasGrownBy(HOT_ADDED_BYTES)) this.#measure();
+  }
+
+  /** Makes `takenBytes` exact. A cold document is packed again, without its overwritten values. */
+  measure(): void {
+    this.markUnrecorded();
+    if (this.isHot) return this.#measure();
+    this.open();
+    this.#packed = undefined;
+    this.close();
   }
 
   /** Encoding leaves out overwritten entries, so they stop counting against the limits. */

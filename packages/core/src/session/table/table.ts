@@ -36,7 +36,7 @@ import type {
   TombstoneItem,
 } from "../../messages.js";
 import type { DiskQueue } from "../../disk/disk-queue.js";
-import { changedAtIn, digestIn, lifetimesIn } from "./record-codec.js";
+import { changedAtIn, digestIn, isEstimatedIn, lifetimesIn } from "./record-codec.js";
 import type { Operation } from "../document/diff.js";
 import {
   type AuditElement,
@@ -123,13 +123,14 @@ export class SessionTable {
   #lastCold: Session | undefined;
   /** The expiry times of the sessions that this node wrote to and recently dropped as idle. */
   readonly #dropped = new Map<SessionId, Millis>();
-  readonly #usage = new Usage();
+  readonly #usage: Usage;
 
   constructor(context: Context, diskQueue: DiskQueue) {
     this.arrivals = new Arrivals(context);
     this.#context = context;
     this.#diskQueue = diskQueue;
     this.#hot = new HotSessions(context, (session) => this.#flush(session));
+    this.#usage = new Usage(context.limits, (partition) => this.#estimatedIn(partition));
     this.digester = new SessionDigester(context.config.digestKey);
   }
 
@@ -153,6 +154,16 @@ export class SessionTable {
   /** The part of `counts` that holds the cutoffs of "log out everywhere". */
   get cutoffs(): Share {
     return this.#usage.of("cutoffs");
+  }
+
+  /** The part of `counts` that may include overwritten values. */
+  get estimated(): Share {
+    return this.#usage.of("estimated");
+  }
+
+  /** What counts against `sessionsBytesMax`. */
+  get limitedBytes(): Bytes {
+    return this.#usage.limitedBytes;
   }
 
   /** How many sessions and tombstones there are. */
@@ -556,6 +567,43 @@ export class SessionTable {
     this.#records.remove(session.id);
     this.#usage.remove(session);
     this.#sums.change(session.id, session.summedDigest, undefined);
+  }
+
+  // Overwritten values
+
+  /** Frees them as far as the table's fill demands. The caller must hold no session. */
+  measureExcess(): void {
+    while (this.#usage.isTooVague) if (!this.#measureNext()) return;
+  }
+
+  /** Frees all of them. `held` is the only session that the caller may use afterwards. */
+  measureAll(held?: Session): void {
+    if (held?.isEstimated) this.#measure(held);
+    while (this.#measureNext());
+  }
+
+  #measureNext(): boolean {
+    const id = this.#usage.takeEstimated();
+    const session = id && this.get(id);
+    if (session) this.#measure(session);
+    return id !== undefined;
+  }
+
+  #measure(session: Session): void {
+    session.measure();
+    if (!isInHotList(session)) return this.#flush(session);
+    this.#usage.count(session);
+    this.#hot.weigh(session);
+  }
+
+  #estimatedIn(partition: number): SessionId[] {
+    const ids: SessionId[] = [];
+    this.#records.visit(partition, (record) => {
+      const id = sessionOf(record);
+      const object = this.#objects.get(id);
+      if (object ? object.countedAs === "estimated" : isEstimatedIn(record)) ids.push(id);
+    });
+    return ids;
   }
 
   // Flushing

@@ -1,6 +1,27 @@
-/** How much memory the sessions of a table take, as its limits count it. */
-import type { Bytes } from "../../ids.js";
+/**
+ * How much memory the sessions of a table take, as its limits count it.
+ *
+ * A change adds its size to its session, and what it has overwritten counts until the session is
+ * measured again. That takes an encoding, so a node with room puts it off. The fuller the node, the
+ * fewer bytes may be estimated. So the count is nearly exact wherever something depends on it, and
+ * a refusal has little left to measure.
+ */
+import type { Limits } from "../../config.js";
+import { type Bytes, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { type Category, proofIn, type Session, type Writable } from "./session.js";
+
+/** From this share of `sessionsBytesMax` on, a sidecar evicts cached keys. Warnings come later. */
+const EXACT_SHARE = 3 / 4;
+/** Below it, each free byte allows this many estimated ones. So up to 60 %, nothing is measured. */
+const ESTIMATED_PER_FREE_BYTE = 4;
+/** This much may always be estimated, so that a burst of writes to a session is measured once. */
+const SLACK_BYTES_MAX: Bytes = 1_024 * 1_024;
+const SLACK_SHARE = 1 / 64;
+
+/** From this share on, estimated sessions are listed as they change. A search finds the others. */
+const LISTING_SHARE = 1 / 2;
+/** The slack holds fewer than half as many sessions. Each takes about 100 bytes in the list. */
+const LISTED_MAX = 16_384;
 
 /** A part of the sessions. */
 export interface Share {
@@ -11,10 +32,37 @@ export interface Share {
 export class Usage {
   /** The memory that all sessions would take when cold. */
   bytes: Bytes = 0;
-  readonly #shares = { deleted: { count: 0, bytes: 0 }, cutoffs: { count: 0, bytes: 0 } };
+  readonly #limits: Limits;
+  readonly #estimatedIn: (partition: number) => readonly SessionId[];
+  readonly #shares = {
+    deleted: { count: 0, bytes: 0 },
+    cutoffs: { count: 0, bytes: 0 },
+    estimated: { count: 0, bytes: 0 },
+  };
+  /** Some of the estimated sessions, oldest first. */
+  readonly #listed = new Set<SessionId>();
+  #nextPartition = 0;
+
+  constructor(limits: Limits, estimatedIn: (partition: number) => readonly SessionId[]) {
+    this.#limits = limits;
+    this.#estimatedIn = estimatedIn;
+  }
 
   of(category: Category): Share {
     return this.#shares[category];
+  }
+
+  /** What counts against `sessionsBytesMax`. */
+  get limitedBytes(): Bytes {
+    return this.bytes - this.#shares.deleted.bytes - this.#shares.cutoffs.bytes;
+  }
+
+  /** Whether more is estimated than a node this full may leave unmeasured. */
+  get isTooVague(): boolean {
+    const { sessionsBytesMax } = this.#limits;
+    const slackBytes = Math.min(SLACK_BYTES_MAX, sessionsBytesMax * SLACK_SHARE);
+    const freeBytes = sessionsBytesMax * EXACT_SHARE - this.limitedBytes;
+    return this.#shares.estimated.bytes > Math.max(slackBytes, freeBytes * ESTIMATED_PER_FREE_BYTE);
   }
 
   /** Counts a session that is new or has changed. */
@@ -22,10 +70,37 @@ export class Usage {
     this.#tally(session, -1);
     noteCounted(session);
     this.#tally(session, 1);
+    const listed = this.#listed;
+    const isListing = this.bytes > this.#limits.sessionsBytesMax * LISTING_SHARE;
+    if (session.countedAs !== "estimated") this.#unlist(session);
+    else if (isListing && listed.size < LISTED_MAX) listed.add(session.id);
   }
 
   remove(session: Session): void {
     this.#tally(session, -1);
+    this.#unlist(session);
+  }
+
+  /** The session to measure next, if any is estimated. */
+  takeEstimated(): SessionId | undefined {
+    const listed = this.#listed;
+    const { count } = this.#shares.estimated;
+    if (count === 0) return undefined;
+    // The last unlisted ones are searched for bit by bit, before a refusal needs them all at once.
+    if (listed.size < count && count <= LISTED_MAX / 2) this.#searchPartition();
+    for (let i = 0; i < PARTITION_COUNT && listed.size === 0; i++) this.#searchPartition();
+    const id = listed.values().next().value;
+    if (id !== undefined) listed.delete(id);
+    return id;
+  }
+
+  #searchPartition(): void {
+    for (const id of this.#estimatedIn(this.#nextPartition)) this.#listed.add(id);
+    this.#nextPartition = (this.#nextPartition + 1) % PARTITION_COUNT;
+  }
+
+  #unlist({ id }: Session): void {
+    if (this.#listed.size > 0) this.#listed.delete(id);
   }
 
   #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
@@ -40,5 +115,9 @@ export class Usage {
 export function noteCounted(session: Session): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
   counted.countedBytes = session.takenBytes;
-  counted.countedAs = proofIn(session.named);
+  counted.countedAs = categoryOf(session);
+}
+
+export function categoryOf(session: Session): Category | undefined {
+  return proofIn(session.named) ?? (session.isEstimated ? "estimated" : undefined);
 }

@@ -1,0 +1,78 @@
+/** Overwritten values never cause a refusal (P14). */
+import { expect, test, vi } from "vitest";
+import { TestRuntime } from "../../model/node.suite.js";
+import { sessionId, START_MS, TableNode } from "../model/table.suite.js";
+import { inspectTable } from "./inspection.js";
+import { Session } from "./session.js";
+
+type Change = (value: Record<string, unknown>) => void;
+
+const USERS = 100;
+const text = (length: number, n: number): string => `${n}`.repeat(length);
+const rows = (n: number) => Array.from({ length: 10 }, (_, at) => ({ id: 10 * n + at }));
+
+/** How a user's session begins, and a change that leaves it no larger. */
+const SHAPES: Record<string, [Change, Change]> = {
+  "a large value": [(v) => (v["a"] = text(20_000, 1)), (v) => (v["a"] = text(20_000, 2))],
+  "a short value": [(v) => (v["a"] = text(250, 1)), (v) => (v["a"] = text(250, 2))],
+  "a list": [(v) => (v["a"] = rows(1)), (v) => (v["a"] = rows(2))],
+  "a deleted value": [(v) => (v["a"] = text(5_000, 1)), (v) => delete v["a"]],
+};
+
+function nodeWith(sessionsBytesMax: number) {
+  const runtime = new TestRuntime("a", { limits: { sessionsBytesMax } });
+  runtime.wallMs = () => START_MS;
+  const { sessions, local } = runtime.machines();
+  const node = Object.assign(new TableNode(22), { table: sessions.table });
+  const logIn = () => local.commit(sessionId(9_999), { operations: [], birth: {} }).status;
+  return { node, table: sessions.table, logIn };
+}
+
+/** The writes of all users, and the size of their sessions after the first. */
+function writesOf([first, second]: [Change, Change]) {
+  const writer = new TableNode(11);
+  const ids = Array.from({ length: USERS }, (_, i) => sessionId(i));
+  const logins = ids.map((id) => writer.write(id, first));
+  const { bytes } = writer.table.counts;
+  return { ids, bytes, writer, items: [...logins, ...ids.map((id) => writer.write(id, second))] };
+}
+
+test.each(Object.entries(SHAPES))("P14: a peer that replaces %s fills no node", (_, shape) => {
+  const { ids, bytes, writer, items } = writesOf(shape);
+  const { node, table, logIn } = nodeWith(
+    shape === SHAPES["a deleted value"] ? bytes : 1.2 * bytes,
+  );
+  for (const item of items) node.integrate(item);
+  table.currentSums();
+  expect(logIn()).toBe("committed");
+  expect(inspectTable(table).faults).toEqual([]);
+  for (const id of ids) expect(node.read(id)).toEqual(writer.read(id));
+});
+
+test.each(Object.entries(SHAPES))("P14: a node that replaces %s is not full", (_, shape) => {
+  const { ids, bytes } = writesOf(shape);
+  const { node, logIn } = nodeWith(shape === SHAPES["a deleted value"] ? bytes : 1.2 * bytes);
+  for (const change of shape) for (const id of ids) node.write(id, change);
+  expect(logIn()).toBe("committed");
+});
+
+test.each([
+  [0.25, 0],
+  [0.7, 0.6 * USERS],
+  [1.1, 0.95 * USERS],
+])("a table at %f of its limit measures at least %i sessions before any refusal", (fill, least) => {
+  const { bytes, items } = writesOf(SHAPES["a large value"]!);
+  const { node, table, logIn } = nodeWith(bytes / fill);
+  using measure = vi.spyOn(Session.prototype, "measure");
+  for (const item of items) {
+    node.integrate(item);
+    table.measureExcess();
+  }
+  expect(measure.mock.calls.length).toBeGreaterThanOrEqual(least);
+  expect(measure.mock.calls.length).toBeLessThanOrEqual(2 * least);
+  expect(table.counts.bytes / (bytes / fill)).toBeLessThan(Math.max(0.76, fill + 0.02));
+  expect(logIn()).toBe(fill > 1 ? "full" : "committed");
+  measure.mockClear();
+  logIn();
+  expect(measure).not.toHaveBeenCalled();
+});
