@@ -23,6 +23,7 @@ export interface StorePath {
   /** A write that was committed but not flushed would not survive a power cut. */
   readonly overlappingSync: false;
   readonly maxDbs: number;
+  readonly mapSize?: number;
 }
 
 /** A store, and the device and inode that its file had when it was opened. */
@@ -152,6 +153,9 @@ function serve(
       throw new Error("its journal was deleted");
     }
   };
+  // This thread makes few objects, so V8 would collect its buffers late. Node 20 lacks `transfer`.
+  const free = (bytes: Uint8Array): void =>
+    void (bytes.buffer as { transfer?(length: number): unknown }).transfer?.(0);
   parentPort?.on("message", (request: Request) => {
     let problem: string | undefined;
     try {
@@ -165,6 +169,9 @@ function serve(
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
-    if (!("close" in request)) parentPort.postMessage({ problem } satisfies Answer);
+    if ("close" in request) return;
+    parentPort.postMessage({ problem } satisfies Answer);
+    if (request.batch) free(request.batch.bytes);
+    if (typeof request.journal === "object") free(request.journal.bytes);
   });
 }

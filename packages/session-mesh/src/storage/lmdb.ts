@@ -151,6 +151,22 @@ async function checkDirectory(dataDir: string): Promise<Uint8Array | undefined> 
   }
 }
 
+/**
+ * lmdb starts with a small mapping, and keeps each one that it outgrows. A page then counts as
+ * resident once in each. This size reserves addresses only, and a larger store still grows.
+ */
+const MAP_BYTES = 2 ** 32;
+
+/** On Windows a mapping can take disk space, and 32 bits or `ulimit -v` leave too few addresses. */
+function hasSpareAddresses(): boolean {
+  if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return false;
+  try {
+    return /^Max address space\s+unlimited/m.test(readFileSync("/proc/self/limits", "utf8"));
+  } catch {
+    return false;
+  }
+}
+
 function storeIn(directory: string): StorePath {
   return {
     path: join(directory, STORE_NAME),
@@ -158,6 +174,7 @@ function storeIn(directory: string): StorePath {
     noSubdir: true,
     overlappingSync: false,
     maxDbs: 4,
+    ...(hasSpareAddresses() && { mapSize: MAP_BYTES }),
   };
 }
 
