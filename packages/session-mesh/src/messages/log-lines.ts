@@ -342,6 +342,11 @@ export const LOG_LINES = {
     problem: "lmdb {version} can end the process when the disk is full.",
     remedy: "Install lmdb {least} or later.",
   },
+  SM_LITTLE_MEMORY: {
+    problem:
+      "The sidecar has only {total} MiB of memory. Under load it can be killed, together with its peers, which hold the same sessions.",
+    remedy: "Give its container, service or machine at least {least} MiB.",
+  },
   SM_OPEN_FILES: {
     problem: "{bounds}, but this process can open only {filesMax} files.",
     remedy: "Raise LimitNOFILE (or ulimit -n) to at least {needed}, or lower `redis.clientsMax`.",
