@@ -1,10 +1,11 @@
 /** `session-mesh serve`: reads the configuration, and starts the daemon with it. */
 import { existsSync } from "node:fs";
 import type { Given } from "session-mesh/command";
-import { logLine, Variables, withoutSecrets } from "session-mesh/internal";
+import { logLine, processMemory, Variables, withoutSecrets } from "session-mesh/internal";
 import { configError } from "../config/config-error.js";
 import { CONFIG_KEYS } from "../config/keys.js";
 import { loadConfig, settingsIn } from "../config/load.js";
+import { memoryWarning } from "../daemon/memory.js";
 import { openFilesWarning, readLimits } from "../daemon/open-files.js";
 import { becomeUser } from "../daemon/run-as.js";
 import { serve } from "../daemon/serve.js";
@@ -27,8 +28,8 @@ export async function serveCommand(given: Given<"serve">, log: Log): Promise<voi
     readLimits(),
     config.memcached?.clientsMax,
   );
-  for (const warning of [...warnings, ...(files === undefined ? [] : [files])]) {
-    log(`session-mesh: ${warning}`);
+  for (const warning of [...warnings, files, memoryWarning(processMemory().totalBytes)]) {
+    if (warning !== undefined) log(`session-mesh: ${warning}`);
   }
   if (config.runAs !== undefined) becomeUser(config.runAs);
   const places = await serve(config, log);

@@ -8,6 +8,7 @@ test.each([
   [40, 30, 512, 200],
   [40, 128, 512, 0],
   [40, 10, 256, 0],
+  [60, 10, 8_192, 50],
   [300, 10, 8_192, 0],
 ])(
   "a heap of %i MiB with %i MiB of buffers, in %i MiB, gets %i",

@@ -6,6 +6,10 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 const GROWTH_PERCENT = 200;
 
+/** Large values lie outside the heap. So a heap above this size holds objects, and needs less room. */
+const TRIPLED_BYTES_MAX = 48 * 1_024 * 1_024;
+const MODEST_PERCENT = 50;
+
 /** A larger heap has room enough by V8's own rule. */
 const SMALL_HEAP_BYTES = 128 * 1_024 * 1_024;
 
@@ -18,7 +22,8 @@ const REVIEW_MS = 1_000;
 export function growthPercent(heapBytes: number, bufferBytes: number, totalBytes: number): number {
   const grownBytes = (heapBytes + bufferBytes) * (1 + GROWTH_PERCENT / 100);
   const fits = heapBytes <= SMALL_HEAP_BYTES && grownBytes <= totalBytes * MEMORY_SHARE;
-  return fits ? GROWTH_PERCENT : 0;
+  if (!fits) return 0;
+  return heapBytes <= TRIPLED_BYTES_MAX ? GROWTH_PERCENT : MODEST_PERCENT;
 }
 
 /** It applies to the whole process, so the library must never do this. */

@@ -24,6 +24,7 @@ import { LOGIN_PATH, nameOfUser } from "../keyspace/logins.js";
 import { searchSessions, sessionsOfId } from "../keyspace/session-search.js";
 import { isSameAddress, knownPeersOf, machinesFileOf } from "./known-peers.js";
 import { MemcachedServer } from "../protocols/memcached/server.js";
+import { hotLimitsOf } from "./memory.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "../protocols/resp/commands/table.js";
 import { registerDoorMetrics } from "../protocols/door/door-metrics.js";
@@ -84,7 +85,10 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const machines = machinesFileOf(config, log);
   machines?.refuseRetired();
   const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
-  const mesh = await createMeshAfter(origin.original, await meshOptions({ ...config, seeds }, log));
+  const options = await meshOptions({ ...config, seeds }, log);
+  const mesh = await createMeshAfter(origin.original, options, {
+    idleHotBytes: hotLimitsOf(config).idleHotBytes,
+  });
   mesh.inspector.applications = new Applications();
   peers?.follow(mesh);
   machines?.follow(mesh);
@@ -212,7 +216,11 @@ export async function meshOptions(
     listen: { host, port, ...(tls && { tls: tls.listen }) },
     tls: tls?.dial,
     discovery: withoutUndefined(config.discovery),
-    limits: { sessionBytesMax: VALUE_BYTES_MAX, ...withoutUndefined(config.limits) },
+    limits: {
+      sessionBytesMax: VALUE_BYTES_MAX,
+      hotBytesMax: hotLimitsOf(config).hotBytesMax,
+      ...withoutUndefined(config.limits),
+    },
     storage: config.storage && {
       ...(await openStorage(config.storage.dataDir)),
       isCopy: originOf(config).isCopy,

@@ -20,6 +20,7 @@ import { findOverrides } from "../tomcat/install/overrides.js";
 import { runningTomcats } from "../tomcat/install/processes.js";
 import { reviewTomcats } from "../tomcat/install/review.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
+import { memoryChecks } from "./memory.js";
 
 const ok = (text: string): Check => ({ result: "ok", text });
 const failed = (text: string): Check => ({ result: "failed", text });
@@ -50,6 +51,7 @@ export async function examine(
     tomcats,
     checks: async (isRunning) => [
       ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
+      ...memoryChecks(unit !== undefined),
       ...folderChecks(config, unit),
       ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
       ...(await portChecks(config, isRunning || unit?.isActive === true)),

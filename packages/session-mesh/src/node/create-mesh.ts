@@ -45,16 +45,23 @@ export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 /** The node whose files a sidecar has, if they come from another machine. */
 export type Original = ReplicaConfig["original"];
 
+/** What only a sidecar configures. */
+type SidecarConfig = Pick<ReplicaConfig, "original" | "idleHotBytes">;
+
 /** {@link createMesh} for a node that joins only if its original does not run. */
-export function createMeshAfter(original: Original, options: MeshOptions): Promise<Mesh> {
-  return createMeshOn(systemClock, options, original);
+export function createMeshAfter(
+  original: Original,
+  options: MeshOptions,
+  more?: SidecarConfig,
+): Promise<Mesh> {
+  return createMeshOn(systemClock, options, { ...more, original });
 }
 
 /** {@link createMesh} with another clock than the machine's. */
 export async function createMeshOn(
   clock: Clock,
   options: MeshOptions,
-  original?: Original,
+  sidecar: SidecarConfig = {},
 ): Promise<Mesh> {
   if (!crypto.hash) throw meshError("SM_NODE_TOO_OLD", { version: process.versions.node });
   const checked = checkOptions(options);
@@ -65,7 +72,7 @@ export async function createMeshOn(
     const mesh = await assemble(worker?.options ?? checked, worker?.server, {
       control,
       clock,
-      original,
+      sidecar,
     });
     const guessable = falseSecrets(mesh.node, { secret: checked.secrets, idKey: checked.idKey });
     mesh.problems.addSource(() => guessable);
@@ -84,7 +91,7 @@ export async function createMeshOn(
 async function assemble(
   given: CheckedOptions,
   opened: Server | undefined,
-  { control, clock, original }: { control: ControlSocket; clock: Clock; original: Original },
+  { control, clock, sidecar }: { control: ControlSocket; clock: Clock; sidecar: SidecarConfig },
 ): Promise<Mesh> {
   const { cluster } = given;
   const { idKey, digestKey, idKeyHashes } = deriveNamingKeys(cluster, given.idKey, nodeCrypto);
@@ -112,7 +119,7 @@ async function assemble(
       joinGraceMs: checked.joinGraceMs,
       isAddressNew: isAddressNew(checked),
       isStorageCopy: checked.storage?.isCopy,
-      original,
+      ...sidecar,
       idKeyHashes,
     },
     credentials: createCredentials(cluster, checked.secrets, nodeCrypto),

@@ -1,12 +1,15 @@
-/** The memory limit of this process' cgroup and its parents. Node reads only that of its own. */
+/** The memory limit of a process' cgroup and its parents. Node reads only that of its own. */
 import { readFileSync } from "node:fs";
 import type { Bytes } from "@session-mesh/core";
 
 const MOUNT = "/sys/fs/cgroup";
 
 /** The lowest limit, in cgroup v1 or v2. Infinity if there is none, or outside Linux. */
-export function cgroupMemoryBytes(read: (file: string) => string = readOrEmpty): Bytes {
-  const groups = read("/proc/self/cgroup");
+export function cgroupMemoryBytes(
+  read: (file: string) => string = readOrEmpty,
+  pid = "self",
+): Bytes {
+  const groups = read(`/proc/${pid}/cgroup`);
   const [, v1] = /^\d+:(?:[^:\n]*,)?memory[^:\n]*:(.*)$/m.exec(groups) ?? [];
   const [, v2 = ""] = /^0::(.*)$/m.exec(groups) ?? [];
   const names = (v1 ?? v2).split("/");

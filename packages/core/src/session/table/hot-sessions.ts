@@ -57,9 +57,14 @@ export class HotSessions {
     this.#flush = flush;
   }
 
+  get #idleBytes(): Bytes {
+    const { config, limits } = this.#context;
+    return config.idleHotBytes ?? limits.hotBytesMax * IDLE_SHARE;
+  }
+
   /** Counts a read, and returns whether the session should stay packed. */
   isSeldomRead({ id }: Session): boolean {
-    if (this.bytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return false;
+    if (this.bytes <= this.#idleBytes) return false;
     const reads = (this.#recentReads ??= new RecentReads(IDLE_MS));
     return reads.count(id, this.#context.elapsedMs()) <= PACKED_READS_MAX;
   }
@@ -104,11 +109,10 @@ export class HotSessions {
     return this.#context.elapsedMs() - oldest.listedAtMs < OVERLOAD_MS ? first : oldest;
   }
 
-  /** This emits no `session-evicted`, which tells operators that `hotBytesMax` is too low. */
+  /** This emits no `session-evicted`, which says that `hotBytesMax` was reached. */
   packIdle(): void {
     const idleSinceMs = this.#context.elapsedMs() - IDLE_MS;
-    const keptBytes = this.#context.limits.hotBytesMax * IDLE_SHARE;
-    const targetBytes = Math.max(keptBytes, this.bytes - IDLE_BYTES_PER_TICK);
+    const targetBytes = Math.max(this.#idleBytes, this.bytes - IDLE_BYTES_PER_TICK);
     while (this.bytes > targetBytes && this.#oldest && this.#oldest.listedAtMs <= idleSinceMs) {
       this.#pack(this.#oldest);
     }
@@ -121,7 +125,7 @@ export class HotSessions {
    * takes three times the memory.
    */
   #putOnTrial(session: Session): void {
-    if (this.bytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
+    if (this.bytes <= this.#idleBytes) return;
     if (this.#recentUses.isSecondUse(session.id, this.#context.elapsedMs())) return;
     const large = this.#unproven.findIndex(isLargeAndWritten);
     if (large >= 0) this.#pack(this.#unproven.splice(large, 1)[0] as Session);

@@ -1,0 +1,25 @@
+import { DEFAULT_LIMITS } from "session-mesh";
+import { expect, test } from "vitest";
+import { serviceMemoryBytes } from "../doctor/memory.js";
+import { hotLimitsOf, memoryWarning } from "./memory.js";
+
+const MIB = 1_024 * 1_024;
+
+test("warns below 512 MiB, and not at the limit of the manifests", () => {
+  expect(memoryWarning(256 * MIB)).toMatch(/only 256 MiB.*at least 512 MiB/);
+  expect(memoryWarning(512_000_000)).toMatch(/only 488 MiB/);
+  expect(memoryWarning(512 * MIB)).toBeUndefined();
+});
+
+test("doctor reads the memory of a stopped service from its unit", () => {
+  const show = (max: string): string => `MainPID=0\nMemoryMin=0\nMemoryMax=${max}\nMemoryLow=0\n`;
+  expect(serviceMemoryBytes(show(`${64 * MIB}`))).toBe(64 * MIB);
+  expect(serviceMemoryBytes(show("infinity"))).toBeGreaterThan(64 * MIB);
+});
+
+test("lowers only the default of hotBytesMax, and keeps as many idle sessions as the library", () => {
+  const idleHotBytes = DEFAULT_LIMITS.hotBytesMax / 64;
+  expect(hotLimitsOf({ limits: {} })).toEqual({ hotBytesMax: 16 * MIB, idleHotBytes });
+  const limits = { hotBytesMax: 100 * MIB };
+  expect(hotLimitsOf({ limits })).toEqual(limits);
+});
