@@ -7,6 +7,7 @@ import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { loginBench } from "./login.bench.js";
 import { memoryPeakBench } from "./memory-peak.bench.js";
+import { memorySiteBench } from "./memory-site.bench.js";
 import { memoryBench } from "./memory.bench.js";
 import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
@@ -32,6 +33,7 @@ const published: Record<string, Part> = {
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
   "memory-peak": () => memoryPeakBench(sized(20_000)),
+  "memory-site": async (redis) => (redis ? memorySiteBench(share()) : []),
   sizes: sizesBench,
 };
 
@@ -56,6 +58,7 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   young: (other) => youngBench(sized(10_000), other),
   reads: (other) => readsBench(scale.sessions, ROOT, other),
   commands: (other) => commandsAgainst(scale.sessions, other),
+  "memory-peak": (other) => memoryPeakBench(sized(20_000), other),
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(sized(20_000), checkout)),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
@@ -83,7 +86,7 @@ const BRIEF = ["tomcat", "express"];
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
                  [--seconds N] [--report FILE]
 
-  --only NAME    one part, or several; without it those of the manual, which take 17 minutes
+  --only NAME    one part, or several; without it those of the manual, which take 19 minutes
   --brief        only the parts ${BRIEF.join(" and ")}, which take about 10 minutes
   --sessions N   the size of reads, commands, save and scale (${DEFAULT_SCALE.sessions}); the other parts,
                  except login, memory and sizes, grow and shrink with it

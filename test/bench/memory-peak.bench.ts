@@ -15,7 +15,8 @@ interface Load {
   readonly bytes: number;
 }
 
-export async function memoryPeakBench(smallKeys: number): Promise<Result[]> {
+/** With `other`, beside that checkout as its packages start it. */
+export async function memoryPeakBench(smallKeys: number, other?: string): Promise<Result[]> {
   const loads: Load[] = [
     { keys: smallKeys, bytes: 300 },
     { keys: Math.ceil(smallKeys / 2), bytes: 4_000 },
@@ -27,7 +28,7 @@ export async function memoryPeakBench(smallKeys: number): Promise<Result[]> {
         name: `highest resident memory, ${load.keys} keys of ${load.bytes} B`,
         unit: "MiB",
         ours: await peakMebibytes(sidecarOf(ROOT), load),
-        peer: { name: "without the flag", value: await peakMebibytes(BUILT, load) },
+        peer: { name: other ?? "without the flag", value: await peakMebibytes(other ? sidecarOf(other) : BUILT, load) },
       }),
     );
   }
