@@ -28,7 +28,10 @@ export async function memoryPeakBench(smallKeys: number, other?: string): Promis
         name: `highest resident memory, ${load.keys} keys of ${load.bytes} B`,
         unit: "MiB",
         ours: await peakMebibytes(sidecarOf(ROOT), load),
-        peer: { name: other ?? "without the flag", value: await peakMebibytes(other ? sidecarOf(other) : BUILT, load) },
+        peer: {
+          name: other ?? "without the flag",
+          value: await peakMebibytes(other ? sidecarOf(other) : BUILT, load),
+        },
       }),
     );
   }
