@@ -20,6 +20,7 @@ interface Site {
 const SITES: readonly Site[] = [
   { sessions: 1_000, bytes: 4_000, writesPerSecond: 20 },
   { sessions: 10_000, bytes: 4_000, writesPerSecond: 150 },
+  { sessions: 100_000, bytes: 4_000, writesPerSecond: 150 },
   { sessions: 1_000, bytes: 200_000, writesPerSecond: 20 },
 ];
 
