@@ -139,7 +139,7 @@ export {
   type Snapshot,
   type View,
 } from "./session/document/view.js";
-export type { MergeRules } from "./session/document/wholes.js";
+export { isOfAssignment, type MergeRules } from "./session/document/wholes.js";
 export {
   CookieSlots,
   type IssuedCookies,

@@ -214,7 +214,7 @@ export function readWholeEnvelope(value: unknown): Envelope {
   };
 }
 
-/** Release b2f7650 sends what an app gave it, including Infinity and NaN. */
+/** Version 0.1 sends what an app gave it, including Infinity and NaN. */
 function readIdleTime(value: unknown): number {
   return Number.isNaN(value) || value === Infinity ? LIFE_MS_MAX : readTime(value, "idle");
 }

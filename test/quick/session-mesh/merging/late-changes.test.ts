@@ -98,6 +98,14 @@ test("an edit of the earlier copy and a push to it are kept", async () => {
   expect(new Set(menu)).toEqual(new Set([...MENU.menu, { id: 1, n: 3 }, 3]));
 });
 
+test("an element of the earlier copy stays when its only edit is deleted", async () => {
+  const { apart } = await startWith({});
+  await apart([load, (s) => (s.menu[0].n = 3)], [load]);
+  await apart([(s) => (s.menu = s.menu.filter((item: Live) => item.id === 2 || item.n))]);
+  const { menu } = await apart([(s) => delete s.menu.find((item: Live) => item.n).n]);
+  expect(new Set(menu)).toEqual(new Set(MENU.menu));
+});
+
 test("a commit that adds no elements waits until a peer has those that exist", async () => {
   const { cluster, open } = await startWith({});
   const [a, b] = cluster.nodes;

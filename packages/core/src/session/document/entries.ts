@@ -49,11 +49,13 @@ import {
   hasLaterCopy,
   isHidden,
   isNote,
+  isOfAssignment,
   isSameCommit,
   namesInNote,
   type Role,
   roleIn,
   SEEN_STEP,
+  type SeenFields,
   SESSION_MARKER_KEY,
 } from "./wholes.js";
 
@@ -351,7 +353,7 @@ export class Entries extends Map<string, ParsedEntry> {
   }
 
   /** The note of the deletion of the object at `key`. It is empty while the object exists. */
-  seenByDeletion(key: string): string {
+  seenByDeletion(key: string): SeenFields {
     const note = this.get(key + SEEN_STEP)?.role;
     return isNote(note) && this.get(key)?.leaf.kind !== "object" ? note : "";
   }
@@ -853,7 +855,7 @@ function mergeOf(
   parent.lastWritten = entry;
   const isElement = branch?.isElement === true;
   if (rival && areConcurrent(entry, rival)) {
-    const isAssigned = typeof entry.role === "number" || typeof rival.role === "number";
+    const isAssigned = isOfAssignment(entry) || isOfAssignment(rival);
     const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
     const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
     return report(law, entry, rival, entries.get(entry.key) === entry);

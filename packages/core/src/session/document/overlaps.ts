@@ -8,7 +8,14 @@ import type { Entries } from "./entries.js";
 import { fieldKey, parseKey } from "./keys.js";
 import type { Content } from "./values.js";
 import { equalsView, type View } from "./view.js";
-import { isNote, isWithin, namesInNote, SEEN_STEP } from "./wholes.js";
+import {
+  hasLaterCopy,
+  isNote,
+  isOfAssignment,
+  isWithin,
+  namesInNote,
+  SEEN_STEP,
+} from "./wholes.js";
 
 /** What a node knows at the moment of a commit. */
 export interface Present {
@@ -40,7 +47,38 @@ export function fitOperations(
       fitted.push({ ...operation, role: [...names].join("") });
     } else fitted.push(operation);
   }
-  return fitted;
+  return fitted.concat(keptCopies(fitted, entries, present));
+}
+
+/**
+ * An element of the earlier of two equal lists shows only while it holds a later value (M5). A
+ * deletion in it may take the last one, so the element is written again in its place, without its note.
+ */
+function keptCopies(
+  operations: readonly Operation[],
+  entries: Entries,
+  present: Present,
+): Operation[] {
+  const copies = new Set<string>();
+  for (const { kind, key } of operations) {
+    if ((kind !== "clear" && kind !== "floor") || !key.includes("~@")) continue;
+    const keys = parseKey(key)?.keys ?? [];
+    for (let i = 1; i < keys.length - 1; i++) {
+      const element = entries.get(keys[i] as string);
+      const list = entries.get(keys[i - 1] as string);
+      if (element && hasLaterCopy(element, list)) copies.add(element.key);
+    }
+  }
+  if (copies.size === 0) return [];
+  // The commit moves or removes these itself.
+  for (const { kind, key } of operations)
+    if (kind === "move" || kind === "clear") copies.delete(key);
+  const shown = present.shown();
+  return [...copies].flatMap((key): Operation[] => {
+    const leaf = entries.get(key)?.leaf;
+    if (leaf?.kind !== "slot" || !viewAt(shown, key)) return [];
+    return [{ kind: "move", key, position: leaf.position, content: leaf.content }];
+  });
 }
 
 /** Whether the session already shows the list that `start` begins (M5). */
@@ -58,7 +96,7 @@ function isStarted(
     return false;
   if (marker.role === start.role) return true;
   // A start replaces an assigned list, and may replace the assigned object around it.
-  return typeof marker.role !== "number" && equalsView(list, start.content);
+  return !isOfAssignment(marker) && equalsView(list, start.content);
 }
 
 function viewAt(root: View | undefined, key: string): View | undefined {

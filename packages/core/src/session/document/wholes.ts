@@ -17,13 +17,19 @@ export const ASSIGNED = 1;
  */
 export const PART = 2;
 
-/**
- * A role that is a text is a note, which version 0.11 passes on without reading it:
- *
- * - On a list that began with several elements, and on each of those, it is a hash of that list (M5).
- * - At {@link SEEN_STEP}, it names the fields that the deletion of an object saw (M4).
- */
-export type Role = typeof ASSIGNED | typeof PART | string;
+/** The entry is an assigned value, or a part of one (M14, M15). */
+type AssignmentRole = typeof ASSIGNED | typeof PART;
+
+/** On a list that began with several elements, and on each of those: a hash of that list (M5). */
+type ListHash = string;
+
+/** At {@link SEEN_STEP}: the fields that the deletion of an object saw, as in `/id/role` (M4). */
+export type SeenFields = string;
+
+/** The entry's key tells the two notes apart. Version 0.11 passes them on without reading them. */
+type Note = ListHash | SeenFields;
+
+export type Role = AssignmentRole | Note;
 
 /** The role of an untrusted entry. */
 export function roleIn(raw: readonly unknown[]): Role | undefined {
@@ -31,20 +37,25 @@ export function roleIn(raw: readonly unknown[]): Role | undefined {
   return role === ASSIGNED || role === PART || isNote(role) ? role : undefined;
 }
 
-export function isNote(role: unknown): role is string {
+export function isNote(role: unknown): role is Note {
   return typeof role === "string";
+}
+
+/** Whether an entry or an operation writes an assigned value, or a part of one. */
+export function isOfAssignment({ role }: { readonly role?: Role | undefined }): boolean {
+  return role === ASSIGNED || role === PART;
 }
 
 /** Leads from a deleted object to its note. That entry is a deletion, and is forgotten like one. */
 export const SEEN_STEP: string = fieldKey(ROOT_KEY, "\0seen");
 
-/** A note such as `/id/role` holds each name as the last step of its key. */
-export function namesInNote(note: string): Set<string> {
+/** The note holds each name as the last step of its key. */
+export function namesInNote(note: SeenFields): Set<string> {
   return new Set(note.match(/\/[^/]*/g));
 }
 
 /** The note of a list with this canonical text. It has 52 bits, from two multiplicative hashes. */
-export function noteOfList(text: string): string {
+export function noteOfList(text: string): ListHash {
   let [high, low] = [1, 1];
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
