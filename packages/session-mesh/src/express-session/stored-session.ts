@@ -5,7 +5,7 @@
  * as in JSON. Each cookie attribute merges on its own. `expires` is stored only if it is a fixed
  * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
-import { asCopyOf, atomic, type Millis } from "@session-mesh/core";
+import { asCopyOf, type Millis } from "@session-mesh/core";
 import { setOwn } from "../sessions/counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
@@ -203,8 +203,6 @@ function timeOf(expires: unknown): Millis | undefined {
 /** The types of object without fields that the mesh stores itself. */
 const SCALAR_TYPES: ReadonlySet<string> = new Set(["ArrayBuffer", "Number", "String", "Boolean"]);
 
-const ATOMIC_PROTOTYPE: unknown = Object.getPrototypeOf(atomic(null));
-
 /**
  * `value` with each part that the mesh would refuse turned into what JSON makes of it. Other parts
  * stay the same objects, and copies count as their originals, because identity tells a change from
@@ -254,9 +252,7 @@ function fieldsAsInJson(
   const converted = entries.map(([name, part]) => [name, convert(part)] as const);
   if (type !== "Object") onOddType(type);
   else if (converted.every(([, part], index) => part === entries[index]?.[1])) return value;
-  const copy = Object.fromEntries(converted);
-  const isAtomic = Object.getPrototypeOf(value) === ATOMIC_PROTOTYPE;
-  return isAtomic ? atomic(copy["value"]) : asCopyOf(value, copy);
+  return asCopyOf(value, Object.fromEntries(converted));
 }
 
 /** Whether JSON leaves a property with this value out. */

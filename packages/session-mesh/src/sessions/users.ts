@@ -4,7 +4,7 @@
  */
 import { createHmac } from "node:crypto";
 import {
-  atomic,
+  isOfAssignment,
   type EventBody,
   fieldKey,
   fieldsOfLogin,
@@ -89,7 +89,7 @@ export class Users {
       if (operation.kind === "repeat") return operation.payload !== undefined;
       // The draft may have held a login.
       if (dropsDraft(operation)) return true;
-      const isAssigned = operation.kind === "set" && typeof operation.role === "number";
+      const isAssigned = operation.kind === "set" && isOfAssignment(operation);
       return (isAssigned || isGrouped) && this.#keys.includes(operation.key);
     });
   }
@@ -371,12 +371,9 @@ function userTextOf(user: unknown): string | undefined {
   return typeof stored === "number" && Number.isFinite(stored) ? String(stored) : undefined;
 }
 
-const ATOMIC: unknown = Object.getPrototypeOf(atomic(null));
-
-/** The value as a session stores it: `atomic` is unwrapped, and database ids become text. */
+/** The value as a session stores it: database ids become text. */
 function asStored(part: unknown): unknown {
   if (typeof part !== "object" || part === null) return part;
-  if (Object.getPrototypeOf(part) === ATOMIC) return asStored((part as { value: unknown }).value);
   if (part instanceof String || part instanceof Number) return part.valueOf();
   const toJson: unknown = (part as { toJSON?: unknown }).toJSON;
   return typeof toJson === "function" ? toJson.call(part, "") : part;

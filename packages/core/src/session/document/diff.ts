@@ -9,6 +9,7 @@
  */
 import { assert, valueMessage } from "../../errors.js";
 import type { WriterId } from "../../ids.js";
+import { mergingAliases } from "./atomic-aliases.js";
 import { fieldKey, parseKey, positionOf, positionsBetween, ROOT_KEY, startKey } from "./keys.js";
 import { type Matching, matchItems } from "./list-matching.js";
 import {
@@ -147,7 +148,7 @@ function withWholeGroups(
   if (isAll) for (const name of views.names) names.add(name);
   for (const name of names) if (rules.isExempt(name)) names.delete(name);
 
-  const all = contentOf(value, limits, base.intents).fields;
+  const all = contentOf(value, limits, base.intents, mergingAliases(base, value)).fields;
   const differ = new Differ(base, rules);
   if (isAll) differ.session(names, views, all);
   else differ.group(names, views, all);
@@ -186,9 +187,10 @@ export interface Touched {
 const UNTOUCHED: Touched = { contents: new Map(), deleted: [] };
 
 /** Most requests change one attribute or none, so only the ones that differ are copied. */
-function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimits): Touched {
+function touchedFields(base: Base, value: unknown, limits: DiffLimits): Touched {
+  const { root, intents } = base;
   if (!root || !isPlainObject(value)) {
-    const contents = contentOf(value, limits, intents).fields;
+    const contents = contentOf(value, limits, intents, mergingAliases(base, value)).fields;
     return { contents, deleted: root?.fields.names.filter((name) => !contents.has(name)) ?? [] };
   }
   const { fields } = root;
@@ -204,7 +206,7 @@ function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimi
     if (!isSame || intents?.parts?.has(name)) touched.push(name);
   }
   if (touched.length === 0 && names.length === fields.size) return UNTOUCHED;
-  const contents = contentOfFields(value, touched, limits, intents);
+  const contents = contentOfFields(value, touched, limits, intents, mergingAliases(base, value));
   let keptCount = names.length - touched.length;
   for (const name of contents.keys()) if (fields.has(name)) keptCount += 1;
   if (keptCount === fields.size) return { contents, deleted: [] };

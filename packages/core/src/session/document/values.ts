@@ -87,29 +87,37 @@ function pathText(path: readonly (string | number)[]): string {
   return text;
 }
 
-class Atomic {
-  readonly value: unknown;
-
-  constructor(value: unknown) {
-    this.value = value;
-  }
-}
+const ATOMICS = new WeakSet<object>();
 
 /**
- * Stores `value` as one unit: the later of two concurrent writes replaces all of it (M2), where
- * objects and lists would otherwise merge. It reads back as a plain value, and stays one unit when
- * it is changed or reassigned.
+ * Marks `value` to be stored as one unit, and returns it. The later of two concurrent writes
+ * replaces all of it (M2), where objects and lists would otherwise merge. It stays one unit when it
+ * is changed or reassigned. The mark is on the object, so it holds wherever that is assigned.
  */
 export function atomic<T>(value: T): T {
-  return new Atomic(value) as T;
+  if (typeof value === "object" && value !== null) ATOMICS.add(value);
+  return value;
 }
+
+/** Whether `value` was given to {@link atomic}. */
+export function isAtomic(value: unknown): boolean {
+  return ATOMICS.has(value as object);
+}
+
+/** Whether an object that was given to {@link atomic} still merges at this path. */
+export type KeepsMerging = (source: object, path: readonly (string | number)[]) => boolean;
 
 const ORIGINALS = new WeakMap<object, object>();
 
 /** Lets a store's own copy of an object or list count as the original, and not as an assignment. */
 export function asCopyOf<T extends object>(original: object, copy: T): T {
   ORIGINALS.set(copy, original);
-  return copy;
+  return isAtomic(original) ? atomic(copy) : copy;
+}
+
+/** The application's object that `object` stands for. */
+export function originalOf(object: object): object {
+  return ORIGINALS.get(object) ?? object;
 }
 
 /** Copies a Uint8Array, Buffer or ArrayBuffer. Returns undefined for anything else. */
@@ -130,8 +138,9 @@ export function contentOf(
   value: unknown,
   limits: DiffLimits,
   intents: CounterIntents | undefined,
+  keepsMerging?: KeepsMerging,
 ): Content & { readonly kind: "object" } {
-  const content = new Validator(limits.depthMax ?? DEPTH_MAX).read(value, intents);
+  const content = new Validator(limits, keepsMerging).read(value, intents);
   if (content?.kind === "object") return content;
   throw new UnsupportedValueError([], valueMessage("SM_SESSION_NOT_OBJECT", {}));
 }
@@ -142,8 +151,9 @@ export function contentOfFields(
   names: readonly string[],
   limits: DiffLimits,
   intents: CounterIntents | undefined,
+  keepsMerging: KeepsMerging,
 ): ReadonlyMap<string, Content> {
-  return new Validator(limits.depthMax ?? DEPTH_MAX).fields(value, names, intents);
+  return new Validator(limits, keepsMerging).fields(value, names, intents);
 }
 
 /** Boxed scalars, which JSON unwraps. */
@@ -151,12 +161,14 @@ const BOXES: ReadonlySet<string> = new Set(["Number", "String", "Boolean"]);
 
 class Validator {
   readonly #depthMax: number;
+  readonly #keepsMerging: KeepsMerging | undefined;
   readonly #path: (string | number)[] = [];
   /** The objects that contain the one being read. */
   readonly #open: object[] = [];
 
-  constructor(depthMax: number) {
-    this.#depthMax = depthMax;
+  constructor(limits: DiffLimits, keepsMerging: KeepsMerging | undefined) {
+    this.#depthMax = limits.depthMax ?? DEPTH_MAX;
+    this.#keepsMerging = keepsMerging;
   }
 
   /** Undefined stands for an absent value. */
@@ -202,25 +214,22 @@ class Validator {
       this.#refuse(valueMessage("SM_VALUE_TOO_DEEP", { depth }));
     }
     this.#open.push(value);
-    const content = this.#parts(value, given, intents);
+    const source = originalOf(typeof given === "object" && given !== null ? given : value);
+    const isMarked = isAtomic(source) || (value !== source && isAtomic(value));
+    // The session itself is never one unit.
+    const isWhole = isMarked && this.#path.length > 0 && !this.#keepsMerging?.(source, this.#path);
+    const content = this.#parts(value, source, isWhole ? undefined : intents);
     this.#open.pop();
-    return content;
+    if (!isWhole || content.kind === "scalar") return content;
+    return { kind: "atomic", whole: wholeOfContent(content) };
   }
 
-  #parts(value: object, given: unknown, intents: CounterIntents | undefined): Content {
-    const object = typeof given === "object" && given !== null ? given : value;
-    const source = ORIGINALS.get(object) ?? object;
-    if (value instanceof Atomic) return this.#whole(value.value);
+  #parts(value: object, source: object, intents: CounterIntents | undefined): Content {
     if (Array.isArray(value)) return { kind: "list", items: this.#items(value, intents), source };
     const tag = Object.prototype.toString.call(value).slice(8, -1);
     if (BOXES.has(tag)) return this.read(value.valueOf(), intents) as Content;
     if (tag !== "Object") this.#refuseType(tag);
     return { kind: "object", fields: this.fields(value, Object.keys(value), intents), source };
-  }
-
-  #whole(value: unknown): Content {
-    const whole = this.read(value, undefined) ?? { kind: "scalar", value: null };
-    return whole.kind === "scalar" ? whole : { kind: "atomic", whole: wholeOfContent(whole) };
   }
 
   #items(list: readonly unknown[], intents: CounterIntents | undefined): Content[] {

@@ -12,6 +12,7 @@ import {
   type CounterIntents,
   equalScalars,
   equalWholes,
+  isAtomic,
   type JsonObject,
   type JsonValue,
   type Leaf,
@@ -282,9 +283,12 @@ function wholeOf(leaf: Leaf | undefined): unknown {
 
 // Reading
 
-/** What a request read. The views are immutable and shared with the document. */
+/**
+ * What a request read. A program only hands it back, as the `base` of a commit. Its members are
+ * internal, and may change in any version.
+ */
 export interface Base {
-  /** Undefined for a session that holds nothing. */
+  /** Undefined for a session that holds nothing. Views are shared with the document. */
   readonly root: View | undefined;
   /** The attribute or list element that each object and list was read from. */
   readonly identities: Pick<ReadonlyMap<unknown, View>, "get" | "size"> & Iterable<[unknown, View]>;
@@ -373,10 +377,10 @@ function isUntouched(view: View, live: unknown): boolean {
     case "counter":
       return view.counter?.value === live;
     case "object":
-      return isUntouchedObject(view, live);
+      return !isAtomic(live) && isUntouchedObject(view, live);
     case "list":
       if (!Array.isArray(live) || live.length !== view.items.length) return false;
-      return isUntouchedList(view.items, live);
+      return !isAtomic(live) && isUntouchedList(view.items, live);
     case "atomic":
       return false;
   }
