@@ -22,6 +22,7 @@ import type { Session } from "./session.js";
 import {
   type CounterIntents,
   equalScalars,
+  isAtomic,
   type JsonObject,
   type JsonValue,
   type Leaf,
@@ -319,7 +320,7 @@ export class PackedBase implements Base {
     if (leaf.kind === "scalar" && !(leaf.value instanceof Uint8Array)) return leaf.value === live;
     if (leaf.kind === "atomic" || live !== this.handedOut[this.#at++]) return false;
     if (leaf.kind === "scalar") return equalScalars(leaf.value, live as Uint8Array);
-    return this.#hasParts(part, live);
+    return !isAtomic(live) && this.#hasParts(part, live);
   }
 }
 
