@@ -15,13 +15,14 @@ import { logLine } from "../messages/log-lines.js";
 import { checkCookieLife } from "../adapters/long-cookies.js";
 import { open } from "../sessions/baseline.js";
 import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";
+import { SUCCESSOR } from "../sessions/session-ids.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
 import { Migration } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
 import { OpenResponses } from "./open-responses.js";
-import { type RawIdOf, rawIdsOf, SUCCESSOR } from "./raw-ids.js";
+import { type RawIdOf, rawIdsOf } from "./raw-ids.js";
 import {
   clearMark,
   isWrapped,
@@ -67,6 +68,7 @@ import {
   storedCookie,
   toSessionData,
 } from "./stored-session.js";
+import { WriteOrder } from "./write-order.js";
 
 export { drainOnSignal } from "../deploy/drain-on-signal.js";
 export { readiness } from "../deploy/http-probes.js";
@@ -84,6 +86,12 @@ const NAMES_A_TURN = 500;
 /** koa-session's last argument to `get`, `set` and `destroy`. */
 interface KoaCall {
   readonly ctx?: object;
+}
+
+/** The latest write of a session whose peers are still being asked. Without `data`, it has ended. */
+interface Replacement {
+  data: SessionData | undefined;
+  maxAge: Millis | null;
 }
 
 /**
@@ -106,6 +114,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
   readonly #responses = new OpenResponses();
+  readonly #order = new WriteOrder();
+  readonly #replacements = new Map<string, Replacement>();
   readonly #warned = new Set<string>();
 
   /** Throws a MeshError when an option is wrong. The store never closes the mesh. */
@@ -120,13 +130,13 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #attach(mesh: Mesh): void {
     this.#starting = undefined;
     this.#mesh = mesh;
-    this.#sessions = mesh.sessions;
+    this.#sessions = mesh.sessions.exact;
     const { prefix, migration } = this.#settings;
     mesh.inspector.prefixes.add(prefix);
     this.#responses.watchUntil(mesh.closed);
-    this.#rawIdOf = rawIdsOf(mesh.sessions, { prefix, isOfExpressSession: () => !!this.generate });
-    this.#writer = new SessionWriter(mesh.sessions, this.#settings);
-    this.#keys = new ReusableKeys(mesh.sessions, this.#settings, () => mesh.nowMs());
+    this.#rawIdOf = rawIdsOf(this.#sessions, { prefix, isOfExpressSession: () => !!this.generate });
+    this.#writer = new SessionWriter(this.#sessions, this.#settings);
+    this.#keys = new ReusableKeys(this.#sessions, this.#settings, () => mesh.nowMs());
     const parts = { settings: this.#settings, keys: this.#keys, rawIdOf: this.#rawIdOf };
     this.#migration = migration && new Migration(mesh, migration, parts);
   }
@@ -175,14 +185,15 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       return this.#migration?.set(sid, session, inMesh) ?? inMesh();
     };
     this.#generated.stored(sid);
-    return answer(() => {
+    const write = (): void | Promise<void> => {
       const isOpenId = isWrapped(given);
       this.#responses.noteCaller({ isOpenId });
       const { req } = session as { req?: GuardedRequest };
       const work = () => this.#starting?.then(save) ?? save();
       if (!isOpenId) return guardResponse(req, work);
       return guardWrapped(() => this.#responses.answeredRequestOf(given.data), work);
-    }, last);
+    };
+    return answer(() => this.#order.run([sid], write), last);
   }
 
   /**
@@ -228,10 +239,13 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ): Promise<void> | undefined {
     const ctx = (callback as KoaCall | undefined)?.ctx;
     if (ctx && this.#sources.get(ctx)?.sid === sid) this.#sources.delete(ctx);
-    return this.#answer(() => {
+    const sids = [sid].flat();
+    const destroy = (): Promise<void> => {
       if (ctx) this.#migration?.noteKoaCaller();
-      return this.#destroy([sid].flat());
-    }, callback);
+      return this.#destroy(sids);
+    };
+    const write = (): Promise<void> => this.#starting?.then(destroy) ?? destroy();
+    return answer(() => this.#order.run(sids, write), callback);
   }
 
   /**
@@ -447,6 +461,17 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (rawId === undefined) throw badIdError(sid, this.#settings);
     this.#seen.add(sid);
     checkCookieLife(this.#mesh, data.cookie?.maxAge ?? (maxAge && maxAge - KOA_GRACE_MS));
+    const saving = this.#setSession({ sid, rawId }, data, maxAge, ctx);
+    this.#supersede(rawId, { data, maxAge });
+    return saving;
+  }
+
+  #setSession(
+    { sid, rawId }: { sid: string; rawId: string },
+    data: SessionData,
+    maxAge: Millis | null,
+    ctx: object | undefined,
+  ): void | Promise<void> {
     const owner = ctx && !markOf(data) ? ctx : data;
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
@@ -460,12 +485,29 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     }
     const saved = this.#writer.replace(rawId, here, data, maxAge);
     if (here.status !== "unknown") return settled(saved);
-    // The session is stored at once, so that it can be read at once. If the peers turn out to hold
-    // a copy, that copy is replaced when it arrives.
-    const replaced = this.#sessions
-      .refresh(rawId)
-      .then((opened) => settled(this.#writer.replace(rawId, opened, data, maxAge)));
+    const replaced = this.#replaceOnPeers(rawId, { data, maxAge });
     return Promise.all([saved.acknowledged, replaced]).then(() => undefined);
+  }
+
+  /**
+   * A session is stored at once, so that it can be read at once. If the peers turn out to hold a
+   * copy, that copy is replaced when it arrives, with what this store has written last by then.
+   */
+  async #replaceOnPeers(rawId: string, first: Replacement): Promise<void> {
+    const latest = this.#replacements.get(rawId) ?? first;
+    this.#replacements.set(rawId, latest);
+    let opened: LoadResult;
+    try {
+      opened = await this.#sessions.refresh(rawId);
+    } finally {
+      this.#replacements.delete(rawId);
+    }
+    if (latest.data) await settled(this.#writer.replace(rawId, opened, latest.data, latest.maxAge));
+  }
+
+  #supersede(rawId: string, write: Replacement): void {
+    const waiting = this.#replacements.get(rawId);
+    if (waiting) Object.assign(waiting, write);
   }
 
   /** Whether `data` was read as a session, or made by express-session or @fastify/session. */
@@ -521,7 +563,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const endings = ended.map((sid) => {
       this.#seen.delete(sid);
       const rawId = this.#rawIdOf(sid);
-      return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
+      if (rawId === undefined) return undefined;
+      this.#supersede(rawId, { data: undefined, maxAge: null });
+      return this.#sessions.destroy(rawId);
     });
     const names = ids.flatMap((id) => nameInHandle(id) ?? []);
     for (const name of names) {

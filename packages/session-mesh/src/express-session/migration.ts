@@ -17,6 +17,7 @@ import type { Mesh } from "../node/mesh.js";
 import { finding } from "../messages/finding.js";
 import { RecentMap } from "../sessions/recent-map.js";
 import type { LoadResult, SessionHandle } from "../sessions/session-handle.js";
+import type { Sessions } from "../sessions/sessions.js";
 import { plainBytesIn, withBuffers } from "./byte-forms.js";
 import { leftMsOf, OldStore } from "./old-store.js";
 import type { RawIdOf } from "./raw-ids.js";
@@ -55,6 +56,7 @@ type InMesh<T> = () => T | Promise<T>;
 /** Wraps each call of a `MeshStore`. */
 export class Migration {
   readonly #mesh: Mesh;
+  readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
   readonly #keys: ReusableKeys;
   readonly #rawIdOf: RawIdOf;
@@ -75,6 +77,7 @@ export class Migration {
     { settings, keys, rawIdOf }: { settings: StoreSettings; keys: ReusableKeys; rawIdOf: RawIdOf },
   ) {
     this.#mesh = mesh;
+    this.#sessions = mesh.sessions.exact;
     this.#settings = settings;
     this.#keys = keys;
     this.#rawIdOf = rawIdOf;
@@ -172,14 +175,14 @@ export class Migration {
   /** The sessions that `get` would take from the old store, or undefined if that cannot list them. */
   async all(): Promise<Map<SessionId, SessionData> | undefined> {
     const [entries, oldDecidedAtMs] = await Promise.all([this.#old.all(), this.#oldDecidedAtMs()]);
-    this.#listed = new Map(this.#mesh.sessions.names().map((name) => [name, undefined]));
+    this.#listed = new Map(this.#sessions.names().map((name) => [name, undefined]));
     if (!entries) return undefined;
     const nowMs = this.#mesh.nowMs();
     const all = new Map<SessionId, SessionData>();
     for (const [sid, { data, endsAtMs }] of entries) {
       const rawId = this.#rawIdOf(sid);
       if (rawId === undefined) continue;
-      const name = this.#mesh.sessions.nameOf(rawId);
+      const name = this.#sessions.nameOf(rawId);
       this.#listed.set(name, sid);
       const here = this.#open(sid);
       const isServed = this.#isOldDeciding
@@ -203,7 +206,7 @@ export class Migration {
     if (rawId === undefined) return;
     const oldDecidedAtMs = await this.#oldDecidedAtMs();
     for (let reads = 0; reads < ADOPTION_READS_MAX; reads++) {
-      const before = await this.#mesh.sessions.load(rawId);
+      const before = await this.#sessions.load(rawId);
       if (isCurrent(before, oldDecidedAtMs)) return;
       const old = await this.#old.get(sid);
       await this.#mesh.records.catchUp();
@@ -226,7 +229,7 @@ export class Migration {
     const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) return;
     await this.#announce();
-    const loaded = await this.#mesh.sessions.load(rawId);
+    const loaded = await this.#sessions.load(rawId);
     if (loaded.status !== "destroyed") await this.#write(rawId, loaded, data, { agreedAtMs: 0 });
     await this.#endInOldStoreIfEnded(sid);
   }
@@ -242,8 +245,7 @@ export class Migration {
     { agreedAtMs, idleMs }: { agreedAtMs: Millis; idleMs?: Millis | undefined },
   ): Promise<void> {
     const { prefix, ttlMs } = this.#settings;
-    const handle =
-      opened.status === "found" ? opened.session : this.#mesh.sessions.createUnder(rawId);
+    const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     const cookie = cookieFieldsOf(data.cookie) ?? null;
     const attributes = attributesOf(data, this.#settings.onStoredAsJson).map(
       ([name, value]) => [name, withWholeLists(value)] as const,
@@ -286,13 +288,13 @@ export class Migration {
       session.value[MIRRORED] = Math.max(nowMs, (await this.#oldDecidedAtMs()) + 1);
       session.write({ acks: 0 });
     }
-    this.#copied.set(this.#mesh.sessions.nameOf(this.#rawIdOf(sid) as string), sid);
+    this.#copied.set(this.#sessions.nameOf(this.#rawIdOf(sid) as string), sid);
     await this.#endInOldStoreIfEnded(sid);
   }
 
   /** Passes on what a server without a migration did. Such a server takes the mark off. */
   async #follow(name: SessionId, sid: string): Promise<void> {
-    if (this.#mesh.sessions.peek(name)?.value[MIRRORED] !== undefined) return;
+    if (this.#sessions.peek(name)?.value[MIRRORED] !== undefined) return;
     const here = this.#open(sid);
     if (here.status === "found") await this.#copyToOld(sid, here.session);
     await this.#endInOldStoreIfEnded(sid);
@@ -322,7 +324,7 @@ export class Migration {
 
   #open(sid: string): LoadResult {
     const rawId = this.#rawIdOf(sid);
-    return rawId === undefined ? { status: "absent" } : this.#mesh.sessions.open(rawId);
+    return rawId === undefined ? { status: "absent" } : this.#sessions.open(rawId);
   }
 
   /** Tells the cluster, once, that the old store decides from now on. */
@@ -384,7 +386,8 @@ function restoreIdleTime(session: SessionHandle): void {
  * with each element twice (M5).
  */
 function withWholeLists(value: unknown): unknown {
-  if (Array.isArray(value)) return atomic(value);
+  // The application may use its list elsewhere, so the mark goes on a copy, which keeps `toJSON`.
+  if (Array.isArray(value)) return atomic(Object.assign(value.slice(), value));
   if (value === null || Object.getPrototypeOf(value ?? 0) !== Object.prototype) return value;
   const fields = Object.entries(value as object);
   return Object.fromEntries(fields.map(([name, part]) => [name, withWholeLists(part)]));

@@ -1,13 +1,7 @@
 /** Turns the id in a cookie into the id under which the mesh holds that session. */
-import { ID_LENGTH, RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
+import { ID_LENGTH, RAW_ID_LENGTH_MAX, STORE_PREFIX, SUCCESSOR } from "../sessions/session-ids.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { nameInHandle } from "./store-options.js";
-
-/**
- * express-openid-connect keeps the id in a visitor's cookie even if its session was destroyed. What
- * the visitor stores afterwards is another session, under that id with this ending.
- */
-export const SUCCESSOR = "\0";
 
 /** Returns undefined if `sid` is invalid. */
 export type RawIdOf = (sid: unknown) => string | undefined;
