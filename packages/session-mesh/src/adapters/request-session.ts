@@ -745,7 +745,7 @@ export class Session {
     let ended = Promise.resolve(NO_ACKS);
     const pending = (this.#pending ??= new PendingWrites());
     for (const id of ids) {
-      ended = pending.add(this.#adapter.mesh.sessions.destroy(id, { regenerated }));
+      ended = pending.add(this.#adapter.mesh.sessions.exact.destroy(id, { regenerated }));
       ended.catch((error: unknown) => (pending.logoutError = error));
     }
     this.#baseline.isDestroyed = true;

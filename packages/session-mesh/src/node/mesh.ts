@@ -289,7 +289,7 @@ export class Mesh {
    * may live on an unreachable node (P9).
    */
   note(type: "changed-after-headers" | "stale-served" | "miss-incomplete", id: string): void {
-    this.#emit({ type, session: this.sessions.nameOf(id) }, this.nowMs());
+    this.#emit({ type, session: this.sessions.exact.nameOf(id) }, this.nowMs());
   }
 
   /** @internal For adapters: writes a line to this node's log. */
