@@ -42,6 +42,8 @@ interface Attempt {
   isEmpty: boolean;
   /** The last attempt got no answer at all, or none before the next one was due. */
   isSilent: boolean;
+  /** An operator said that no node will return there. It is still dialled, in case one does. */
+  isGivenUp: boolean;
   /** The process that was sought at this unlisted address when a stranger answered. */
   displaced: WriterId | undefined;
   isDialing: boolean;
@@ -64,17 +66,15 @@ export class Dialer {
 
   /** Whether a seed has never answered. It may be a member that is down. */
   hasSilentSeed(roster: Roster): boolean {
-    for (const [address, { isSeed, isOwn, node }] of this.#attempts) {
-      if (isSeed && !isOwn && node === undefined && !roster.hasAddress(address)) return true;
+    for (const [address, attempt] of this.#attempts) {
+      if (isUnansweredSeed(attempt) && !roster.hasAddress(address)) return true;
     }
     return false;
   }
 
   /** Whether a seed has neither answered nor turned out to be empty. */
   get maySeedAnswer(): boolean {
-    return [...this.#attempts.values()].some(
-      ({ isSeed, isOwn, isEmpty, node }) => isSeed && !isOwn && !isEmpty && node === undefined,
-    );
+    return [...this.#attempts.values()].some((each) => isUnansweredSeed(each) && !each.isEmpty);
   }
 
   seeds(): SeedStatus[] {
@@ -87,8 +87,16 @@ export class Dialer {
     return this.#attempts.get(address)?.isEmpty === true;
   }
 
+  /** Whether a node may run at this address behind a network partition. */
   isSilent(address: string): boolean {
-    return this.#attempts.get(address)?.isSilent === true;
+    const attempt = this.#attempts.get(address);
+    return attempt?.isSilent === true && !attempt.isGivenUp;
+  }
+
+  /** Silence at this address means nothing, until a member is linked there again. */
+  giveUp(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (attempt) attempt.isGivenUp = true;
   }
 
   isSeed(address: string): boolean {
@@ -131,7 +139,10 @@ export class Dialer {
         this.#attempts.delete(address);
         continue;
       }
-      if (attempt.node !== undefined && isReached(attempt.node)) continue;
+      if (attempt.node !== undefined && isReached(attempt.node)) {
+        attempt.isGivenUp = false;
+        continue;
+      }
       if (this.isUnlisted(address)) {
         const sought = roster.processAt(address);
         const isOver = sought === undefined || sought === attempt.displaced;
@@ -228,6 +239,10 @@ export class Dialer {
   }
 }
 
+function isUnansweredSeed({ isSeed, isOwn, isGivenUp, node }: Attempt): boolean {
+  return isSeed && !isOwn && !isGivenUp && node === undefined;
+}
+
 function newAttempt(isSeed: boolean): Attempt {
   return {
     isSeed,
@@ -235,6 +250,7 @@ function newAttempt(isSeed: boolean): Attempt {
     isOwn: false,
     isEmpty: false,
     isSilent: false,
+    isGivenUp: false,
     displaced: undefined,
     isDialing: false,
     begunAtMs: [],

@@ -1,6 +1,7 @@
 /** Dialling, links, refusals, suspicion and signals. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import type { Answers } from "../context.js";
 import type { LinkId, NodeId } from "../ids.js";
 import { type Membership, SilenceMeter, TICK_MS } from "./membership.js";
 import { type Message, SIGNAL_LENGTH_MAX } from "../messages.js";
@@ -243,6 +244,61 @@ describe("a refusal", () => {
   });
 });
 
+describe("an address that an operator gave up", () => {
+  const giveUp = (node: TestNode, name: string): void => node.replica.giveUp(name as NodeId);
+
+  function failDials(node: TestNode): string[] {
+    node.pass(10_000);
+    const addresses = node.dials.splice(0);
+    for (const address of addresses) node.replica.dialFailed(address, UNREACHABLE);
+    return addresses;
+  }
+
+  test("P5: makes no read stale, though it is a seed that never answered", () => {
+    const node = new TestNode("a", { seeds: ["c:1", "d:1"] }).meet("b");
+    node.write(1);
+    failDials(node);
+    const isStale = (): boolean => {
+      const reader = { hasSeenMore: true };
+      const outcome = node.wait((ticket) => node.replica.ask(ticket, sessionId(1), reader));
+      const { request } = node.take("b", "pull")[0]!;
+      node.hear("b", { type: "pulled", request, item: undefined });
+      return node.replica.open(sessionId(1), reader, outcome() as Answers).staleness !== undefined;
+    };
+    giveUp(node, "c:1");
+    expect(isStale()).toBe(true);
+    giveUp(node, "d:1");
+    expect(isStale()).toBe(false);
+    expect(failDials(node)).toEqual(expect.arrayContaining(["c:1", "d:1"]));
+  });
+
+  test("P9: hides no leaver's return, until a member has been linked there again", () => {
+    const node = new TestNode().meet("b");
+    const leave = (): void => {
+      node.hear("c", { type: "leave" });
+      node.lose("c");
+      failDials(node);
+    };
+    node.meet("c");
+    leave();
+    expect(node.replica.isAnyoneMissing).toBe(true);
+    giveUp(node, "c:1");
+    failDials(node);
+    expect(node.replica.isAnyoneMissing).toBe(false);
+    node.meet("c", { member: factOf("c", { writer: factOf("x").writer }) }).pass(TICK_MS);
+    leave();
+    expect(node.replica.isAnyoneMissing).toBe(true);
+  });
+
+  test("excuses no member that is known there", () => {
+    const node = new TestNode("a", { seeds: ["c:1"] }).meet("b");
+    giveUp(node, "c:1");
+    node.hear("b", { type: "members", members: [factOf("c", { state: "down" })] });
+    giveUp(node, "c:1");
+    expect([node.stateOf("c"), node.replica.isAnyoneMissing]).toEqual(["down", true]);
+  });
+});
+
 describe("suspicion", () => {
   /** Node a is linked to b, and has only heard of c. */
   function withHearsay(): TestNode {
@@ -463,5 +519,10 @@ describe("what a node knows of the other members", () => {
       hasSilentLeaver: true,
       expected: [],
     });
+  });
+
+  test("a seed that an operator gave up is no sign of a peer", () => {
+    const known = started({ seeds: ["b:1"] }, 2_000, (membership) => membership.giveUp("b:1"));
+    expect(known).toEqual(started({}, 2_000));
   });
 });

@@ -703,9 +703,13 @@ export class Membership {
     if (member) this.roster.setState(member, "left", "it said so");
   }
 
-  /** An operator says that a member will not return. Has no effect while it answers. */
-  giveUp(node: NodeId): void {
-    const member = this.roster.get(node);
+  /**
+   * An operator says that a node will not return. `name` is that of a member, or the address of a
+   * seed or of a member that left. Has no effect while the node answers.
+   */
+  giveUp(name: string): void {
+    this.#dialer.giveUp(name);
+    const member = this.roster.get(name as NodeId);
     if (!member || member.link !== undefined || !isExpected(member.fact)) return;
     if (member.fact.state !== "alive") this.roster.setState(member, "gone", "an operator said so");
   }
