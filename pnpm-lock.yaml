@@ -306,7 +306,7 @@ importers:
         specifier: ^1.2.2
         version: 1.2.2
       express:
-        specifier: '>=4.18'
+        specifier: '>=4.16'
         version: 5.3.0(supports-color@7.2.0)
       express-session:
         specifier: '>=1.17'
