@@ -313,6 +313,10 @@ export const LOG_LINES = {
     problem: "Browsers will reject the session cookie, so users cannot log in: {reason}.",
     remedy: "Change `name` or `cookie` in the options of meshSession.",
   },
+  SM_KOA_MAX_AGE: {
+    problem: "`ctx.session.maxAge` is an ordinary attribute, and changes no lifetime.",
+    remedy: "Set `ctx.session.cookie.maxAge` instead.",
+  },
   SM_OUTSIDE_COOKIE_PATH: {
     problem:
       "`withSession` got a GET request outside the cookie's path {path}, and starts no session there.",
