@@ -21,7 +21,10 @@ export class FastifySession<Data = object> extends Session {
     else Reflect.set(this, name, value);
   }
 
-  /** Like `Session.regenerate`, but the new session starts with the attributes named in `keep`. */
+  /**
+   * Like `Session.regenerate`, but the new session starts with the attributes named in `keep`. That
+   * list may name `cookie` too.
+   */
   override regenerate(keep?: readonly string[]): Promise<AckResult>;
   override regenerate(callback: Callback): this;
   override regenerate(keep: readonly string[] | undefined, callback: Callback): this;
@@ -31,8 +34,10 @@ export class FastifySession<Data = object> extends Session {
   ): this | Promise<AckResult> {
     const [keep = [], callback] = typeof first === "function" ? [[], first] : [first, last];
     const kept = Object.entries(this).filter(([name]) => keep.includes(name));
+    const { cookie } = this;
     const result = callback ? super.regenerate(callback) : super.regenerate();
     for (const [name, value] of kept) setOwn(this, name, value);
+    if (keep.includes("cookie")) Session.copyCookie(this, cookie);
     return result;
   }
 }

@@ -46,7 +46,13 @@ export interface MeshSessionOptions extends SessionOptions<FastifyRequest> {
  */
 export const meshSession: FastifyPluginCallback<MeshSessionOptions> = (app, options, done) => {
   const { mesh, ...session } = options;
-  const adapter = new SessionAdapter(mesh, session, "set trustProxy");
+  let adapter: SessionAdapter<FastifyRequest>;
+  try {
+    adapter = new SessionAdapter(mesh, session, "set trustProxy");
+  } catch (error) {
+    // Fastify does not catch what a plugin throws.
+    return done(error as Error);
+  }
   app.decorateRequest("session", null as never);
   app.addHook("onRequest", (request, reply, next) => {
     if (!adapter.covers(request.originalUrl ?? request.url)) return next();

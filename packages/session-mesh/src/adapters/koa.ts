@@ -4,8 +4,10 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
+import { logLine } from "../messages/log-lines.js";
 import type { MeshOrPromise } from "../node/require-mesh.js";
 import { serveSession } from "./hold-response.js";
+import { koaSessionClass } from "./koa-session.js";
 import { replaceAttributes, type Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 
@@ -24,7 +26,12 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
 export interface SessionData {}
 
 /** The type of `ctx.session`: a `Session` with your attributes. */
-export type RequestSession = Session & Partial<SessionData>;
+export type RequestSession = Session & Omit<KoaMembers, keyof SessionData> & Partial<SessionData>;
+
+interface KoaMembers {
+  /** True unless a stored session was read. An attribute of this name hides it. */
+  readonly isNew: boolean;
+}
 
 /**
  * The context type that {@link meshSession} provides: `new Koa<DefaultState, SessionContext>()`.
@@ -57,6 +64,11 @@ export function meshSession(
   options: MeshSessionOptions,
 ): Middleware<DefaultState, SessionContext> {
   const adapter = new SessionAdapter(mesh, options, "set app.proxy = true");
+  let hasWarned = false;
+  const kind = koaSessionClass(() => {
+    if (!hasWarned) adapter.mesh.warn(logLine("SM_KOA_MAX_AGE", {}));
+    hasWarned = true;
+  });
   return async (ctx, next) => {
     const holder = ctx as Holder;
     if (holder[SESSION] !== undefined || !adapter.covers(ctx.originalUrl)) return next();
@@ -67,6 +79,7 @@ export function meshSession(
       req: ctx.req,
       res: ctx.res,
       isOneObject: true,
+      kind,
       // For `keepSessionInfo`, Passport copies from the object that it has regenerated.
       keepsEnded: () => "logIn" in ctx,
       isSecure: () => ctx.secure,
@@ -88,7 +101,9 @@ const ACCESSOR: PropertyDescriptor & ThisType<Holder> = {
   set(attributes: unknown) {
     const session = this[SESSION];
     if (session === undefined || attributes === session) return;
-    if (attributes === null || attributes === undefined) void session.destroy();
-    else replaceAttributes(session, attributes);
+    if (attributes === null || attributes === undefined) return void session.destroy();
+    // Replacing calls no setter, but that of `maxAge` has a warning to give.
+    if (Object.hasOwn(attributes, "maxAge")) Reflect.set(session, "maxAge", undefined);
+    replaceAttributes(session, attributes);
   },
 };

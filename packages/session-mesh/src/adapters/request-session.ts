@@ -56,7 +56,7 @@ import {
 import {
   type CookieAttributes,
   cookieFromStored,
-  type SessionCookie,
+  SessionCookie,
   storedFromCookie,
 } from "./session-cookie.js";
 import {
@@ -152,6 +152,8 @@ export class Session {
   /** The idle time that this request has read or set. The baseline follows other requests too. */
   #idleMs = 0;
   #hasWritten = false;
+  /** The attributes came from a stored session. Unlike `#status`, a save does not change this. */
+  #wasRead = false;
   /** Stored attributes with reserved names. */
   #hidden: SessionValue | undefined;
   /** The attributes that this id's counter handles change. */
@@ -294,6 +296,7 @@ export class Session {
     this.#baseline = baseline;
     this.#status = status;
     this.#hasWritten = false;
+    this.#wasRead = status === "stored";
     this.#counted = undefined;
     this.#hidden = setAttributes(this, value);
     this.#readCookie();
@@ -559,6 +562,16 @@ export class Session {
     return !session.#cookie.has(session.#cookieRead);
   }
 
+  /** @internal Whether `session` shows a stored session that this request has not ended. */
+  static wasRead(session: Session): boolean {
+    return session.#wasRead && !session.#ended;
+  }
+
+  /** @internal Gives `session` a cookie with the attributes of another session's cookie. */
+  static copyCookie(session: Session, cookie: SessionCookie): void {
+    session.#cookie = new SessionCookie(cookie.attributes());
+  }
+
   // What the handler calls
 
   /** The session's raw id. It grants access to the session, so do not log it. */
@@ -698,7 +711,10 @@ export class Session {
       : reset(baseline, await load(baseline.context, baseline.id, {}));
     if (baseline.isDestroyed || (!value && this.#status !== "unknown"))
       throw new Error(errorText("SM_SESSION_GONE", {}));
-    if (value) this.#status = "stored";
+    if (value) {
+      this.#status = "stored";
+      this.#wasRead = true;
+    }
     this.#hidden = setAttributes(this, value ?? {});
     this.#readCookie();
   }
@@ -769,6 +785,7 @@ export class Session {
     next.#pending = this.#pending;
     next.#beginNew();
     this.#successor = next;
+    enumerateCookie(this);
   }
 
   #latest(): Session {
@@ -816,18 +833,39 @@ class PendingWrites {
   }
 }
 
-/** Assigning to a reserved name throws, except that a method may be wrapped. */
+/** Assigning to a reserved name throws, except for a method's wrapper and a session's cookie. */
 for (const name of RESERVED) {
   const { get, value: method } = Object.getOwnPropertyDescriptor(Session.prototype, name) ?? {};
   Object.defineProperty(Session.prototype, name, {
     configurable: true,
     get: get ?? ((): unknown => method),
     set(this: Session, value: unknown) {
+      if (name === "cookie" && value instanceof SessionCookie) {
+        return Session.copyCookie(this, value);
+      }
       const isWrapper = method !== undefined && typeof value === "function";
       if (!isWrapper) throw new TypeError(errorText("SM_RESERVED_ATTRIBUTE", { name }));
       Object.defineProperty(this, name, { configurable: true, writable: true, value });
     },
   });
+}
+
+/** For each class of sessions, a prototype that differs only in its enumerable `cookie`. */
+const withEnumerableCookie = new WeakMap<object, object>();
+
+/**
+ * For `keepSessionInfo`, Passport copies the regenerated session with `for…in`, which includes the
+ * cookie under express-session. The cookie stays inherited, so a spread still gives only attributes.
+ */
+function enumerateCookie(regenerated: Session): void {
+  const prototype = Object.getPrototypeOf(regenerated) as object;
+  let enumerating = withEnumerableCookie.get(prototype);
+  if (!enumerating) {
+    const cookie = Object.getOwnPropertyDescriptor(Session.prototype, "cookie");
+    enumerating = Object.create(prototype, { cookie: { ...cookie, enumerable: true } }) as object;
+    withEnumerableCookie.set(prototype, enumerating);
+  }
+  Reflect.setPrototypeOf(regenerated, enumerating);
 }
 
 /** Makes the attributes of `session` those of `value`. Returns the ones with reserved names. */
