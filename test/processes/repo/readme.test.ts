@@ -24,6 +24,7 @@ vi.setConfig({ maxConcurrency: 4 });
 const PAGES = [
   ["README.md", "Start with Node"],
   ["docs/guides/DEPLOYING.md", "A first cluster"],
+  ["docs/guides/EXPRESS.md", "Set it up"],
   ["docs/guides/EXPRESS.md", "Without Express"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Koa"],
@@ -53,6 +54,10 @@ async function start(
       NAME: `app-${ports.web}`,
       HOST: "127.0.0.1",
       SEEDS: `127.0.0.1:${ports.seed}`,
+      ...(code.includes("meshFromEnv") && {
+        SESSION_MESH_LISTEN_PORT: String(ports.mesh),
+        SESSION_MESH_SEEDS: `127.0.0.1:${ports.seed}`,
+      }),
       MESH_SECRET: "a-mesh-secret-for-tests",
       COOKIE_SECRET: "a-cookie-secret-for-tests",
       ADMIN_TOKEN: "an-admin-token-for-tests",
@@ -78,5 +83,6 @@ test.concurrent.for(PAGES)(
     expect((await browser.get(`http://127.0.0.1:${one}/`)).text).toMatch(/^1 views/);
     expect(await leaving.stop("SIGTERM"), leaving.output).toBe(0);
     expect((await browser.get(`http://127.0.0.1:${two}/`)).text).toMatch(/^2 views/);
+    expect((await new Browser().get(`http://127.0.0.1:${two}/`)).text).toMatch(/^1 views/);
   },
 );

@@ -33,32 +33,39 @@ async function startPage(section: string, language: "js" | "ts"): Promise<string
 
 test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", async () => {
   const origin = await startPage(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
-  const browser = new Browser();
-  const post = async (path: string, form: Record<string, string>): Promise<number> => {
-    const body = new URLSearchParams(form);
-    return (await browser.get(origin + path, { method: "POST", body })).status;
-  };
+  const [browser, other] = [new Browser(), new Browser()];
+  const post = async (path: string, form: Record<string, string>, user = browser) =>
+    (await user.post(origin + path, new URLSearchParams(form))).status;
+  expect(await post("/login", { username: "bob", password: "secret" }, other)).toBe(302);
   expect(await post("/login", { username: "ada", password: "wrong" })).toBe(401);
   expect(await post("/login", { username: "ada", password: "secret" })).toBe(302);
   const { token } = (await browser.json(origin)) as { token: string };
   expect(await post("/note", { text: "refused", token: "guessed" })).toBe(403);
+  expect(await post("/note", { text: "refused", token }, other)).toBe(403);
   expect(await post("/note", { text: "welcome", token })).toBe(302);
+  expect(await other.json(origin)).toMatchObject({ user: { name: "bob" }, notes: [] });
   expect(await browser.json(origin)).toEqual({ user: { name: "ada" }, notes: ["welcome"], token });
   expect(await browser.json(origin)).toMatchObject({ notes: [] });
 
-  const cookie = [...browser.cookies].map((pair) => pair.join("=")).join("; ");
-  for (const [index, transport] of ["polling", "websocket"].entries()) {
-    const client = connect(origin, { extraHeaders: { cookie }, transports: [transport] });
+  const uses = [
+    [browser, "polling", 1, "ada"],
+    [other, "websocket", 1, "bob"],
+    [browser, "websocket", 2, "ada"],
+  ] as const;
+  for (const [{ cookieHeader: cookie }, transport, count, name] of uses) {
+    const options = { extraHeaders: { cookie }, transports: [transport], forceNew: true };
+    const client = connect(origin, options);
     whenOver(() => client.close());
-    expect(await client.timeout(10_000).emitWithAck("seen")).toBe(index + 1);
+    expect(await client.timeout(10_000).emitWithAck("seen")).toBe(count);
+    const socket = new WebSocket(`${origin.replace("http", "ws")}/live`, { headers: { cookie } });
+    whenOver(() => socket.terminate());
+    const [message] = (await once(socket, "message")) as [Buffer];
+    expect(message.toString()).toBe(name);
   }
-  const socket = new WebSocket(`${origin.replace("http", "ws")}/live`, { headers: { cookie } });
-  whenOver(() => socket.terminate());
-  const [message] = (await once(socket, "message")) as [Buffer];
-  expect(message.toString()).toBe("ada");
 
   expect(await post("/logout", {})).toBe(302);
   expect(await browser.json(origin)).not.toHaveProperty("user");
+  expect(await other.json(origin)).toHaveProperty("user");
 });
 
 test("a controller of NestJS is given the session", async () => {

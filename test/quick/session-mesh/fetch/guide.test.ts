@@ -60,6 +60,7 @@ test("the guide's React Router middleware keeps a session", async () => {
   const first = await serve(requestAfter());
   expect(first.status).toBe(302);
   expect(await (await serve(requestAfter(first))).json()).toEqual({ user: "ada" });
+  expect((await serve(requestAfter())).status).toBe(302);
 });
 
 test("the guide's h3 server keeps a session", async () => {
@@ -71,6 +72,7 @@ test("the guide's h3 server keeps a session", async () => {
     return new Response("in");
   });
   expect(await (await fetch(requestAfter(login))).json()).toEqual({ views: 1 });
+  expect(await (await fetch(requestAfter())).json()).toEqual({});
 });
 
 test("the guide's session.js gets the same node when a dev server evaluates it again", async () => {
