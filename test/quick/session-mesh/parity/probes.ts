@@ -165,7 +165,9 @@ export const EXPRESS_SESSION: Probes = {
     listed: "`cookie.maxAge` starts at its full value in each request",
   }),
   originalMaxAge: member(({ session }) => session.cookie.originalMaxAge, ofAnHour),
-  sessionStore: member((req) => typeof req.sessionStore, { listed: "in place of `req.sessionStore`" }),
+  sessionStore: member((req) => typeof req.sessionStore, {
+    listed: "in place of `req.sessionStore`",
+  }),
 };
 
 const lacking = (name: string): Probe =>
@@ -236,7 +238,10 @@ const KOA_OPTIONS = {
 
 export const KOA_SESSION: Probes = {
   ...Object.fromEntries(
-    Object.entries(KOA_OPTIONS).map(([name, value]) => [`${name} given`, refused({ [name]: value })]),
+    Object.entries(KOA_OPTIONS).map(([name, value]) => [
+      `${name} given`,
+      refused({ [name]: value }),
+    ]),
   ),
   "key by default": attribute("name", NAME),
   "maxAge by default": attribute("expires"),

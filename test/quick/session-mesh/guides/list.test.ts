@@ -1,0 +1,51 @@
+/** Every JavaScript sample of the four Node guides has a test that runs it from the guide's text. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { blocksOf } from "../../../kit/manual.js";
+import { ROOT } from "../../../kit/sources.js";
+
+const APPS = "processes/repo/readme.test.ts";
+const PARTS = "quick/session-mesh/guides/samples.test.ts";
+
+/** For each main section, the number of its samples and the test that runs them. */
+const TESTED: Record<string, Record<string, [number, string]>> = {
+  EXPRESS: {
+    "Set it up": [1, APPS],
+    "The session": [1, PARTS],
+    "A session id in a header": [1, PARTS],
+    "Poll without keeping the session alive": [1, PARTS],
+    "Without Express": [1, APPS],
+    Libraries: [5, "processes/session-mesh/express/libraries.test.ts"],
+  },
+  "EXPRESS-SESSION": {
+    "Change the store": [2, PARTS],
+    "End a user's sessions": [1, PARTS],
+    "@fastify/session and koa-session": [1, PARTS],
+  },
+  "NODE-FRAMEWORKS": {
+    Fastify: [1, APPS],
+    Koa: [1, APPS],
+    Hono: [1, APPS],
+    "Fetch handlers": [1, APPS],
+    "React Router and h3": [4, "quick/session-mesh/fetch/guide.test.ts"],
+    "Any other framework": [1, APPS],
+  },
+  MIGRATING: {
+    "express-session in two deploys": [3, PARTS],
+    "From MeshStore to meshSession": [1, PARTS],
+  },
+};
+
+test.each(Object.entries(TESTED))("every sample of %s has its test", (guide, tested) => {
+  const page = readFileSync(join(ROOT, `docs/guides/${guide}.md`), "utf8");
+  const found = page.split(/^## /m).flatMap((section) => {
+    const count = blocksOf(section, "(?:m?js|cjs|javascript)").length;
+    return count === 0 ? [] : [[section.split("\n")[0], count]];
+  });
+  expect(found).toEqual(Object.entries(tested).map(([heading, [count]]) => [heading, count]));
+  for (const [heading, [, file]] of Object.entries(tested)) {
+    const text = readFileSync(join(ROOT, "test", file), "utf8");
+    expect(text.includes(heading), `${file} names "${heading}"`).toBe(true);
+  }
+});
