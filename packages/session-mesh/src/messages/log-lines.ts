@@ -446,6 +446,12 @@ export const LOG_LINES = {
     remedy:
       "If it is a lock or claims something, list its key in `keys.exclusive`. This is logged only once.",
   },
+  SM_MERGE_POOLED: {
+    problem:
+      "Requests read `{keys}` on one connection and write on another, as with a pool, so `keys.merge` can lose a change or a logout.",
+    remedy:
+      "Keep each request on one connection, or remove that pattern from `keys.merge`. This is logged only once.",
+  },
   SM_COMMAND_FAILED: {
     problem: "A bug made {command} fail.",
     remedy: "Report this error with its stack trace.",
