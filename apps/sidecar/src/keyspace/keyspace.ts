@@ -164,6 +164,13 @@ export class Keyspace {
     return ++this.#clientIdLast;
   }
 
+  /** The id under which a command from another sidecar's client runs here. */
+  newForwardedClientId(): number {
+    const clientId = this.newClientId();
+    this.#keys.readings.noteForwarded(clientId);
+    return clientId;
+  }
+
   /** Forgets a client that has disconnected. */
   left(clientId: number): void {
     this.#keys.readings.left(clientId);

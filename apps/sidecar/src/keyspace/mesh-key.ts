@@ -230,7 +230,7 @@ export class MeshKey extends KeySession implements Key {
     if (!format) return undefined;
     const fields = splitBlob(bytes, format);
     const reader = this.#reader;
-    const base = reader && this.keys.readings.takeBase(reader, this.content?.blob && fields);
+    const base = reader && this.keys.readings.takeBase(reader, this.content?.blob, fields);
     if (!fields) return undefined;
     const root = this.content ? this.root : undefined;
     return [...this.#clearExpired(), ...setBlobOperations(root, { format, fields, base })];
@@ -238,8 +238,9 @@ export class MeshKey extends KeySession implements Key {
 
   get #reader(): Reader | undefined {
     const clientId = this.#clientId;
-    if (clientId === undefined || !this.entry.blobFormat) return undefined;
-    return { clientId, id: this.entry.id, session: this.session };
+    const { id, blobFormat: format } = this.entry;
+    if (clientId === undefined || !format) return undefined;
+    return { clientId, id, session: this.session, format };
   }
 
   #refuseAbove(size: number): void {

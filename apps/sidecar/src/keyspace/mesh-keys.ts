@@ -1,6 +1,6 @@
 /** What all keys in the mesh share on this node: the time, the cache of names, and eviction. */
 import type { Mesh, Millis, SessionId } from "session-mesh";
-import { RecentMap, type SessionRecords } from "session-mesh/internal";
+import { logLine, RecentMap, type SessionRecords } from "session-mesh/internal";
 import { cacheSize } from "../runtime/cache-sizes.js";
 import { type BlobRule, BlobRules } from "./blobs/blob.js";
 import { Readings } from "./blobs/readings.js";
@@ -43,7 +43,7 @@ export class MeshKeys implements SharedByKeys {
   readonly reserve: Reserve;
   readonly clock: Clock;
   readonly onWrite: (id: KeyId) => void;
-  readonly readings: Readings = new Readings();
+  readonly readings: Readings;
   /** The length of a window. */
   readonly lifetimeMs: Millis;
   /** The sequence number of the last change to any key. */
@@ -75,6 +75,10 @@ export class MeshKeys implements SharedByKeys {
     this.reserve = new Reserve(mesh.records, () => clock.elapsedMs());
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
+    // The line names the pattern, because a key's name contains a session id.
+    this.readings = new Readings((id) =>
+      mesh.warn(logLine("SM_MERGE_POOLED", { keys: this.#blobs.of(id)?.keys ?? "" })),
+    );
     this.#isLocal = isLocal;
     this.eviction = new Eviction(options.cache, {
       records: this.records,
@@ -175,7 +179,7 @@ export class MeshKeys implements SharedByKeys {
       entry = {
         id,
         isLocal: this.#isLocal(id),
-        blobFormat: this.#blobs.formatOf(id),
+        blobFormat: this.#blobs.of(id)?.format,
         instances: new Instances(id, this.records),
         absentUntilMs: 0,
         asking: undefined,

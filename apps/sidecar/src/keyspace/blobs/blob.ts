@@ -81,16 +81,16 @@ export interface BlobRule {
 }
 
 export class BlobRules {
-  readonly #rules: readonly { readonly pattern: Buffer; readonly format: BlobFormat }[];
+  readonly #rules: readonly (BlobRule & { readonly pattern: Buffer })[];
 
   constructor(rules: readonly BlobRule[]) {
-    this.#rules = rules.map(({ keys, format }) => ({ pattern: Buffer.from(keys), format }));
+    this.#rules = rules.map((rule) => ({ ...rule, pattern: Buffer.from(rule.keys) }));
   }
 
-  /** The format of the blobs under a key; undefined if they are kept whole. */
-  formatOf(id: KeyId): BlobFormat | undefined {
+  /** The first rule that matches a key; undefined if its values are kept whole. */
+  of(id: KeyId): BlobRule | undefined {
     if (this.#rules.length === 0) return undefined;
     const name = nameOf(id);
-    return this.#rules.find(({ pattern }) => matchesGlob(pattern, name))?.format;
+    return this.#rules.find(({ pattern }) => matchesGlob(pattern, name));
   }
 }

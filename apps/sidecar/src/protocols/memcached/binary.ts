@@ -122,6 +122,7 @@ function retrieval({ isTouch = false, withKey = false, withValue = true }): Deco
     const key = withKey ? packet.key : NOTHING;
     return onItem(packet, "reads", (item) => {
       if (!item.exists) {
+        if (withValue) item.noteMiss();
         if (packet.isQuiet) return NOTHING;
         if (withKey) return encode(header, { status: FAILURES.notFound[0], key });
         return failure(header, "notFound");

@@ -146,6 +146,11 @@ export class Item {
     return this.value;
   }
 
+  /** The client wanted the value and found none, so its next write builds on nothing. */
+  noteMiss(): void {
+    this.#key.noteRead();
+  }
+
   touch(exptime: number | undefined): void {
     this.fetch(exptime, () => this.noteUse());
   }

@@ -147,7 +147,10 @@ function vivify(item: Item, flags: Flags, value: Buffer): boolean {
 
 function get(item: Item, flags: Flags): Answer {
   const isNew = vivify(item, flags, NOTHING);
-  if (!item.exists) return flags.has("q") ? "" : `EN${returned(flags)}\r\n`;
+  if (!item.exists) {
+    if (flags.has("v")) item.noteMiss();
+    return flags.has("q") ? "" : `EN${returned(flags)}\r\n`;
+  }
   const { usage, isStale, remainingSeconds } = item;
   const endsSoon = remainingSeconds >= 0 && remainingSeconds < (exptimeOf(flags.get("R")) ?? 0);
   const wins = !usage.isClaimed && (isNew || isStale || endsSoon);

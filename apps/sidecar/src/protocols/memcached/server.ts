@@ -60,7 +60,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     const input = new Input();
     input.push(Buffer.concat(parts));
     const request = requestsOf(input, Number.POSITIVE_INFINITY).next().value as ItemRequest;
-    const client = { clientId: this.keyspace.newClientId(), db: MEMCACHED_DB };
+    const client = { clientId: this.keyspace.newForwardedClientId(), db: MEMCACHED_DB };
     let answer: Answer = "";
     try {
       const reply = await settled<Reply>(

@@ -104,7 +104,10 @@ function* retrievals(line: string): Requests {
   if (LONG_KEY.test(line)) return yield BAD_FORMAT;
   for (const [key] of words) {
     const request = onItem(key, (item) => {
-      if (!item.exists) return "";
+      if (!item.exists) {
+        item.noteMiss();
+        return "";
+      }
       item.noteUse();
       return item.fetch(exptime, () => {
         const value = item.read();

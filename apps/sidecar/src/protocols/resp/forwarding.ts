@@ -154,7 +154,7 @@ async function runForwarded(door: Door, [head, ...args]: Buffer[], run: Run): Pr
   const origin = JSON.parse(String(head)) as Origin;
   const { db, protocol, client } = origin;
   const { keyspace } = door;
-  const clientId = keyspace.newClientId();
+  const clientId = keyspace.newForwardedClientId();
   const noteRefusal = (reply: Reply, name: string): void => door.noteRefusal(reply, name, client);
   const caller = {
     clientId,

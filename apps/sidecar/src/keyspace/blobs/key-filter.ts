@@ -1,0 +1,19 @@
+import { crc32 } from "node:zlib";
+import type { KeyId } from "../key.js";
+
+const BITS = 2_048;
+
+/** A Bloom filter with one hash. It never forgets a key, and after thousands it may have any. */
+export class KeyFilter {
+  readonly #words = new Uint32Array(BITS / 32);
+
+  add(id: KeyId): void {
+    const bit = crc32(id) % BITS;
+    this.#words[bit >>> 5] = (this.#words[bit >>> 5] as number) | (1 << (bit % 32));
+  }
+
+  mayHave(id: KeyId): boolean {
+    const bit = crc32(id) % BITS;
+    return ((this.#words[bit >>> 5] as number) & (1 << (bit % 32))) !== 0;
+  }
+}
