@@ -26,7 +26,11 @@ const PROOFS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "python3-pylibmc": ["/usr/bin/python3", "-c", "import pylibmc"],
   "ruby-dalli": ["/usr/bin/ruby", "-e", "gem 'dalli'; gem 'connection_pool'"],
   "ruby-rack-attack": ["/usr/bin/ruby", "-e", "gem 'rack-attack'; gem 'redis'"],
-  "ruby-webrick": ["/usr/bin/ruby", "-e", "require 'webrick'"],
+  "ruby-railties": ["/usr/bin/ruby", "-e", "gem 'railties'"],
+  puma: ["test", "-e", "/usr/bin/puma"],
+  gunicorn: ["test", "-e", "/usr/bin/gunicorn"],
+  nginx: ["test", "-e", "/usr/sbin/nginx"],
+  "php-fpm": ["sh", "-c", "ls /usr/sbin/php-fpm*"],
 };
 
 /** Those of `packages` that are missing, for a test's name: ", skipped: needs …"; empty if none is. */

@@ -20,6 +20,8 @@ export interface Sidecar {
   /** Where the admin answers, where it is configured. */
   readonly admin: string | undefined;
   readonly pid: number;
+  /** What it has logged lately. */
+  log(): string;
   /** Kills it, unless another signal is given. */
   stop(signal?: NodeJS.Signals): Promise<void>;
 }
@@ -109,6 +111,7 @@ export async function startSidecar(
     mesh,
     admin,
     pid: sidecar.child.pid as number,
+    log: () => sidecar.stderr,
     stop: async (signal) => void (await sidecar.stop(signal)),
   };
 }

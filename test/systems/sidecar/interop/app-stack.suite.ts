@@ -4,7 +4,7 @@
  * requests.
  *
  * Every application answers `/login?user=`, `/set?key=&value=[&gate=]` (which waits at the gate after
- * it has read the session and before it writes), `/show` (the session as JSON) and `/logout`.
+ * it has read the session and before it writes), `/unset?key=`, `/show` (the session as JSON) and `/logout`.
  */
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
@@ -14,6 +14,7 @@ import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
 import { type Machines, type Target, TARGETS } from "./machines.js";
+import { shop } from "./shoppers.js";
 
 /** One application. */
 export interface Stack {
@@ -82,6 +83,11 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
       expect(await show(browser, 0)).toEqual({ user: "ada", theme: "dark" });
       expect((await browser.get(`${at(0)}/set?key=theme&value=light`)).text).toBe("set");
       expect(await show(browser, 1)).toEqual({ user: "ada", theme: "light" });
+    });
+
+    test("users who log in, pay and log out at the same time each see what they last saved", async () => {
+      expect(await shop([at(0), at(1)])).toEqual([]);
+      expect(machinesOf().log()).not.toContain("SM_MERGE_POOLED");
     });
 
     test("P3: a logout on machine 2 applies to both machines, even with the old cookie", async () => {

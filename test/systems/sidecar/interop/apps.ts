@@ -1,56 +1,101 @@
-/** Starts the test application of each language with the code of a recipe. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** Starts the test application of each language with the code of a recipe, in its usual server. */
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type AppCommand, type AppProcess, startApp } from "../../../kit/app-process.js";
+import { freePort } from "../../../kit/ports.js";
+import { Program } from "../../../kit/program.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const APPS = join(ROOT, "test/systems/sidecar/interop/apps");
+const THREADS = "4";
 
-export function startPhp(ini: string): Promise<AppProcess> {
-  return startWithFile("sessions.ini", ini, (path) => ({
-    program: "php",
-    args: (port) => ["-S", `127.0.0.1:${port}`, join(APPS, "index.php")],
-    // An empty first part stands for the directory that PHP itself would read.
-    env: { PHP_INI_SCAN_DIR: `:${dirname(path)}`, PHP_CLI_SERVER_WORKERS: "3" },
-  }));
+export const PROGRAMS = {
+  fpm: `/usr/sbin/${readdirSync("/usr/sbin").find((name) => name.startsWith("php-fpm")) ?? "php-fpm"}`,
+  gunicorn: "/usr/bin/gunicorn",
+  haproxy: "/usr/sbin/haproxy",
+  nginx: "/usr/sbin/nginx",
+};
+
+/** For a working directory that has the result of `nginxConf` as `conf`. */
+export const NGINX_ARGS = ["-p", ".", "-c", "conf", "-e", "stderr"];
+
+export function nginxConf(http: string): string {
+  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
+    (name) => `${name}_temp_path ${name};`,
+  );
+  return `daemon off; master_process off; pid pid; events {} http { access_log off; ${paths.join(" ")} ${http} }`;
 }
 
-export function startPython(app: string, code: string): Promise<AppProcess> {
-  return startWithFile("recipe.py", code, (path) => ({
-    program: "/usr/bin/python3",
-    args: (port) => [join(APPS, app), path, String(port)],
+/** php-fpm behind nginx. */
+export async function startPhp(ini: string): Promise<AppProcess> {
+  const [fpmAddress, port] = [`127.0.0.1:${await freePort()}`, await freePort()];
+  const cwd = folderWith({
+    "php.ini": ini,
+    "fpm.conf": `[global]\nerror_log = fpm.log
+[www]\nlisten = ${fpmAddress}\npm = static\npm.max_children = ${THREADS}\n`,
+    conf: nginxConf(`server { listen 127.0.0.1:${port}; location / {
+      include /etc/nginx/fastcgi_params;
+      fastcgi_param SCRIPT_FILENAME "${APPS}/index.php";
+      fastcgi_pass ${fpmAddress}; } }`),
+  });
+  const fpmArgs = ["-FR", "-p", cwd, "-y", join(cwd, "fpm.conf"), "-c", cwd];
+  const fpm = new Program(PROGRAMS.fpm, fpmArgs, { cwd, detached: true });
+  const nginx = new Program(PROGRAMS.nginx, NGINX_ARGS, { cwd });
+  const origin = `http://127.0.0.1:${port}`;
+  const stop = () => Promise.all([fpm.stop(), nginx.stop()]).then(() => remove(cwd));
+  await fpm.untilAnswers(origin, 200).catch(async (failure: unknown) => {
+    await stop();
+    throw failure;
+  });
+  return { origin, stop };
+}
+
+export function startPython(module: string, code: string): Promise<AppProcess> {
+  return startIn(folderWith({ "recipe.py": code }), {
+    program: PROGRAMS.gunicorn,
+    args: (port) => ["--threads", THREADS, "--pythonpath", APPS, `--bind=127.0.0.1:${port}`, module],
     env: { PYTHONDONTWRITEBYTECODE: "1", PYTHONUNBUFFERED: "1" },
-  }));
+  });
 }
 
-export function startRails(code: string): Promise<AppProcess> {
-  return startWithFile("session_store.rb", code, (path) => ({
-    program: "/usr/bin/ruby",
-    args: (port) => [join(APPS, "rails_app.rb"), path, String(port)],
-    env: { RUBYOPT: "-W0" },
-  }));
+export function startRails(initializer: string): Promise<AppProcess> {
+  return startIn(folderWith({ "config/initializers/recipe.rb": initializer }), {
+    program: "/usr/bin/puma",
+    args: (port) => ["-t", THREADS, "-b", `tcp://127.0.0.1:${port}`, join(APPS, "rails_app.ru")],
+    env: { RAILS_ENV: "production", RUBYOPT: "-W0" },
+  });
 }
 
 export function startExpress(code: string): Promise<AppProcess> {
   const routes = JSON.stringify(join(APPS, "express-routes.js"));
   const app = `${code}\nimport { serve } from ${routes};\nserve(app);\n`;
-  return startWithFile("app.mjs", app, (path) => ({
+  return startIn(folderWith({ "app.mjs": app }), {
     program: "env",
-    args: (port) => [`PORT=${port}`, "node", path],
-  }));
+    args: (port) => [`PORT=${port}`, "node", "app.mjs"],
+  });
 }
 
-/** The file exists while the application starts, in a place where it can import test packages. */
-async function startWithFile(
-  name: string,
-  content: string,
-  commandOf: (path: string) => AppCommand,
-): Promise<AppProcess> {
-  const directory = mkdtempSync(join(ROOT, "test/node_modules/.interop-"));
+/** The folder is in a place where its files can import test packages. */
+function folderWith(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(ROOT, "test/node_modules/.interop-"));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
+}
+
+function remove(folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+}
+
+/** Removes the folder when the application ends. */
+async function startIn(cwd: string, command: AppCommand): Promise<AppProcess> {
   try {
-    writeFileSync(join(directory, name), content);
-    return await startApp(commandOf(join(directory, name)));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+    const { origin, stop } = await startApp({ ...command, cwd });
+    return { origin, stop: () => stop().then(() => remove(cwd)) };
+  } catch (failure) {
+    remove(cwd);
+    throw failure;
   }
 }

@@ -10,6 +10,8 @@ import { type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars.
 /** Two machines. */
 export interface Machines {
   readonly addresses: readonly [Address, Address];
+  /** What the sidecars have logged. */
+  log(): string;
   stop(): Promise<void>;
 }
 
@@ -52,7 +54,7 @@ async function startOneRedis(): Promise<Machines> {
   const server = await startRedis();
   if (!server) throw new Error("redis-server is not installed");
   const address = { port: Number(new URL(server.url).port) };
-  return { addresses: [address, address], stop: () => server.stop() };
+  return { addresses: [address, address], log: () => "", stop: () => server.stop() };
 }
 
 async function startTwoSidecars(config: SidecarConfig): Promise<Machines> {
@@ -60,6 +62,7 @@ async function startTwoSidecars(config: SidecarConfig): Promise<Machines> {
   if (!one || !two) throw new Error("no two sidecars");
   return {
     addresses: [one.address, two.address],
+    log: () => one.log() + two.log(),
     stop: async () => void (await Promise.all([one.stop(), two.stop()])),
   };
 }

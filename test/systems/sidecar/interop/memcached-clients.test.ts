@@ -28,7 +28,7 @@ const machineAt = (index: number): Address => ({ port: sidecars[index]?.memcache
 const shared: Target = {
   name: "two sidecars",
   isOne: false,
-  start: async () => ({ addresses: [machineAt(0), machineAt(1)], stop: async () => {} }),
+  start: async () => ({ addresses: [machineAt(0), machineAt(1)], log: () => sidecars.map(({ log }) => log()).join(""), stop: async () => {} }),
 };
 
 function recipe(name: string, language: string, machine: Address): string {
@@ -39,7 +39,7 @@ function suite(stack: Omit<Stack, "overlap" | "lateWrite"> & Partial<Stack>): vo
   stackSuite([{ overlap: "later", lateWrite: "back", ...stack }], [shared]);
 }
 
-const noPhp = missing("php-cli", "php-memcached");
+const noPhp = missing("php-fpm", "nginx", "php-memcached");
 describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
   const start = (machine: Address, ...settings: string[]): Promise<AppProcess> =>
     startPhp(recipe("PHP", "ini", machine) + settings.join("\n"));
@@ -59,13 +59,15 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
       start: (machine) => start(machine, 'memcached.sess_prefix = "whole."', ...settings),
     });
   }
-  suite({
-    name: "with keys.merge",
-    idleSeconds: 1440,
-    overlap: "both",
-    memcachedKey: (id) => `memc.sess.key.${id}`,
-    start: (machine) => start(machine, unlocked),
-  });
+  for (const persistent of ["Off", "On"]) {
+    suite({
+      name: `with keys.merge, sess_persistent = ${persistent}`,
+      idleSeconds: 1440,
+      overlap: "both",
+      memcachedKey: (id) => `memc.sess.key.${id}`,
+      start: (machine) => start(machine, unlocked, `memcached.sess_persistent = ${persistent}`),
+    });
+  }
 
   test("a request holds the session's lock on both machines until it ends", async () => {
     const [php, gate, browser] = [await start(machineAt(0)), await startGate(), new Browser()];
@@ -94,6 +96,7 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
 });
 
 const noPython = missing(
+  "gunicorn",
   "python3-django-redis",
   "python3-flask-session",
   "python3-pymemcache",
@@ -108,7 +111,7 @@ describe.skipIf(noPython !== "")(`Python${noPython}`, () => {
       memcachedKey: (id) => `:1:django.contrib.sessions.cache${id}`,
       start: (machine) =>
         startPython(
-          "django_app.py",
+          "django_app",
           recipe("Django", "python", machine)
             .replace("PyMemcacheCache", backend)
             .replace(/"OPTIONS".*/, backend === "PyLibMCCache" ? "" : "$&"),
@@ -119,11 +122,11 @@ describe.skipIf(noPython !== "")(`Python${noPython}`, () => {
     name: "Flask-Session",
     idleSeconds: 31 * DAY_SECONDS,
     memcachedKey: (id) => `session:${id}`,
-    start: (machine) => startPython("flask_app.py", recipe("Flask", "python", machine)),
+    start: (machine) => startPython("flask_app", recipe("Flask", "python", machine)),
   });
 });
 
-const noRuby = missing("ruby-redis-actionpack", "ruby-webrick", "ruby-dalli");
+const noRuby = missing("ruby-redis-actionpack", "ruby-railties", "puma", "ruby-dalli");
 describe.skipIf(noRuby !== "")(`Rails${noRuby}`, () => {
   suite({
     name: "Dalli",

@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { startGate } from "../../../kit/gate.js";
-import { Browser } from "../../../kit/index.js";
+import { Browser, whenOver } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
@@ -13,11 +13,13 @@ import { missing } from "../../../kit/debian.js";
 import { sidecarsWith, TARGETS } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
 
-const lacking = missing("php-cli", "php-redis");
+const lacking = missing("php-fpm", "nginx", "php-redis");
 
 const [plain = ""] = recipeBlocks("PHP", "ini");
 const [merging = ""] = recipeBlocks("PHP", "json");
 const [locking = ""] = recipeBlocks("PHP", "ini locking");
+const persistent = plain.replace("6379", "6379?persistent=1");
+const serializing = "session.serialize_handler = php_serialize\n";
 
 const phpStack = (name: string, ini: string): Stack => ({
   name,
@@ -31,16 +33,51 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
   stackSuite([
     phpStack("phpredis", plain),
     phpStack("phpredis in strict mode", `${plain}session.use_strict_mode = 1\n`),
-    phpStack(
-      "phpredis that serialises the whole array",
-      `${plain}session.serialize_handler = php_serialize\n`,
-    ),
+    phpStack("phpredis that serialises the whole array", plain + serializing),
+    {
+      ...phpStack("phpredis with locks", plain + locking),
+      overlap: "both, one after the other",
+      lateWrite: "the log-out waits for its lock",
+    },
   ]);
 
   stackSuite(
-    [{ ...phpStack("phpredis", plain), overlap: "both" }],
+    [
+      { ...phpStack("phpredis", plain), overlap: "both" },
+      { ...phpStack("phpredis with persistent connections", persistent), overlap: "both" },
+    ],
     sidecarsWith("two sidecars that keep variables apart", JSON.parse(merging)),
   );
+
+  stackSuite(
+    [{ ...phpStack("phpredis", plain + serializing), overlap: "both" }],
+    sidecarsWith("two sidecars that keep elements apart", JSON.parse(merging.replace('"php"', '"php_serialize"'))),
+  );
+
+  for (const target of sidecarsWith("two sidecars", JSON.parse(merging))) {
+    test(`${target.name}: a slow request undoes no logout, with persistent connections and read_and_close`, async () => {
+      const machines = await target.start();
+      whenOver(() => machines.stop());
+      const [php, gate] = [await startPhp(aimedAt(machines.addresses[0], persistent)), await startGate()];
+      whenOver(() => php.stop().then(gate.close));
+      const browser = new Browser();
+      const get = (path: string) => browser.get(php.origin + path);
+      const peekOnEveryWorker = async () => {
+        for (let count = 0; count < 12; count++) await get("/show?peek");
+      };
+      await get("/login?user=ada");
+      await get("/set?key=theme&value=dark");
+      await peekOnEveryWorker();
+      const slow = get(`/set?key=late&value=1&gate=${gate.url}`);
+      await gate.arrived(1);
+      await get("/unset?key=user");
+      await peekOnEveryWorker();
+      gate.open();
+      await slow;
+      expect(await browser.json(`${php.origin}/show`)).toEqual({ theme: "dark", late: "1" });
+      expect(machines.log()).not.toContain("SM_MERGE_POOLED");
+    }, 60_000);
+  }
 
   for (const target of TARGETS) {
     test(`${target.name}: phpredis with locks: two requests on two machines wait for one another, and both stay`, async () => {

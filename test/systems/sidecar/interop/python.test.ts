@@ -2,15 +2,18 @@
  * Django's cache sessions and Flask-Session over Debian's redis-py, as the recipes say
  * (docs/guides/RECIPES.md): against two sidecars and against a redis-server.
  */
-import { describe } from "vitest";
+import { describe, expect, test } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";
 import { startPython } from "./apps.js";
 import { missing } from "../../../kit/debian.js";
+import { whenOver } from "../../../kit/index.js";
+import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
+import { shop } from "./shoppers.js";
 
 const DAY_SECONDS = 86_400;
 
-const lacking = missing("python3-django-redis", "python3-flask-session");
+const lacking = missing("gunicorn", "python3-django-redis", "python3-flask-session");
 
 const [django = ""] = recipeBlocks("Django", "python");
 const [flask = ""] = recipeBlocks("Flask", "python");
@@ -23,14 +26,29 @@ describe.skipIf(lacking !== "")(`python${lacking}`, () => {
       db: 1,
       overlap: "later",
       lateWrite: "refused",
-      start: (machine) => startPython("django_app.py", aimedAt(machine, django)),
+      start: (machine) => startPython("django_app", aimedAt(machine, django)),
     },
     {
       name: "Flask-Session",
       idleSeconds: 31 * DAY_SECONDS,
       overlap: "later",
       lateWrite: "back",
-      start: (machine) => startPython("flask_app.py", aimedAt(machine, flask)),
+      start: (machine) => startPython("flask_app", aimedAt(machine, flask)),
     },
   ]);
+
+  test("Flask's pool with keys.merge, against the recipe, loses nothing and is reported once", async () => {
+    const merge = [{ keys: "session:*", format: "json" }];
+    const [sidecar] = await startPatientSidecars(1, { keys: { merge } });
+    whenOver(() => sidecar!.stop());
+    // Debian's Flask-Session writes pickle, which never merges.
+    const app = await startPython("flask_app", `${aimedAt(sidecar!.address, flask)}
+import json, types
+app.session_interface.serializer = types.SimpleNamespace(
+    dumps=json.JSONEncoder(separators=(",", ":")).encode, loads=json.loads)
+`);
+    whenOver(() => app.stop());
+    expect(await shop([app.origin], 10)).toEqual([]);
+    expect(sidecar!.log().match(/SM_MERGE_POOLED/g)).toHaveLength(1);
+  }, 60_000);
 });

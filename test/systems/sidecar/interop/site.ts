@@ -1,20 +1,15 @@
 /** A site that follows "Run the site" in the recipes: php-fpm and gunicorn, behind HAProxy and nginx. */
-import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort, Program, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { BUILT, SidecarProcess } from "../../../kit/sidecars.js";
+import { NGINX_ARGS, nginxConf, PROGRAMS } from "./apps.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
 
 export const APPS = ["php", "django"] as const;
 export type App = (typeof APPS)[number];
 
 const HEALTH_PAGES = { php: "/ready.php", django: "/ready" };
-const PROGRAMS = {
-  fpm: `/usr/sbin/${readdirSync("/usr/sbin").find((name) => name.startsWith("php-fpm")) ?? "php-fpm"}`,
-  gunicorn: "/usr/bin/gunicorn",
-  haproxy: "/usr/sbin/haproxy",
-  nginx: "/usr/sbin/nginx",
-};
 
 export const hasServers: boolean = Object.values(PROGRAMS).every((path) => existsSync(path));
 
@@ -37,13 +32,7 @@ function start(name: keyof typeof PROGRAMS, cwd: string, ...args: string[]): Pro
 }
 
 function startNginx(http: string): Program {
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-    (name) => `${name}_temp_path ${name};`,
-  );
-  const folder = folderWith({
-    conf: `daemon off; master_process off; pid pid; events {} http { access_log off; ${paths.join(" ")} ${http} }`,
-  });
-  return start("nginx", folder, "-p", folder, "-c", "conf", "-e", "stderr");
+  return start("nginx", folderWith({ conf: nginxConf(http) }), ...NGINX_ARGS);
 }
 
 const PORTS = [...APPS, "mesh", "redis", "admin", "fpm", "gunicorn"] as const;

@@ -1,9 +1,5 @@
-"""The routes of the contract (app-stack.suite.ts) in Django: django_app.py SETTINGS PORT."""
-import importlib.util
-import sys
+"""The routes of the contract (app-stack.suite.ts) in Django, with the settings of recipe.py."""
 import urllib.request
-from socketserver import ThreadingMixIn
-from wsgiref.simple_server import WSGIRequestHandler, WSGIServer, make_server
 
 import django
 from django.conf import settings
@@ -12,7 +8,7 @@ from django.http import HttpResponse, JsonResponse
 from django.urls import path
 
 recipe = {"__name__": "__main__"}
-exec(open(sys.argv[1] if __name__ == "__main__" else "recipe.py").read(), recipe)
+exec(open("recipe.py").read(), recipe)
 settings.configure(
     SECRET_KEY="a key of the tests",
     ALLOWED_HOSTS=["127.0.0.1"],
@@ -38,6 +34,11 @@ def put(request):
     return HttpResponse("set")
 
 
+def unset(request):
+    del request.session[request.GET["key"]]
+    return HttpResponse("unset")
+
+
 def show(request):
     return JsonResponse(dict(request.session.items()))
 
@@ -55,21 +56,8 @@ urlpatterns = [
     path("", up),
     path("login", login),
     path("set", put),
+    path("unset", unset),
     path("show", show),
     path("logout", logout),
 ]
-
-
-class Server(ThreadingMixIn, WSGIServer):
-    daemon_threads = True
-
-
-class Handler(WSGIRequestHandler):
-    def log_message(self, *_):
-        pass
-
-
-if __name__ == "__main__":
-    make_server(
-        "127.0.0.1", int(sys.argv[2]), get_wsgi_application(), server_class=Server, handler_class=Handler
-    ).serve_forever()
+application = get_wsgi_application()

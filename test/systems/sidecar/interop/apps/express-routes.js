@@ -13,6 +13,10 @@ export function serve(app) {
     req.session[req.query.key] = req.query.value;
     res.send("set");
   });
+  app.get("/unset", (req, res) => {
+    delete req.session[req.query.key];
+    res.send("unset");
+  });
   app.get("/show", (req, res) => {
     const { cookie: _cookie, ...shown } = req.session;
     res.json(shown);

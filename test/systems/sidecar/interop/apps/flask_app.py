@@ -1,12 +1,11 @@
-"""The routes of the contract (app-stack.suite.ts) in Flask: flask_app.py RECIPE PORT."""
-import sys
+"""The routes of the contract (app-stack.suite.ts) in Flask, on the app of recipe.py."""
 import urllib.request
 
 from flask import jsonify, request, session
 
 recipe = {"__name__": "__main__"}
-exec(open(sys.argv[1]).read(), recipe)
-app = recipe["app"]
+exec(open("recipe.py").read(), recipe)
+application = app = recipe["app"]
 
 
 @app.route("/login")
@@ -25,6 +24,12 @@ def put():
     return "set"
 
 
+@app.route("/unset")
+def unset():
+    del session[request.args["key"]]
+    return "unset"
+
+
 @app.route("/show")
 def show():
     return jsonify({key: value for key, value in session.items() if key != "_permanent"})
@@ -39,6 +44,3 @@ def logout():
 @app.route("/")
 def up():
     return "up"
-
-
-app.run("127.0.0.1", int(sys.argv[2]), threaded=True)

@@ -5,7 +5,7 @@ $route = parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH);
 if ($route === '/') {
     exit('up');
 }
-session_start();
+session_start(['read_and_close' => isset($query['peek'])]);
 if ($route === '/login') {
     session_regenerate_id(true);
     $_SESSION = ['user' => $query['user']];
@@ -18,6 +18,10 @@ if ($route === '/login') {
     $_SESSION[$query['key']] = $_POST['value'] ?? $query['value'];
     session_write_close();
     echo 'set';
+} elseif ($route === '/unset') {
+    unset($_SESSION[$query['key']]);
+    session_write_close();
+    echo 'unset';
 } elseif ($route === '/show') {
     $shown = json_encode((object) $_SESSION);
     session_write_close();

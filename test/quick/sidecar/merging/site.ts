@@ -1,0 +1,68 @@
+/** Two sidecars with `keys.merge`, and connections to either port as session modules use them. */
+import { keyIdOf, MEMCACHED_DB } from "../../../../apps/sidecar/src/keyspace/key.js";
+import { createRig } from "../../../../apps/sidecar/src/keyspace/model/rig.suite.js";
+import { PATIENT } from "../../../kit/index.js";
+import { startMemcached, startRedis } from "../../../simulation/apps/doors/connections.js";
+
+export const PORTS = ["Redis", "memcached"] as const;
+
+/** An attribute with the value 0 is left out. */
+export type Session = Readonly<Record<string, number>>;
+
+export interface Connection {
+  read(key: string): Promise<Session | undefined>;
+  write(key: string, session: Session): Promise<unknown>;
+  renew(key: string): Promise<unknown>;
+  remove(key: string): Promise<unknown>;
+}
+
+export type Site = Awaited<ReturnType<typeof startSite>>;
+
+export async function startSite(port: (typeof PORTS)[number], format: "json" | "php" = "json") {
+  const log: string[] = [];
+  const merge = [{ keys: "sess:*", format }];
+  const { keyspaces } = await createRig(2, { merge, mesh: { ...PATIENT, log: (line) => void log.push(line) } });
+  const encode = (session: Session): string => {
+    const entries = Object.entries(session).filter(([, value]) => value !== 0);
+    if (format === "json") return JSON.stringify(Object.fromEntries(entries));
+    return entries.map(([name, value]) => `${name}|i:${value};`).join("");
+  };
+  const decode = (text: unknown): Session | undefined => {
+    if (typeof text !== "string") return undefined;
+    const fields = [...text.matchAll(/(\w+)(?:":|\|i:)(\d+)/g)];
+    return Object.fromEntries(fields.map(([, name, value]) => [name, Number(value)]));
+  };
+  const openers = keyspaces.map((keyspace): (() => Connection) => {
+    if (port === "Redis") {
+      const connect = startRedis(keyspace);
+      return (send = connect()) => ({
+        read: async (key) => decode((await send(["GET", key]))[0]),
+        write: (key, session) => send(["SET", key, encode(session), "EX", 600]),
+        renew: (key) => send(["EXPIRE", key, 600]),
+        remove: (key) => send(["DEL", key]),
+      });
+    }
+    const connect = startMemcached(keyspace);
+    return (send = connect()) => ({
+      read: async (key) => decode((await send(`get ${key}`)).match(/^VALUE .*\r\n(.*)/)?.[1]),
+      write: (key, session, text = encode(session)) =>
+        send(`set ${key} 0 600 ${text.length}\r\n${text}`),
+      renew: (key) => send(`touch ${key} 600`),
+      remove: (key) => send(`delete ${key}`),
+    });
+  });
+  return {
+    connect: (sidecar = 0): Connection => openers[sidecar]!(),
+    /** What a sidecar holds. Unlike a client's read, this leaves no reading. */
+    held(key: string, sidecar = 1): Session | undefined {
+      const id = keyIdOf(port === "Redis" ? 0 : MEMCACHED_DB, Buffer.from(key));
+      const { bytes } = keyspaces[sidecar]!.key(id);
+      return decode(bytes && Buffer.from(bytes).toString());
+    },
+    warnings: (): string[] => log.filter((line) => line.includes("SM_MERGE_POOLED")),
+  };
+}
+
+export function withoutZeros(session: Session): Session {
+  return Object.fromEntries(Object.entries(session).filter(([, value]) => value !== 0));
+}
