@@ -11,6 +11,7 @@ import org.apache.catalina.Host;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.util.ServerInfo;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import sessionmesh.tomcat.internal.container.Application;
 
@@ -28,8 +29,10 @@ final class Facts {
     Collections.addAll(facts, "appBase", host.getAppBaseFile(), "autoDeploy", host.getAutoDeploy());
     Collections.addAll(facts, "xmlBase", host.getConfigBaseFile());
     Collections.addAll(facts, "fileName", context.getBaseName());
-    File pages = compiledPagesOf(context);
+    File pages = compiledIn(context, "generatedJspPackageName", "JSP_PACKAGE_NAME", "");
     if (pages != null) Collections.addAll(facts, "compiledPages", pages);
+    File tags = compiledIn(context, "generatedTagFilePackageName", "TAG_FILE_PACKAGE_NAME", ".tag");
+    if (tags != null) Collections.addAll(facts, "compiledTags", tags);
     LastStart last = LastStart.of(context);
     Origin origin = last == null ? null : last.origin;
     if (origin != null) Collections.addAll(facts, "base", origin.base);
@@ -42,13 +45,20 @@ final class Facts {
     return facts;
   }
 
-  /** The folder into which Jasper compiles its JSPs and tag files. Null if it is not known. */
-  private static File compiledPagesOf(Context context) {
+  /** The folder into which Jasper compiles JSPs, or tag files. Null if it is not known. */
+  private static File compiledIn(Context context, String parameter, String constant, String usual) {
     Wrapper jasper = (Wrapper) context.findChild("jsp");
     if (jasper == null || !(context instanceof StandardContext)) return null;
     String scratch = jasper.findInitParameter("scratchdir");
     String work = scratch == null ? ((StandardContext) context).getWorkPath() : scratch;
-    return work == null ? null : new File(work, "org/apache/jsp").getAbsoluteFile();
+    String name =
+        ServerInfo.getServerNumber().startsWith("9.")
+            ? System.getProperty("org.apache.jasper.Constants." + constant)
+            : jasper.findInitParameter(parameter);
+    if (name == null) name = "org.apache.jsp" + usual;
+    // A deploy empties the folder, so it must lie below the work directory.
+    if (work == null || !name.matches("[\\p{L}_$][\\p{L}\\d_$.]*")) return null;
+    return new File(work, name.replace('.', '/')).getAbsoluteFile();
   }
 
   /** Null unless it is bound, and speaks HTTP. */
