@@ -29,6 +29,8 @@ export interface TomcatFacts {
   readonly war?: string | undefined;
   /** The folder of its compiled JSPs. */
   readonly compiledPages?: string | undefined;
+  /** The same for tag files. It usually lies inside that folder. */
+  readonly compiledTags?: string | undefined;
   /** How long its last start took. */
   readonly startMs?: Millis | undefined;
   readonly noticeMs?: Millis | undefined;

@@ -28,9 +28,13 @@ export function layoutOf(app: Application): Layout {
   if (ofWar === undefined) throw setupError("SM_RELEASE_PLACE", { file: war });
   const ofContext = openFolder(user, dirname(contextFile), false);
   const twins = folders.length > 1 ? applicationsOf(tomcat).filter((each) => each.war === war) : [];
+  const pages = [app, ...twins].map(compiledPagesOf);
+  const tags = [app, ...twins]
+    .flatMap((each) => each.facts?.compiledTags ?? [])
+    .filter((folder) => !pages.some((each) => folder.startsWith(`${each}/`)));
   return {
     user,
-    compiledPages: [...new Set([app, ...twins].map(compiledPagesOf))],
+    compiledPages: [...new Set([...pages, ...tags])],
     fileName,
     folders,
     war: new KeptFile(war, ofWar),

@@ -68,6 +68,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     base: all("base")[0],
     war: all("war")[0],
     compiledPages: all("compiledPages")[0],
+    compiledTags: all("compiledTags")[0],
     startMs: number("startMs"),
     noticeMs: number("noticeMs"),
     holdMs: number("holdMs"),
