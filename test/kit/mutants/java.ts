@@ -21,8 +21,8 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a logout of a stand-in spares its original",
-    file: `${MAIN}/session/Logout.java`,
-    find: "if (life.cameAs != null) sync.destroy(life.cameAs, false);",
+    file: `${MAIN}/session/LocalSession.java`,
+    find: "if (life.cameAs != null) ids.add(life.cameAs);",
     replace: "",
     tests: [`${TEST}/session/SessionSyncTest.java`],
   },
