@@ -15,6 +15,10 @@
   <name>session-mesh for Tomcat</name>
   <description>A session manager that keeps Tomcat's sessions in the mesh</description>
 
+  <properties>
+    <tomcat11.version>11.0.30</tomcat11.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.tomcat</groupId>
@@ -51,6 +55,45 @@
 
   <build>
     <plugins>
+      <!-- SessionMethodsTest loads the session in each supported Tomcat. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+        <executions>
+          <execution>
+            <id>tomcats</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputDirectory>${project.build.directory}/tomcats</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.tomcat.embed</groupId>
+                  <artifactId>tomcat-embed-core</artifactId>
+                  <version>${tomcat.version}</version>
+                  <destFileName>9.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.tomcat.embed</groupId>
+                  <artifactId>tomcat-embed-core</artifactId>
+                  <version>${tomcat10.version}</version>
+                  <destFileName>10.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.tomcat.embed</groupId>
+                  <artifactId>tomcat-embed-core</artifactId>
+                  <version>${tomcat11.version}</version>
+                  <destFileName>11.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- PMD skips the parent, so this module also lints the applications of tests and the demo. -->
       <plugin>
         <artifactId>maven-pmd-plugin</artifactId>

@@ -1,7 +1,10 @@
 package sessionmesh.tomcat;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -10,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.apache.catalina.Session;
 import org.junit.jupiter.api.Test;
 
 class PackagesTest {
@@ -42,6 +46,16 @@ class PackagesTest {
         .that(LEAF)
         .should()
         .dependOnClassesThat(resideInAPackage(TOP + "..").and(NO_LEAF))
+        .check(JAR);
+  }
+
+  @Test
+  void aChangeOfTheIdAndALogoutTouchNoFieldOfTheSession() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*\\.(IdChange|Logout)")
+        .should()
+        .accessFieldWhere(target(owner(assignableTo(Session.class))))
         .check(JAR);
   }
 

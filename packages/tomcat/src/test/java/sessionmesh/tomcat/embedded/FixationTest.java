@@ -3,6 +3,7 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.util.concurrent.atomic.AtomicReference;
 import javax.servlet.http.HttpSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -80,7 +81,9 @@ class FixationTest {
   private void assertKeptOut(Task<Browser.Page> spy) throws Exception {
     Patience.untilEquals("ada", () -> far.get(user.copy(), "user"));
     late.open();
-    assertEquals(plantedId + " null null", spy.result().toString());
+    String[] seen = spy.result().toString().split(" ", 2);
+    assertNotEquals(user.id(), seen[0]);
+    assertEquals("null null", seen[1]);
     assertEquals(plantedId, planter.id());
     assertEquals("tea tea", far.get(user, "cart") + " " + near.get(user, "cart"));
   }
@@ -161,6 +164,22 @@ class FixationTest {
     assertNotEquals(user.id(), planter.id());
     assertEquals("bob tea", near.get(planter, "user") + " " + near.get(planter, "cart"));
     assertEquals("ada secret", far.get(user, "user") + " " + far.get(user, "cart"));
+    far.use(planter, HttpSession::invalidate);
+    assertNotEquals("ada", near.get(user, "user"));
+  }
+
+  /** The threat model admits this. */
+  @Test
+  void butASessionThatIsKeptBeyondAPartitionFollowsTheLogin() throws Exception {
+    Pair pair = startPair();
+    plantOnBoth();
+    pair.cut();
+    near.serve(user, signIn("ada"));
+    AtomicReference<HttpSession> kept = new AtomicReference<>();
+    far.use(planter, kept::set);
+    assertEquals("tea", kept.get().getAttribute("cart"));
+    heal(pair);
+    Patience.untilEquals("ada", () -> kept.get().getAttribute("user"));
   }
 
   @Test

@@ -50,6 +50,11 @@ public final class Bindings {
     return (isHandedOver || wasRemoved) && !wasBound && Activation.binds(before) ? null : before;
   }
 
+  /** A discarded value was bound. It stands for the real one, unless that is bound too. */
+  public void onSetAside(String name, Object value) {
+    if (bound.putIfAbsent(name, value) != null) tellUnbound.accept(name, value);
+  }
+
   /** Another Tomcat's value has become an object here. */
   void onDecoded(String name, Object value) {
     if (isHandedOver || !isAnnounced.getAsBoolean()) return;

@@ -225,11 +225,6 @@ public final class SessionContent {
     return names;
   }
 
-  /** Whether anything was set, or read so far. */
-  public synchronized boolean hasAttributes() {
-    return current.values().stream().anyMatch(each -> each.value != null);
-  }
-
   /** Something that is not an attribute has changed. */
   public synchronized void noteOtherChange() {
     for (Visit each : visits) each.isDone = false;

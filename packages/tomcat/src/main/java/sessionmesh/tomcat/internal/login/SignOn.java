@@ -108,7 +108,10 @@ public final class SignOn {
 
   /** `key` is the one that the session has, or is about to get; null with another Manager. */
   public void join(Session session, String key) {
-    long sessionIdleMs = Math.max(0, session.getMaxInactiveInterval()) * 1000L;
+    long sessionIdleMs =
+        session instanceof StoredSession
+            ? ((StoredSession) session).idleMs()
+            : Math.max(0, session.getMaxInactiveInterval()) * 1000L;
     boolean isLonger = idleMs != 0 && (sessionIdleMs == 0 || sessionIdleMs > idleMs);
     String field = key == null ? LOCAL + session.getManager().getContext().getName() : fieldOf(key);
     byte[] value = field.startsWith(SEALED_SESSION) ? bytesOf(key) : bytesOf("1");

@@ -9,6 +9,9 @@ public interface StoredSession extends Session {
   /** Its key in the sidecar. */
   String key();
 
+  /** 0 if it has no idle time. Unlike `getMaxInactiveInterval`, this calls no listener. */
+  long idleMs();
+
   /** Whether the mesh has it, so that its user may have a cookie for it. */
   boolean isShared();
 

@@ -12,7 +12,8 @@ import sessionmesh.tomcat.internal.request.Exchange;
  * Lets one request leave a copy that it shares with others, which must not see its login.
  *
  * <p>The application and Tomcat's authenticators go on using the object that they had before the id
- * changed. So that object passes their calls on, for that request only.
+ * changed. So that object passes their calls on, for that request only. SessionMethodsTest lists
+ * the calls that it does not pass on.
  */
 final class BranchingSession extends MeshSession {
   private static final long serialVersionUID = 1L;
@@ -35,6 +36,7 @@ final class BranchingSession extends MeshSession {
     Visit visit = exchange.visit(this);
     MeshSession own = new BranchingSession(manager, services, held, Life.shared());
     own.takeId(id);
+    own.setNew(isNew);
     own.sync.copyFrom(sync);
     own.authentication.catchUp();
     notes.forEach(own::setNote);
@@ -60,6 +62,24 @@ final class BranchingSession extends MeshSession {
   public String getId() {
     MeshSession own = ofCaller();
     return own == this ? super.getId() : own.getId();
+  }
+
+  @Override
+  public boolean isNew() {
+    MeshSession own = ofCaller();
+    return own == this ? super.isNew() : own.isNew();
+  }
+
+  @Override
+  public long getCreationTime() {
+    MeshSession own = ofCaller();
+    return own == this ? super.getCreationTime() : own.getCreationTime();
+  }
+
+  @Override
+  public long getLastAccessedTime() {
+    MeshSession own = ofCaller();
+    return own == this ? super.getLastAccessedTime() : own.getLastAccessedTime();
   }
 
   @Override

@@ -3,15 +3,10 @@ package sessionmesh.tomcat.internal.session;
 import java.util.Map;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
-import sessionmesh.tomcat.internal.attribute.Moment;
-import sessionmesh.tomcat.internal.attribute.Visit;
 import sessionmesh.tomcat.internal.login.Authentication;
 import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.request.Exchange;
-import sessionmesh.tomcat.internal.session.Life.Event;
-import sessionmesh.tomcat.internal.session.Life.Stage;
-import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 
 /**
@@ -26,15 +21,15 @@ import sessionmesh.tomcat.internal.sidecar.Renames;
  * a session of its own made from its copy.
  */
 final class IdChange {
+  private final Services services;
   private final String newId;
-  private final MeshClient client;
   private final Exchange exchange = Exchange.current();
   private MeshSession session;
 
-  IdChange(MeshSession session, String newId) {
+  IdChange(MeshSession session, Services services, String newId) {
     this.session = session;
+    this.services = services;
     this.newId = newId;
-    client = session.services.sidecar.client;
   }
 
   void run(boolean tellsApplication, boolean tellsContainer) {
@@ -42,91 +37,54 @@ final class IdChange {
     String oldId;
     boolean isSibling;
     try {
-      oldId = session.sync.locked(this::move);
-      isSibling = oldId == null && session.life.isSuperseded();
+      oldId = session.moveTo(newId);
+      isSibling = oldId == null && session.isSuperseded();
       if (isSibling) {
         leaveOtherRequests();
-        oldId = session.sync.locked(this::moveToSibling);
+        oldId = session.locked(this::moveToSibling);
       }
     } catch (MeshUnavailableException | AttributeException error) {
       fail(error);
       throw error;
     }
     if (oldId == null) {
-      refuse();
+      session.refuseNewId();
       return;
     }
-    session.authentication.catchUp();
-    if (session.life.stage() == Stage.RENAMED_PLACEHOLDER && NewCookie.mayHaveLostLogin(session)) {
-      session.sync.on(Event.USE);
-    }
-    if (session.isAnnounced())
-      session.tellChangedSessionId(newId, oldId, tellsApplication, tellsContainer);
-    else if (!session.life.isEmpty()) session.announce();
-    if (isSibling) session.bindings.bindAll();
-    else session.bindings.settle();
-  }
-
-  /** Returns the old id; null if the session has ended, or another Tomcat was first. */
-  private String move() {
-    session.sync.load(null, client);
-    if (!session.isLive() || session.life.isSuperseded()) return null;
-    if (session.isShared() && !session.sync.moveTo(newId)) return null;
-    session.sync.on(Event.RENAME);
-    return takeId();
+    session.tellNewId(oldId, newId, tellsApplication, tellsContainer);
+    session.settleBindings(isSibling);
   }
 
   private void leaveOtherRequests() {
     boolean isOwn = exchange != null && exchange.ownSession() == session;
-    if (!session.usage.isHeldByOthers(session.visit())) return;
+    if (!session.isHeldByOthers()) return;
     if (!isOwn) throw new IllegalStateException(Problem.SM_TOMCAT_ID_CHANGED.message());
     session = session.branch(exchange);
   }
 
   /** Returns the old id; null if the session has ended under its new one (P3). */
   private String moveToSibling() {
-    String otherId = session.isLive() ? session.sync.findNewId(client) : null;
+    String otherId = session.isLive() ? session.findNewId() : null;
     if (otherId == null) return null;
-    Renames.Latest other = Renames.addSibling(client, otherId, newId);
+    Renames.Latest other = Renames.addSibling(services.sidecar.client, otherId, newId);
     if (other.hasEnded()) return null;
 
-    Map<String, byte[]> fields = session.content.all();
+    Map<String, byte[]> fields = session.storedFields();
     if (other.isFound()) dropWhatIsGone(fields, other.loaded.fields);
     fields.put(Renames.SIBLINGS, Renames.withId(fields.get(Renames.SIBLINGS), other.id));
-    session.sync.rebase(fields);
-    if (!session.sync.moveTo(newId)) return null;
-    session.beginAgain();
-    session.cookieCheck = NewCookie.checkOfSibling(session, other.id);
-    for (Visit each : session.content.visits()) each.hasFailed = false;
-    return takeId();
+    return session.moveToSibling(newId, fields, other.id);
   }
 
   /** A sibling gets no value from the other session, but must not revive a login or a token. */
   private void dropWhatIsGone(Map<String, byte[]> fields, Map<String, byte[]> later) {
-    if (session.user.dropUnlessIn(later, fields)) LoginCodec.USER.forEach(fields::remove);
+    if (session.user().dropUnlessIn(later, fields)) LoginCodec.USER.forEach(fields::remove);
     fields.keySet().removeIf(each -> !later.containsKey(each) && !Authentication.isOfForm(each));
-  }
-
-  private String takeId() {
-    String oldId = session.getIdInternal();
-    session.held.rename(session, newId);
-    // After a logout, Tomcat looks for this id, of which the mesh may never have heard.
-    if (exchange != null) exchange.remember(session.services.application.context, newId, session);
-    session.content.noteOtherChange();
-    return oldId;
-  }
-
-  /** The request goes on as if it had known of the logout: it may begin another session. */
-  private void refuse() {
-    session.cookieCheck = () -> false;
-    session.sync.loseId(Event.DESTROY);
-    session.endIfLeaving(true);
   }
 
   /** A login must not be saved under the old id, whatever `onError` says. */
   private void fail(RuntimeException error) {
-    if (error instanceof MeshUnavailableException) session.services.outcomes.onOutage();
-    session.sync.spoil(session.visit(), Moment.END);
+    if (error instanceof MeshUnavailableException) services.outcomes.onOutage();
+    session.discardChanges();
     if (exchange != null) exchange.fail(error);
   }
 }

@@ -7,12 +7,12 @@ import java.util.Set;
  * Where this Tomcat's copy of a session is in its life. Only {@link #on} changes the stage.
  *
  * <pre>
- *   PLACEHOLDER ─rename─▶ RENAMED_PLACEHOLDER    STAND_IN ─rename─▶ RENAMED_STAND_IN
- *                                │ use              │ use                │ use
- *                                ▼                  ▼                    ▼
- *                               NEW              ADOPTING            REPLACING
- *                                │ save             │ save               │ save
- *                                ▼                  ▼                    ▼
+ *            EMPTY ──rename──▶ RENAMED ──use of a stand-in──┐
+ *              │ use of a         │ use, or rename,         │
+ *              │ stand-in         ▼ of any other            ▼
+ *              └────────────────▶ NEW                   REPLACING
+ *                                 │ save                    │ save
+ *                                 ▼                         ▼
  *                            ┌──────────────────────────────────────────────┐
  *                            │                    SHARED                    │
  *                            └──────────────────────────────────────────────┘
@@ -27,18 +27,24 @@ import java.util.Set;
  * <p>{@link SessionSync} makes all changes, under its lock. Any thread may read.
  */
 final class Life {
+  /** Why the copy was made. All but the first begin empty, and belong to one request. */
+  private enum Origin {
+    USUAL,
+    /** The request came with the id from before a login. Nothing can be kept under that. */
+    LATE,
+    /** The same for any id, because the sidecar is down. */
+    OUTAGE,
+    /** The session may live on an unreachable machine. Under one id, the two will merge (P9). */
+    STAND_IN
+  }
+
   enum Stage {
-    /** Empty, for an id under which nothing can be kept now. It belongs to one request. */
-    PLACEHOLDER,
-    /** A login has given the placeholder an id under which it can be kept. */
-    RENAMED_PLACEHOLDER,
-    /** Empty, for a session that may live on an unreachable machine (P9). */
-    STAND_IN,
-    RENAMED_STAND_IN,
-    /** Made here, and not saved yet. */
+    /** It only fills in for another session, and is not saved. */
+    EMPTY,
+    /** The same, but a login has given it an id under which it can be kept. */
+    RENAMED,
+    /** Made or used here, and not saved yet. */
     NEW,
-    /** A used stand-in. If it has the unreachable session's id, the two will merge. */
-    ADOPTING,
     /** A stand-in after a login. Its first save ends the unreachable session. */
     REPLACING,
     /** The mesh has it under this id. */
@@ -54,27 +60,24 @@ final class Life {
     /** This Tomcat's listeners hear of its end, or have heard. */
     ENDED;
 
-    private static final Set<Stage> EMPTY =
-        EnumSet.of(PLACEHOLDER, RENAMED_PLACEHOLDER, STAND_IN, RENAMED_STAND_IN);
-    private static final Set<Stage> UNSAVED = EnumSet.of(NEW, ADOPTING, REPLACING);
+    private static final Set<Stage> UNUSED = EnumSet.of(EMPTY, RENAMED);
+    private static final Set<Stage> UNSAVED = EnumSet.of(NEW, REPLACING);
     private static final Set<Stage> IN_MESH = EnumSet.of(SHARED, SUPERSEDED);
     private static final Set<Stage> GONE = EnumSet.of(MOVED, EXPIRED, DESTROYED);
-    private static final Set<Stage> STANDING_IN =
-        EnumSet.of(STAND_IN, RENAMED_STAND_IN, ADOPTING, REPLACING);
 
     /**
      * Requests and the watcher overtake each other, so an event that comes too late does nothing.
      */
-    private Stage after(Event event) {
+    private Stage after(Event event, boolean isStandIn) {
       if (this == ENDED) return ENDED;
       switch (event) {
         case RENAME:
-          if (this == PLACEHOLDER) return RENAMED_PLACEHOLDER;
-          return this == STAND_IN ? RENAMED_STAND_IN : this;
+          if (this == EMPTY) return RENAMED;
+          // The login form changes the id once, so a second change may be a login.
+          return this == RENAMED && !isStandIn ? NEW : this;
         case USE:
-          if (this == RENAMED_PLACEHOLDER) return NEW;
-          if (this == STAND_IN) return ADOPTING;
-          return this == RENAMED_STAND_IN ? REPLACING : this;
+          if (this == RENAMED) return isStandIn ? REPLACING : NEW;
+          return this == EMPTY && isStandIn ? NEW : this;
         case SAVE:
           return UNSAVED.contains(this) ? SHARED : this;
         case SUPERSEDE:
@@ -115,32 +118,38 @@ final class Life {
   /** If it began empty, the id that its request came with; else null. */
   final String cameAs;
 
+  private final Origin origin;
   private volatile Stage stage;
 
-  private Life(Stage stage, String cameAs) {
+  private Life(Origin origin, Stage stage, String cameAs) {
+    this.origin = origin;
     this.stage = stage;
     this.cameAs = cameAs;
   }
 
   static Life created() {
-    return new Life(Stage.NEW, null);
+    return new Life(Origin.USUAL, Stage.NEW, null);
   }
 
   static Life shared() {
-    return new Life(Stage.SHARED, null);
+    return new Life(Origin.USUAL, Stage.SHARED, null);
   }
 
-  static Life placeholder(String cameAs) {
-    return new Life(Stage.PLACEHOLDER, cameAs);
+  static Life late(String cameAs) {
+    return new Life(Origin.LATE, Stage.EMPTY, cameAs);
+  }
+
+  static Life inOutage(String cameAs) {
+    return new Life(Origin.OUTAGE, Stage.EMPTY, cameAs);
   }
 
   static Life standIn(String cameAs) {
-    return new Life(Stage.STAND_IN, cameAs);
+    return new Life(Origin.STAND_IN, Stage.EMPTY, cameAs);
   }
 
   /** Returns whether the stage has changed. */
   boolean on(Event event) {
-    Stage next = stage.after(event);
+    Stage next = stage.after(event, origin == Origin.STAND_IN);
     if (next == stage) return false;
     stage = next;
     return true;
@@ -156,7 +165,7 @@ final class Life {
 
   /** Whether it only fills in for another session, and is not saved. */
   boolean isEmpty() {
-    return Stage.EMPTY.contains(stage);
+    return Stage.UNUSED.contains(stage);
   }
 
   /** Whether its next save is the first under this id. */
@@ -178,6 +187,11 @@ final class Life {
   }
 
   boolean isStandIn() {
-    return Stage.STANDING_IN.contains(stage);
+    return origin == Origin.STAND_IN && (isEmpty() || isUnsaved());
+  }
+
+  /** Whether it is the empty session of a request that came with the id from before a login. */
+  boolean isLate() {
+    return origin == Origin.LATE && isEmpty();
   }
 }

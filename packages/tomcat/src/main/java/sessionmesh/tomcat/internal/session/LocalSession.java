@@ -3,8 +3,10 @@ package sessionmesh.tomcat.internal.session;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.catalina.Manager;
@@ -94,12 +96,45 @@ abstract class LocalSession extends StandardSession implements StoredSession {
     return isValid() && !life.isEnded();
   }
 
+  boolean isSuperseded() {
+    return life.isSuperseded();
+  }
+
+  /** Whether it is a copy of what the mesh has, or had. */
+  boolean wasShared() {
+    return life.isShared() || life.isGone();
+  }
+
+  boolean hasRequests() {
+    return usage.hasRequests();
+  }
+
+  /** Whether any request but the caller's has it. */
+  boolean isHeldByOthers() {
+    return usage.isHeldByOthers(visit());
+  }
+
+  /** The ids under which the mesh may have it, as far as this copy knows. */
+  List<String> knownIds() {
+    List<String> ids = new ArrayList<>();
+    // Also where nothing is known of it here: it may live on the other side of a partition.
+    if (life.cameAs != null) ids.add(life.cameAs);
+    if (life.isShared() && !id.equals(life.cameAs)) ids.add(id);
+    return ids;
+  }
+
+  /** A copy of the fields that it last loaded or saved. */
+  Map<String, byte[]> storedFields() {
+    return content.all();
+  }
+
   /** Whether the configuration, or Tomcat itself, keeps an attribute on this server. */
   boolean isLocal(String attribute, Object value) {
     return attribute.equals(WEBSOCKETS) || exclude(attribute, value);
   }
 
-  long idleMs() {
+  @Override
+  public long idleMs() {
     return maxInactiveInterval <= 0 ? 0 : maxInactiveInterval * 1000L;
   }
 
@@ -113,6 +148,14 @@ abstract class LocalSession extends StandardSession implements StoredSession {
   Visit visit() {
     Exchange exchange = Exchange.current();
     return exchange == null ? null : exchange.knownVisit(this);
+  }
+
+  /** Makes it the empty session of one request. Listeners hear nothing yet. */
+  void beginEmpty(String ownId, int idleSeconds) {
+    takeId(ownId);
+    setCreationTime(System.currentTimeMillis());
+    maxInactiveInterval = idleSeconds;
+    isNew = life.isStandIn() || life.isLate();
   }
 
   /** Takes an id without telling Tomcat. */
@@ -173,6 +216,18 @@ abstract class LocalSession extends StandardSession implements StoredSession {
   }
 
   /**
+   * Lets the listeners set up a session that began empty, before the application first uses it.
+   * They are not called earlier, because Tomcat itself looks for the session of every request.
+   */
+  void setUp() {
+    if (isAnnounced.get()) return;
+    // Only the end of a request tells listeners of the end of a late session.
+    if (!life.isStandIn() && !(life.isLate() && usage.hasRequests())) return;
+    callListeners(this::tellNew);
+    if (id.equals(life.cameAs)) serializer.noteDefaults();
+  }
+
+  /**
    * Tells this Tomcat's listeners of a session that began elsewhere, once. They will set it up as a
    * new one, so what they do to it stays aside.
    */
@@ -186,8 +241,7 @@ abstract class LocalSession extends StandardSession implements StoredSession {
           // Such a value could never have come from another server.
           if (!(value instanceof Serializable) || isLocal(name, value))
             content.addLocal(name, value);
-          // It was bound, and stands for the real value of its name.
-          if (Activation.binds(value)) bindings.onSet(name, value);
+          if (Activation.binds(value)) bindings.onSetAside(name, value);
         });
     bindings.settle();
   }
@@ -202,6 +256,12 @@ abstract class LocalSession extends StandardSession implements StoredSession {
     keys();
     bindings.settle();
     super.expire(notify);
+  }
+
+  /** Unbinds what a new id has dropped. A sibling also binds what the other session had bound. */
+  void settleBindings(boolean isSibling) {
+    if (isSibling) bindings.bindAll();
+    else bindings.settle();
   }
 
   /** Tells this Tomcat's listeners of a change of the id on another Tomcat. */

@@ -6,40 +6,28 @@ import java.util.Set;
 import org.apache.catalina.Session;
 import sessionmesh.tomcat.internal.login.SignOn;
 import sessionmesh.tomcat.internal.request.Exchange;
-import sessionmesh.tomcat.internal.session.Life.Event;
-import sessionmesh.tomcat.internal.sidecar.Loaded;
-import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 
 /** Ends a session in the mesh, under every id that it has there (P3). */
 final class Logout {
   private final MeshSession session;
-  private final SessionSync sync;
-  private final Life life;
   private final Services services;
-  private final MeshClient client;
 
-  Logout(MeshSession session) {
+  Logout(MeshSession session, Services services) {
     this.session = session;
-    sync = session.sync;
-    life = session.life;
-    services = session.services;
-    client = services.sidecar.client;
+    this.services = services;
   }
 
   /** Destroys the id that this copy has. False if it had ended before. */
   boolean ofOwnId() {
-    return sync.locked(this::ofOwnIdLocked);
+    return session.locked(this::ofOwnIdLocked);
   }
 
   private boolean ofOwnIdLocked() {
     if (!session.isLive()) return false;
-    String id = session.getIdInternal();
     ofSignOn();
-    // Also where nothing is known of it here: it may live on the other side of a cut.
-    if (life.cameAs != null) sync.destroy(life.cameAs, false);
-    if (life.isShared() && !id.equals(life.cameAs)) sync.destroy(id, false);
-    return sync.on(Event.END);
+    session.knownIds().forEach(this::destroy);
+    return session.onEnded();
   }
 
   /**
@@ -47,43 +35,43 @@ final class Logout {
    * is gone already. The copy keeps that id, so that its requests never see a new one (M13).
    */
   boolean ofOtherIds() {
-    return sync.locked(this::ofOtherIdsLocked);
+    return session.locked(this::ofOtherIdsLocked);
   }
 
   private boolean ofOtherIdsLocked() {
     // A request that only came with the old id has an empty copy, and ends nothing.
-    if (!life.isShared() && !life.isGone()) return false;
+    if (!session.wasShared()) return false;
     // The search for a link that does not exist asks all machines, which a usual logout is spared.
-    Loaded now = sync.peek();
-    if (!now.status.isGivenUp() && !life.isSuperseded()) {
-      byte[] siblings =
-          now.fields == null
-              ? session.content.field(Renames.SIBLINGS)
-              : now.fields.get(Renames.SIBLINGS);
-      destroyWithSiblings(Renames.idsIn(siblings));
+    List<String> siblings = session.findSiblings();
+    if (siblings != null) {
+      destroyWithSiblings(siblings);
       return false;
     }
-    String newId = sync.findNewId(client);
+    String newId = session.findNewId();
     if (newId == null) {
       // Under a request, this is a second click on "log out".
-      if (!session.usage.hasRequests()) services.outcomes.onMissedLogout(services.application.name);
+      if (!session.hasRequests()) services.outcomes.onMissedLogout(services.application.name);
       return false;
     }
     ofSignOn();
-    sync.loseId(Event.SUPERSEDE);
+    session.onSuperseded();
     destroyWithSiblings(Collections.singletonList(newId));
-    sync.on(Event.DESTROY);
+    session.onDestroyed();
     return true;
   }
 
   /** "End my other sessions" ends a sibling too, and that must not end the caller's. */
   private void destroyWithSiblings(List<String> ids) {
-    Set<String> others = Renames.withSiblings(client, ids);
+    Set<String> others = Renames.withSiblings(services.sidecar.client, ids);
     others.remove(session.getIdInternal());
     Session callers = Exchange.current() == null ? null : Exchange.current().ownSession();
-    if (callers != null && life.stage() == Life.Stage.SHARED)
+    if (callers != null && session.isShared() && !session.isSuperseded())
       others.remove(callers.getIdInternal());
-    for (String id : others) sync.destroy(id, false);
+    others.forEach(this::destroy);
+  }
+
+  private void destroy(String id) {
+    services.outcomes.onSaved(services.sidecar.client.destroy(id, false));
   }
 
   /** Ends its single sign-on, if it has one, and the other sessions of that. */

@@ -1,10 +1,13 @@
 package sessionmesh.tomcat.internal.session;
 
 import java.security.Principal;
+import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.catalina.Manager;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.Moment;
@@ -37,7 +40,7 @@ public abstract class MeshSession extends LocalSession {
   final transient HeldSessions held;
 
   /** Decides on the cookie of its last change of the id. Null if that needs no check. */
-  transient volatile BooleanSupplier cookieCheck;
+  private transient volatile BooleanSupplier cookieCheck;
 
   MeshSession(Manager manager, Services services, HeldSessions held, Life life) {
     super(manager, services, life);
@@ -49,7 +52,84 @@ public abstract class MeshSession extends LocalSession {
   /** Changes the id as {@link IdChange} says, and tells the listeners. */
   public void changeId(String newId, boolean tellsApplication, boolean tellsContainer) {
     refreshOutside();
-    new IdChange(this, newId).run(tellsApplication, tellsContainer);
+    if (life.isLate()) setUp();
+    new IdChange(this, services, newId).run(tellsApplication, tellsContainer);
+  }
+
+  /** Takes a new id, and returns the old one. Null if it has ended, or another Tomcat was first. */
+  String moveTo(String newId) {
+    return locked(() -> sync.rename(newId) ? takeNewId(newId) : null);
+  }
+
+  /** Under the lock, becomes a sibling of `otherId` with these fields. Returns as `moveTo` does. */
+  String moveToSibling(String newId, Map<String, byte[]> fields, String otherId) {
+    sync.rebase(fields);
+    if (!sync.moveTo(newId)) return null;
+    beginAgain();
+    cookieCheck = NewCookie.checkOfSibling(this, otherId);
+    for (Visit each : content.visits()) each.hasFailed = false;
+    return takeNewId(newId);
+  }
+
+  private String takeNewId(String newId) {
+    String oldId = id;
+    held.rename(this, newId);
+    Exchange exchange = Exchange.current();
+    // After a logout, Tomcat looks for this id, of which the mesh may never have heard.
+    if (exchange != null) exchange.remember(services.application.context, newId, this);
+    content.noteOtherChange();
+    return oldId;
+  }
+
+  /** Tells the listeners of the id that it has just taken. Hold no lock. */
+  void tellNewId(String oldId, String newId, boolean tellsApplication, boolean tellsContainer) {
+    authentication.catchUp();
+    boolean isUndecided = life.stage() == Stage.RENAMED && !life.isStandIn();
+    if (isUndecided && NewCookie.mayHaveLostLogin(this)) sync.on(Event.USE);
+    if (isAnnounced()) tellChangedSessionId(newId, oldId, tellsApplication, tellsContainer);
+    else if (!life.isEmpty()) announce();
+  }
+
+  /** It has ended, and its request goes on as if it had known: that may begin another session. */
+  void refuseNewId() {
+    cookieCheck = () -> false;
+    sync.loseId(Event.DESTROY);
+    endIfLeaving(true);
+  }
+
+  /** Undoes what the caller's request has not saved. */
+  void discardChanges() {
+    sync.spoil(visit(), Moment.END);
+  }
+
+  /** Runs the work while no other thread loads or saves this copy. */
+  <T> T locked(Supplier<T> work) {
+    return sync.locked(work);
+  }
+
+  /** The id that another Tomcat has given it, or null. */
+  String findNewId() {
+    return sync.findNewId(services.sidecar.client);
+  }
+
+  /** The ids of its siblings; null if it has lost its own id. */
+  List<String> findSiblings() {
+    return sync.findSiblings();
+  }
+
+  /** Notes that another Tomcat has changed its id. */
+  void onSuperseded() {
+    sync.loseId(Event.SUPERSEDE);
+  }
+
+  /** Notes that it was logged out under that other id. */
+  void onDestroyed() {
+    sync.on(Event.DESTROY);
+  }
+
+  /** Notes that it was logged out here. False if it had ended before. */
+  boolean onEnded() {
+    return sync.on(Event.END);
   }
 
   /** The copy that this thread's request works on, which is nearly always this one. */
@@ -74,9 +154,10 @@ public abstract class MeshSession extends LocalSession {
   public void save(Visit visit, Exchange exchange, Moment moment) {
     if (life.isEmpty() && isUsed() && sync.on(Event.USE)) {
       // Tomcat has set the cookie only if the id was changed.
-      boolean needsCookie = life.stage() == Stage.ADOPTING;
+      boolean needsCookie = life.isStandIn() && life.stage() == Stage.NEW;
       held.add(this);
       if (needsCookie && exchange != null) exchange.giveCookie(id);
+      setUp();
       announce();
     }
     sync.save(visit, exchange, moment);
@@ -87,15 +168,18 @@ public abstract class MeshSession extends LocalSession {
     services.outcomes.onLostChange(error);
   }
 
+  /** Attributes do not count: listeners set them, and so may the page of a login form. */
   private boolean isUsed() {
-    if (life.isStandIn() && (isAnnounced() || Authentication.isAsked(this))) return true;
-    if (getPrincipal() != null || content.hasAttributes()) return true;
-    return life.stage() == Stage.RENAMED_PLACEHOLDER && !NewCookie.hidesLoginBehindForm(this);
+    if (getPrincipal() != null) return true;
+    if (life.isStandIn()) return isAnnounced() || Authentication.isAsked(this);
+    return life.stage() == Stage.RENAMED && !NewCookie.hidesLoginBehindForm(this);
   }
 
   @Override
   public String key() {
-    return services.sidecar.client.keyOf(id);
+    // A single sign-on lists the old id already, and need not list one that is never saved.
+    boolean isUnkept = life.isLate() && life.stage() == Stage.EMPTY;
+    return services.sidecar.client.keyOf(isUnkept ? life.cameAs : id);
   }
 
   @Override
@@ -138,17 +222,6 @@ public abstract class MeshSession extends LocalSession {
   /** Whether it is a stand-in whose user is only being shown the page to log in with. */
   public boolean isStandInBeforeLogin() {
     return life.isEmpty() && life.isStandIn() && Authentication.isAsked(this);
-  }
-
-  /**
-   * The application looks at it. That begins a stand-in, as listeners hear: Tomcat itself looks for
-   * the session of every request.
-   */
-  private void look() {
-    if (!life.isStandIn() || isAnnounced()) return;
-    tellNew();
-    // Jars of 0.6 would not find defaults, and `sealed` says that none of them runs.
-    if (id.equals(life.cameAs) && services.sidecar.client.isSealing()) serializer.noteDefaults();
   }
 
   private boolean isOutsideOfRequests() {
@@ -255,6 +328,7 @@ public abstract class MeshSession extends LocalSession {
     bindings.release();
     if (life.isEmpty()) {
       held.forget(this);
+      if (life.isLate() && isAnnounced()) end();
       bindings.unbindAll();
     }
     // The user has no cookie for an id that was not saved.
@@ -269,8 +343,22 @@ public abstract class MeshSession extends LocalSession {
   }
 
   @Override
+  public String getId() {
+    // An application may look up what its listener keeps by id. That alone saves no stand-in.
+    if (life.isLate()) setUp();
+    return super.getId();
+  }
+
+  @Override
+  public int getMaxInactiveInterval() {
+    setUp();
+    return super.getMaxInactiveInterval();
+  }
+
+  @Override
   public void setMaxInactiveInterval(int seconds) {
     if (map.isAside()) return;
+    setUp();
     super.setMaxInactiveInterval(seconds);
     content.noteOtherChange();
     saveOutside();
@@ -284,7 +372,7 @@ public abstract class MeshSession extends LocalSession {
 
   @Override
   public boolean isNew() {
-    look();
+    setUp();
     return super.isNew();
   }
 
@@ -296,7 +384,7 @@ public abstract class MeshSession extends LocalSession {
       return;
     }
     if (map.isAside()) return;
-    look();
+    setUp();
     // Its id may have changed since the application put it aside.
     refreshOutside();
     logOut(true);
@@ -320,7 +408,7 @@ public abstract class MeshSession extends LocalSession {
       sync.on(Event.DESTROY);
       return;
     }
-    if (logOutUnderNewId(notify) || !orFailRequest(new Logout(this)::ofOwnId)) return;
+    if (logOutUnderNewId(notify) || !orFailRequest(new Logout(this, services)::ofOwnId)) return;
     held.forget(this);
     if (hasSuccessor()) setValid(false);
     else tellEnd(notify);
@@ -328,7 +416,7 @@ public abstract class MeshSession extends LocalSession {
   }
 
   private boolean logOutUnderNewId(boolean notify) {
-    if (!orFailRequest(new Logout(this)::ofOtherIds)) return false;
+    if (!orFailRequest(new Logout(this, services)::ofOtherIds)) return false;
     Exchange exchange = Exchange.current();
     // The request may now begin another session.
     if (exchange != null) exchange.remember(services.application.context, id, null);
@@ -357,6 +445,7 @@ public abstract class MeshSession extends LocalSession {
   /** Tells this Tomcat's listeners that the session has expired, or was logged out elsewhere. */
   void end() {
     Stage last = life.stage();
+    boolean isExpiry = last == Stage.EXPIRED || life.isEmpty();
     if (last == Stage.SUPERSEDED || last == Stage.MOVED) {
       // It lives on under an id that this Tomcat cannot find.
       bindings.unbindLocal();
@@ -364,7 +453,7 @@ public abstract class MeshSession extends LocalSession {
       return;
     }
     if (!sync.on(Event.END)) return;
-    if (last == Stage.EXPIRED) {
+    if (isExpiry) {
       // Tomcat's SingleSignOn tells an expiry from a logout by the idle time.
       long idleSince = System.currentTimeMillis() - maxInactiveInterval * 1000L;
       lastAccessedTime = Math.min(lastAccessedTime, idleSince);
@@ -372,27 +461,33 @@ public abstract class MeshSession extends LocalSession {
     }
     callListeners(() -> tellEnd(true));
     // The command line logs out one session, and knows nothing of its sign-on.
-    if (last == Stage.DESTROYED) new Logout(this).ofSignOn();
+    if (last == Stage.DESTROYED) new Logout(this, services).ofSignOn();
   }
 
   @Override
   public Object getAttribute(String name) {
-    look();
+    setUp();
     refreshOutside();
     return super.getAttribute(name);
   }
 
   @Override
   public Enumeration<String> getAttributeNames() {
-    look();
+    setUp();
     refreshOutside();
     return super.getAttributeNames();
+  }
+
+  /** Only Tomcat 9 has this method, where it would bypass `getAttributeNames`. */
+  @Deprecated
+  public String[] getValueNames() {
+    return Collections.list(getAttributeNames()).toArray(new String[0]);
   }
 
   @Override
   public void setAttribute(String name, Object value, boolean notify) {
     if (name != null && value != null && isValidInternal()) {
-      look();
+      setUp();
       if (!isLocal(name, value)) services.attributes.check(name, value);
     }
     super.setAttribute(name, value, notify);
@@ -401,6 +496,7 @@ public abstract class MeshSession extends LocalSession {
 
   @Override
   protected void removeAttributeInternal(String name, boolean notify) {
+    setUp();
     super.removeAttributeInternal(name, notify);
     saveOutside();
   }

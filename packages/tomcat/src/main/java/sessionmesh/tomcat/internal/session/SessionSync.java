@@ -320,6 +320,18 @@ final class SessionSync {
   }
 
   /**
+   * Under the lock, prepares a new id from the latest state in reach. False if the session has
+   * ended, or another Tomcat was first.
+   */
+  boolean rename(String ownId) {
+    load(null, client);
+    if (!copy.isLive() || life.isSuperseded()) return false;
+    if (life.isShared() && !moveTo(ownId)) return false;
+    on(Event.RENAME);
+    return true;
+  }
+
+  /**
    * Under the lock, stores what this copy last loaded or saved under another id, and ends the old
    * one. Changes that are not saved yet stay due. False if its user was logged out meanwhile (P13).
    */
@@ -365,7 +377,7 @@ final class SessionSync {
   private void retire(String oldId, String ownId) {
     Renames.record(client, oldId, ownId);
     joinSignOn(ownId);
-    destroy(oldId, true);
+    services.outcomes.onSaved(client.destroy(oldId, true));
     Renames.joinSimultaneous(client, oldId, ownId);
   }
 
@@ -414,8 +426,16 @@ final class SessionSync {
     return newId;
   }
 
+  /** The ids of its siblings in the mesh; null if it has lost its own id. */
+  List<String> findSiblings() {
+    Loaded now = peek();
+    if (now.status.isGivenUp() || life.isSuperseded()) return null;
+    String field = Renames.SIBLINGS;
+    return Renames.idsIn(now.fields == null ? copy.content.field(field) : now.fields.get(field));
+  }
+
   /** What the mesh has under its id now. The fields are null if this copy has them. */
-  Loaded peek() {
+  private Loaded peek() {
     return client.load(id(), version, Collections.emptyMap(), false, null);
   }
 
@@ -476,10 +496,6 @@ final class SessionSync {
   void loseId(Event how) {
     on(how);
     onIdLost.run();
-  }
-
-  void destroy(String id, boolean isRegenerated) {
-    services.outcomes.onSaved(client.destroy(id, isRegenerated));
   }
 
   private void setVersion(Version now) {

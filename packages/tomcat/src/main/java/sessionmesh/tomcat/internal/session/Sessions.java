@@ -58,7 +58,7 @@ public final class Sessions {
           && known.isShared()
           && known.isLive()) {
         // It only looked before the id changed, so it does not follow.
-        known = placeholder(id, exchange);
+        known = late(id, exchange);
         exchange.remember(app.context, id, known);
       }
       return known == null || !known.isValid() ? null : known;
@@ -108,7 +108,7 @@ public final class Sessions {
     if (verdict == Verdict.NONE) return null;
     // Before any valve, Tomcat only asks which of several ids is meant.
     if (exchange == null) return null;
-    if (verdict == Verdict.CLOSED) return placeholder(id, exchange);
+    if (verdict == Verdict.CLOSED) return late(id, exchange);
     exchange.markUnknown();
     boolean isForeign = verdict == Verdict.FOREIGN;
     return empty(Life.standIn(id), isForeign ? newId.get() : id);
@@ -119,20 +119,24 @@ public final class Sessions {
     if (exchange == null) return held.get(id);
     if (services.outcomes.isFailing()) exchange.fail(error);
     if (services.outcomes.isFailing() && exchange.isInApplication()) throw error;
-    return placeholder(id, exchange);
+    exchange.markUnknown();
+    return empty(Life.inOutage(id), id);
   }
 
-  private MeshSession placeholder(String id, Exchange exchange) {
+  /**
+   * It has an id of its own, which no cookie gets. Under the old one, listeners would take its end
+   * for that of the user's session, and Tomcat would close the WebSockets of that id.
+   */
+  private MeshSession late(String oldId, Exchange exchange) {
     exchange.markUnknown();
-    return empty(Life.placeholder(id), id);
+    MeshSession session = empty(Life.late(oldId), newId.get());
+    exchange.remember(app.context, session.getIdInternal(), session);
+    return session;
   }
 
   private MeshSession empty(Life life, String id) {
     MeshSession session = new BranchingSession(manager, services, held, life);
-    session.takeId(id);
-    session.setNew(life.isStandIn());
-    session.setCreationTime(System.currentTimeMillis());
-    session.setMaxInactiveInterval(app.context.getSessionTimeout() * 60);
+    session.beginEmpty(id, app.context.getSessionTimeout() * 60);
     return session;
   }
 

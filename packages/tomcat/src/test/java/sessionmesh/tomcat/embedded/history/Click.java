@@ -25,6 +25,9 @@ import sessionmesh.tomcat.embedded.Server;
 
 /** One request, whose servlet and the test take turns. A place is the index of a step. */
 final class Click {
+  /** `born` tells the session, as in {@link Shop#BORN}. A removal has no value. */
+  record Write(int place, String born, String name, String value) {}
+
   /** By the client's port, because a FORM login replaces the headers and the query. */
   private static final Map<Integer, Click> OPEN = new ConcurrentHashMap<>();
 
@@ -36,6 +39,12 @@ final class Click {
 
   /** The places at which it ended a session, and whether that had the mark. */
   final Map<Integer, Boolean> logouts = new HashMap<>();
+
+  /** What its servlet has written, in order. */
+  final List<Write> writes = new ArrayList<>();
+
+  /** On the plain Tomcat: what its session held at its arrival, and around each action. */
+  final List<Map<String, String>> states = new ArrayList<>();
 
   /** Of its latest step. */
   int place;
@@ -117,7 +126,11 @@ final class Click {
 
   /** Whether the two ran at the same time, on two Tomcats. */
   boolean crosses(Click other) {
-    return !machine.equals(other.machine) && firstPlace < other.place && other.firstPlace < place;
+    return !machine.equals(other.machine) && overlaps(other);
+  }
+
+  boolean overlaps(Click other) {
+    return firstPlace <= other.place && other.firstPlace <= place;
   }
 
   private Map<String, String> nextResult() {

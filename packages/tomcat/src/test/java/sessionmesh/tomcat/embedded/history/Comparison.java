@@ -2,6 +2,7 @@ package sessionmesh.tomcat.embedded.history;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,12 +17,20 @@ final class Comparison {
   final Set<Allowance> allowed = EnumSet.noneOf(Allowance.class);
 
   private final List<Step> steps;
+  private final Play plain;
   private final Play ours;
+  private final Origins origins;
 
   Comparison(History history, Play plain, Play ours) {
     steps = history.steps();
+    this.plain = plain;
     this.ours = ours;
+    origins = new Origins(history, ours);
     faults.addAll(ours.faults);
+    for (int at = 0; at <= steps.size(); at++) {
+      Set<String> junk = origins.junkAt(at);
+      if (!junk.isEmpty()) faults.add(resultAt(at) + ", with junk in " + junk);
+    }
     if (plain.hasSparedCookie) allowed.add(Allowance.OLD_ID);
     if (ours.hasSparedCookie) allowed.add(Allowance.ROUTE);
     for (int at = 0; at <= steps.size(); at++) {
@@ -34,12 +43,13 @@ final class Comparison {
     Set<String> names = new TreeSet<>(right.keySet());
     names.addAll(seen.keySet());
     names.removeIf(name -> Objects.equals(right.get(name), seen.get(name)));
+    // We call the listener at a session's first use, which can be a later step.
+    names.remove(Shop.BORN);
     for (String name : names) {
-      Allowance reason = ofName(name, at);
+      Allowance reason = ofName(name, seen.get(name), at);
       if (reason == null) reason = ofSession(at, History.MARK.equals(name), seen.containsKey(name));
       if (reason == null) {
-        String step = at < steps.size() ? steps.get(at).toString() : "the last look";
-        faults.add(step + " gives " + seen + ", not " + right);
+        faults.add(resultAt(at) + ", not " + right);
         return false;
       }
       allowed.add(reason);
@@ -47,17 +57,26 @@ final class Comparison {
     return !names.contains("page") && !names.contains("status");
   }
 
-  /** Why one value may differ at this place; null if it may not. */
-  private Allowance ofName(String name, int at) {
+  private String resultAt(int at) {
+    return (at < steps.size() ? steps.get(at) : "the last look") + " gives " + ours.results.get(at);
+  }
+
+  /** Why a name may have this value at this place; null if it may not. */
+  private Allowance ofName(String name, String value, int at) {
     Click reader = at < steps.size() ? ours.clicks.get(steps.get(at).actor()) : null;
-    if (anyCrossing((one, other) -> one.equals(reader) && writes(other, name, at)))
+    if ("new".equals(name)) return isEndUnseen(reader, at) ? Allowance.UNSEEN : null;
+    BiPredicate<Click, Click> knows =
+        (one, other) -> name.matches("page|status") || values(name, one, other, at).contains(value);
+    if (anyCrossing(knows, (one, other) -> one.equals(reader) && writes(other, name, at)))
       return Allowance.UNSEEN;
     // Two logins write the same value.
     boolean isLogin = "user".equals(name);
-    if (!isLogin && anyCrossing((one, other) -> writes(one, name, at) && writes(other, name, at)))
+    if (!isLogin
+        && anyCrossing(knows, (one, other) -> writes(one, name, at) && writes(other, name, at)))
       return Allowance.SAME_ATTRIBUTE;
     boolean isLate =
         anyCrossing(
+            knows,
             (one, other) ->
                 writes(one, name, at)
                     && one.changes.isEmpty()
@@ -65,7 +84,39 @@ final class Comparison {
     return isLate ? Allowance.LATE_WRITE : null;
   }
 
-  /** Why the browser may have another session by now. The mark tells whether it has its first. */
+  /** Whether a session is new on one Tomcat only, because another one has served it meanwhile. */
+  private boolean isEndUnseen(Click reader, int at) {
+    Click creator = origins.creatorOf(ours.results.get(at));
+    if (reader == null || creator == null) return false;
+    return anyCrossing(
+        (one, other) ->
+            one.equals(creator) && creator.firstPlace < other.firstPlace && other.firstPlace < at);
+  }
+
+  /** What two requests, and those that overlap them, wrote or saw under a name. Null is nothing. */
+  private Set<String> values(String name, Click one, Click other, int before) {
+    Set<String> values = new HashSet<>();
+    ours.clicks.forEach(
+        (actor, click) -> {
+          boolean overlaps = click.overlaps(one) || click.overlaps(other);
+          if (overlaps && click.firstPlace < before) {
+            for (Map<String, String> each : plain.clicks.get(actor).states)
+              values.add(each.get(name));
+          }
+          for (Click.Write each : click.writes) {
+            // An addition carries an excused list on. The list that it found was compared too.
+            boolean counts = overlaps || steps.get(each.place()).action().startsWith("add");
+            if (counts && each.place() < before && each.name().equals(name))
+              values.add(each.value());
+          }
+        });
+    return values;
+  }
+
+  /**
+   * Why the browser may have another session by now, which {@link Origins} has checked, or none.
+   * The mark tells whether it has its first.
+   */
   private Allowance ofSession(int at, boolean isMark, boolean isSeen) {
     boolean isLost = isMark && !isSeen;
     boolean isRevived = isMark && isSeen && at == steps.size() && ours.hasEndedMarked();
@@ -94,6 +145,10 @@ final class Comparison {
                         && each.firstPlace < at
                         && each.changes.contains(each.firstPlace));
     return hasLogin && hasLateForm && !isLost ? Allowance.FORM_AFTER_LOGIN : null;
+  }
+
+  private boolean anyCrossing(BiPredicate<Click, Click> knows, BiPredicate<Click, Click> cause) {
+    return anyCrossing(cause.and(knows));
   }
 
   private boolean anyCrossing(BiPredicate<Click, Click> condition) {

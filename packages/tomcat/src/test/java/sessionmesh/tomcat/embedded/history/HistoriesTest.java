@@ -47,6 +47,9 @@ class HistoriesTest {
           "1:A/ 1:login 1:end 2:A/ 3:B/ 3:logout 3:end 2:changeId 2:end",
           "1:A/ 1:login 1:end 2:A/ 3:B/ 3:changeId 3:logout 3:remove.x 3:end 2:changeId 2:end",
           "1:A/ 2:B/ 1:idle 1:end 2:changeId 2:end",
+          // A poll and a second click that come with the old id get what the listener sets.
+          "1:A/ 1:drop 1:signIn 1:end 2:A/ 2:look 2:add.basket 2:end 3:A/ 3:signIn 3:end",
+          "1:A/ 1:drop 1:signIn 1:end 2:B/ 2:idle 2:remove.theme 2:login 2:look 2:end",
           // Requests during a login.
           "1:A/ 1:signIn 2:A/ 1:end 2:set.y 2:flush 2:look 2:end",
           "1:B/ 2:A/ 2:signIn 2:end 1:end",
@@ -102,6 +105,28 @@ class HistoriesTest {
       right.results.set(end, ours.results.get(end));
       ours.results.set(end, wrong);
       assertFalse(new Comparison(history, right, ours).faults.isEmpty(), each.name());
+    }
+  }
+
+  /** These values are no junk, because the session once had them. */
+  @Test
+  void anAllowanceExcusesOnlyWhatTheOverlappingRequestsWroteOrSaw() throws Exception {
+    start(false);
+    History history =
+        History.parse("1:A/ 1:set.x 1:set.y 1:end 2:A/ 3:B/ 2:set.x 3:set.x 3:end 2:end");
+    Play right = new Play(history, plain, plain);
+    Play ours = new Play(history, one, two);
+    assertEquals(List.of(), new Comparison(history, right, ours).faults);
+
+    int end = history.steps().size();
+    Map<String, String> lostWrite = new HashMap<>(ours.results.get(end));
+    lostWrite.remove("y");
+    Map<String, String> oldValue = new HashMap<>(ours.results.get(end));
+    oldValue.put("x", ours.clicks.get("0").writes.get(1).value());
+    for (Map<String, String> wrong : List.of(lostWrite, oldValue)) {
+      ours.results.set(end, wrong);
+      assertTrue(new Origins(history, ours).junkAt(end).isEmpty());
+      assertFalse(new Comparison(history, right, ours).faults.isEmpty(), wrong.toString());
     }
   }
 
@@ -161,7 +186,38 @@ class HistoriesTest {
   }
 
   private Comparison compare(History history) throws Exception {
-    return new Comparison(history, new Play(history, plain, plain), new Play(history, one, two));
+    Play right = new Play(history, plain, plain);
+    Play ours = new Play(history, one, two);
+    Comparison found = new Comparison(history, right, ours);
+    if (found.faults.isEmpty()) assertJunkFails(history, right, ours);
+    return found;
+  }
+
+  /** The canary of every history. It spoils the last look, and each earlier one, in turn. */
+  private static void assertJunkFails(History history, Play right, Play ours) {
+    for (int at = 0; at < ours.results.size(); at++) {
+      if (at < history.steps().size() && !new Origins(history, ours).isLook(at)) continue;
+      Map<String, String> seen = ours.results.get(at);
+      for (Map<String, String> junk : junkFrom(seen)) {
+        ours.results.set(at, junk);
+        assertFalse(new Comparison(history, right, ours).faults.isEmpty(), history + " " + junk);
+      }
+      ours.results.set(at, seen);
+    }
+  }
+
+  private static List<Map<String, String>> junkFrom(Map<String, String> seen) {
+    List<Map<String, String>> all = new ArrayList<>(List.of(Map.of("junk", "1")));
+    for (String name : List.of("junk", "x", "y", "cart", "user", "principal", "idle", "new")) {
+      Map<String, String> wrong = new HashMap<>(seen);
+      wrong.put(name, "9999");
+      all.add(wrong);
+    }
+    for (String name : List.of(Shop.BORN, "basket", "idle")) {
+      Map<String, String> wrong = new HashMap<>(seen);
+      if (wrong.remove(name) != null) all.add(wrong);
+    }
+    return all;
   }
 
   private String shrink(History history, Comparison found) throws Exception {

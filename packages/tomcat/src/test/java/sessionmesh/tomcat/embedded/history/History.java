@@ -24,7 +24,7 @@ record History(List<Step> steps) {
   private static final String START = "0:A/ 0:set.mark 0:set.x 0:add.cart 0:bind.seat 0:end";
   private static final String USUAL =
       "look look look set.x set.y remove.x add.cart add.cart bind.seat remove.seat idle flush"
-          + " forward error dispatch async";
+          + " forward error dispatch async look add.basket set.theme remove.theme remove.pass";
 
   /** `actor` is the number of a request, or the name of a Tomcat. */
   record Step(String actor, String action) {

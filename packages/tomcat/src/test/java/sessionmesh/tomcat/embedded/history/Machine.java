@@ -29,6 +29,9 @@ final class Machine {
 
   final AtomicInteger bound = new AtomicInteger();
 
+  /** Of the step that is being played. */
+  volatile int place;
+
   /** The ids that its listeners have heard a session give up. */
   final Set<String> oldIds = ConcurrentHashMap.newKeySet();
 
@@ -76,6 +79,7 @@ final class Machine {
     context.getServletContext().setAttribute("machine", this);
     context.addApplicationEventListener(
         (HttpSessionIdListener) (event, oldId) -> oldIds.add(oldId));
+    context.addApplicationLifecycleListener(new Shop.SetUp());
     context.removeChild(context.findChild("code"));
     Wrapper shop = Tomcat.addServlet(context, "code", new Shop());
     shop.setAsyncSupported(true);

@@ -34,7 +34,10 @@ final class Play {
     for (Step step : history.steps()) {
       if ("drop".equals(step.action())) answered.add(step.actor());
     }
-    for (Step step : history.steps()) results.add(step.isOfRequest() ? request(step) : chore(step));
+    for (Step step : history.steps()) {
+      for (Machine each : machines) each.place = results.size();
+      results.add(step.isOfRequest() ? request(step) : chore(step));
+    }
     // A dropped response takes its version cookie along, so a change may still be on its way.
     Patience.until(
         "the Tomcats agree after " + history, () -> look(one, "end").equals(look(two, "end")));

@@ -76,7 +76,7 @@ class SessionSyncTest {
     if (given.contains("new")) life = Life.created();
     if (given.contains("standIn")) life = Life.standIn("s1");
     if (given.contains("foreign")) life = Life.standIn("forged");
-    if (given.contains("placeholder")) life = Life.placeholder("s1");
+    if (given.contains("placeholder")) life = Life.late("s1");
     session = server.hold(life, "s1");
     if (!life.isShared()) return;
     MeshSession original = other.hold(Life.created(), "s1");
@@ -164,10 +164,10 @@ class SessionSyncTest {
         whileEncoding(Arrays.copyOfRange(words, 1, words.length));
         break;
       case "logOut":
-        result = new Logout(session).ofOwnId();
+        result = new Logout(session, server.services).ofOwnId();
         break;
       case "logOutMoved":
-        result = new Logout(session).ofOtherIds();
+        result = new Logout(session, server.services).ofOtherIds();
         break;
       case "rest":
         session.sync.rest();
