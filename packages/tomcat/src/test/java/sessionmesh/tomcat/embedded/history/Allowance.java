@@ -5,7 +5,7 @@ enum Allowance {
   UNSEEN("A request may not see what an overlapping request changes on another Tomcat."),
   SAME_ATTRIBUTE("If two Tomcats change one attribute, the later value stays."),
   OLD_ID(
-      "A request that still carries the id from before a login gets an empty session, and leaves the user's new cookie alone."),
+      "A request that still carries the id from before a login gets a new session, and leaves the user's new cookie alone."),
   LATE_WRITE(
       "A request that is running on another Tomcat keeps its copy, but what it has not saved by then is dropped."),
   SIBLING(
