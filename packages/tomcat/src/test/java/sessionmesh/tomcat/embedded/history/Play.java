@@ -1,6 +1,7 @@
 package sessionmesh.tomcat.embedded.history;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +42,18 @@ final class Play {
     // A dropped response takes its version cookie along, so a change may still be on its way.
     Patience.until(
         "the Tomcats agree after " + history, () -> look(one, "end").equals(look(two, "end")));
+    String lastId = user.id();
     Map<String, String> last = look(two, "invalidate");
-    results.add(last);
+    results.add(isLateAndUnused(lastId, last) ? Map.of() : last);
     endAll(last.containsKey(History.MARK) || hasEndedMarked());
+  }
+
+  /** With an old id, `getSession(false)` gives a new session, where plain Tomcat gives none. */
+  private boolean isLateAndUnused(String lastId, Map<String, String> seen) {
+    Map<String, String> fresh = new HashMap<>(Shop.DEFAULTS);
+    fresh.put("new", "true");
+    fresh.put(Shop.BORN, Integer.toString(machines.get(0).place));
+    return isOld(String.valueOf(Routes.idOf(lastId))) && fresh.equals(seen);
   }
 
   /** Whether a request of the history has logged out of the first session. */
