@@ -4,14 +4,21 @@ import { describe, expect, test } from "vitest";
 import { createRig } from "../../../../apps/sidecar/src/keyspace/model/rig.suite.js";
 import { startRedis } from "../../../simulation/apps/doors/connections.js";
 import { FUZZ_SEED } from "../../security/fuzz/seeds.js";
-import { type Connection, PORTS, type Session, type Site, startSite, withoutZeros } from "./site.js";
+import {
+  type Connection,
+  PORTS,
+  type Session,
+  type Site,
+  startSite,
+  withoutZeros,
+} from "./site.js";
 
 const ATTRIBUTES = ["user", "cart", "flash"];
 
 /** Runs requests, up to three at a time, in a random order of their steps. */
 async function interleave(random: Prng, count: number, request: () => AsyncGenerator) {
   const running = new Set<AsyncGenerator>();
-  for (let left = count; left > 0 || running.size > 0; ) {
+  for (let left = count; left > 0 || running.size > 0;) {
     if (left > 0 && running.size < 3 && left--) running.add(request());
     const next = random.pick([...running]);
     if ((await next.next()).done) running.delete(next);
@@ -30,29 +37,35 @@ async function expectLogoutToHold(site: Site, key: string, slow: Connection, fas
 }
 
 describe.each(PORTS)("the %s port", (port) => {
-  test.each(["new", "persistent"])("PHP keeps every change, on %s connections and with read_and_close", async (kind) => {
-    const [site, random] = [await startSite(port, "php"), createPrng(FUZZ_SEED)];
-    const idle: Connection[][] = [[], []];
-    const oracle = new Map<string, Session>([["sess:1", { csrf: 1 }], ["sess:2", { csrf: 2 }]]);
-    for (const [key, session] of oracle) await site.connect().write(key, session);
-    await interleave(random, 300, async function* () {
-      const [sidecar, key] = [random.pick([0, 1]), random.pick([...oracle.keys()])];
-      const connection = idle[sidecar]!.shift() ?? site.connect(sidecar);
-      const read = await connection.read(key);
-      expect(read).toEqual(oracle.get(key));
-      yield;
-      const end = random.pick(["read_and_close", "unchanged", "changed", "changed"]);
-      if (end === "unchanged") await connection.renew(key);
-      if (end === "changed") {
-        const name = random.pick(ATTRIBUTES);
-        const change = { [name]: ((read?.[name] ?? 0) + random.pick([1, 2])) % 3 };
-        await connection.write(key, { ...read, ...change });
-        oracle.set(key, withoutZeros({ ...oracle.get(key), ...change }));
-      }
-      if (kind === "persistent") idle[sidecar]!.push(connection);
-    });
-    expect(site.warnings()).toEqual([]);
-  });
+  test.each(["new", "persistent"])(
+    "PHP keeps every change, on %s connections and with read_and_close",
+    async (kind) => {
+      const [site, random] = [await startSite(port, "php"), createPrng(FUZZ_SEED)];
+      const idle: Connection[][] = [[], []];
+      const oracle = new Map<string, Session>([
+        ["sess:1", { csrf: 1 }],
+        ["sess:2", { csrf: 2 }],
+      ]);
+      for (const [key, session] of oracle) await site.connect().write(key, session);
+      await interleave(random, 300, async function* () {
+        const [sidecar, key] = [random.pick([0, 1]), random.pick([...oracle.keys()])];
+        const connection = idle[sidecar]!.shift() ?? site.connect(sidecar);
+        const read = await connection.read(key);
+        expect(read).toEqual(oracle.get(key));
+        yield;
+        const end = random.pick(["read_and_close", "unchanged", "changed", "changed"]);
+        if (end === "unchanged") await connection.renew(key);
+        if (end === "changed") {
+          const name = random.pick(ATTRIBUTES);
+          const change = { [name]: ((read?.[name] ?? 0) + random.pick([1, 2])) % 3 };
+          await connection.write(key, { ...read, ...change });
+          oracle.set(key, withoutZeros({ ...oracle.get(key), ...change }));
+        }
+        if (kind === "persistent") idle[sidecar]!.push(connection);
+      });
+      expect(site.warnings()).toEqual([]);
+    },
+  );
 
   test("two first requests that both found no session do not count as a pool", async () => {
     const site = await startSite(port, "php");

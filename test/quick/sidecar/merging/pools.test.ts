@@ -3,7 +3,14 @@ import { isDeepStrictEqual } from "node:util";
 import { createPrng, type Prng } from "../../../../packages/core/src/context.js";
 import { describe, expect, test } from "vitest";
 import { FUZZ_SEED } from "../../security/fuzz/seeds.js";
-import { type Connection, PORTS, type Session, type Site, startSite, withoutZeros } from "./site.js";
+import {
+  type Connection,
+  PORTS,
+  type Session,
+  type Site,
+  startSite,
+  withoutZeros,
+} from "./site.js";
 
 const HISTORIES = 80;
 const REQUESTS = 16;
@@ -11,7 +18,12 @@ const REQUESTS = 16;
 type Kind = "only reads" | "renews" | "saves" | "saves twice" | "writes unread" | "deletes";
 
 /** The first three cannot be told from an overlap, and the reference names them. */
-type Verdict = "read, then two saves" | "write without a read" | "pool not shown" | "wrong" | "right";
+type Verdict =
+  | "read, then two saves"
+  | "write without a read"
+  | "pool not shown"
+  | "wrong"
+  | "right";
 
 /** A connection, and what its own commands reveal. */
 interface Pooled extends Connection {
@@ -28,7 +40,13 @@ function change(random: Prng, session: Session = {}): Session {
   return withoutZeros({ ...session, [random.pick(["user", "cart"])]: random.pick([0, 1, 2]) });
 }
 
-function excuseOf(kind: Kind, isSecond: boolean, reader: Pooled, writer: Pooled, size: number): Verdict {
+function excuseOf(
+  kind: Kind,
+  isSecond: boolean,
+  reader: Pooled,
+  writer: Pooled,
+  size: number,
+): Verdict {
   if (writer.unfinished === 0) return "wrong";
   if (isSecond && writer.hasOnlyRead) return "read, then two saves";
   if (kind === "writes unread" || (isSecond && size > 1)) return "write without a read";
@@ -91,7 +109,11 @@ describe.each(PORTS)("the %s port", (port) => {
 
   test("a pool is right once it has shown itself, and each sidecar warns once", async () => {
     const site = await startSite(port);
-    const { right = [], ...others } = await runHistories(site, [2, 3, 4], ["only reads", "saves", "saves"]);
+    const { right = [], ...others } = await runHistories(
+      site,
+      [2, 3, 4],
+      ["only reads", "saves", "saves"],
+    );
     expect(Object.keys(others).filter((verdict) => verdict !== "pool not shown")).toEqual([]);
     expect(right.length).toBeGreaterThan(0.9 * HISTORIES);
     expect(site.warnings()).toEqual(
@@ -100,7 +122,15 @@ describe.each(PORTS)("the %s port", (port) => {
   });
 
   test("pools of one to four differ only in the three histories that look like an overlap", async () => {
-    const kinds = ["only reads", "renews", "saves", "saves", "saves twice", "writes unread", "deletes"] as const;
+    const kinds = [
+      "only reads",
+      "renews",
+      "saves",
+      "saves",
+      "saves twice",
+      "writes unread",
+      "deletes",
+    ] as const;
     const seeds = await runHistories(await startSite(port), [1, 2, 3, 4], kinds);
     expect(seeds.wrong).toBeUndefined();
     expect(seeds["read, then two saves"]?.length ?? 0).toBeLessThan(0.1 * HISTORIES);
@@ -108,20 +138,23 @@ describe.each(PORTS)("the %s port", (port) => {
     expect(seeds["pool not shown"]?.length ?? 0).toBeLessThan(0.05 * HISTORIES);
   });
 
-  test.each(["json", "php"] as const)("a logout on another connection holds: %s", async (format) => {
-    const site = await startSite(port, format);
-    const [one, two] = [site.connect(), site.connect()];
-    const request = async (reader: Connection, writer: Connection, session: Session) => {
-      await reader.read("sess:1");
-      await writer.write("sess:1", session);
-    };
-    await two.read("sess:other");
-    await request(one, one, { csrf: 1 });
-    await request(one, two, { csrf: 1, user: 1 });
-    await request(two, one, { csrf: 1 });
-    expect(site.held("sess:1")).toEqual({ csrf: 1 });
-    expect(site.warnings()).toHaveLength(1);
-  });
+  test.each(["json", "php"] as const)(
+    "a logout on another connection holds: %s",
+    async (format) => {
+      const site = await startSite(port, format);
+      const [one, two] = [site.connect(), site.connect()];
+      const request = async (reader: Connection, writer: Connection, session: Session) => {
+        await reader.read("sess:1");
+        await writer.write("sess:1", session);
+      };
+      await two.read("sess:other");
+      await request(one, one, { csrf: 1 });
+      await request(one, two, { csrf: 1, user: 1 });
+      await request(two, one, { csrf: 1 });
+      expect(site.held("sess:1")).toEqual({ csrf: 1 });
+      expect(site.warnings()).toHaveLength(1);
+    },
+  );
 
   test("what a shared connection leaves on another one does not mislead that one", async () => {
     const site = await startSite(port);

@@ -21,7 +21,10 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 export async function startSite(port: (typeof PORTS)[number], format: "json" | "php" = "json") {
   const log: string[] = [];
   const merge = [{ keys: "sess:*", format }];
-  const { keyspaces } = await createRig(2, { merge, mesh: { ...PATIENT, log: (line) => void log.push(line) } });
+  const { keyspaces } = await createRig(2, {
+    merge,
+    mesh: { ...PATIENT, log: (line) => void log.push(line) },
+  });
   const encode = (session: Session): string => {
     const entries = Object.entries(session).filter(([, value]) => value !== 0);
     if (format === "json") return JSON.stringify(Object.fromEntries(entries));

@@ -53,7 +53,14 @@ export async function startPhp(ini: string): Promise<AppProcess> {
 export function startPython(module: string, code: string): Promise<AppProcess> {
   return startIn(folderWith({ "recipe.py": code }), {
     program: PROGRAMS.gunicorn,
-    args: (port) => ["--threads", THREADS, "--pythonpath", APPS, `--bind=127.0.0.1:${port}`, module],
+    args: (port) => [
+      "--threads",
+      THREADS,
+      "--pythonpath",
+      APPS,
+      `--bind=127.0.0.1:${port}`,
+      module,
+    ],
     env: { PYTHONDONTWRITEBYTECODE: "1", PYTHONUNBUFFERED: "1" },
   });
 }

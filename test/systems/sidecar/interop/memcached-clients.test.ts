@@ -28,7 +28,11 @@ const machineAt = (index: number): Address => ({ port: sidecars[index]?.memcache
 const shared: Target = {
   name: "two sidecars",
   isOne: false,
-  start: async () => ({ addresses: [machineAt(0), machineAt(1)], log: () => sidecars.map(({ log }) => log()).join(""), stop: async () => {} }),
+  start: async () => ({
+    addresses: [machineAt(0), machineAt(1)],
+    log: () => sidecars.map(({ log }) => log()).join(""),
+    stop: async () => {},
+  }),
 };
 
 function recipe(name: string, language: string, machine: Address): string {

@@ -51,14 +51,20 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
 
   stackSuite(
     [{ ...phpStack("phpredis", plain + serializing), overlap: "both" }],
-    sidecarsWith("two sidecars that keep elements apart", JSON.parse(merging.replace('"php"', '"php_serialize"'))),
+    sidecarsWith(
+      "two sidecars that keep elements apart",
+      JSON.parse(merging.replace('"php"', '"php_serialize"')),
+    ),
   );
 
   for (const target of sidecarsWith("two sidecars", JSON.parse(merging))) {
     test(`${target.name}: a slow request undoes no logout, with persistent connections and read_and_close`, async () => {
       const machines = await target.start();
       whenOver(() => machines.stop());
-      const [php, gate] = [await startPhp(aimedAt(machines.addresses[0], persistent)), await startGate()];
+      const [php, gate] = [
+        await startPhp(aimedAt(machines.addresses[0], persistent)),
+        await startGate(),
+      ];
       whenOver(() => php.stop().then(gate.close));
       const browser = new Browser();
       const get = (path: string) => browser.get(php.origin + path);

@@ -42,11 +42,14 @@ describe.skipIf(lacking !== "")(`python${lacking}`, () => {
     const [sidecar] = await startPatientSidecars(1, { keys: { merge } });
     whenOver(() => sidecar!.stop());
     // Debian's Flask-Session writes pickle, which never merges.
-    const app = await startPython("flask_app", `${aimedAt(sidecar!.address, flask)}
+    const app = await startPython(
+      "flask_app",
+      `${aimedAt(sidecar!.address, flask)}
 import json, types
 app.session_interface.serializer = types.SimpleNamespace(
     dumps=json.JSONEncoder(separators=(",", ":")).encode, loads=json.loads)
-`);
+`,
+    );
     whenOver(() => app.stop());
     expect(await shop([app.origin], 10)).toEqual([]);
     expect(sidecar!.log().match(/SM_MERGE_POOLED/g)).toHaveLength(1);
