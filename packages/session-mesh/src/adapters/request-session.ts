@@ -841,7 +841,8 @@ for (const name of RESERVED) {
     get: get ?? ((): unknown => method),
     set(this: Session, value: unknown) {
       if (name === "cookie" && value instanceof SessionCookie) {
-        return Session.copyCookie(this, value);
+        Session.copyCookie(this, value);
+        return;
       }
       const isWrapper = method !== undefined && typeof value === "function";
       if (!isWrapper) throw new TypeError(errorText("SM_RESERVED_ATTRIBUTE", { name }));

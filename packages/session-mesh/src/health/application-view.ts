@@ -27,10 +27,7 @@ const PHRASES: Readonly<Record<ApplicationRow["state"], { one: string; several: 
 };
 
 /** Every application that is still deployed somewhere, on every node that may have one. */
-export function applicationRows({
-  members,
-  vanished,
-}: Pick<ClusterReport, "members" | "vanished">): ApplicationRow[] {
+export function applicationRows({ members, vanished }: ClusterReport): ApplicationRow[] {
   const hosts = [
     ...members.filter(mayHaveApplications),
     ...vanished.map(({ node }) => ({ node, report: undefined })),

@@ -42,7 +42,7 @@ export interface Application {
   /** The time since the last health check of its Tomcat, if regular ones have stopped. */
   readonly uncheckedMs?: Millis;
   /** Absent if its Tomcat has not reported them. */
-  readonly keys?: TomcatKeys;
+  readonly keys?: TomcatKeys | undefined;
   /** It is gone because it was undeployed. */
   readonly isRemoved?: true;
   /** The release of the parallel version that gets the new visitors instead. */
@@ -195,7 +195,7 @@ export function fitted(applications: readonly Application[], lengthMax: number):
   for (const max of [4, 1, 0]) {
     if (isTooLong()) list = list.map((each) => withAttributesMax(each, max));
   }
-  if (isTooLong()) list = list.map(({ keys: _, ...rest }) => rest);
+  if (isTooLong()) list = list.map((each) => ({ ...each, keys: undefined }));
   while (list.length > 0 && isTooLong()) list.pop();
   return list;
 }

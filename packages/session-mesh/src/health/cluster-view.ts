@@ -1,11 +1,9 @@
 /** The cluster as an operator sees it: each node's condition, and the problems of all nodes. */
 import type { MemberStatus, Millis } from "@session-mesh/core";
 import { byCause, duration, finding, type Problem, problemOf } from "../messages/finding.js";
-import { applicationRows } from "./application-view.js";
 import type { Absence } from "./machines.js";
 import type { NodeReport } from "./node-report.js";
 import { RESTART_MS } from "./peer-problems.js";
-import { keyProblems } from "./tomcat-keys.js";
 
 /** What a member answers when a peer asks how it is. */
 export type Vitals = Omit<NodeReport, "members" | "vanished"> & {
@@ -41,10 +39,7 @@ const CONDITIONS: Readonly<Partial<Record<Problem["id"], string>>> = {
   "limit-reached": "at a limit",
 };
 
-/**
- * Adds the problems that only the whole cluster shows: restarting machines, silent members, and
- * Tomcats whose keys differ.
- */
+/** Adds the problems that only the whole cluster shows: restarting machines and silent members. */
 export function judgeCluster(evidence: Evidence, nowMs: Millis): ClusterReport {
   const { node: self, vanished = [] } = evidence;
   const members = evidence.members.filter(({ node }) => !vanished.some((it) => it.node === node));
@@ -69,12 +64,12 @@ export function judgeCluster(evidence: Evidence, nowMs: Millis): ClusterReport {
       return member.report || isExplained(member.node) ? [] : unknown(member);
     }),
   ];
-  const nodes = {
+  return {
+    node: self,
+    problems: problems.sort(byCause),
     members: members.map((member) => ({ ...member, condition: conditionOf(member, problems) })),
     vanished: vanished.map((each) => ({ ...each, condition: conditionOfAbsent(each, nowMs) })),
   };
-  const ofKeys = keyProblems(applicationRows(nodes)).map((each) => problemOf(each, self, nowMs));
-  return { node: self, problems: [...problems, ...ofKeys].sort(byCause), ...nodes };
 }
 
 function conditionOf(member: Member, problems: readonly Problem[]): string {

@@ -26,6 +26,7 @@ import type { Problem } from "../messages/finding.js";
 import { type NodeReport, type ReportedMesh, reportOf } from "./node-report.js";
 import { PeerQuestions } from "./peer-questions.js";
 import { idsIn, type SessionQuery } from "./session-query.js";
+import { withKeyProblems } from "./tomcat-keys.js";
 
 /** These keep an answer within the length of a signal. */
 const SESSIONS_MAX = 50;
@@ -154,7 +155,8 @@ export class Inspector {
       }),
       vanished: own.vanished,
     };
-    return judgeCluster(evidence, this.#mesh.nowMs());
+    const nowMs = this.#mesh.nowMs();
+    return withKeyProblems(judgeCluster(evidence, nowMs), nowMs);
   }
 
   /** Finds sessions. Peers are sent only hashes, and never answer with values. */

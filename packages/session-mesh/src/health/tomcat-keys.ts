@@ -1,7 +1,9 @@
 /** Whether the Tomcats of an application can read each other's sessions, by digests of their keys. */
-import { type Finding, finding } from "../messages/finding.js";
-import { type ApplicationRow, placeOf } from "./application-view.js";
+import type { Millis } from "@session-mesh/core";
+import { byCause, type Finding, finding, problemOf } from "../messages/finding.js";
+import { type ApplicationRow, applicationRows, placeOf } from "./application-view.js";
 import { hasEnded } from "./applications.js";
+import type { ClusterReport } from "./cluster-view.js";
 import type { TomcatKeys } from "./tomcat-facts.js";
 
 /** Whether users can move both ways. That holds in each step of a key change. */
@@ -19,8 +21,14 @@ export function incompatibleWith(
   return rows.filter((row) => row.keys && !hasEnded(row) && !areCompatible(keys, row.keys));
 }
 
-/** One problem for each two groups of Tomcats that log each other's users out. */
-export function keyProblems(rows: readonly ApplicationRow[]): Finding[] {
+/** Adds a problem for each two groups of Tomcats that log each other's users out. */
+export function withKeyProblems(cluster: ClusterReport, nowMs: Millis): ClusterReport {
+  const found = keyProblems(applicationRows(cluster));
+  const problems = found.map((each) => problemOf(each, cluster.node, nowMs));
+  return { ...cluster, problems: [...cluster.problems, ...problems].sort(byCause) };
+}
+
+function keyProblems(rows: readonly ApplicationRow[]): Finding[] {
   const found = new Map<string, { node: string; one: string; other: string; names: string[] }>();
   for (const [name, its] of byName(rows)) {
     const first = its.find(({ keys }) => keys && incompatibleWith(keys, its).length > 0);
