@@ -478,7 +478,7 @@ export class Replica {
     this.#input(() => this.#membership.setSeeds(addresses, mayBeOutdated));
   }
 
-  /** Counts a member that is down as gone, without waiting for `goneAfterMs`. */
+  /** Stops waiting for a member that is down, or for a silent address, before `goneAfterMs`. */
   giveUp(node: NodeId): void {
     this.#input(() => this.#membership.giveUp(node));
   }

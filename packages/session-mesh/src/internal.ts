@@ -12,6 +12,7 @@ export type { Users } from "./sessions/users.js";
 export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
 export type { TomcatFacts, TomcatKeys } from "./health/tomcat-facts.js";
+export { retiredAddresses } from "./health/machines.js";
 export { areCompatible, incompatibleWith, placesOf } from "./health/tomcat-keys.js";
 export {
   type ApplicationRow,

@@ -5,10 +5,10 @@
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import type { Mesh } from "session-mesh";
-import { logLine, parseAddress } from "session-mesh/internal";
+import { logLine, parseAddress, retiredAddresses } from "session-mesh/internal";
 import { z } from "zod";
 import type { Config } from "../config/config.js";
-import { MachinesFile, retiredAddresses } from "./machines-file.js";
+import { MachinesFile } from "./machines-file.js";
 import { originOf } from "./origin.js";
 
 const LOOK_MS = 1_000;

@@ -103,10 +103,3 @@ export class MachinesFile {
     return [finding(about, "SM_MACHINES_FILE", { file: this.path, reason: this.#failure })];
   }
 }
-
-/** The addresses of retired machines, unless another machine uses them now. */
-export function retiredAddresses(machines: readonly Machine[]): string[] {
-  const isInUse = (address: string): boolean =>
-    machines.some((each) => each.address === address && each.state !== "retired");
-  return machines.map(({ address }) => address).filter((address) => !isInUse(address));
-}

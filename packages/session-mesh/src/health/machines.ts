@@ -240,6 +240,13 @@ export function absenceOf({ node, address, writer, seenAtMs, state }: Machine): 
   return { node, address, writer, sinceMs: seenAtMs, isExcused: state !== "running" };
 }
 
+/** The addresses of retired machines, unless another machine uses them now. */
+export function retiredAddresses(machines: readonly Machine[]): string[] {
+  const isInUse = (address: string): boolean =>
+    machines.some((each) => each.address === address && each.state !== "retired");
+  return machines.map(({ address }) => address).filter((address) => !isInUse(address));
+}
+
 function supersedes(entry: Machine, known: Machine): boolean {
   if (entry.isMachine !== known.isMachine) return entry.isMachine;
   const isOneEnd = !entry.isMachine && entry.writer === known.writer;

@@ -13,7 +13,7 @@ import {
   problemOf,
 } from "../messages/finding.js";
 import { Ailments } from "./ailments.js";
-import { type Absence, absenceOf, Machines } from "./machines.js";
+import { type Absence, absenceOf, Machines, retiredAddresses } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { comparedLimits, PeerConditions } from "./peer-conditions.js";
 import { awayNodes, missingNodes } from "./peer-problems.js";
@@ -44,8 +44,8 @@ export interface WatchedNode {
     NodeState,
     "health" | "place" | "limits" | "isAlive" | "isLeaving" | "obstacles" | "disk"
   >;
-  /** Stops waiting for a member that is down. */
-  giveUp(node: string): void;
+  /** Stops waiting for a member that is down, or for an answer at an address. */
+  giveUp(name: string): void;
   log(line: string): void;
 }
 
@@ -282,5 +282,7 @@ export class ProblemWatch {
       const isExcused = listed?.writer === writer && listed.state !== "running";
       if (isExcused && (state === "suspect" || state === "down")) this.#node.giveUp(node);
     }
+    // After a restart, a retired machine may be only a seed here, and no member.
+    for (const address of retiredAddresses(this.machines.all)) this.#node.giveUp(address);
   }
 }

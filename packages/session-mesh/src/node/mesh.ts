@@ -394,7 +394,10 @@ export class Mesh {
           disk: this.#stored.failure,
         };
       },
-      giveUp: (node) => this.#runtime.feed((replica) => replica.giveUp(node as NodeId)),
+      giveUp: (name) => {
+        for (const each of [name, ...this.#parts.discovery.addressesOf(name)])
+          this.#runtime.feed((replica) => replica.giveUp(each as NodeId));
+      },
       log: this.#log.say,
     });
   }

@@ -87,6 +87,11 @@ export class Discovery {
     return namingSelf.length > 0 && /^wss?:/.test(ownAddress) && isIP(hostOf(ownAddress)) !== 0;
   }
 
+  /** The addresses that were found for a seed with a DNS name. */
+  addressesOf(seed: string): readonly string[] {
+    return this.#found.get(seed) ?? [];
+  }
+
   /** The name by which an address was found. */
   nameOf(address: string): string | undefined {
     for (const [seed, addresses] of this.#found) {

@@ -83,3 +83,16 @@ test("a pod with a fixed name comes and goes beside machines without an alarm", 
   await cluster.clock.advance(6 * MINUTE);
   expect([await view(nodes[0]), lines]).toEqual([[], []]);
 });
+
+test("P5: a forgotten machine is missed by no node that knows it only as a seed", async () => {
+  const { cluster, start, stop, nodes } = await startMachines("a", "b", "c");
+  const [a, b, c] = nodes;
+  await stop(b);
+  await cluster.cut(c);
+  await cluster.clock.advance(10_000);
+  expect(a.problems.forget("c")).toBe("forgotten");
+  const back = await start("b");
+  await cluster.clock.advance(10_000);
+  expect(back.health().seeds).toContainEqual(expect.objectContaining({ address: c.address }));
+  expect([a, back].map(({ records }) => records.isAnyoneMissing)).toEqual([false, false]);
+});
