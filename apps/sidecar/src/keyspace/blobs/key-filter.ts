@@ -1,3 +1,4 @@
+/** The keys that a client has used, in a fixed amount of memory. */
 import { crc32 } from "node:zlib";
 import type { KeyId } from "../key.js";
 
