@@ -47,7 +47,8 @@ export async function startSite(port: (typeof PORTS)[number], format: "json" | "
     }
     const connect = startMemcached(keyspace);
     return (send = connect()) => ({
-      read: async (key) => decode((await send(`get ${key}`)).match(/^VALUE .*\r\n(.*)/)?.[1]),
+      // Unlike that of `get`, this reply always arrives in one piece.
+      read: async (key) => decode((await send(`mg ${key} v`)).match(/^VA .*\r\n(.*)/)?.[1]),
       write: (key, session, text = encode(session)) =>
         send(`set ${key} 0 600 ${text.length}\r\n${text}`),
       renew: (key) => send(`touch ${key} 600`),

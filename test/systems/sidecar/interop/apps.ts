@@ -61,7 +61,8 @@ export function startPython(module: string, code: string): Promise<AppProcess> {
       `--bind=127.0.0.1:${port}`,
       module,
     ],
-    env: { PYTHONDONTWRITEBYTECODE: "1", PYTHONUNBUFFERED: "1" },
+    // gunicorn closes an idle connection after 2 s, which races with the next request on it.
+    env: { GUNICORN_CMD_ARGS: "--keep-alive=0", PYTHONDONTWRITEBYTECODE: "1", PYTHONUNBUFFERED: "1" },
   });
 }
 

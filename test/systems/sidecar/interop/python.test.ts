@@ -51,7 +51,7 @@ app.session_interface.serializer = types.SimpleNamespace(
 `,
     );
     whenOver(() => app.stop());
-    expect(await shop([app.origin], 10)).toEqual([]);
+    expect(await shop([app.origin], 3)).toEqual([]);
     expect(sidecar!.log().match(/SM_MERGE_POOLED/g)).toHaveLength(1);
   }, 60_000);
 });

@@ -1,4 +1,4 @@
-/** The keys that a client has used, in a fixed amount of memory. */
+/** Remembers in 256 bytes which keys a client has used. */
 import { crc32 } from "node:zlib";
 import type { KeyId } from "../key.js";
 

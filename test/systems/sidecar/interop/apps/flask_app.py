@@ -1,4 +1,5 @@
 """The routes of the contract (app-stack.suite.ts) in Flask, on the app of recipe.py."""
+import time
 import urllib.request
 
 from flask import jsonify, request, session
@@ -6,6 +7,12 @@ from flask import jsonify, request, session
 recipe = {"__name__": "__main__"}
 exec(open("recipe.py").read(), recipe)
 application = app = recipe["app"]
+
+
+@app.before_request
+def query():
+    """As during a database query, other threads run and take the connection that has just read."""
+    time.sleep(0.002)
 
 
 @app.route("/login")
