@@ -10,7 +10,7 @@ import {
   placesOf,
 } from "session-mesh/internal";
 import { say } from "../host/changes.js";
-import { SetupError } from "../host/setup-error.js";
+import { setupError } from "../host/setup-error.js";
 import { asReported } from "../machine/tomcat-keys.js";
 import {
   type Application,
@@ -67,14 +67,11 @@ export function reviewKeys(
   if (incompatible.length === 0) return [];
   const names = applicationsWithoutManager(base).map(defaultName);
   const shared = incompatible.filter(({ name }) => names.includes(name));
-  const describe = (rows: readonly ApplicationRow[]): string =>
-    errorMessage("SM_SETUP_OTHER_TOMCAT_KEY", {
-      file,
-      applications: [...new Set(rows.map(({ name }) => name))].join(", "),
-      places: placesOf(rows),
-    });
-  if (shared.length > 0) throw new SetupError(`${describe(shared)}\nNothing was changed.`);
-  return [`Warning: ${describe(incompatible)}`];
+  const rows = shared.length > 0 ? shared : incompatible;
+  const applications = [...new Set(rows.map(({ name }) => name))].join(", ");
+  const values = { file, applications, places: placesOf(rows) };
+  if (shared.length > 0) throw setupError("SM_SETUP_OTHER_TOMCAT_KEY", values);
+  return [`Warning: ${errorMessage("SM_SETUP_OTHER_TOMCAT_KEY", values)}`];
 }
 
 /** Those that get the Manager of the global `context.xml`. */
