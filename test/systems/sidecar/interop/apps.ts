@@ -62,7 +62,11 @@ export function startPython(module: string, code: string): Promise<AppProcess> {
       module,
     ],
     // gunicorn closes an idle connection after 2 s, which races with the next request on it.
-    env: { GUNICORN_CMD_ARGS: "--keep-alive=0", PYTHONDONTWRITEBYTECODE: "1", PYTHONUNBUFFERED: "1" },
+    env: {
+      GUNICORN_CMD_ARGS: "--keep-alive=0",
+      PYTHONDONTWRITEBYTECODE: "1",
+      PYTHONUNBUFFERED: "1",
+    },
   });
 }
 
