@@ -6,6 +6,7 @@ enum Allowance {
   SAME_ATTRIBUTE("If two Tomcats change one attribute, the later value stays."),
   OLD_ID(
       "A request that still carries the id from before a login gets a new session, and leaves the user's new cookie alone."),
+  OLD_ID_PEEK("Even `getSession(false)` returns it, where plain Tomcat returns null."),
   LATE_WRITE(
       "A request that is running on another Tomcat keeps its copy, but what it has not saved by then is dropped."),
   SIBLING(

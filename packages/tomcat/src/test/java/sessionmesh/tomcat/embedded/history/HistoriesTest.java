@@ -70,6 +70,7 @@ class HistoriesTest {
           Allowance.UNSEEN, "1:A/ 2:B/ 1:set.y 2:look 1:end 2:end",
           Allowance.SAME_ATTRIBUTE, "1:A/ 2:B/ 1:add.cart 2:add.cart 1:end 2:end",
           Allowance.OLD_ID, "1:A/ 1:signIn 2:A/ 1:end 2:set.y 2:end",
+          Allowance.OLD_ID_PEEK, "1:A/ 1:drop 1:signIn 1:end",
           Allowance.LATE_WRITE, "1:A/ 2:B/ 1:signIn 1:end 2:set.y 2:end",
           Allowance.SIBLING, "1:A/ 2:B/ 1:signIn 1:set.y 1:end 2:signIn 2:end",
           Allowance.FORM_AFTER_LOGIN, "1:A/ 1:login 2:A/secure 1:end 2:end",
@@ -106,6 +107,25 @@ class HistoriesTest {
       ours.results.set(end, wrong);
       assertFalse(new Comparison(history, right, ours).faults.isEmpty(), each.name());
     }
+  }
+
+  /** The three histories are equally long, so the listener would give each the same session. */
+  @Test
+  void anUnusedSessionIsExcusedOnlyWithAnOldIdAndInPlaceOfNone() throws Exception {
+    start(false);
+    History late = History.parse(EXCUSED.get(Allowance.OLD_ID_PEEK));
+    Play ours = new Play(late, one, two);
+    assertEquals(List.of(), new Comparison(late, new Play(late, plain, plain), ours).faults);
+
+    Play kept = new Play(History.parse("1:A/ 1:set.y 1:signIn 1:end"), plain, plain);
+    assertFalse(new Comparison(late, kept, ours).faults.isEmpty(), "the user has lost a session");
+
+    History logout = History.parse("1:A/ 1:drop 1:invalidate 1:end");
+    Play ended = new Play(logout, one, two);
+    int end = late.steps().size();
+    ended.results.set(end, ours.results.get(end));
+    Comparison found = new Comparison(logout, new Play(logout, plain, plain), ended);
+    assertFalse(found.faults.isEmpty(), "the id was logged out, not changed");
   }
 
   /** These values are no junk, because the session once had them. */

@@ -1,7 +1,6 @@
 package sessionmesh.tomcat.embedded.history;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +25,9 @@ final class Play {
   /** Whether a cookie was ignored: for OLD_ID on the plain Tomcat, and for ROUTE on ours. */
   boolean hasSparedCookie;
 
+  /** Whether the last look came with an id that a session has given up. */
+  final boolean endsWithOldId;
+
   private final Browser user = new Browser();
   private final Set<String> answered = new HashSet<>();
   private final List<Machine> machines;
@@ -42,18 +44,10 @@ final class Play {
     // A dropped response takes its version cookie along, so a change may still be on its way.
     Patience.until(
         "the Tomcats agree after " + history, () -> look(one, "end").equals(look(two, "end")));
-    String lastId = user.id();
+    endsWithOldId = isOld(String.valueOf(Routes.idOf(user.id())));
     Map<String, String> last = look(two, "invalidate");
-    results.add(isLateAndUnused(lastId, last) ? Map.of() : last);
+    results.add(last);
     endAll(last.containsKey(History.MARK) || hasEndedMarked());
-  }
-
-  /** With an old id, `getSession(false)` gives a new session, where plain Tomcat gives none. */
-  private boolean isLateAndUnused(String lastId, Map<String, String> seen) {
-    Map<String, String> fresh = new HashMap<>(Shop.DEFAULTS);
-    fresh.put("new", "true");
-    fresh.put(Shop.BORN, Integer.toString(machines.get(0).place));
-    return isOld(String.valueOf(Routes.idOf(lastId))) && fresh.equals(seen);
   }
 
   /** Whether a request of the history has logged out of the first session. */
