@@ -193,7 +193,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       if (!isOpenId) return guardResponse(req, work);
       return guardWrapped(() => this.#responses.answeredRequestOf(given.data), work);
     };
-    return answer(() => this.#order.run([sid], write), last);
+    return answer(() => this.#order.run([sid], write, last), last);
   }
 
   /**
@@ -245,7 +245,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       return this.#destroy(sids);
     };
     const write = (): Promise<void> => this.#starting?.then(destroy) ?? destroy();
-    return answer(() => this.#order.run(sids, write), callback);
+    return answer(() => this.#order.run(sids, write, callback), callback);
   }
 
   /**

@@ -7,8 +7,11 @@ export class WriteOrder {
   /** For each key with an unanswered write: resolves when its latest write has been answered. */
   readonly #latest = new Map<string, Promise<void>>();
 
-  /** Runs `write` at once. Its result or error waits for the earlier writes of these keys. */
-  run(keys: readonly string[], write: () => void | Promise<void>): void | Promise<void> {
+  /**
+   * Runs `write` at once. Its result or error waits for the earlier writes of these keys. A
+   * `callback` is answered one tick later than a promise.
+   */
+  run(keys: readonly string[], write: Write, callback: unknown): void | Promise<void> {
     const earlier = keys.flatMap((key) => this.#latest.get(key) ?? []);
     const result = earlier.length === 0 ? write() : after(earlier, write);
     if (!result) return;
@@ -17,8 +20,7 @@ export class WriteOrder {
         for (const key of keys) if (this.#latest.get(key) === answered) this.#latest.delete(key);
         resolve();
       };
-      // The store calls its callbacks in the next tick too.
-      const onSettled = (): void => process.nextTick(release);
+      const onSettled = typeof callback === "function" ? () => process.nextTick(release) : release;
       result.then(onSettled, onSettled);
     });
     for (const key of keys) this.#latest.set(key, answered);
@@ -26,10 +28,9 @@ export class WriteOrder {
   }
 }
 
-async function after(
-  earlier: readonly Promise<void>[],
-  write: () => void | Promise<void>,
-): Promise<void> {
+type Write = () => void | Promise<void>;
+
+async function after(earlier: readonly Promise<void>[], write: Write): Promise<void> {
   try {
     await write();
   } finally {

@@ -29,7 +29,6 @@ test("an unchanged or refused write is answered after the write before it", asyn
 test("an unanswered write delays no later write, no read, no touch and no other key", async () => {
   const { cluster, here } = await start();
   await Promise.all([here.set("key", views(0)), here.set("other", views(0))]);
-  await cluster.settle();
   cluster.stall(cluster.nodes[1]);
   const answers: unknown[] = [];
   for (const count of [1, 2]) here.set("key", views(count), () => answers.push(count));
