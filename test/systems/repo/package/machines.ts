@@ -27,6 +27,8 @@ mount -t tmpfs tmpfs root/tmp
 mount -t tmpfs -o mode=755 tmpfs root/run
 mkdir root/run/lock
 rm -f root/usr/bin/node root/usr/bin/nodejs
+# Indexing the manual pages would take most of the time of an installation.
+rm -f root/var/lib/man-db/auto-update
 echo "127.0.0.1 localhost $(hostname)" >root/etc/hosts
 exec chroot root sh -c 'cd /tmp; echo up; exec cat'
 `;
