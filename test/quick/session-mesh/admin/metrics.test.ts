@@ -48,7 +48,8 @@ describe("counters", () => {
     expect(shown.get("delta_bytes_total")).toBe(bytes);
     expect(shown.get('sessions_destroyed_total{origin="node"}')).toBe(1);
     expect(shown.get('sessions_destroyed_total{origin="peer"}')).toBe(1);
-    expect(shown.get('misses_total{outcome="absent"}')).toBe(1);
+    // `load` asks for the id, and for a store's session of that id.
+    expect(shown.get('misses_total{outcome="absent"}')).toBe(2);
     expect(shown.get('misses_total{outcome="found"}')).toBe(0);
   });
 
