@@ -15,6 +15,7 @@ import org.apache.catalina.authenticator.SingleSignOn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
@@ -23,6 +24,7 @@ import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
+import sessionmesh.tomcat.MeshSingleSignOn;
 
 /** A session that begins empty, for an old id or in a partition, is set up by its listeners. */
 @ExtendWith(Cleanup.class)
@@ -51,10 +53,10 @@ class SetUpTest {
   private final Browser user = new Browser();
 
   private Server start(Consumer<MeshManager> options) throws Exception {
-    return withListener(site.start(options));
+    return withListener(site.start(options), 300);
   }
 
-  private static Server withListener(Server server) {
+  private static Server withListener(Server server, int idleSeconds) {
     server
         .context("")
         .addApplicationLifecycleListener(
@@ -62,7 +64,7 @@ class SetUpTest {
               @Override
               public void sessionCreated(HttpSessionEvent event) {
                 event.getSession().setAttribute("basket", new ArrayList<String>());
-                event.getSession().setMaxInactiveInterval(300);
+                event.getSession().setMaxInactiveInterval(idleSeconds);
               }
             });
     return server;
@@ -148,16 +150,23 @@ class SetUpTest {
     Patience.untilEquals(List.of(user.id()), () -> server.live);
   }
 
-  @Test
-  void itsEndIsNoLogoutForTomcatsOwnSingleSignOn() throws Exception {
+  /** A session joins the sign-on only on a protected page. */
+  @ParameterizedTest
+  @CsvSource({"false,300", "false,-1", "true,300", "true,-1"})
+  void itsEndIsNoLogoutForASingleSignOn(boolean isOurs, int idleSeconds) throws Exception {
     Server server = site.prepare(manager -> {});
-    server.tomcat.getHost().getPipeline().addValve(new SingleSignOn());
+    SingleSignOn valve = isOurs ? new MeshSingleSignOn() : new SingleSignOn();
+    server.tomcat.getHost().getPipeline().addValve(valve);
     server.add("");
-    Browser ada = withListener(server.start()).logIn("ada");
+    Browser ada = withListener(server.start(), idleSeconds).logIn("ada");
     Browser late = ada.copy();
     server.serve(ada, SIGN_IN);
-    server.serve(late, SHOW);
-    Patience.untilEquals(1, server.ended::size);
+    assertEquals(idleSeconds + " [] null true", server.serve(late, "/secure", SHOW).toString());
+    Patience.until("the late session ends", () -> !server.ended.isEmpty());
+    assertEquals("ada", server.who(ada));
+    assertEquals(List.of(ada.id()), server.live);
+    // Another application knows her by the sign-on alone.
+    ada.cookies.remove("JSESSIONID");
     assertEquals("ada", server.who(ada));
   }
 

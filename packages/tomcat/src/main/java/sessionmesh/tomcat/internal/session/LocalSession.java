@@ -158,6 +158,12 @@ abstract class LocalSession extends StandardSession implements StoredSession {
     isNew = life.isStandIn() || life.isLate();
   }
 
+  /** Newer Tomcats take every session that they find by a request's id for one that is not new. */
+  @Override
+  public void setNew(boolean isUnknownToClient) {
+    super.setNew(isUnknownToClient || life.isLate());
+  }
+
   /** Takes an id without telling Tomcat. */
   void takeId(String knownId) {
     id = knownId;

@@ -454,7 +454,8 @@ public abstract class MeshSession extends LocalSession {
     }
     if (!sync.on(Event.END)) return;
     if (isExpiry) {
-      // Tomcat's SingleSignOn tells an expiry from a logout by the idle time.
+      // Tomcat's SingleSignOn tells an expiry from a logout by the idle time, so it needs one.
+      if (last != Stage.EXPIRED && maxInactiveInterval <= 0) maxInactiveInterval = 1;
       long idleSince = System.currentTimeMillis() - maxInactiveInterval * 1000L;
       lastAccessedTime = Math.min(lastAccessedTime, idleSince);
       thisAccessedTime = lastAccessedTime;
