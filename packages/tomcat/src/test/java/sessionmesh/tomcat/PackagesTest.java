@@ -1,16 +1,15 @@
 package sessionmesh.tomcat;
 
-import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.apache.catalina.Session;
@@ -51,11 +50,12 @@ class PackagesTest {
 
   @Test
   void aChangeOfTheIdAndALogoutTouchNoFieldOfTheSession() {
+    DescribedPredicate<JavaClass> isSession = JavaClass.Predicates.assignableTo(Session.class);
     noClasses()
         .that()
         .haveNameMatching(".*\\.(IdChange|Logout)")
         .should()
-        .accessFieldWhere(target(owner(assignableTo(Session.class))))
+        .accessFieldWhere(JavaAccess.Predicates.target(HasOwner.Predicates.With.owner(isSession)))
         .check(JAR);
   }
 
