@@ -11,7 +11,7 @@
  * A server of the last step writes only to the mesh. So a server that has copied a session to the old
  * store keeps that copy current, or the way back would undo a logout.
  */
-import { atomic, beyond, type Millis, type SessionId } from "@session-mesh/core";
+import { asCopyOf, atomic, beyond, type Millis, type SessionId } from "@session-mesh/core";
 import type { SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
 import { finding } from "../messages/finding.js";
@@ -390,5 +390,6 @@ function withWholeLists(value: unknown): unknown {
   if (Array.isArray(value)) return atomic(Object.assign(value.slice(), value));
   if (value === null || Object.getPrototypeOf(value ?? 0) !== Object.prototype) return value;
   const fields = Object.entries(value as object);
-  return Object.fromEntries(fields.map(([name, part]) => [name, withWholeLists(part)]));
+  const copy = Object.fromEntries(fields.map(([name, part]) => [name, withWholeLists(part)]));
+  return asCopyOf(value as object, copy);
 }

@@ -26,7 +26,7 @@ async function startWith(start: Live) {
     await request((s) => s[name].push("a"));
     return (await request((s) => s[name].push("b"), later))[name];
   };
-  return { request, pushTwice };
+  return { open, request, pushTwice };
 }
 
 test.each<[string, unknown, unknown?]>([
@@ -67,6 +67,14 @@ test("a stored list goes on merging when it is also kept as a unit elsewhere", a
   expect(await pushTwice("order")).toEqual([1, 2, "b"]);
 });
 
+test("such a list goes on merging after a second save of the same request", async () => {
+  const { open, request, pushTwice } = await startWith({ cart: [1] });
+  const handle = open();
+  await request((s) => (s.order = atomic(s.cart)), handle);
+  await request((s) => delete s.order && s.cart.push(2), handle);
+  expect((await pushTwice("cart")).toSorted()).toEqual([1, 2, "a", "b"]);
+});
+
 test("MeshStore keeps a unit of which it stores a converted copy", async () => {
   const store = new MeshStore<Live & session.SessionData>(
     (await startCluster({ nodes: 1 })).nodes[0],
@@ -87,4 +95,17 @@ test("a migration gives the old store the value, and marks none of the app's lis
   expect(await store.get("id")).toEqual({ hits: ["tea"], shared });
   const { pushTwice } = await startWith({ shared });
   expect(await pushTwice("shared")).toHaveLength(3);
+});
+
+test("an object that was marked during a migration is one unit after it", async () => {
+  const [mesh] = (await startCluster({ nodes: 1 })).nodes;
+  const migration = { store: new session.MemoryStore(), decides: "old" } as const;
+  await new MeshStore(mesh, { migration }).set("id", {
+    range: atomic({ from: 1, to: 9 }),
+  } as never);
+  const store = new MeshStore<Live & session.SessionData>(mesh);
+  const [first, second] = [await store.get("id"), await store.get("id")];
+  await store.set("id", ((first!.range.from = 8), first!));
+  await store.set("id", ((second!.range.to = 2), second!));
+  expect((await store.get("id"))!.range).toEqual({ from: 1, to: 2 });
 });

@@ -6,13 +6,17 @@ import { parseKey } from "./keys.js";
 import { type KeepsMerging, originalOf } from "./values.js";
 import type { Base } from "./view.js";
 
+/** The objects that an earlier save found twice. The next save may find them only once. */
+const ALIASED = new WeakSet<object>();
+
 /** An object keeps merging at the path that it was read from, if `session` also holds it elsewhere. */
 export function mergingAliases(base: Base, session: unknown): KeepsMerging {
   let repeated: ReadonlySet<object> | undefined;
   return (source, path) => {
     const view = base.identities.get(source);
     if (!view || view.shown === "atomic" || !isPathOf(view.key, path)) return false;
-    return (repeated ??= repeatedIn(session as object)).has(source);
+    if ((repeated ??= repeatedIn(session as object)).has(source)) ALIASED.add(source);
+    return ALIASED.has(source);
   };
 }
 
