@@ -115,7 +115,10 @@ test.each([
   expect(await b(ada, page)).toMatch(/^(ab|cd)$/);
   expect(await a(ada, search("ef"))).toBe("ef");
   await overlap(ada, [a, search("eg")], [b, search("eh")]);
-  expect([await b(ada, page), await b(bob, page)]).toEqual([expect.stringMatching(/^e[gh]$/), "xy"]);
+  expect([await b(ada, page), await b(bob, page)]).toEqual([
+    expect.stringMatching(/^e[gh]$/),
+    "xy",
+  ]);
   const plain = "hits = results";
   await overlap(control, [a, search("ab", plain)], [b, search("cd", plain)]);
   expect(await b(control, page)).toHaveLength(4);
@@ -138,6 +141,7 @@ test("a token in a header opens its own session on every server, until the logou
   const [ada, bob] = [await logIn("ada"), await logIn("bob")];
   expect(await withToken(ada, buy(3), a)).toBe(3);
   expect(await withToken(ada)).toEqual({ user: "ada", cart: [3], total: 3 });
+  expect(await b(new Browser(), isLoggedIn, { authorization: `bearer ${ada}` })).toBe(true);
   for (const wrong of [ada.split(".")[0], `${ada}x`, "%"])
     expect(await withToken(wrong)).toEqual({});
   await withToken(ada, (req) => req.session.destroy(), a);
@@ -216,6 +220,41 @@ test.each(LOGINS)(
     ]);
   },
 );
+
+describe.each(["MeshStore", "meshSession"])("with %s, the sample of revoke", (kind) => {
+  const [sample] = samplesOf("EXPRESS-SESSION", "End a user's sessions");
+  async function logIn(userAttribute: string) {
+    const cluster = await startCluster({ mesh: { ...PATIENT, userAttribute } });
+    const [a, b] = await serveTwice(cluster, (app, mesh) =>
+      app.use(
+        kind === "MeshStore" ? overStore(new MeshStore(mesh)) : meshSession(mesh, { secret }),
+      ),
+    );
+    const ada = new Browser();
+    await a(ada, (req) => {
+      req.session.passport = { user: { id: 7, username: "ada" } };
+      req.session.cookie.maxAge = 90 * MINUTE;
+    });
+    const change = () => a(ada, (req) => run(sample, { req, mesh: cluster.nodes[0] }));
+    return { change, visit: (code: Code) => b(ada, code) };
+  }
+
+  test.each(["passport.user", "passport.user.username"])(
+    "throws if it ends nothing, because userAttribute is %s",
+    async (userAttribute) => {
+      const { change, visit } = await logIn(userAttribute);
+      await expect(change()).rejects.toThrow("userAttribute");
+      expect(await visit(isLoggedIn)).toBe(true);
+    },
+  );
+
+  test("keeps the caller's own cookie lifetime", async () => {
+    const { change, visit } = await logIn("passport.user.id");
+    await change();
+    const maxAge = await visit((req) => req.session.cookie.originalMaxAge);
+    expect(Math.round(maxAge / MINUTE)).toBe(90);
+  });
+});
 
 test.each(["Fastify", "Koa"])("%s keeps its sessions in the store", async (framework) => {
   const [sample = ""] = samplesOf("EXPRESS-SESSION", "@fastify/session and koa-session");
