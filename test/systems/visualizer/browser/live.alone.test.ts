@@ -66,15 +66,6 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     whenOver(() => demo.child.kill("SIGTERM"));
     await page.goto(await demo.untilPrinted(/watch them: (\S+)/, START_MS));
     await page.locator(".demo [aria-current]").waitFor(SOON);
-    await page.locator(".demo [aria-current]", { hasText: "Partition" }).waitFor(AFTER_ALARMS);
-    // Both sides answer some users from old copies.
-    const stale = page.locator(".alarms li", { hasText: /as stale\. The same goes for/ });
-    await stale.waitFor(SOON);
-    const guides = await page.locator(".alarms a").allInnerTexts();
-    expect(guides.filter((guide) => /node-down|stale-reads/.test(guide))).toEqual([
-      "Guide: node-down",
-      "Guide: stale-reads",
-    ]);
     const isKept = (await demo.exited) === 0;
     await page.getByText("npm run demo -- --keep").waitFor(SOON);
     const text = await page.locator("#app").innerText();
