@@ -11,6 +11,7 @@ import { BUILT } from "../../../kit/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
+  canMove,
   expectServed,
   expectStatusTrue,
   expectWell,
@@ -193,7 +194,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       "session-mesh tomcat deploy shop.war --tomcat /var/lib/tomcat10",
     );
     await two.run("systemctl start apache2");
-    await expectWell(two);
+    expect(await canMove(two, one.address, two.address)).toBe(true);
     expect(output).toMatch(/health checks of \S+ have stopped.*SM_RELEASE_LAST_MACHINE/s);
   });
 
