@@ -237,12 +237,12 @@ class LogoutTest {
           return request.changeSessionId();
         });
     one.use(user, HttpSession::invalidate);
+    Patience.untilEquals(List.of(), () -> two.live);
     awaitWatcher();
-    assertEquals(List.of(), two.live);
     assertEquals(2, two.ended.size());
   }
 
-  /** Returns when `two` has dealt with all sessions that have ended so far. */
+  /** Returns when the watcher of `two` has gone round twice. */
   private void awaitWatcher() throws Exception {
     for (int round = 0; round < 2; round++) {
       Browser other = new Browser();
