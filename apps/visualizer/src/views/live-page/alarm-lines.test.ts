@@ -28,6 +28,15 @@ test("keeps the unit of a figure", () => {
   expect(joinAlike([off("a", "5 s"), off("b", "3 min")])[0]?.text).toContain("for b (3 min).");
 });
 
+test("joins nodes that are down, although each remedy names its node", () => {
+  const remedy = (node: string) => `Start a node, or run \`session-mesh forget ${node}\`.`;
+  const down = (node: string) => problem(node, `${node} is down.`, "node-down", remedy(node));
+  expect(joinAlike([down("a"), down("b")])).toMatchObject([
+    { text: "a is down. The same goes for b.", remedy: remedy("NODE") },
+  ]);
+  expect(joinAlike([down("a")])).toEqual([down("a")]);
+});
+
 test.each([
   ["peers", "a is 5 s behind app-1.", "b is 5 s behind app-2.", "Look."],
   ["addresses", "a cannot link with 10.0.0.1.", "b cannot link with 10.0.0.2.", "Look."],

@@ -14,9 +14,9 @@ export function causesFirst(problems: readonly Problem[], order: readonly string
 export function joinAlike(problems: readonly Problem[]): Problem[] {
   const lines = new Map<string, { first: Problem; others: string[] }>();
   for (const problem of problems) {
-    const { id, node, text, remedy } = problem;
+    const { id, node, text } = problem;
     const unnamed = withoutName(text, node);
-    const key = JSON.stringify([id, unnamed.replace(FIGURE, "#"), remedy]);
+    const key = JSON.stringify([id, unnamed.replace(FIGURE, "#"), remedyForAny(problem)]);
     const figures = unnamed.match(FIGURE);
     const line = lines.get(key);
     if (line) line.others.push(figures ? `${node} (${figures.join(", ")})` : node);
@@ -26,11 +26,23 @@ export function joinAlike(problems: readonly Problem[]): Problem[] {
   return [...lines.values()].map(({ first, others }) =>
     others.length === 0
       ? first
-      : { ...first, text: `${first.text} The same goes for ${list.format(others)}.` },
+      : {
+          ...first,
+          text: `${first.text} The same goes for ${list.format(others)}.`,
+          remedy: remedyForAny(first),
+        },
   );
 }
 
 function withoutName(text: string, node: string): string {
-  const name = node.replace(/[^\w\s]/g, "\\$&");
-  return text.replace(new RegExp(`(?<=^| )${name}(?=[.,:]?(?: |$))`), "\0");
+  return text.replace(new RegExp(`(?<=^| )${escaped(node)}(?=[.,:]?(?: |$))`), "\0");
+}
+
+/** A name can be a word too, such as "a", so it is replaced only where a remedy names a node. */
+function remedyForAny({ remedy, node }: Problem): string {
+  return remedy.replace(new RegExp(`(?<= forget | on )${escaped(node)}(?=[\`.,])`, "g"), "NODE");
+}
+
+function escaped(name: string): string {
+  return name.replace(/[^\w\s]/g, "\\$&");
 }
