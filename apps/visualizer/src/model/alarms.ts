@@ -1,5 +1,6 @@
 /** What needs an operator's attention, and what to do about it. */
-import { cutsText, type Health, type Member, type Problem, type Verdict } from "./health.js";
+import type { Health, Member, Problem, Verdict } from "./health.js";
+import { cutsText, sidesText } from "./health.js";
 
 /** One node cannot tell these apart. The page does, from the views of all nodes. */
 const LOST_PEERS: readonly string[] = ["node-down", "link-cut"];
@@ -29,10 +30,13 @@ function lostPeers(health: Health): Problem[] {
     remedy: `Start it, or check its machine and network. If it is gone for good, run \`session-mesh forget ${name}\`.`,
   }));
   if (health.cuts.length > 0) {
-    alarms.push({
-      id: health.sides.length > 1 ? "node-down" : "link-cut",
+    const isPartition = health.sides.length > 1;
+    alarms.unshift({
+      id: isPartition ? "node-down" : "link-cut",
       node: "",
-      text: `These nodes run but have no link: ${cutsText(health)}.`,
+      text: isPartition
+        ? `A network partition separates these running nodes: ${sidesText(health)}.`
+        : `These nodes run but have no link: ${cutsText(health)}.`,
       remedy: "Check the network and the firewall between them. Do not restart them.",
     });
   }
