@@ -64,8 +64,11 @@ export function proofIn(fields: Envelope["named"]): Proof | undefined {
   return fields.has(CUTOFF) ? "cutoffs" : undefined;
 }
 
-/** The sessions that are also counted apart. An `estimated` one may hold overwritten values. */
-export type Category = Proof | "estimated";
+/**
+ * The sessions that are also counted apart. An `estimated` one may hold overwritten values. So may a
+ * `deferred` one, which is not due to be measured yet.
+ */
+export type Category = Proof | "estimated" | "deferred";
 
 /** The measured size of a record without its document: envelope, vectors, id and index. */
 const RECORD_OVERHEAD_BYTES = 120;

@@ -158,7 +158,8 @@ export class SessionTable {
 
   /** The part of `counts` that may include overwritten values. */
   get estimated(): Share {
-    return this.#usage.of("estimated");
+    const [due, deferred] = [this.#usage.of("estimated"), this.#usage.of("deferred")];
+    return { count: due.count + deferred.count, bytes: due.bytes + deferred.bytes };
   }
 
   /** What counts against `sessionsBytesMax`. */
@@ -579,6 +580,7 @@ export class SessionTable {
   /** Frees all of them. `held` is the only session that the caller may use afterwards. */
   measureAll(held?: Session): void {
     if (held?.isEstimated) this.#measure(held);
+    if (this.#usage.of("deferred").count > 0) this.#endDeferrals(Number.POSITIVE_INFINITY);
     while (this.#measureNext());
   }
 
@@ -591,9 +593,14 @@ export class SessionTable {
 
   #measure(session: Session): void {
     session.measure();
+    this.#usage.defer(session, this.#context.elapsedMs());
     if (!isInHotList(session)) return this.#flush(session);
     this.#usage.count(session);
     this.#hot.weigh(session);
+  }
+
+  #endDeferrals(elapsedMs: Millis): void {
+    this.#usage.endDeferrals(elapsedMs, (id) => this.#objects.get(id));
   }
 
   #estimatedIn(partition: number): SessionId[] {
@@ -613,6 +620,7 @@ export class SessionTable {
     if (this.#dirty.size > BUSY_SESSIONS_MAX) this.#flushDirty(FLUSHES_PER_TICK);
     else this.#flushQuiet();
     this.#hot.packIdle();
+    this.#endDeferrals(this.#context.elapsedMs());
   }
 
   /**

@@ -22,10 +22,12 @@ const SHAPES: Record<string, [Change, Change]> = {
 function nodeWith(sessionsBytesMax: number) {
   const runtime = new TestRuntime("a", { limits: { sessionsBytesMax } });
   runtime.wallMs = () => START_MS;
+  const clock = { elapsedMs: 0 };
+  runtime.elapsedMs = () => clock.elapsedMs;
   const { sessions, local } = runtime.machines();
   const node = Object.assign(new TableNode(22), { table: sessions.table });
   const logIn = () => local.commit(sessionId(9_999), { operations: [], birth: {} }).status;
-  return { node, table: sessions.table, logIn };
+  return { clock, node, table: sessions.table, logIn };
 }
 
 /** The writes of all users, and the size of their sessions after the first. */
@@ -75,4 +77,44 @@ test.each([
   measure.mockClear();
   logIn();
   expect(measure).not.toHaveBeenCalled();
+});
+
+/** A node that is 90 % full of one large session, which a peer has just changed. */
+function nodeWithLargeSession() {
+  const writer = new TableNode(11);
+  const write = (change: Change) => writer.write(sessionId(0), change);
+  const first = write((v) => (v["a"] = text(100_000, 1)));
+  const made = nodeWith(writer.table.counts.bytes / 0.9);
+  const receive = (change: Change): void => {
+    made.node.integrate(write(change));
+    made.table.measureExcess();
+  };
+  made.node.integrate(first);
+  receive((v) => (v["count"] = 0));
+  return { ...made, receive };
+}
+
+test("a nearly full node measures a large session once for a burst of small changes", () => {
+  const { clock, table, receive } = nodeWithLargeSession();
+  using measure = vi.spyOn(Session.prototype, "measure");
+  for (let i = 1; i <= 20; i++) receive((v) => (v["count"] = i));
+  expect(measure).not.toHaveBeenCalled();
+  expect(table.estimated.count).toBe(1);
+  clock.elapsedMs = 1_000;
+  table.tick();
+  table.measureExcess();
+  expect(measure).toHaveBeenCalledOnce();
+});
+
+test("a large session that was just measured is measured again after a large change", () => {
+  const { table, receive } = nodeWithLargeSession();
+  receive((v) => (v["a"] = text(100_000, 2)));
+  expect(table.counts.bytes).toBeLessThan(101_000);
+});
+
+test("P14: a value that is deleted just after its session was measured causes no refusal", () => {
+  const { node, receive, logIn } = nodeWithLargeSession();
+  receive((v) => delete v["a"]);
+  node.write(sessionId(1), (v) => (v["a"] = text(50_000, 1)));
+  expect(logIn()).toBe("committed");
 });

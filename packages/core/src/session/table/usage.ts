@@ -7,7 +7,7 @@
  * a refusal has little left to measure.
  */
 import type { Limits } from "../../config.js";
-import { type Bytes, PARTITION_COUNT, type SessionId } from "../../ids.js";
+import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { type Category, proofIn, type Session, type Writable } from "./session.js";
 
 /** From this share of `sessionsBytesMax` on, a sidecar evicts cached keys. Warnings come later. */
@@ -22,6 +22,15 @@ const SLACK_SHARE = 1 / 64;
 const LISTING_SHARE = 1 / 2;
 /** The slack holds fewer than half as many sessions. Each takes about 100 bytes in the list. */
 const LISTED_MAX = 16_384;
+
+/**
+ * Measuring takes time in proportion to a session, however small the change. So a large session is
+ * not measured again for a while, unless it grows by `DEFERRED_GROWTH` or a refusal depends on it.
+ * A hash of 5,000 fields and 600 KB waits about 2 s.
+ */
+const DEFERRED_BYTES_MIN: Bytes = 32 * 1_024;
+const DEFERRED_BYTES_PER_MS = 256;
+const DEFERRED_GROWTH = 1 / 16;
 
 /** A part of the sessions. */
 export interface Share {
@@ -38,10 +47,13 @@ export class Usage {
     deleted: { count: 0, bytes: 0 },
     cutoffs: { count: 0, bytes: 0 },
     estimated: { count: 0, bytes: 0 },
+    deferred: { count: 0, bytes: 0 },
   };
   /** Some of the estimated sessions, oldest first. */
   readonly #listed = new Set<SessionId>();
   #nextPartition = 0;
+  /** The large sessions that were measured lately. `sessionsBytesMax` bounds their number. */
+  readonly #deferrals = new Map<SessionId, { untilMs: Millis; bytesMax: Bytes }>();
 
   constructor(limits: Limits, estimatedIn: (partition: number) => readonly SessionId[]) {
     this.#limits = limits;
@@ -68,7 +80,7 @@ export class Usage {
   /** Counts a session that is new or has changed. */
   count(session: Session): void {
     this.#tally(session, -1);
-    noteCounted(session);
+    noteCounted(session, this.#deferrals.get(session.id)?.bytesMax);
     this.#tally(session, 1);
     const listed = this.#listed;
     const isListing = this.bytes > this.#limits.sessionsBytesMax * LISTING_SHARE;
@@ -79,6 +91,24 @@ export class Usage {
   remove(session: Session): void {
     this.#tally(session, -1);
     this.#unlist(session);
+    this.#deferrals.delete(session.id);
+  }
+
+  /** Defers the next measuring of a session that has just been measured, if it is large. */
+  defer({ id, takenBytes }: Session, elapsedMs: Millis): void {
+    if (takenBytes < DEFERRED_BYTES_MIN) return;
+    const untilMs = elapsedMs + takenBytes / DEFERRED_BYTES_PER_MS;
+    this.#deferrals.set(id, { untilMs, bytesMax: takenBytes * (1 + DEFERRED_GROWTH) });
+  }
+
+  /** Ends the deferrals that are due. `objectOf` finds a session, since a large one is no record. */
+  endDeferrals(elapsedMs: Millis, objectOf: (id: SessionId) => Session | undefined): void {
+    for (const [id, { untilMs }] of this.#deferrals) {
+      if (untilMs > elapsedMs) continue;
+      this.#deferrals.delete(id);
+      const session = objectOf(id);
+      if (session?.countedAs === "deferred") this.count(session);
+    }
   }
 
   /** The session to measure next, if any is estimated. */
@@ -112,10 +142,13 @@ export class Usage {
 }
 
 /** Notes that a session is counted as it is now. That holds for one just read from its record. */
-export function noteCounted(session: Session): void {
+export function noteCounted(session: Session, deferredBytesMax: Bytes = 0): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
-  counted.countedBytes = session.takenBytes;
-  counted.countedAs = categoryOf(session);
+  const bytes = session.takenBytes;
+  const category = categoryOf(session);
+  const isDeferred = bytes >= DEFERRED_BYTES_MIN && bytes <= deferredBytesMax;
+  counted.countedBytes = bytes;
+  counted.countedAs = category === "estimated" && isDeferred ? "deferred" : category;
 }
 
 export function categoryOf(session: Session): Category | undefined {
