@@ -3,7 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 /** Long enough for a machine that is busy with other tests. */
 const TIMEOUT_MS = 30_000;
-const PAUSE_MS_MAX = 25;
+
+/** Looks take processor time from what is awaited, so a long wait has longer pauses. */
+const PAUSE_SHARE = 1 / 20;
+const PAUSE_MS_MIN = 4;
+const PAUSE_MS_MAX = 250;
 
 type Falsy = false | 0 | "" | null | undefined;
 
@@ -14,12 +18,14 @@ export type Look<T> = () => T | Falsy | Promise<T | Falsy>;
  * "waited until". To retry an `expect`, use `vi.waitFor`, which reports the last difference.
  */
 export async function until<T>(what: string, look: Look<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
-  const endMs = performance.now() + timeoutMs;
-  for (let pauseMs = 1; ; pauseMs = Math.min(pauseMs + 1, PAUSE_MS_MAX)) {
-    const isLastLook = performance.now() > endMs;
+  const startMs = performance.now();
+  for (;;) {
+    const waitedMs = performance.now() - startMs;
     const result = await look();
     if (result) return result;
-    if (isLastLook) throw new Error(`Timed out after ${timeoutMs} ms waiting until ${what}.`);
-    await sleep(pauseMs);
+    if (waitedMs > timeoutMs) {
+      throw new Error(`Timed out after ${timeoutMs} ms waiting until ${what}.`);
+    }
+    await sleep(Math.min(PAUSE_MS_MIN + waitedMs * PAUSE_SHARE, PAUSE_MS_MAX));
   }
 }

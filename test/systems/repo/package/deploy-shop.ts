@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
+import { think } from "../../../kit/thinking.js";
 import { guideBlock, type Site } from "./machines.js";
 
 const USER_COUNT = 8;
@@ -126,7 +126,7 @@ export class Users {
       if (request.signal.reason !== "reload") {
         this.visits.push({ startMs, tookMs: performance.now() - startMs, fault });
       }
-      await sleep(THINKING_MS);
+      await think(THINKING_MS);
     }
   }
 }

@@ -1,9 +1,9 @@
 /** Machines that run the first release of the shop, and users who keep asking. */
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, vi } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { think } from "../../../kit/thinking.js";
 import { Browser, scratchDirectory } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars.js";
 import { portOf } from "../cluster.js";
@@ -60,7 +60,7 @@ export async function answersDuring(url: string, work: () => Promise<void>): Pro
     expect(await answerOf(user.fetch(`${url}/shop/put?Method`))).toBe("200 done");
   const end = new AbortController();
   const shop = async (user: Browser): Promise<void> => {
-    for (; !end.signal.aborted; await delay(100)) {
+    for (; !end.signal.aborted; await think(100)) {
       answers.add((await answerOf(user.fetch(`${url}/shop/has?Method`))).slice(0, 300));
     }
   };
