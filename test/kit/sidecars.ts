@@ -29,8 +29,19 @@ export interface Sidecar {
 /** Further keys of their configuration. */
 export type SidecarConfig = Readonly<Record<string, unknown>>;
 
-/** Node's arguments for the output of `npm run build`. */
-export const BUILT: readonly string[] = [join(ROOT, "apps/sidecar/dist/main.js")];
+/** A copy of the npm package, which `.ci/run` makes when it packs. From there it finds `lmdb`. */
+export const PACKED_COPY: string = join(ROOT, "apps/sidecar/node_modules/.cache/package");
+
+const builtIn = process.env["TEST_PACKAGES"] ? PACKED_COPY : join(ROOT, "apps/sidecar");
+
+/** Node's arguments for the output of `npm run build`, or its package, which starts twice as fast. */
+export const BUILT: readonly string[] = [join(builtIn, "dist/main.js")];
+
+/** The environment of a program that must not see the test's own. */
+export const BARE_ENVIRONMENT: NodeJS.ProcessEnv = {
+  PATH: process.env["PATH"],
+  NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+};
 
 export interface SidecarStart {
   /** The content of the configuration file. */
@@ -55,7 +66,7 @@ export class SidecarProcess extends Program {
     const main = program ?? [bundled("apps/sidecar", "src/main.ts")];
     super(process.execPath, [...main, "serve", "--config", file, ...flags], {
       cwd: directory,
-      env: { PATH: process.env["PATH"], ...environment },
+      env: { ...BARE_ENVIRONMENT, ...environment },
       stdio: ["ignore", output ?? "pipe", output ?? "pipe"],
     });
   }

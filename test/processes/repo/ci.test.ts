@@ -65,12 +65,15 @@ test.each([
 });
 
 test.each([
-  ["project seeded", "seeded", "alone"],
   ["pack-all", "pack", "real-time"],
   ["replay.ts", "defects", "packed"],
 ])("if %s is slow, %s still ends before %s", (SLOW, first, second) => {
   const { passed } = run([], { SLOW });
   expect(passed.filter((name) => name === first || name === second)).toEqual([first, second]);
+});
+
+test("slow simulations hold up no other step, and the run waits for them", () => {
+  expect(run([], { SLOW: "project seeded" }).passed.at(-1)).toBe("seeded");
 });
 
 test.each([

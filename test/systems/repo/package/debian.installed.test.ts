@@ -260,8 +260,9 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await liveThrough(join(scratch.path, deb!));
   });
 
-  test.skipIf(!existsSync("/usr/bin/lintian"))(
-    "has no error for lintian, which is too slow for every run",
-    async () => void (await one.run("lintian --allow-root --fail-on error session-mesh_*.deb")),
-  );
+  test.skipIf(!existsSync("/usr/bin/lintian"))("has no error for lintian", async () => {
+    // The search for misspellings in Node's binary is slow, and never reports an error.
+    const flags = "--allow-root --fail-on error --dont-check-part binaries/spelling";
+    await one.run(`lintian ${flags} session-mesh_*.deb`);
+  });
 });

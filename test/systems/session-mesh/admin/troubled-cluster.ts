@@ -9,12 +9,13 @@ import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/host/layo
 import { Program, scratchDirectory } from "../../../kit/index.js";
 import { PortBlock } from "../../../kit/port-block.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
+import { BARE_ENVIRONMENT, BUILT } from "../../../kit/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const TROUBLES = join(ROOT, "test/systems/session-mesh/admin/troubles.js");
 const APP = join(ROOT, "test/systems/session-mesh/admin/troubled-app.js");
 const LIBRARY_COMMAND = join(ROOT, "packages/session-mesh/dist/command/bin.js");
-const SIDECAR = join(ROOT, "apps/sidecar/dist/main.js");
+const [SIDECAR = ""] = BUILT;
 const PAGE = join(ROOT, "apps/visualizer/dist");
 const SECRET = "0f1e2d3c4b5a69788796a5b4c3d2e1f0";
 
@@ -212,6 +213,6 @@ export class TroubledCluster {
   }
 
   #environment(name: Name): NodeJS.ProcessEnv {
-    return { PATH: process.env["PATH"], SESSION_MESH_CONTROL_DIR: this.file(name, "control") };
+    return { ...BARE_ENVIRONMENT, SESSION_MESH_CONTROL_DIR: this.file(name, "control") };
   }
 }
