@@ -266,7 +266,7 @@ const keys = object({
   localKeys: texts("*_LOCK").default([]).meta(notes("patterns of keys that stay on this node")),
   exclusive: texts("rack::attack:*")
     .default([])
-    .meta(notes("patterns of keys on which every command runs at the key's decider")),
+    .meta(notes("patterns of keys on which every command runs at the key's owner")),
   cache: texts("page:*")
     .default([])
     .meta(notes("patterns of keys that are evicted before a session is refused")),

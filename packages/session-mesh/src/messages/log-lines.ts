@@ -182,7 +182,7 @@ export const LOG_LINES = {
   SM_STALE_READS: {
     problem: "{node} has recently marked {count} of its responses as stale.",
     remedy:
-      "If a node crashed, these users lost changes. Otherwise look for a cut or a slow node, or raise `limits.tokenDeadlineMs`.",
+      "If a node crashed, these users lost changes. Otherwise look for a network partition or a slow node, or raise `limits.tokenDeadlineMs`.",
   },
   SM_ACKS_DEGRADED: {
     problem: "{node} has recently answered {count} writes before enough nodes had them.",
