@@ -13,9 +13,20 @@ const SCRIPT_SECONDS = 5;
 const show = (unit: string, property: string): string =>
   query("systemctl", "show", `--property=${property}`, "--value", "--", unit) ?? "";
 
-/** The Tomcats that units define, whether or not they run. */
-export function definedTomcats(): { unit: string; base: string; home: string }[] {
-  if (!hasSystemd()) return [];
+interface Defined {
+  readonly unit: string;
+  readonly base: string;
+  readonly home: string;
+}
+
+let defined: readonly Defined[] | undefined;
+
+/** The Tomcats that units define, whether or not they run. systemd may take seconds to list them. */
+export function definedTomcats(): readonly Defined[] {
+  return hasSystemd() ? (defined ??= askSystemd()) : [];
+}
+
+function askSystemd(): Defined[] {
   // The first list has the instances of templates, and the second the units that are disabled.
   const names = ["list-units", "list-unit-files"].flatMap((verb) => {
     const list = query("systemctl", verb, "--all", "--plain", "--type=service") ?? "";
