@@ -29,13 +29,10 @@ export interface Sidecar {
 /** Further keys of their configuration. */
 export type SidecarConfig = Readonly<Record<string, unknown>>;
 
-/** A copy of the npm package, which `.ci/run` makes when it packs. From there it finds `lmdb`. */
-export const PACKED_COPY: string = join(ROOT, "apps/sidecar/node_modules/.cache/package");
-
-const builtIn = process.env["TEST_PACKAGES"] ? PACKED_COPY : join(ROOT, "apps/sidecar");
-
-/** Node's arguments for the output of `npm run build`, or its package, which starts twice as fast. */
-export const BUILT: readonly string[] = [join(builtIn, "dist/main.js")];
+/** Node's arguments for the output of `npm run build`. `.ci/run` names its bundle, which starts faster. */
+export const BUILT: readonly string[] = [
+  process.env["TEST_SIDECAR"] ?? join(ROOT, "apps/sidecar/dist/main.js"),
+];
 
 /** The environment of a program that must not see the test's own. */
 export const BARE_ENVIRONMENT: NodeJS.ProcessEnv = {

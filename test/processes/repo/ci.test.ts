@@ -9,6 +9,7 @@ import { ROOT } from "../../kit/sources.js";
 const PROGRAMS = [
   ..."node npm mvn micromamba actionlint redis-server git".split(" ").map((name) => `bin/${name}`),
   ".ci/install",
+  "apps/sidecar/dist/package/dist/main.js",
   "node_modules/.bin/vitest",
   "test/kit/packed/node-versions.sh",
   "test/systems/sidecar/interop/redis-suite/fetch.sh",
@@ -19,7 +20,7 @@ const PROGRAMS = [
 const STAND_IN = `#!/bin/sh
 case "$0 $*" in
   *"$FAILING"*) exit 1 ;;
-  *"$SLOW"*) sleep 1 ;;
+  *"$SLOW"*) sleep 3 ;;
   *ls-files*) printf 'node_modules\\0' ;;
 esac`;
 
@@ -67,13 +68,17 @@ test.each([
 test.each([
   ["pack-all", "pack", "real-time"],
   ["replay.ts", "defects", "packed"],
+  ["project packed", "packed", "java"],
 ])("if %s is slow, %s still ends before %s", (SLOW, first, second) => {
   const { passed } = run([], { SLOW });
   expect(passed.filter((name) => name === first || name === second)).toEqual([first, second]);
 });
 
-test("slow simulations hold up no other step, and the run waits for them", () => {
-  expect(run([], { SLOW: "project seeded" }).passed.at(-1)).toBe("seeded");
+test.each([
+  ["project seeded", /seeded$/],
+  ["bin/mvn", /^java$/],
+])("if %s is slow, it holds up no other step, and the run waits for it", (SLOW, last) => {
+  expect(run([], { SLOW }).passed.at(-1)).toMatch(last);
 });
 
 test.each([

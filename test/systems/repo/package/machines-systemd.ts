@@ -25,6 +25,8 @@ hostname >/etc/hostname
 tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
 mkdir -p /old /etc/systemd/journald.conf.d
 printf '[Journal]\\nReadKMsg=no\\nAudit=no\\n' >/etc/systemd/journald.conf.d/test.conf
+# The search for tag libraries takes a third of Tomcat's start. debian.installed.test.ts keeps it.
+[ ! -d /etc/tomcat10 ] || sed -i '/^tomcat.*jarsToSkip=/s/=/=*.jar,/' /etc/tomcat10/catalina.properties
 `;
 
 const BOOT = `

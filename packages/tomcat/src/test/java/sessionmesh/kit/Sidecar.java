@@ -19,7 +19,11 @@ import java.util.regex.Pattern;
 /** The built sidecar, as a process. None of its deadlines passes on a busy machine. */
 public final class Sidecar {
   /** From the folder of a module, where Maven and IDEs run tests. */
-  private static final Path MAIN = Path.of("../../apps/sidecar/dist/main.js").toAbsolutePath();
+  private static final String BUILT = "../../apps/sidecar/dist/main.js";
+
+  /** `.ci/run` names a bundle, which starts faster. */
+  private static final Path MAIN =
+      Path.of(System.getenv().getOrDefault("TEST_SIDECAR", BUILT)).toAbsolutePath();
 
   private static final String REMEDY =
       " These tests need real sidecars. Install Node, and run `npm run setup && npm run build`"
