@@ -1,11 +1,12 @@
 /** The short form of `npm run sim -- --year`, and the defects that it must catch. */
-import { playYear } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
 
 const YEAR = { days: 90, seed: 1 };
 
-test("a quarter of a year levels off, refuses no login, and follows the formula", () => {
+test("a quarter of a year levels off, refuses no login, and follows the formula", async () => {
+  using bundle = await bundleSimulation();
+  const { playYear } = (await import(bundle.url)) as Simulation;
   expect(playYear(YEAR).loginCount).toBeGreaterThan(1_800);
 });
 

@@ -62,12 +62,13 @@ function hashOf(...paths: string[]): string {
 
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
 async function repository(): Promise<string> {
-  const manager = join(ROOT, "packages/tomcat/dist/jars/session-mesh-tomcat10.jar");
+  // The jar itself differs after each build, because it holds the time.
+  const builders = ["packages/tomcat/src/compile-jar.ts", "scripts/maven.ts", "pom.xml"];
   const sources = MODULES.flatMap((module) =>
     ["src/main", "pom.xml"].map((name) => join(ROOT, module, name)),
   );
   const fetched = join(homedir(), ".m2/repository/example/sessionmesh");
-  const folder = join(fetched, hashOf(manager, ...sources));
+  const folder = join(fetched, hashOf(...builders.map((path) => join(ROOT, path)), ...sources));
   await oneAtATime("maven", () => {
     if (existsSync(folder)) return;
     // Maven never fetches a release again, so it would use an earlier build.
