@@ -154,7 +154,8 @@ test.skipIf(missing)(
       verify(sites[2], "enter"),
     ]);
     const script = await restartScript(machines, hosts);
-    const roll = await verify(sites[0], "enter", "--after", "1", "--", "sh", "-c", script);
+    const command = ["sh", "-c", script, "roll.sh", "systemctl restart tomcat10"];
+    const roll = await verify(sites[0], "enter", "--after", "1", "--", ...command);
     await roll.exited;
 
     for (const verdict of await Promise.all([roll, ...good].map(verdictOf)))
