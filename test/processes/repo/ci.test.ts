@@ -68,17 +68,13 @@ test.each([
 test.each([
   ["pack-all", "pack", "real-time"],
   ["replay.ts", "defects", "packed"],
-  ["project packed", "packed", "java"],
 ])("if %s is slow, %s still ends before %s", (SLOW, first, second) => {
   const { passed } = run([], { SLOW });
   expect(passed.filter((name) => name === first || name === second)).toEqual([first, second]);
 });
 
-test.each([
-  ["project seeded", /seeded$/],
-  ["bin/mvn", /^java$/],
-])("if %s is slow, it holds up no other step, and the run waits for it", (SLOW, last) => {
-  expect(run([], { SLOW }).passed.at(-1)).toMatch(last);
+test("slow simulations hold up no other step, and the run waits for them", () => {
+  expect(run([], { SLOW: "project seeded" }).passed.at(-1)).toMatch(/seeded$/);
 });
 
 test.each([

@@ -169,6 +169,14 @@ class UsersTest {
   @Test
   void aLoginFromBeforeTheOptionIsIndexedByItsNextRequestOrEndedByIt() throws Exception {
     Server earlier = site.start(manager -> manager.setUserAttribute(""));
+    // In its first round, a watcher reads all sessions, and would index both.
+    for (int round = 0; round < 2; round++) {
+      Browser other = new Browser();
+      for (Server each : List.of(one, two)) each.set(other, "x", 1);
+      earlier.use(other, session -> session.invalidate());
+      for (Server each : List.of(one, two))
+        Patience.until("the watcher has run", () -> each.ended.remove(other.id()));
+    }
     Browser active = new Browser();
     Browser resting = new Browser();
     earlier.set(active, "user", "ada");
