@@ -6,6 +6,9 @@ import { type Look, until } from "./until.js";
 const OUTPUT_LENGTH_MAX = 262_144;
 const REPORTED_LENGTH_MAX = 4_000;
 
+/** A framework that is compiled at its start can take half a minute on a busy machine. */
+const START_MS = 120_000;
+
 export class Program {
   readonly child: ChildProcess;
   /** The exit code, once all output has been read. Null if a signal ended the program. */
@@ -69,11 +72,12 @@ export class Program {
 
   /** Waits for an HTTP response with this status, or with any. */
   async untilAnswers(url: string, status?: number): Promise<void> {
-    await this.until(`${url} answers`, async () => {
+    const answers = async () => {
       const response = await fetch(url).catch(() => undefined);
       await response?.text();
       return response && (status === undefined || response.status === status);
-    });
+    };
+    await this.until(`${url} answers`, answers, START_MS);
   }
 
   /** Sends a signal, and returns the exit code. */
