@@ -67,7 +67,7 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
     let apps: AppProcess[] = [];
     beforeAll(async () => {
       apps = await Promise.all(machinesOf().addresses.map((address) => stack.start(address)));
-    }, 60_000);
+    });
     afterAll(async () => {
       await Promise.all(apps.map((app) => app.stop()));
     });
