@@ -84,6 +84,14 @@ describe.each(PORTS)("the %s port", (port) => {
     await expectLogoutToHold(site, "sess:1", slow, fast);
   });
 
+  test("an Express process keeps merging after Passport's login, which saves twice", async () => {
+    const site = await startSite(port);
+    const [slow, fast] = [site.connect(), site.connect()];
+    await slow.write("sess:1", { csrf: 1, user: 1 });
+    await slow.write("sess:1", { csrf: 1, user: 1 });
+    await expectLogoutToHold(site, "sess:1", slow, fast);
+  });
+
   test("Express processes get no warning for overlapping requests that save twice", async () => {
     const [site, random] = [await startSite(port), createPrng(FUZZ_SEED)];
     const processes = [site.connect(), site.connect(), site.connect()];

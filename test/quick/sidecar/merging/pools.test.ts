@@ -31,7 +31,7 @@ interface Pooled extends Connection {
   unfinished: number;
   /** One of them was by a request that only read. */
   hasOnlyRead: boolean;
-  /** It has written an existing value without such a read. */
+  /** Without such a read, it has written an existing value that another one had read. */
   isShown: boolean;
 }
 
@@ -80,7 +80,8 @@ async function runHistory(site: Site, seed: number, size: number, kinds: readonl
       if (![0, 1].every((sidecar) => isDeepStrictEqual(site.held(key, sidecar), session))) {
         return excuseOf(kind, save > 0, reader, writer, size);
       }
-      writer.isShown ||= writer.unfinished === 0 && oracle.has(key);
+      const followsRead = save === 0 && kind !== "writes unread";
+      writer.isShown ||= followsRead && writer.unfinished === 0 && oracle.has(key);
       writer.unfinished = Math.max(0, writer.unfinished - 1);
       oracle.set(key, session);
     }
@@ -107,9 +108,10 @@ describe.each(PORTS)("the %s port", (port) => {
     expect(site.warnings()).toEqual([]);
   });
 
-  test("a pool whose requests all save, as Flask's do, is right from the start", async () => {
+  test("a pool whose requests all save, as Flask's do, shows itself early", async () => {
     const seeds = await runHistories(await startSite(port), [2, 3, 4], ["saves"]);
-    expect(seeds.right).toHaveLength(HISTORIES);
+    expect(seeds.wrong).toBeUndefined();
+    expect(seeds.right?.length).toBeGreaterThan(0.9 * HISTORIES);
   });
 
   test("a pool is right once it has shown itself, and each sidecar warns once", async () => {

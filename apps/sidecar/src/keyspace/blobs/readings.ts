@@ -7,7 +7,8 @@
  *
  * With a pool, a request reads on one connection and writes on another, and leaves a reading that
  * would mislead a later write. So a client is *shared* once it has written a blob without reading
- * it. A reading is *doubtful* if its client is shared, or if a shared client has used its key since.
+ * it. A second save, as in every Passport login, counts only if another client has read the first.
+ * A reading is *doubtful* if its client is shared, or if a shared client has used its key since.
  * A doubtful reading is dropped when any client reads a different value.
  *
  * Other readings stay, because each may belong to a slow request that must not undo a logout. A
@@ -144,11 +145,12 @@ export class Readings {
     if (client.lastRead === id || this.#forwarded.has(clientId)) return;
     // PHP has no pool. It writes first on a connection if the request's own one has broken.
     if (!client.hasRead && (format === "php" || format === "php_serialize")) return;
-    client.isShared = true;
     // A request that saves twice, or overlaps another on its connection, has used the key before.
-    if (!this.#onPool || client.usedKeys.mayHave(id)) return;
-    if (![...this.#readingsOf(id)].some(({ fields }) => isSame(fields, current))) return;
-    this.#onPool(id);
+    const hasUsedKey = client.usedKeys.mayHave(id);
+    const isReadElsewhere = [...this.#readingsOf(id)].some(({ fields }) => isSame(fields, current));
+    if (isReadElsewhere || !hasUsedKey) client.isShared = true;
+    if (!isReadElsewhere || hasUsedKey) return;
+    this.#onPool?.(id);
     this.#onPool = undefined;
   }
 
