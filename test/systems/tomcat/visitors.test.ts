@@ -83,6 +83,8 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
   });
 
   test("P3, M13: ends a session created across a partition by logging out, or in with a new id", async () => {
+    // Until the sidecars have compared after the last heal, each waits 5 s for a silent peer.
+    await pause(COMPARED_MS);
     await machines.cut();
     const [leaving, signingIn] = [new Browser(), new Browser()];
     for (const user of [leaving, signingIn]) await user.get(first, "set?name=x&value=1");

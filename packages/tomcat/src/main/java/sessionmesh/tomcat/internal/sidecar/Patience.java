@@ -29,13 +29,9 @@ final class Patience {
     answeredAtNanos = goneAtNanos;
   }
 
+  /** The sidecar has answered, perhaps only a health check. Its next restart is waited for. */
   void onAnswer() {
     answeredAtNanos = clock.nanos();
-    onUp();
-  }
-
-  /** The sidecar has answered, perhaps only a health check. Its next restart is waited for. */
-  void onUp() {
     isDown = false;
   }
 

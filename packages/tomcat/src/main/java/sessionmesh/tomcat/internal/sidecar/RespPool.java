@@ -70,10 +70,10 @@ final class RespPool implements Commands {
     patience = new Patience(timeouts, clock);
   }
 
-  /** A pool that waits for no restart. Its answers tell this one that an outage is over. */
+  /** A pool that waits for no restart. Its answers tell this one that the sidecar is alive. */
   RespPool impatient() {
     Timeouts brief = new Timeouts(timeouts.connectMs, timeouts.replyMs, 0);
-    return new RespPool(address, password, brief, patience::onUp);
+    return new RespPool(address, password, brief, patience::onAnswer);
   }
 
   @Override

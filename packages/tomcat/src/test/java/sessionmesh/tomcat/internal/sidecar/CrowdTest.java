@@ -85,6 +85,24 @@ class CrowdTest {
   }
 
   @Test
+  void aLoneCallOutlastsTheTimeoutWhileTheSidecarAnswersBackgroundWork() throws Exception {
+    listen(
+        command -> {
+          if ("LOAD".equals(command)) released.await();
+          return ":1";
+        });
+    Future<String> load = threads.submit(() -> call("LOAD"));
+    RespPool background = pool.impatient();
+    for (int ms = 0; ms <= TIMEOUT_MS + 500; ms += 100) {
+      background.call(Collections.singletonList("PING".getBytes(StandardCharsets.UTF_8)));
+      Thread.sleep(100);
+    }
+    background.close();
+    released.countDown();
+    assertEquals("1", load.get());
+  }
+
+  @Test
   void aFrozenSidecarCostsEachCallOneTimeout() throws Exception {
     listen(
         command -> {
