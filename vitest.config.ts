@@ -5,6 +5,7 @@ import { parseCLI } from "vitest/node";
 import { earlyReporter } from "./test/kit/early-reporter.js";
 import { gapsReporter } from "./test/kit/gaps-reporter.js";
 import { LongestFirst } from "./test/kit/longest-first.js";
+import { plainExports } from "./test/kit/plain-exports.js";
 import { sources } from "./test/kit/sources.js";
 import { QUICK, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
 import { timesReporter } from "./test/kit/times-reporter.js";
@@ -48,6 +49,7 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
 }
 
 export default defineConfig({
+  plugins: [plainExports],
   resolve: { conditions: ["session-mesh-source"] },
   ssr: { resolve: { conditions: ["session-mesh-source"] } },
   test: {
