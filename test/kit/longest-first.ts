@@ -3,7 +3,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** In a fresh clone, Vitest takes a file's size for its duration. */
 const LONG_NAMES =
-  "canaries|year|apps|swarm|situations|deploy-systemd|site-life(-chores)?|debian|portable|tomcat\\d+";
+  "canaries|apps|swarm|situations|deploy-systemd|site-life(-chores)?|debian|portable|tomcat\\d+";
 const LONG = new RegExp(`/(${LONG_NAMES})(\\.\\w+)?\\.test\\.ts$`);
 
 /** These take long too. They alternate with other files, so that few of their JVMs run at once. */

@@ -48,7 +48,7 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
     bundle: true,
     conditions: ["session-mesh-source"],
     target: "es2023",
-    sourcemap: isForBrowser ? false : "inline",
+    sourcemap: isForBrowser || canary ? false : "inline",
     sourcesContent: false,
     logLevel: "silent",
     plugins: [patches?.plugin, options.plugin].filter((plugin) => plugin !== undefined),

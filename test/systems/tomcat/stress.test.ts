@@ -6,7 +6,6 @@ import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createPrng, type Prng } from "@session-mesh/core";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import type { Sidecar } from "../../kit/sidecars.js";
 import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
 import { Browser } from "./browser.js";
@@ -15,9 +14,7 @@ import { text } from "./differential/scenario.js";
 import { type Site, startDeltaSite, startTomcat } from "./differential/site.js";
 import { JAVA_21, missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
-const RUN_MS = 1_000 * Number(process.env["TOMCAT_STRESS_SECONDS"] ?? (IS_EXHAUSTIVE ? 60 : 30));
-/** In less time, the control may not meet the errors that a plain site has too. */
-const CONTROL_MS_MIN = 15_000;
+const RUN_MS = 1_000 * Number(process.env["TOMCAT_STRESS_SECONDS"] ?? 60);
 const START_DEADLINE_MS = 600_000;
 const HANG_MS = 45_000;
 const USERS = 4;
@@ -142,7 +139,7 @@ describe.skipIf(missing !== undefined)("parallel requests on two Tomcats", () =>
   beforeAll(async () => {
     factory = new TomcatFactory("10");
     const delta = await startDeltaSite(factory);
-    control = await new Run(delta).play(Math.max(RUN_MS / 4, CONTROL_MS_MIN));
+    control = await new Run(delta).play(RUN_MS / 4);
     await Promise.all(delta.map((each) => each.kill()));
     sidecars = await startTwoSidecars({ ackDeadlineMs: 5_000 });
   }, START_DEADLINE_MS + RUN_MS);
