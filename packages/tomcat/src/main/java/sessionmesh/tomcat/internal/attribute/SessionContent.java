@@ -195,9 +195,14 @@ public final class SessionContent {
   /** Gives a request, in another copy of the session, the objects that it has in this one. */
   public void handOver(Visit visit, SessionContent other, Visit otherVisit) {
     List<Attribute> copies = new ArrayList<>();
+    List<Attribute> outdated = new ArrayList<>();
     long now;
     synchronized (this) {
-      for (Attribute each : visit.used) copies.add(each.copy());
+      for (Attribute each : visit.used) {
+        Attribute copy = each.copy();
+        copies.add(copy);
+        if (current.get(each.name) != each) outdated.add(copy);
+      }
       now = clock;
     }
     synchronized (other) {
@@ -206,6 +211,8 @@ public final class SessionContent {
         other.current.put(each.name, each);
         other.find(each.name, otherVisit, true);
       }
+      // Later requests must get what another Tomcat has written meanwhile.
+      for (Attribute each : outdated) other.current.remove(each.name, each);
     }
   }
 

@@ -107,9 +107,10 @@ public final class Authentication {
     return fields.containsKey(REQUEST) && fields.containsKey(OpenFields.PRINCIPAL);
   }
 
-  /** Whether the user of these fields has been shown the form, and has not logged in yet. */
-  public static boolean awaitsPassword(Map<String, byte[]> fields) {
-    return fields.containsKey(REQUEST) && !fields.containsKey(OpenFields.USER);
+  /** Whether a user has been shown the form, and has not logged in yet. `copy` may be null. */
+  public static boolean awaitsPassword(Map<String, byte[]> fields, Session copy) {
+    boolean isAskedHere = copy != null && isAsked(copy) && copy.getPrincipal() == null;
+    return (isAskedHere || fields.containsKey(REQUEST)) && !fields.containsKey(OpenFields.USER);
   }
 
   /** Whether a FORM login needs this field until it is complete. */

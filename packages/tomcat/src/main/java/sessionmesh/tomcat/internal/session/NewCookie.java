@@ -41,8 +41,11 @@ final class NewCookie {
    */
   static boolean hidesLoginBehindForm(MeshSession placeholder) {
     if (!Authentication.isAsked(placeholder)) return false;
-    Map<String, byte[]> other = latestFields(placeholder, placeholder.life.cameAs);
-    return !other.isEmpty() && !Authentication.awaitsPassword(other);
+    Renames.Latest other = latest(placeholder, placeholder.life.cameAs);
+    if (other == null || !other.isFound()) return false;
+    // A request that is still rendering the form has saved only the new id.
+    MeshSession held = placeholder.held.get(other.id);
+    return !Authentication.awaitsPassword(other.loaded.fields, held);
   }
 
   /** A browser that has not followed its FORM login's redirect may never have got that cookie. */
@@ -52,11 +55,17 @@ final class NewCookie {
 
   /** Of the session that had this id; empty if it has ended, or is out of reach. */
   private static Map<String, byte[]> latestFields(MeshSession asker, String id) {
+    Renames.Latest other = latest(asker, id);
+    return other == null ? Collections.emptyMap() : other.loaded.fields;
+  }
+
+  /** Null during an outage. */
+  private static Renames.Latest latest(MeshSession asker, String id) {
     try {
-      return Renames.latest(asker.services.sidecar.impatient, id).loaded.fields;
+      return Renames.latest(asker.services.sidecar.impatient, id);
     } catch (MeshUnavailableException error) {
       asker.services.outcomes.onOutage();
-      return Collections.emptyMap();
+      return null;
     }
   }
 }

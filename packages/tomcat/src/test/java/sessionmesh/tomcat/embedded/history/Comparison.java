@@ -141,9 +141,9 @@ final class Comparison {
         (one, other) ->
             one.logouts.keySet().stream().anyMatch(each -> each <= at && each < other.place)))
       return Allowance.LATE_LOGOUT;
-    // Each of two siblings has the mark, so a browser loses it only with a dropped cookie.
+    // Each of two siblings has the mark, so a browser loses it only by a drop or a logout.
     boolean hasDrop = steps.stream().anyMatch(each -> "drop".equals(each.action()));
-    boolean mayBeSibling = !isLost || hasDrop || at < steps.size();
+    boolean mayBeSibling = !isLost || hasDrop || ours.hasEndedMarked() || at < steps.size();
     if (mayBeSibling && anyCrossing((one, other) -> changesId(one, at) && changesId(other, at)))
       return Allowance.SIBLING;
     boolean hasLogin =

@@ -58,6 +58,10 @@ class HistoriesTest {
           // A value that a request has kept beyond its removal is unbound once.
           "1:A/ 2:B/ 2:look 1:remove.seat 1:end B:watch 2:invalidate 2:end",
           "1:A/ 2:B/ 2:look 1:remove.seat 1:end B:watch 2:bind.seat 2:end",
+          // A second login keeps an outdated value only for its own request.
+          "1:A/ 1:look 2:B/ 2:set.x 2:end 3:A/ 4:B/ 4:drop 4:changeId 4:end 1:login 1:end 3:end",
+          // A second click while the first login form is still being rendered.
+          "1:A/secure 1:drop 2:A/secure 2:end 1:end 3:B/j_security_check 4:B/secure 4:end",
           // The login form twice, also after a login whose answer was lost.
           "1:A/secure 1:drop 1:end 2:B/secure 2:end 3:A/j_security_check 4:B/secure 4:end",
           "1:A/secure 1:end 2:A/j_security_check 2:drop 3:B/secure 3:end 4:A/j_security_check",
@@ -107,6 +111,16 @@ class HistoriesTest {
       ours.results.set(end, wrong);
       assertFalse(new Comparison(history, right, ours).faults.isEmpty(), each.name());
     }
+  }
+
+  /** On the plain Tomcat, that logout comes with an old id, and ends nothing. */
+  @Test
+  void aLogoutOfOneSiblingMayEndTheOther() throws Exception {
+    start(false);
+    String line = "1:B/ 2:A/ 1:signIn 1:end 2:changeId 3:A/ 2:end 3:invalidate 3:end";
+    Comparison found = compare(History.parse(line));
+    assertEquals(List.of(), found.faults);
+    assertTrue(found.allowed.contains(Allowance.SIBLING));
   }
 
   /** The three histories are equally long, so the listener would give each the same session. */
