@@ -194,7 +194,7 @@ describe("a frame of a known type", () => {
     expect(decodeFrame(frame)).toMatchObject({ items });
   });
 
-  test("an infinite idle time from b2f7650 decodes as the maximum", () => {
+  test("an infinite idle time from 0.1 decodes as the maximum", () => {
     for (const idle of [Number.POSITIVE_INFINITY, Number.NaN]) {
       const frame = pack([13, 1, [[id, 1, [0, 9, idle, 0, 0, 9, []], 1, new Uint8Array()]]]);
       const envelope = { idleMs: LIFE_MS_MAX };

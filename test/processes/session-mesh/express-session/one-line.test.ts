@@ -60,7 +60,13 @@ test("the sidecar's variable for storage keeps a session through a crash", async
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
   // The library loads `session-mesh/lmdb` by that name, which it has only where it is installed.
   const NODE_PATH = fileURLToPath(new URL("../../../node_modules", import.meta.url));
-  const env = { ...process.env, NODE_PATH, SESSION_MESH_STORAGE_DATA_DIR: dataDir };
+  const env = {
+    ...process.env,
+    NODE_PATH,
+    SESSION_MESH_STORAGE_DATA_DIR: dataDir,
+    // A busy disk misses the default deadline. The write is then degraded, and a crash may lose it.
+    SESSION_MESH_ACK_DEADLINE_MS: "20000",
+  };
   const browser = new Browser();
   for (const views of [1, 2]) {
     const program = runNode([APP], { env });

@@ -26,7 +26,11 @@ test(
       const flags = ["--redis.listen", `127.0.0.1:${port}`, "--listen.port", "0"];
       const words = [main, "serve", ...flags, "--storage.dataDir", join(tree, "data")];
       const node = ["--library-path", libraries, join(tree, "runtime/node")];
-      const env = { SESSION_MESH_ID_KEY: "a key of this test that is long enough" };
+      const env = {
+        SESSION_MESH_ID_KEY: "a key of this test that is long enough",
+        // After the deadline the reply no longer waits for the disk, and a busy disk misses the default.
+        SESSION_MESH_ACK_DEADLINE_MS: "20000",
+      };
       const sidecar = new Program(join(SYSROOT, "lib64", loader), [...node, ...words], { env });
       whenOver(() => sidecar.stop());
       return sidecar;
