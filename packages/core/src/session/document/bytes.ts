@@ -187,6 +187,13 @@ export class ByteWriter {
     return this;
   }
 
+  /** Room that the caller must fill, valid until the next `reset`. */
+  lend(count: Bytes): Uint8Array {
+    this.#reserve(count);
+    this.length += count;
+    return this.bytes.subarray(this.length - count, this.length);
+  }
+
   #reserve(count: number): void {
     if (this.length + count <= this.bytes.length) return;
     const bytes = new Uint8Array(2 * (this.length + count));

@@ -77,6 +77,7 @@ test("a packed session returns base and deltas, whether added before or after a 
         if (i === at) document = throughRecord(document);
       });
       expect(document.unpack()).toEqual({ base, deltas });
+      expect(document.unpackBriefly()).toEqual({ base, deltas });
       expect(throughRecord(document).unpack()).toEqual({ base, deltas });
     },
   );
@@ -145,4 +146,17 @@ test("a peer keeps a session packed and small while the same attributes are over
   expect(peer.table.counts.hot).toBe(0);
   expect(peer.table.counts.bytes).toBeLessThan(300);
   expect(peer.table.toItem(id)).toEqual(writer.table.toItem(id));
+});
+
+test("an open session keeps its bytes when the next one is unpacked", () => {
+  const [writer, peer] = [new TableNode(11), new TableNode(22)];
+  const ids = [1, 2, 3].map((n) => sessionId(n));
+  for (const [n, id] of ids.entries()) {
+    const view = new Uint8Array(300).fill(n);
+    peer.integrate(writer.write(id, (value) => Object.assign(value, { view })));
+  }
+  const opened = ids.map((id) => peer.table.get(id)?.open());
+  expect(opened.map((session) => session?.encode())).toEqual(
+    ids.map((id) => writer.table.get(id)?.open().encode()),
+  );
 });

@@ -45,6 +45,12 @@ const DELTA_SPARE_BYTES = 192;
 export const NO_BYTES: Uint8Array<ArrayBuffer> = new Uint8Array(0);
 
 const packWriter = new ByteWriter();
+const unpackWriter = new ByteWriter();
+
+interface Updates {
+  readonly base: Uint8Array | undefined;
+  readonly deltas: Uint8Array[];
+}
 
 /** The document of a cold session: a base in format 2, if any, and the deltas since, in format 1. */
 export class PackedDocument {
@@ -148,15 +154,23 @@ export class PackedDocument {
     return deltas.length === 1 ? { update: deltas[0] as Uint8Array, format: 1 } : undefined;
   }
 
-  unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {
+  /**
+   * Like `unpack`, but valid only until the next call on any document. With large values, new buffers
+   * are what causes full garbage collections (bench: tomcat-peak).
+   */
+  unpackBriefly(): Updates {
+    return this.unpack(unpackWriter.reset());
+  }
+
+  unpack(room?: ByteWriter): Updates {
     const bytes = this.#bytes;
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: this.length });
-    const base = this.#hasBase ? unpackUpdate(reader) : undefined;
+    const base = this.#hasBase ? unpackUpdate(reader, room) : undefined;
     const deltas: Uint8Array[] = [];
     for (let i = 0; i < this.deltaCount; i++) {
       const dropped = reader.number();
-      const delta = unpackUpdate(reader);
+      const delta = unpackUpdate(reader, room);
       if (dropped > 0) deltas.push(updateOfDropped(dropped, delta));
       deltas.push(delta);
     }
@@ -216,9 +230,10 @@ function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes)
   return length;
 }
 
-function unpackUpdate(reader: RecordReader): Uint8Array {
+function unpackUpdate(reader: RecordReader, room: ByteWriter | undefined): Uint8Array {
   const head = reader.number();
-  const out = new Uint8Array(Math.floor(head / 2));
+  const length = Math.floor(head / 2);
+  const out = room?.lend(length) ?? new Uint8Array(length);
   let at = 0;
   let lastKeyAt = 0;
   let lastClockAt = 0;

@@ -509,7 +509,7 @@ export class Session extends SessionDocument {
   open(): this {
     if (this.isHot) return this;
     const writerCount = this.stateVector.length;
-    const { base, deltas = [] } = this.#packed?.unpack() ?? {};
+    const { base, deltas = [] } = this.#packed?.unpackBriefly() ?? {};
     this.load(base, deltas);
     assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
     if (deltas.length > (base ? 0 : 1)) {
