@@ -6,7 +6,10 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 const GROWTH_PERCENT = 200;
 
-/** Large values lie outside the heap. So a heap above this size holds objects, and needs less room. */
+/**
+ * A heap above this size, and above that of the buffers, holds many small open sessions. Tripling it
+ * would make the peak. Where buffers prevail, less room only costs time (bench: memory-peak, tomcat).
+ */
 const TRIPLED_BYTES_MAX = 48 * 1_024 * 1_024;
 const MODEST_PERCENT = 50;
 
@@ -23,7 +26,7 @@ export function growthPercent(heapBytes: number, bufferBytes: number, totalBytes
   const grownBytes = (heapBytes + bufferBytes) * (1 + GROWTH_PERCENT / 100);
   const fits = heapBytes <= SMALL_HEAP_BYTES && grownBytes <= totalBytes * MEMORY_SHARE;
   if (!fits) return 0;
-  return heapBytes <= TRIPLED_BYTES_MAX ? GROWTH_PERCENT : MODEST_PERCENT;
+  return heapBytes <= Math.max(TRIPLED_BYTES_MAX, bufferBytes) ? GROWTH_PERCENT : MODEST_PERCENT;
 }
 
 /** It applies to the whole process, so the library must never do this. */
