@@ -126,8 +126,8 @@ export async function compareSites(site: Site, peer: Site, plan: Plan): Promise<
   const reading = { users, writeShare: 0.05, durationMs: readingMs };
   const writing = { users: users / 2, writeShare: 1, durationMs: writingMs };
   const settling = { ...reading, durationMs: 2 * TURN_MS };
-  await warmUp(site, plan);
-  await warmUp(peer, plan);
+  // Together, because the site whose sessions were used earlier would have to renew more of them.
+  await Promise.all([warmUp(site, plan), warmUp(peer, plan)]);
   await Promise.all([play(site, settling), play(peer, settling)]);
   return [...(await compare(site, peer, reading)), ...(await compare(site, peer, writing))];
 }

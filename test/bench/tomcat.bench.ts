@@ -151,7 +151,7 @@ export async function tomcatBench(
     const peaks = new Peaks(ours, peer, Math.ceil(users / 10));
     const results = await peaks.warmUp();
     // The second half of these sessions rests until their capacity is measured.
-    for (const site of [ours, peer]) await site.logIn(2 * users);
+    await Promise.all([ours, peer].map((site) => site.logIn(2 * users)));
     const plan = { ...crowd, writingMs: readingMs / 3 };
     if (hasTraffic) results.push(...(await compareSites(ours, peer, plan)));
     else await pause(REST_MS);
