@@ -255,6 +255,8 @@ export interface ReplicaConfig {
   readonly hasJournal?: boolean;
   /** The memory of the sessions that stay unpacked while idle. Default: a 64th of `hotBytesMax`. */
   readonly idleHotBytes?: Bytes | undefined;
+  /** The memory beyond `hotBytesMax` for unpacked sessions with many values. Default: none. */
+  readonly wideHotBytes?: Bytes | undefined;
   /** The URL of this node's admin server. Peers are told it, but never dial it. */
   readonly adminUrl?: string | undefined;
   /** Hashes of `idKey`, with which peers check that they have the same key. */

@@ -1,4 +1,5 @@
 import { DEFAULT_LIMITS } from "session-mesh";
+import { defaultLimitsFor, processMemory } from "session-mesh/internal";
 import { expect, test } from "vitest";
 import { serviceMemoryBytes } from "../doctor/memory.js";
 import { hotLimitsOf, memoryWarning } from "./memory.js";
@@ -19,7 +20,12 @@ test("doctor reads the memory of a stopped service from its unit", () => {
 
 test("lowers only the default of hotBytesMax, and keeps as many idle sessions as the library", () => {
   const idleHotBytes = DEFAULT_LIMITS.hotBytesMax / 64;
-  expect(hotLimitsOf({ limits: {} })).toEqual({ hotBytesMax: 16 * MIB, idleHotBytes });
+  const wideHotBytes = defaultLimitsFor(processMemory()).hotBytesMax - 16 * MIB;
+  expect(hotLimitsOf({ limits: {} })).toEqual({
+    hotBytesMax: 16 * MIB,
+    idleHotBytes,
+    wideHotBytes,
+  });
   const limits = { hotBytesMax: 100 * MIB };
   expect(hotLimitsOf({ limits })).toEqual(limits);
 });

@@ -9,7 +9,8 @@ const MEMORY_BYTES_MIN = 512 * MIB;
 
 /**
  * A sidecar's usual session is a few long values. Unpacking it is cheap, and keeping thousands
- * unpacked doubles the memory of a peak (bench: memory-peak).
+ * unpacked doubles the memory of a peak (bench: memory-peak). Large hashes and sets are dear to
+ * unpack, so they may take the rest of the library's default.
  */
 const HOT_BYTES_MAX = 16 * MIB;
 
@@ -27,8 +28,14 @@ export function memoryWarning(totalBytes: number): string | undefined {
 export function hotLimitsOf({ limits }: Pick<Config, "limits">): {
   readonly hotBytesMax: number;
   readonly idleHotBytes?: number;
+  readonly wideHotBytes?: number;
 } {
   if (limits.hotBytesMax !== undefined) return { hotBytesMax: limits.hotBytesMax };
-  const hotBytesMax = Math.min(HOT_BYTES_MAX, defaultLimitsFor(processMemory()).hotBytesMax);
-  return { hotBytesMax, idleHotBytes: hotBytesMax * IDLE_SHARE };
+  const libraryBytes = defaultLimitsFor(processMemory()).hotBytesMax;
+  const hotBytesMax = Math.min(HOT_BYTES_MAX, libraryBytes);
+  return {
+    hotBytesMax,
+    idleHotBytes: hotBytesMax * IDLE_SHARE,
+    wideHotBytes: libraryBytes - hotBytesMax,
+  };
 }

@@ -86,8 +86,8 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   machines?.refuseRetired();
   const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
   const options = await meshOptions({ ...config, seeds }, log);
-  const { idleHotBytes } = hotLimitsOf(config);
-  const mesh = await createMeshAfter(origin.original, options, { idleHotBytes });
+  const { idleHotBytes, wideHotBytes } = hotLimitsOf(config);
+  const mesh = await createMeshAfter(origin.original, options, { idleHotBytes, wideHotBytes });
   mesh.inspector.applications = new Applications();
   peers?.follow(mesh);
   machines?.follow(mesh);

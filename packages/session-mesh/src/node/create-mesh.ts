@@ -46,7 +46,7 @@ export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 export type Original = ReplicaConfig["original"];
 
 /** What only a sidecar configures. */
-type SidecarConfig = Pick<ReplicaConfig, "original" | "idleHotBytes">;
+type SidecarConfig = Pick<ReplicaConfig, "original" | "idleHotBytes" | "wideHotBytes">;
 
 /** {@link createMesh} for a node that joins only if its original does not run. */
 export function createMeshAfter(

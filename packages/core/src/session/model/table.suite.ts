@@ -1,5 +1,5 @@
 /** A table of sessions for tests, which deliver its items and move its clock themselves. */
-import type { Limits } from "../../config.js";
+import type { Limits, ReplicaConfig } from "../../config.js";
 import type { EventBody } from "../../events.js";
 import {
   type Hlc,
@@ -35,9 +35,13 @@ export class TableNode {
   wantsDigests = true;
   #hlc: Hlc = HLC_ZERO;
 
-  constructor(writer: number, limits: Partial<Limits> = {}) {
+  constructor(
+    writer: number,
+    limits: Partial<Limits> = {},
+    room: Pick<ReplicaConfig, "idleHotBytes" | "wideHotBytes"> = {},
+  ) {
     this.writer = writer as WriterId;
-    const runtime = new TestRuntime("a", { limits });
+    const runtime = new TestRuntime("a", { ...room, limits });
     runtime.elapsedMs = () => this.nowMs - START_MS;
     Object.assign(runtime, { wantsDigests: () => this.wantsDigests });
     this.limits = runtime.config.limits;

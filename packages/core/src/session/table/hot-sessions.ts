@@ -24,6 +24,9 @@ const UNPROVEN_BATCH = 8;
  */
 const UNPROVEN_OVERHEAD_BYTES_MAX: Bytes = 128 * 1_024;
 
+/** With more overhead, about 35 values, a session is *wide*, and may use `wideHotBytes`. */
+const NARROW_OVERHEAD_BYTES_MAX: Bytes = 16 * 1_024;
+
 /** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
 const PACKED_READS_MAX = 6;
 
@@ -48,6 +51,9 @@ export class HotSessions {
   readonly #newcomers = new Set<Session>();
   /** The latest sessions that were created or unpacked for a single use, oldest first. */
   readonly #unproven: Session[] = [];
+  /** The wide sessions and their part of `bytes`, if they have room of their own. */
+  readonly #wide = new Set<Session>();
+  #wideBytes: Bytes = 0;
   readonly #recentUses = new RecentUses(IDLE_MS);
   #recentReads: RecentReads | undefined;
 
@@ -60,6 +66,15 @@ export class HotSessions {
   get #idleBytes(): Bytes {
     const { config, limits } = this.#context;
     return config.idleHotBytes ?? limits.hotBytesMax * IDLE_SHARE;
+  }
+
+  get #wideRoom(): Bytes {
+    return this.#context.config.wideHotBytes ?? 0;
+  }
+
+  /** What counts against `hotBytesMax`. */
+  get #limitedBytes(): Bytes {
+    return this.bytes - Math.min(this.#wideBytes, this.#wideRoom);
   }
 
   /** Counts a read, and returns whether the session should stay packed. */
@@ -80,18 +95,43 @@ export class HotSessions {
 
   /** Updates the memory of a hot session, and evicts others if it no longer fits. */
   weigh(session: Session): void {
+    const { overheadBytes } = session.open();
     // An open document holds its values twice: decoded, and as it last encoded them.
-    const bytes = session.open().overheadBytes + 2 * session.takenBytes;
-    this.bytes += bytes - session.hotBytes;
-    placeOf(session).hotBytes = bytes;
+    const bytes = overheadBytes + 2 * session.takenBytes;
+    this.#setWeight(session, bytes, overheadBytes > NARROW_OVERHEAD_BYTES_MAX);
     const { hotBytesMax, hotSessionsMax } = this.#context.limits;
-    while (this.bytes > hotBytesMax || this.count > hotSessionsMax) {
+    while (this.#limitedBytes > hotBytesMax || this.count > hotSessionsMax) {
       // The caller still works with this session, so it stays even if it alone is too large.
       this.#moveToNewest(session);
+      if (this.count <= hotSessionsMax) this.#passOverWide(session);
       if (this.#oldest === session) return;
       const victim = this.#victimFor(session);
       this.#pack(victim);
       this.#context.emit({ type: "session-evicted", session: victim.id });
+    }
+  }
+
+  #setWeight(session: Session, bytes: Bytes, isWide: boolean): void {
+    if (this.#wide.has(session)) this.#wideBytes -= session.hotBytes;
+    if (isWide && this.#wideRoom > 0) {
+      this.#wide.add(session);
+      this.#wideBytes += bytes;
+    } else {
+      this.#wide.delete(session);
+    }
+    this.bytes += bytes - session.hotBytes;
+    placeOf(session).hotBytes = bytes;
+  }
+
+  /** Evicting a wide session frees nothing for others. So those in use go round again, but still age. */
+  #passOverWide(newest: Session): void {
+    if (this.#wideBytes > this.#wideRoom) return;
+    while (this.#oldest && this.#oldest !== newest && this.#wide.has(this.#oldest)) {
+      const oldest = this.#oldest;
+      const { listedAtMs } = oldest;
+      if (this.#context.elapsedMs() - listedAtMs >= IDLE_MS) return;
+      this.#moveToNewest(oldest);
+      placeOf(oldest).listedAtMs = listedAtMs;
     }
   }
 
@@ -144,8 +184,7 @@ export class HotSessions {
     this.#unlink(session);
     this.#newcomers.delete(session);
     this.count -= 1;
-    this.bytes -= session.hotBytes;
-    placeOf(session).hotBytes = 0;
+    this.#setWeight(session, 0, false);
   }
 
   #moveToNewest(session: Session): void {
