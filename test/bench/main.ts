@@ -86,7 +86,7 @@ const BRIEF = ["tomcat", "express"];
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
                  [--seconds N] [--report FILE]
 
-  --only NAME    one part, or several; without it those of the manual, which take 19 minutes
+  --only NAME    one part, or several; without it those of the manual, which take 20 to 60 minutes
   --brief        only the parts ${BRIEF.join(" and ")}, which take about 10 minutes
   --sessions N   the size of reads, commands, save and scale (${DEFAULT_SCALE.sessions}); the other parts,
                  except login, memory and sizes, grow and shrink with it
