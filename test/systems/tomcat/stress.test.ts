@@ -164,13 +164,13 @@ describe.skipIf(missing !== undefined)("parallel requests on two Tomcats", () =>
     await Promise.all(mesh.map((each) => each.kill()));
     expect(mesh[0].log()).not.toContain("failed to set property [useVirtualThreads]");
     expect(run.hung, dumps.join("\n")).toEqual([]);
-    const errors = [...run.errors].filter((each) => !control.errors.has(each));
+    const errors = [...run.errors].filter(
+      (each) => each !== AFTER_LOGOUT && !control.errors.has(each),
+    );
     const logs = mesh.map((each) => each.log().split("Server startup in")[1]).join("\n");
-    expect(
-      errors.filter((each) => each !== AFTER_LOGOUT),
-      logs,
-    ).toEqual([]);
-    expect(run.lost, logs).toEqual([]);
+    const faults = [...errors, ...run.lost];
+    // CI's summary has only the start of the message.
+    expect(faults, [...faults, logs].join("\n")).toEqual([]);
     expect(logs).not.toContain("SEVERE");
     expect(Math.min(run.logouts, control.logouts)).toBeGreaterThan(0);
     // DeltaManager does not replicate changes in place, so the check must find losses there.

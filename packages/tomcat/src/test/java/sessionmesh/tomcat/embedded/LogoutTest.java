@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.Serializable;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.servlet.http.HttpSession;
@@ -57,6 +59,40 @@ class LogoutTest {
   @Test
   void holdsAgainstARunningRequestThatChangesTheId() throws Exception {
     logOutDuring(true, NEW_ID);
+  }
+
+  /** Holds the first thread that deserializes it. */
+  private static final class SlowToRead implements Serializable {
+    private static final long serialVersionUID = 1L;
+    static final AtomicReference<Gate> GATE = new AtomicReference<>();
+
+    private Object readResolve() {
+      Gate gate = GATE.getAndSet(null);
+      if (gate != null) gate.pass();
+      return this;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void showsNoEmptySessionToAReadThatItOvertakes(boolean listsNames) throws Exception {
+    one.set(user, "x", new SlowToRead());
+    Gate gate = new Gate();
+    Server.Code read =
+        (request, response) -> {
+          HttpSession session = request.getSession();
+          SlowToRead.GATE.set(gate);
+          try {
+            if (listsNames) return Collections.list(session.getAttributeNames());
+            return session.getAttribute("x");
+          } catch (IllegalStateException error) {
+            return "ended";
+          }
+        };
+    Task<Browser.Page> page = two.begin(user.copy(), "/", gate, read);
+    assertEquals("ok", two.use(user, HttpSession::invalidate).toString());
+    gate.open();
+    assertEquals("ended", page.result().toString());
   }
 
   /** A request on `one` makes its change before or after `two` logs out, and saves after that. */

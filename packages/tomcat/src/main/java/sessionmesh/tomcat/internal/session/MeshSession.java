@@ -467,16 +467,23 @@ public abstract class MeshSession extends LocalSession {
 
   @Override
   public Object getAttribute(String name) {
-    setUp();
-    refreshOutside();
-    return super.getAttribute(name);
+    return read(() -> super.getAttribute(name));
   }
 
   @Override
   public Enumeration<String> getAttributeNames() {
+    return read(super::getAttributeNames);
+  }
+
+  /**
+   * Tomcat checks that the session is valid only before it reads. A logout can remove the
+   * attributes while they are deserialized, and then the second call throws Tomcat's exception.
+   */
+  private <T> T read(Supplier<T> call) {
     setUp();
     refreshOutside();
-    return super.getAttributeNames();
+    T result = call.get();
+    return isValid ? result : call.get();
   }
 
   /** Only Tomcat 9 has this method, where it would bypass `getAttributeNames`. */
