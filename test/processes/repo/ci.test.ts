@@ -9,6 +9,7 @@ import { ROOT } from "../../kit/sources.js";
 const PROGRAMS = [
   ..."node npm mvn micromamba actionlint redis-server git".split(" ").map((name) => `bin/${name}`),
   ".ci/install",
+  ".ci/snapshot-node",
   "apps/sidecar/dist/package/dist/main.js",
   "node_modules/.bin/vitest",
   "test/kit/packed/node-versions.sh",
@@ -87,7 +88,7 @@ test.each([
   expect(summary).toContain(`Repeat it with: .ci/run all ${step}\n`);
 });
 
-test.each([".ci/install", "silent setup", "silent build"])(
+test.each([".ci/install", ".ci/snapshot-node", "silent setup", "silent build"])(
   "nothing runs if %s fails",
   (FAILING) => {
     expect(run([], { FAILING })).toMatchObject({ status: 1, passed: [] });

@@ -11,7 +11,16 @@ case $0 in */mvn) echo Maven runs && sleep 60 && echo Maven went on ;; esac`;
 test.each(["sh", "bash"])("Ctrl-C under %s ends all steps, and fails the run", async (shell) => {
   const [cwd, TMPDIR] = [tempFolder(), tempFolder()];
   cpSync(join(ROOT, ".ci/run"), join(cwd, ".ci/run"));
-  for (const name of ["node", "npm", "cp", "mvn", "micromamba", "redis-server", ".ci/install"]) {
+  for (const name of [
+    "node",
+    "npm",
+    "cp",
+    "mvn",
+    "micromamba",
+    "redis-server",
+    ".ci/install",
+    ".ci/snapshot-node",
+  ]) {
     writeFileSync(join(cwd, name), STAND_IN, { mode: 0o755 });
   }
   const env = { PATH: `${cwd}:${process.env["PATH"]}`, TMPDIR };

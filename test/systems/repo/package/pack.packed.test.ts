@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { checkRuntime, endOfLifeWarning } from "../../../../scripts/runtime.js";
 import { tempFolder } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { inTurnToPack } from "./packing.js";
+import { inTurnToPack, RUNTIME } from "./packing.js";
 
 /** Packs on a machine that has only the basic programs and these. */
 async function packWith(programs: readonly string[], ...options: string[]) {
@@ -19,7 +19,7 @@ async function packWith(programs: readonly string[], ...options: string[]) {
   }
   const pack = ["--import", "tsx", "scripts/pack.ts", "--out", out, ...options];
   const env = { ...process.env, PATH: bin };
-  const run = () => spawnSync(process.execPath, pack, { cwd: ROOT, env, encoding: "utf8" });
+  const run = () => spawnSync(RUNTIME, pack, { cwd: ROOT, env, encoding: "utf8" });
   return { out, ...(await inTurnToPack(run)) };
 }
 

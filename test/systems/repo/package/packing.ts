@@ -17,6 +17,10 @@ declare module "vitest" {
 
 export const PACKAGES: string | undefined = process.env["TEST_PACKAGES"];
 
+/** A Node that can be packed. The one that runs the tests in CI needs conda-forge's libraries. */
+export const RUNTIME: string =
+  ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ?? process.execPath;
+
 /** The library's manifest names the clone's origin, and not every clone has one. */
 const ORIGIN = {
   GIT_CONFIG_COUNT: "1",
@@ -56,9 +60,7 @@ export async function pack(
   clone = ROOT,
   ...more: string[]
 ): Promise<void> {
-  // The Node that runs the tests in CI comes from conda-forge, and needs libraries of its own.
-  const runtime = ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ?? process.execPath;
-  const options = ["--only", only, "--gzip", "1", "--out", out, "--runtime", runtime];
+  const options = ["--only", only, "--gzip", "1", "--out", out, "--runtime", RUNTIME];
   const words = ["--import", "tsx", "scripts/pack.ts", ...options, ...more];
   const env = { ...process.env, ...(only === "library" && ORIGIN) };
   const { stderr } = await inTurnToPack(() =>
