@@ -41,7 +41,8 @@ export function launchChromium(namespace?: string): Promise<Browser> {
 function chromiumPath(): string | undefined {
   const { CHROMIUM } = process.env;
   if (CHROMIUM) return CHROMIUM;
-  for (const name of ["chromium", "chromium-browser", "google-chrome"]) {
+  // The full browser also renders its own toolbars for each window, which nobody sees.
+  for (const name of ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"]) {
     try {
       return execFileSync("which", [name], { encoding: "utf8" }).trim();
     } catch {
