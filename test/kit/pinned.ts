@@ -1,4 +1,5 @@
 /** Projects outside the workspace, which npm installs from their lock files. */
+import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ROOT } from "./sources.js";
@@ -17,8 +18,25 @@ export function copyProject(from: string, to: string): void {
     }
   } else {
     manifest.overrides = { ...manifest.overrides, "session-mesh": libraryVersions() };
+    addAddresses(join(to, "package-lock.json"));
   }
   writeFileSync(join(to, "package.json"), JSON.stringify(manifest));
+}
+
+/**
+ * Our lock files name no registry. Without a package's address, npm reads the list of all its
+ * releases to find one, and some lists are very long.
+ */
+function addAddresses(file: string): void {
+  const registry = execFileSync("npm", ["config", "get", "registry"], { encoding: "utf8" });
+  const lock = JSON.parse(readFileSync(file, "utf8"));
+  for (const [path, entry] of Object.entries<Record<string, string>>(lock.packages)) {
+    if (!entry["integrity"]) continue;
+    const name = entry["name"] ?? path.replace(/.*node_modules\//, "");
+    const archive = `${name}/-/${basename(name)}-${entry["version"]}.tgz`;
+    entry["resolved"] ??= `${registry.trim().replace(/\/$/, "")}/${archive}`;
+  }
+  writeFileSync(file, JSON.stringify(lock));
 }
 
 /** A project's lock file omits our package, so its dependencies get the workspace's versions. */

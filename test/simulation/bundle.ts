@@ -3,7 +3,7 @@
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 import { type Defect, patched } from "./canaries/patch.js";
@@ -66,10 +66,12 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
 function patchPlugin(canary: Defect): { plugin: Plugin; missed: () => string[] } {
   const files = new Set(canary.edits.map(({ file }) => file));
   const missed = new Set(files);
+  // esbuild waits for this process at each file that matches.
+  const filter = new RegExp([...files].map((file) => basename(file)).join("|"));
   const plugin: Plugin = {
     name: "canary",
     setup: ({ onLoad }) => {
-      onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      onLoad({ filter }, ({ path }) => {
         const file = relative(ROOT, path).replaceAll("\\", "/");
         if (!files.has(file)) return undefined;
         missed.delete(file);

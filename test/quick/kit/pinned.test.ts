@@ -26,6 +26,19 @@ test("the workspace's lock file names no host", () => {
   expect(readFileSync(join(ROOT, "pnpm-lock.yaml"), "utf8").match(/tarball: .*/g)).toBeNull();
 });
 
+test("a copy's lock file says where each package is", () => {
+  vi.stubEnv("TEST_NEWEST", "");
+  vi.stubEnv("npm_config_registry", "https://registry.example/npm/");
+  whenOver(() => vi.unstubAllEnvs());
+  const folder = tempFolder();
+  copyProject(join(ROOT, "examples/hono"), folder);
+  const { packages } = read(folder, "package-lock.json");
+  const { resolved, version } = packages["node_modules/@hono/node-server"];
+  expect(resolved).toBe(
+    `https://registry.example/npm/@hono/node-server/-/node-server-${version}.tgz`,
+  );
+});
+
 test.each([
   { newest: "", version: /^\d/, isLocked: true },
   { newest: "1", version: /^latest$/, isLocked: false },

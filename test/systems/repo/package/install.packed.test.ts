@@ -165,15 +165,16 @@ test(
         .join("\n");
     writeFileSync(join(cwd, "app.mts"), imported(entries));
     writeFileSync(join(cwd, "app.cts"), imported(required));
+    // The types of every package are checked, but not those of TypeScript itself.
+    const tsc = ["tsc", "--target", "es2022", "--strict", "--noEmit", "--skipDefaultLibCheck"];
     for (const module of ["nodenext", "node16"]) {
-      const options = ["--module", module, "--target", "es2022", "--strict", "--noEmit"];
       // One after the other: both forms of session-mesh/fastify say what a request of Fastify has.
       for (const app of ["app.mts", "app.cts"]) {
-        await run("npx", ["tsc", ...options, "--skipLibCheck", "false", app], { cwd });
+        await run("npx", [...tsc, "--module", module, "--skipLibCheck", "false", app], { cwd });
       }
     }
-    const bundled = ["--module", "preserve", "--moduleResolution", "bundler", "--target", "es2022"];
-    await run("npx", ["tsc", ...bundled, "--strict", "--noEmit", "app.mts"], { cwd });
+    const bundled = ["--module", "preserve", "--moduleResolution", "bundler"];
+    await run("npx", [...tsc, ...bundled, "app.mts"], { cwd });
     await run("npx", ["publint", "--strict", "--pack", "npm", "node_modules/session-mesh"], {
       cwd,
     });
