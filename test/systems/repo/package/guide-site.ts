@@ -7,7 +7,7 @@ import { expect } from "vitest";
 import { listen, Program, scratchDirectory, until } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
-import { copyPackages, type Result, type Site } from "./machines.js";
+import { copyPackages, guide, type Result, type Site } from "./machines.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
@@ -21,6 +21,7 @@ export const blocks = (page: string, heading: string, language = "sh"): string[]
 
 export const [PROXY_LINES = ""] = blocks("TOMCAT", "Your proxy", "apache");
 export const [NEW_CHECK = ""] = blocks("TOMCAT", "Your proxy", "haproxy");
+export const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
 const [ROLL = ""] = blocks("TOMCAT", "Verify");
 
 /** Why the site cannot run here; undefined if it can. */
@@ -33,6 +34,21 @@ export async function whyNoSite(...tools: string[]): Promise<string | undefined>
 export function untilPasses(server: SystemdServer, script: string): Promise<unknown> {
   const passes = async () => (await server.try(`${script} || ! sleep 0.5`)).code === 0;
   return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
+}
+
+/** Joins two machines, and connects their Tomcats. Returns what each `tomcat install` said. */
+export async function setUpByGuide(one: SystemdServer, two: SystemdServer): Promise<string[]> {
+  await one.run(guide("session-mesh init"));
+  two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
+  await two.run(guide("session-mesh join"));
+  const outputs: string[] = [];
+  for (const server of [one, two]) {
+    outputs.push(await server.run(guide("session-mesh tomcat install --restart")));
+    server.write("/etc/apache2/shop.conf", PROXY_LINES);
+    await server.run("systemctl reload apache2");
+    await untilPasses(server, `curl -fs '${READY}'`);
+  }
+  return outputs;
 }
 
 /** Judges the requests since the last call. The users keep their carts. */

@@ -1,0 +1,134 @@
+/**
+ * The Tomcat guide's site with a second instance and a second application, up to the removal of
+ * session-mesh. The tests build on each other.
+ */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Browser } from "../../../kit/index.js";
+import { Users } from "./deploy-shop.js";
+import {
+  blocks,
+  canMove,
+  expectServed,
+  expectStatusTrue,
+  GuideSite,
+  MINUTES,
+  NEW_CHECK,
+  OLD_CHECK,
+  setUpByGuide,
+  untilPasses,
+  WEBAPPS,
+  whyNoSite,
+} from "./guide-site.js";
+import { guide } from "./machines.js";
+import type { SystemdServer } from "./machines-systemd.js";
+
+const whyNot = await whyNoSite();
+if (whyNot) process.stderr.write(`The growth of the guide's site is not tested: ${whyNot}\n`);
+
+const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT", "Remove session-mesh");
+
+/** A second instance, whose root application is another than that of the first. */
+const ADD_STAFF = `
+  mkdir -p /srv/staff; cd /srv/staff; mkdir -p conf/Catalina/localhost logs webapps work
+  cp /usr/share/tomcat10/etc/*.xml /usr/share/tomcat10/etc/*.properties conf
+  sed -i s/8080/8081/ conf/server.xml; cp /root/shop-2.war webapps/ROOT.war; chown -R tomcat: .
+  sed 's|/var/lib/tomcat10|/srv/staff|; /^ProtectSystem/d; /^ExecStartPre/d' \\
+    /lib/systemd/system/tomcat10.service >/etc/systemd/system/staff.service
+  systemctl daemon-reload`;
+
+const site = new GuideSite();
+let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+let users: Users | undefined;
+
+const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
+
+describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
+  beforeAll(async () => {
+    [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
+    await onBoth(`cp shop-1.war ${WEBAPPS}/ROOT.war; cp shop-2.war shop.war
+      systemctl start tomcat10 apache2; ${guide("apt install").replace(/_\S+\.deb/, "_*.deb")}`);
+    for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
+    await setUpByGuide(one, two);
+    const url = await site.balanceBy(NEW_CHECK);
+    await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
+    users = new Users(url);
+  }, 10 * MINUTES);
+
+  afterAll(async () => {
+    await users?.leave();
+    await site.close();
+  }, MINUTES);
+
+  test("keeps the logins of a second instance apart, and tells its Tomcats apart", async () => {
+    await one.run(ADD_STAFF);
+    expect(await one.run("session-mesh tomcat install /srv/staff")).toMatch(
+      /"\/" also runs on \S+ \(\/var\/lib\/tomcat10\), .*\n.*`sessionMeshInstance`/,
+    );
+    await one.run(guide("echo sessionMeshInstance"));
+    await one.run("systemctl start staff");
+    await untilPasses(one, "curl -fs localhost:8081/cart");
+    const cart = (place: string) => one.run(`curl -fs -b jar -H 'Host: shop' '${place}'`);
+    await one.run("curl -fs -c jar -H 'Host: shop' 'localhost:8080/cart?add'");
+    expect([await cart(`${two.address}:8080/cart`), await cart("localhost:8081/cart")]).toEqual([
+      "1",
+      "0",
+    ]);
+    await untilPasses(two, "session-mesh status | grep -q '^staff@/ .* serving .* staff$'");
+    expect(
+      await one.run("session-mesh tomcat check shop.war --tomcat /srv/staff --app /"),
+    ).toContain("all 2 sessions");
+    await expectStatusTrue(two);
+    expect((await one.try("session-mesh tomcat deploy shop-2.war")).output).toContain("--tomcat");
+  });
+
+  test("fails no request when two jobs deploy two applications", async () => {
+    const deploy = "session-mesh tomcat deploy shop-2.war";
+    try {
+      // The slow page keeps the first deploy going until the second has made its check.
+      const flags = "--app /shop --tomcat /var/lib/tomcat10 --path '/cart?ms=15000'";
+      const first = one.start(`${deploy} ${flags}`);
+      await first.untilPrinted(/Replaced/, 3 * MINUTES);
+      await untilPasses(two, `session-mesh status --json | grep -q '"isDeploying": *true'`);
+      expect(await two.run(`${deploy} --app / --path /cart`)).toMatch(
+        /Waiting up to 120 s for another deploy to end on \S+ \(tomcat10\).*of \/ serves/s,
+      );
+      expect(await first.exited, first.output).toBe(0);
+    } finally {
+      await users?.leave();
+    }
+    expectServed(users);
+  });
+
+  test("refuses a deploy while the other machine's Apache is stopped", async () => {
+    await two.run("systemctl stop apache2");
+    await untilPasses(one, `session-mesh status --json | grep -qE '"uncheckedMs": *[0-9]{5}'`);
+    const { output } = await one.try(
+      "session-mesh tomcat deploy shop.war --tomcat /var/lib/tomcat10",
+    );
+    await two.run("systemctl start apache2");
+    expect(await canMove(two, one.address, two.address)).toBe(true);
+    expect(output).toMatch(/health checks of \S+ have stopped.*SM_RELEASE_LAST_MACHINE/s);
+  });
+
+  test("serves after the removal", async () => {
+    const url = await site.balanceBy(OLD_CHECK);
+    await one.run(`systemctl stop staff
+      session-mesh tomcat uninstall /srv/staff
+      rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
+    const outputs = await site.run(DISCONNECT.replace("/shop/", "/shop/cart"));
+    const warning = expect.stringMatching(
+      /404.*old health check.*log in again.*Stopped Tomcat.*\/shop serves/s,
+    );
+    expect(outputs).toEqual([warning, warning]);
+    await onBoth(`${REMOVE.trim()} -y; test ! -e /usr/bin/session-mesh`);
+    for (let user = 0; user < 2; user++) {
+      const browser = new Browser();
+      for (const count of ["1", "2"])
+        expect(await browser.get(`${url}/shop/cart?add`)).toMatchObject({
+          status: 200,
+          text: count,
+        });
+    }
+    await onBoth("curl -fs localhost/shop/cart");
+  });
+});
