@@ -4,15 +4,16 @@ import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config
 import { parseCLI } from "vitest/node";
 import { earlyReporter } from "./test/kit/early-reporter.js";
 import { gapsReporter } from "./test/kit/gaps-reporter.js";
-import { LongestFirst } from "./test/kit/longest-first.js";
+import { isInRun } from "./test/kit/parts.js";
 import { plainExports } from "./test/kit/plain-exports.js";
 import { sources } from "./test/kit/sources.js";
-import { QUICK, tiersLeftOut, tiersReporter } from "./test/kit/tiers.js";
+import { QUICK, tiersReporter } from "./test/kit/tiers.js";
 import { timesReporter } from "./test/kit/times-reporter.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
-const wanted = process.env["SESSION_MESH_TESTS"];
-const leftOut = namesTests ? [] : tiersLeftOut(wanted);
+const run = process.env["SESSION_MESH_TESTS"] || undefined;
+const tests = sources(".test.ts");
+const leftOut = namesTests ? [] : tests.filter(({ path }) => !isInRun(run, path));
 
 // Tests compare real paths, and put sockets into temporary folders. On macOS that folder lies behind
 // a link, and its path is too long for a socket.
@@ -29,12 +30,12 @@ const PACKED = "test/**/*.packed.test.ts";
 /** These run on the shipped time-outs, or need every core. */
 const ALONE = "test/**/*.alone.test.ts";
 /** A file that replaces a module cannot share its modules with others. */
-const MOCKING = sources(".test.ts")
+const MOCKING = tests
   .filter(({ text }) => /\bvi\.(mock|doMock)\(/.test(text))
   .map(({ path }) => path);
 
-/** `.ci/run` gives the seeded tests a low priority, so one of them can wait for a long time. */
-const STARVED_MS = 7_200_000;
+/** One test runs hundreds of seeds. */
+const SEEDED_MS_MAX = 1_800_000;
 
 function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
   return {
@@ -53,15 +54,20 @@ export default defineConfig({
   resolve: { conditions: ["session-mesh-source"] },
   ssr: { resolve: { conditions: ["session-mesh-source"] } },
   test: {
-    exclude: ["**/node_modules/**", ...leftOut.map(({ files }) => files)],
-    sequence: { sequencer: LongestFirst },
+    exclude: ["**/node_modules/**", ...leftOut.map(({ path }) => path)],
     setupFiles: ["test/kit/properties.ts", "test/kit/after-each.ts"],
     tags: [
       { name: "unsampled", description: "counts what its inputs cover, so it needs them all" },
     ],
-    provide: { isSample: !namesTests && !wanted },
+    provide: { isSample: !namesTests && (run === undefined || run === "gate") },
     // A line for each file shows the progress, and where the time goes.
-    reporters: ["default", gapsReporter, earlyReporter, timesReporter, tiersReporter(leftOut)],
+    reporters: [
+      "default",
+      gapsReporter,
+      earlyReporter,
+      timesReporter,
+      ...(namesTests || run ? [] : [tiersReporter]),
+    ],
     slowTestThreshold: 30_000,
     silent: "passed-only",
     // Tests provoke warnings on purpose. They still arrive as events.
@@ -81,8 +87,8 @@ export default defineConfig({
           name: "seeded",
           include: [SEEDED],
           isolate: false,
-          testTimeout: STARVED_MS,
-          hookTimeout: STARVED_MS,
+          testTimeout: SEEDED_MS_MAX,
+          hookTimeout: SEEDED_MS_MAX,
         },
       },
       // Loading the library takes longer than most quick tests, so these files share it too.

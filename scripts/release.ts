@@ -38,7 +38,7 @@ try {
   process.exitCode = 1;
 }
 
-/** Refuses before a file has changed, and before an hour of tests. */
+/** Refuses before a file has changed, and before hours of tests. */
 function checkBeforehand(): void {
   if (existsSync(out)) throw new Missing(`${out} exists. Remove it, or choose another version.`);
   if (!readFileSync(join(ROOT, "CHANGELOG.md"), "utf8").split(/\s*\n/).includes(`## ${version}`)) {

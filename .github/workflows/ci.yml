@@ -14,11 +14,12 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  tier:
+  test:
     strategy:
       fail-fast: false
       matrix:
-        tier: [quick, processes, systems]
+        part:
+          [gate, quick, defects, simulation, machines, node, deploys, tomcat, spring, sidecar, rest]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests use Debian's packages, network namespaces and systemd.
@@ -35,11 +36,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: .ci/run ${{ matrix.tier }}
+      - run: .ci/run ${{ matrix.part }}
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
-          name: results-${{ matrix.tier }}
+          name: results-${{ matrix.part }}
           overwrite: true
           include-hidden-files: true
           path: |
@@ -49,7 +50,7 @@ jobs:
 
   macos:
     runs-on: macos-15
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -58,3 +59,4 @@ jobs:
         with:
           node-version: 24
       - run: npm test
+      - run: npm test -- test/quick

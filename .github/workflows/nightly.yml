@@ -69,10 +69,15 @@ jobs:
 
   test:
     needs: draw
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          [gate, quick, defects, simulation, machines, node, deploys, tomcat, spring, sidecar, rest]
     env:
       SESSION_MESH_FUZZ_SEED: ${{ needs.draw.outputs.seed }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     # The tests use Debian's packages, network namespaces and systemd.
     container:
       image: node:24-bookworm
@@ -87,4 +92,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: npm run test:all
+      - run: .ci/run ${{ matrix.part }}

@@ -1,24 +1,13 @@
 /** Ends a run with what it has not shown: the tests that did not run, needed a retry or failed. */
 import { appendFileSync } from "node:fs";
 import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/node";
-import { IS_EXHAUSTIVE } from "./repetition.js";
 
 const ERROR_LENGTH_MAX = 1_000;
 const REASON_LENGTH_MAX = 300;
 
-/** There, a test that lacks a tool must not pass for a green run. */
-const IS_STRICT = IS_EXHAUSTIVE || process.env["GITHUB_ACTIONS"] === "true";
-
-const REPETITIONS = [
-  /\/room-soak\.alone\.test\.ts > /,
-  /\/deploy-systemd\.installed\.test\.ts > .* goes back to the package/,
-  /\/spring-boot\/rolling\.test\.ts > .* on Boot 4/,
-];
-
-/** The only skips that a strict run accepts, by "file > test". */
+/** The only skips that CI accepts, by "file > test". */
 const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
   { test: /^test\/\w+\/cluster\/scenarios\//, reason: "the table exempts this door" },
-  ...(IS_EXHAUSTIVE ? [] : REPETITIONS).map((test) => ({ test, reason: "test:all runs it" })),
 ];
 
 export const gapsReporter: Reporter = {
@@ -26,7 +15,7 @@ export const gapsReporter: Reporter = {
     const tests = modules.flatMap((module) => [...module.children.allTests()]);
     const skipped = tests.filter((test) => test.result().state === "skipped");
     const retried = tests.filter((test) => test.diagnostic()?.flaky && !test.options.fails);
-    // `.ci/run` prints this file after its last step.
+    // `.ci/run` names this file, and prints it after its last step.
     const file = process.env["SESSION_MESH_GAPS_FILE"];
     if (file === undefined) return;
     const lines = [
@@ -36,11 +25,10 @@ export const gapsReporter: Reporter = {
       ...unhandled.map((error) => failureLine("outside any test", error)),
     ];
     const unlisted = skipped.filter((test) => listedReason(test) === undefined);
-    if (IS_STRICT && unlisted.length > 0) {
+    // A test that lacks a tool must not pass for a green run.
+    if (unlisted.length > 0) {
       lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);
       process.exitCode = 1;
-    } else if (unlisted.length > 0) {
-      lines.push(`On GitHub, ${unlisted.length} of these skips would fail the run.`);
     }
     appendFileSync(file, lines.map((line) => `${line}\n`).join(""));
   },

@@ -1,2 +1,2 @@
-/** `npm run test:all` repeats what `.ci/run` tests, with more versions, seeds and soak time. */
+/** A part of CI runs its files with more versions, seeds and soak time than `npm test -- FILE`. */
 export const IS_EXHAUSTIVE: boolean = process.env["SESSION_MESH_EXHAUSTIVE"] === "1";

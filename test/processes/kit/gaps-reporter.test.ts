@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { ROOT } from "../../kit/sources.js";
 import { Program, tempFolder } from "../../kit/index.js";
 
-async function run(tests: string, variables: NodeJS.ProcessEnv = {}) {
+async function run(tests: string) {
   const cwd = tempFolder();
   symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
   writeFileSync(
@@ -22,7 +22,6 @@ async function run(tests: string, variables: NodeJS.ProcessEnv = {}) {
   const file = join(cwd, "gaps");
   const env = {
     SESSION_MESH_GAPS_FILE: file,
-    ...variables,
     SESSION_MESH_TEST_RETRIES: "1",
   };
   const words = ["node_modules/vitest/vitest.mjs", "run"];
@@ -35,22 +34,19 @@ const failsOnce = (name: string, options = ASKS) =>
   `{ let n = 0; test("${name}", ${options}, () => expect(n++).toBe(1)); }`;
 const SKIP = 'test("absent", (context) => context.skip("no server"));';
 
-test("a run lists skips and retries", async () => {
-  expect(await run(failsOnce("slow") + SKIP)).toEqual({
+test("a run lists its retries", async () => {
+  expect(await run(failsOnce("slow"))).toEqual({
     code: 0,
-    gaps: expect.stringMatching(/^Not run: .*absent \(no server\)\nRetried: .*slow \(a timer\)\n/),
+    gaps: expect.stringMatching(/^Retried: .*slow \(a timer\)\n/),
   });
 });
 
-test.each([{ SESSION_MESH_EXHAUSTIVE: "1" }, { GITHUB_ACTIONS: "true" }])(
-  "with %j, a skip fails the run",
-  async (variables) => {
-    expect(await run(SKIP, variables)).toEqual({
-      code: 1,
-      gaps: expect.stringContaining("not listed"),
-    });
-  },
-);
+test("an unlisted skip fails the run", async () => {
+  expect(await run(SKIP)).toEqual({
+    code: 1,
+    gaps: expect.stringMatching(/^Not run: .*absent \(no server\)\n.*not listed/),
+  });
+});
 
 test("a suite can ask for the retry of its tests", async () => {
   const suite = `describe("clocks", ${ASKS}, () => { ${failsOnce("slow", "{}")} });`;

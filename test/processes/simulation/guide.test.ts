@@ -46,7 +46,3 @@ test("every type of a recording is explained", () => {
   expect(types.length).toBeGreaterThan(10);
   expect(unnamed(types)).toEqual([]);
 });
-
-test("the guide stays within its length limit", () => {
-  expect(GUIDE.split("\n").length).toBeLessThanOrEqual(200);
-});

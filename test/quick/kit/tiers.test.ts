@@ -1,7 +1,7 @@
 /** Every test is in a tier, and the quick one runs for any user on any system. */
 import { expect, test } from "vitest";
 import { importsOf, sources, withoutComments } from "../../kit/sources.js";
-import { filesNamedBy, tiersLeftOut } from "../../kit/tiers.js";
+import { filesNamedBy } from "../../kit/tiers.js";
 
 const code = sources(".ts", ".tsx", ".js");
 const tests = code.map(({ path }) => path).filter((path) => /\.test\.\w+$/.test(path));
@@ -25,12 +25,6 @@ test("test/quick names no file or address that only Linux has", () => {
   const quick = code.filter(({ path }) => path.startsWith("test/quick/"));
   const bound = quick.filter(({ text }) => linux.test(withoutComments(text)));
   expect(bound.map(({ path }) => path)).toEqual([]);
-});
-
-test("a misspelt tier is refused", () => {
-  expect(tiersLeftOut(undefined).map(({ name }) => name)).toEqual(["processes", "systems"]);
-  expect(tiersLeftOut("processes,systems").map(({ name }) => name)).toEqual(["quick"]);
-  expect(() => tiersLeftOut("quick,system")).toThrow("Set it to quick, processes, systems or all");
 });
 
 const FILES = ["test/quick/shop/cart.test.ts", "test/systems/shop/roll.alone.test.ts"];

@@ -26,7 +26,7 @@ import { PACKAGES } from "../repo/package/packing.js";
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";
 
-/** For what differs little between the two. `npm run test:all` repeats it on both. */
+/** For what differs little between the two. `.ci/run spring` repeats it on both. */
 export const BOOTS = IS_EXHAUSTIVE ? [BOOT_3, BOOT_4] : [BOOT_4];
 
 /** A program that runs for seconds is done before the JVM's best code would be. */

@@ -31,7 +31,7 @@ export function describeTomcat(release: Release): void {
     sessions(started);
     attributes(started);
     if (release === "11") accessor(started);
-    // These start a Tomcat each, so only `npm run test:all` repeats them on the other releases.
+    // These start a Tomcat each, so only `.ci/run tomcat` repeats them on the other releases.
     if (release === "10" || IS_EXHAUSTIVE) failures(started);
   });
 }

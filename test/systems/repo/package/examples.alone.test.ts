@@ -235,7 +235,7 @@ async function startPm2(
   };
 }
 
-// SvelteKit needs Node 22.17; `.ci/run` has a later one.
+// SvelteKit needs Node 22.17; `.ci/run node` has a later one.
 describe.skipIf(major * 100 + minor < 2217)("the examples", () => {
   beforeAll(async () => {
     const packed = await npmPackage("library", scratch.path);

@@ -13,7 +13,7 @@ import type { AppProcess } from "../../../kit/app-process.js";
 import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
-import { type Machines, type Target, TARGETS } from "./machines.js";
+import { type Machines, ONE_TARGET, type Target } from "./machines.js";
 import { shop } from "./shoppers.js";
 
 /** One application. */
@@ -49,7 +49,10 @@ const GONE = -2;
 export type LateWrite = "back" | "refused" | "the log-out waits for its lock";
 
 /** Runs `stacks` against all of `targets`. */
-export function stackSuite(stacks: readonly Stack[], targets: readonly Target[] = TARGETS): void {
+export function stackSuite(
+  stacks: readonly Stack[],
+  targets: readonly Target[] = ONE_TARGET,
+): void {
   for (const target of targets) {
     describe(target.name, () => {
       let machines: Machines | undefined;

@@ -1,5 +1,5 @@
 /**
- * A room in which people come and go: half a minute in `npm run test:all`, or longer by hand:
+ * A room in which people come and go: half a minute in `.ci/run rest`, or longer by hand:
  *
  *   ROOM_SOAK_MINUTES=10 npx vitest run test/systems/visualizer/browser/room-soak.alone.test.ts
  *

@@ -1,0 +1,67 @@
+/** The verdicts of `.ci/run` and `.ci/all`, with stand-ins for the programs that they start. */
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { tempFolder } from "../../kit/index.js";
+import { RUNS } from "../../kit/parts.js";
+import { ROOT } from "../../kit/sources.js";
+
+/** Fails if its environment's part, its name and its words contain FAILING. */
+const STAND_IN = `#!/bin/sh
+case "$SESSION_MESH_TESTS $0 $*" in *"$FAILING"*) exit 1 ;; esac`;
+
+function run(line: string, FAILING = "nothing") {
+  const cwd = tempFolder();
+  for (const folder of ["bin", "test/kit", "apps/sidecar/dist/package"])
+    mkdirSync(join(cwd, folder), { recursive: true });
+  for (const name of ["all", "names", "parts", "run"])
+    cpSync(join(ROOT, ".ci", name), join(cwd, ".ci", name));
+  const programs = ["npm", "node", "mvn", "actionlint", "shellcheck", "sh"];
+  for (const path of [".ci/install", ...programs.map((name) => `bin/${name}`)])
+    writeFileSync(join(cwd, path), STAND_IN, { mode: 0o755 });
+  const env = { PATH: `${cwd}/bin:${process.env["PATH"]}`, FAILING };
+  const { status, stdout, stderr } = spawnSync("/bin/sh", line.split(" "), { cwd, env });
+  const output = `${stdout}${stderr}`;
+  return { status, output, ran: output.match(/^\w+(?= took)/gm) ?? [] };
+}
+
+test.each([".ci/install", "check", "npm test", "sim --", "pack-all", "mvn", "gate /"])(
+  "the gate fails with the step %s",
+  (step) => {
+    expect(run(".ci/run", step)).toMatchObject({
+      status: 1,
+      output: expect.stringMatching(/FAILED .*\ngate took/),
+    });
+  },
+);
+
+test("test:all runs the gate and every part", () => {
+  expect(run(".ci/all")).toMatchObject({ status: 0, ran: RUNS });
+});
+
+test("test:all stops at a part that fails, and goes on from there", () => {
+  const at = RUNS.indexOf("spring");
+  expect(run(".ci/all", "spring /")).toMatchObject({
+    status: 1,
+    ran: RUNS.slice(0, at + 1),
+    output: expect.stringContaining("npm run test:all -- spring"),
+  });
+  expect(run(".ci/all spring")).toMatchObject({ status: 0, ran: RUNS.slice(at) });
+});
+
+test("the simulation's part prints other seeds at each run", () => {
+  const firstSeed = () => /--from (\d+)/.exec(run(".ci/run simulation").output)![1];
+  expect(firstSeed()).not.toBe(firstSeed());
+});
+
+test.each([".ci/run tomcats", ".ci/all tomcats", ".ci/run tomcat spring"])(
+  "%s runs nothing, and lists the parts",
+  (line) => {
+    expect(run(line)).toEqual({
+      status: 2,
+      ran: [],
+      output: expect.stringContaining(RUNS.join(" ")),
+    });
+  },
+);

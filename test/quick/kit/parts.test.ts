@@ -1,0 +1,52 @@
+/** The gate and the parts of CI leave no test out. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { GATE, isInRun, PARTS, RUNS } from "../../kit/parts.js";
+import { ROOT, sources } from "../../kit/sources.js";
+
+const tests = sources(".test.ts");
+const paths = tests.map(({ path }) => path);
+const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+/** The part "quick" repeats files of the gate. */
+const runsOf = (path: string) =>
+  [undefined, ...RUNS].filter((run) => run !== "quick" && isInRun(run, path));
+
+test("each file is in exactly one of `npm test`, the rest of the gate, and the parts", () => {
+  expect(paths.filter((path) => runsOf(path).length !== 1)).toEqual([]);
+});
+
+test("a new file that no list names is in the last part", () => {
+  expect(runsOf("test/systems/new/thing.test.ts")).toEqual([RUNS.at(-1)]);
+});
+
+test("the gate lists at most 20 files, which exist, give a reason and ask for no retry", () => {
+  expect(GATE.size).toBeLessThanOrEqual(20);
+  const texts = new Map(tests.map(({ path, text }) => [path, text]));
+  for (const [path, reason] of GATE) {
+    expect(reason, path).not.toBe("");
+    expect(paths).toContain(path);
+    expect(texts.get(path)).not.toContain("retryIfBusy");
+  }
+});
+
+test("each line of the parts has a file", () => {
+  const hasFile = ([part, text]: readonly [string, string]): boolean =>
+    paths.some((path) => path.includes(text) && isInRun(part, path));
+  expect(PARTS.filter((row) => !hasFile(row))).toEqual([]);
+});
+
+test.each(["ci.yml", "nightly.yml"])("the workflow %s has a job for each run", (name) => {
+  const [, list = ""] = /part:\s+\[([^\]]*)\]/.exec(read(`.github/workflows/${name}`)) ?? [];
+  expect(list.match(/\w+/g)).toEqual(RUNS);
+});
+
+test("Contributing has a row for each part", () => {
+  const page = read("CONTRIBUTING.md");
+  expect(RUNS.slice(1).filter((part) => !page.includes(`| \`.ci/run ${part}\` |`))).toEqual([]);
+});
+
+test("a misspelt part is refused", () => {
+  expect(() => isInRun("tomcats", paths[0]!)).toThrow("Set it to one of: gate, quick,");
+});
