@@ -18,6 +18,7 @@ public final class Bindings {
 
   private final SessionContent content;
   private final BooleanSupplier isAnnounced;
+  private final BooleanSupplier isLive;
   private final BiConsumer<String, Object> tellBound;
   private final BiConsumer<String, Object> tellUnbound;
 
@@ -28,10 +29,12 @@ public final class Bindings {
   public Bindings(
       SessionContent content,
       BooleanSupplier isAnnounced,
+      BooleanSupplier isLive,
       BiConsumer<String, Object> tellBound,
       BiConsumer<String, Object> tellUnbound) {
     this.content = content;
     this.isAnnounced = isAnnounced;
+    this.isLive = isLive;
     this.tellBound = tellBound;
     this.tellUnbound = tellUnbound;
   }
@@ -46,8 +49,10 @@ public final class Bindings {
    * removal elsewhere, or beyond a hand-over, so that it is not bound here.
    */
   Object onReplaced(String name, Object before, Object value, boolean wasRemoved) {
-    boolean wasBound = onSet(name, value) != null;
-    return (isHandedOver || wasRemoved) && !wasBound && Activation.binds(before) ? null : before;
+    Object wasBound = onSet(name, value);
+    // The caller does not see an unsaved value of another request after a removal elsewhere.
+    if (wasBound != null) return before == null ? wasBound : before;
+    return (isHandedOver || wasRemoved) && Activation.binds(before) ? null : before;
   }
 
   /** A discarded value was bound. It stands for the real one, unless that is bound too. */
@@ -63,14 +68,15 @@ public final class Bindings {
     if (!Activation.binds(value) && before != null) tellUnbound.accept(name, before);
   }
 
-  /** Unbinds what the session no longer has. */
+  /** Unbinds what the session no longer has, and binds what a save has brought back. */
   public void settle() {
     content.takeDropped().forEach(this::dropLocal);
+    for (Attribute each : content.takeRestored()) onDecoded(each.name, each.value);
     bound.forEach(
         (name, value) -> {
-          if (!content.has(name) && bound.remove(name, value)) {
-            tellUnbound.accept(name, value);
-          }
+          // In this order, a save between the two questions cannot hide the value from both.
+          boolean stays = (isLive.getAsBoolean() && content.awaits(name)) || content.has(name);
+          if (!stays && bound.remove(name, value)) tellUnbound.accept(name, value);
         });
   }
 

@@ -58,6 +58,9 @@ public final class SessionContent {
   /** Local values that another server has replaced, until they are unbound. */
   private final List<Attribute> dropped = new ArrayList<>();
 
+  /** Objects that a request has saved over another server's write, until they are bound. */
+  private final List<Attribute> restored = new ArrayList<>();
+
   private long clock;
 
   /** A change, and the snapshots that it stores. */
@@ -132,6 +135,15 @@ public final class SessionContent {
 
   synchronized boolean has(String name) {
     return current.containsKey(name) || bytesOf(name) != null;
+  }
+
+  /** Whether a request has set a value that it has yet to save. */
+  synchronized boolean awaits(String name) {
+    for (Visit each : visits) {
+      Attribute own = each.pinned.get(name);
+      if (own != null && own.value != null && own.isSet()) return true;
+    }
+    return false;
   }
 
   /** The stored value of an attribute; null if it has none. */
@@ -322,8 +334,9 @@ public final class SessionContent {
       if (attribute.isReplaced) continue;
       settle(each);
       attribute.packed = each.packed == null ? each.active : each.packed;
-      if (attribute.value != null) current.put(attribute.name, attribute);
-      else if (!attribute.isSet()) current.remove(attribute.name);
+      if (attribute.value == null) {
+        if (!attribute.isSet()) current.remove(attribute.name);
+      } else if (current.put(attribute.name, attribute) != attribute) restored.add(attribute);
     }
   }
 
@@ -364,6 +377,13 @@ public final class SessionContent {
   synchronized List<Attribute> takeDropped() {
     List<Attribute> taken = new ArrayList<>(dropped);
     dropped.clear();
+    return taken;
+  }
+
+  synchronized List<Attribute> takeRestored() {
+    List<Attribute> taken = new ArrayList<>(restored);
+    restored.clear();
+    taken.removeIf(each -> current.get(each.name) != each);
     return taken;
   }
 

@@ -22,7 +22,7 @@ final class Copy {
   private final Deserializer deserializer;
   private final Serializer serializer;
   private final Bindings bindings =
-      new Bindings(content, () -> true, (name, value) -> {}, (name, value) -> {});
+      new Bindings(content, () -> true, () -> true, (name, value) -> {}, (name, value) -> {});
 
   Copy(Map<String, byte[]> mesh, boolean isExplicit) {
     this.mesh = mesh;
