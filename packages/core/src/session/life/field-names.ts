@@ -17,3 +17,6 @@ export const END_IDLE = "xi";
 
 /** The time of a "log out everywhere" (P13). A session with this field holds nothing else. */
 export const CUTOFF = "cutoff";
+
+/** The sealed name of a sidecar's key. Every session that holds such a key has this field. */
+export const KEY_NAME = "n";

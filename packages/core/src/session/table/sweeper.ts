@@ -2,12 +2,24 @@
 import type { Limits } from "../../config.js";
 import { type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { lifetimeAt } from "../life/expiry.js";
+import type { ExpiryQueue } from "./expiry-queue.js";
 import type { SessionSummary, SessionTable } from "./table.js";
 
 /** Such a slice takes a few milliseconds. */
 const EXPIRY_CHECKS_PER_SLICE = 1_000;
 /** A sweep ends early when it has met this many expired sessions that must stay. */
 const KEPT_PER_SWEEP_MAX = 20_000;
+
+/** What keeps sessions and tombstones although they have ended for good. */
+interface Holds {
+  /** If it is above 0, the sessions from before it stay, and so do all tombstones. */
+  readonly keptBeforeMs?: Millis;
+  readonly keepsTombstones?: boolean;
+  /** Whether an idle-expired session is kept for a member that is no longer waited for. */
+  readonly isOwed?: (session: SessionId) => boolean;
+  /** A session stays until the host has taken it from this queue. */
+  readonly expiries?: ExpiryQueue | undefined;
+}
 
 /** The position of a table's sweep. */
 export class Sweeper {
@@ -23,15 +35,13 @@ export class Sweeper {
 
   /**
    * Does the next slice of a sweep over all partitions, which drops expired sessions and tombstones.
-   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). While
-   * `keptBeforeMs` is set, the sessions from before it stay, and so do all tombstones. Returns whether
-   * the sweep has more slices.
+   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). Returns
+   * whether the sweep has more slices.
    */
   collect(
     nowMs: Millis,
     isSettled: (summary: SessionSummary) => boolean,
-    keptBeforeMs: Millis = 0,
-    keepsTombstones = false,
+    { keptBeforeMs = 0, keepsTombstones = false, isOwed, expiries }: Holds = {},
   ): boolean {
     const table = this.#table;
     const { clockMarginMs } = this.#limits;
@@ -48,7 +58,9 @@ export class Sweeper {
         const isOver = lifetimeAt(summary, deadMs) === "over";
         const isKept =
           keptBeforeMs > 0 && (table.get(summary.session)?.createdAtMs ?? 0) < keptBeforeMs;
-        if (!isKept && (isOver || isSettled(summary)))
+        const hasEnded = !isKept && (isOver || isSettled(summary));
+        if (hasEnded && expiries?.add(summary)) continue;
+        if (hasEnded && (isOver || !isOwed?.(summary.session)))
           table.drop(summary.session, isOver ? "absolute" : "idle");
         else sweep.keptCount += 1;
       }

@@ -1,0 +1,93 @@
+/**
+ * The expired sessions that the host has yet to hear of.
+ *
+ *   sweeper ──add──▶ queue ──take──▶ host        the next sweep may drop the session
+ *
+ * A session stays in the table until the host has taken it, so the queue holds only ids. The sweep
+ * pauses while the queue is not empty, which bounds the queue by one slice.
+ */
+import { assert } from "../../errors.js";
+import type { Millis, SessionId } from "../../ids.js";
+import type { View } from "../document/view.js";
+import { expiresAtMs } from "../life/expiry.js";
+import { CUTOFF, KEY_NAME } from "../life/field-names.js";
+import { hasGenerations } from "../life/generations.js";
+import { Session } from "./session.js";
+import type { SessionSummary, SessionTable } from "./table.js";
+
+/**
+ * How many reported ends are remembered, since a peer can send a dropped session again. Those of
+ * sessions that are still in the table are remembered in any number. Each takes about 100 bytes.
+ */
+const REPORTED_MAX = 131_072;
+
+/** An expired session, as it was at its end. */
+export interface Expiry {
+  readonly session: SessionId;
+  readonly createdAtMs: Millis;
+  readonly expiredAtMs: Millis;
+  /** Its visible content. It is a copy, which later inputs leave alone. */
+  readonly root: View | undefined;
+}
+
+export class ExpiryQueue {
+  readonly #table: SessionTable;
+  readonly #onDue: () => void;
+  readonly #queue: SessionSummary[] = [];
+  /** The latest end that was reported for each session, the oldest entry first. */
+  readonly #reported = new Map<SessionId, Millis>();
+  readonly #oldest = this.#reported.entries();
+
+  /** `onDue` is called when the queue stops being empty. */
+  constructor(table: SessionTable, onDue: () => void) {
+    this.#table = table;
+    this.#onDue = onDue;
+  }
+
+  get isEmpty(): boolean {
+    return this.#queue.length === 0;
+  }
+
+  /** Queues a session that no member can revive. Returns false if there is nothing to report. */
+  add(summary: SessionSummary): boolean {
+    if (expiresAtMs(summary) <= (this.#reported.get(summary.session) ?? -1)) return false;
+    const named = this.#table.get(summary.session)?.named;
+    if (!named || named.has(CUTOFF) || named.has(KEY_NAME) || hasGenerations(named)) return false;
+    if (this.#queue.push(summary) === 1) this.#onDue();
+    return true;
+  }
+
+  /** The next session to report. One that has changed since it was queued waits for another sweep. */
+  take(): Expiry | undefined {
+    for (let summary = this.#queue.pop(); summary; summary = this.#queue.pop()) {
+      const { session } = summary;
+      if (this.#table.get(session)?.changedAtMs !== summary.changedAtMs) continue;
+      const item = this.#table.toItem(session);
+      assert(item?.kind === "state", "a session in the table has no copy", session);
+      // Opening the table's own object would push a live session out of the hot ones.
+      const copy = new Session(session, item.envelope, this.#table.digester);
+      copy.applyState(item);
+      const expiredAtMs = expiresAtMs(copy);
+      this.#remember(session, expiredAtMs);
+      return { session, createdAtMs: copy.createdAtMs, expiredAtMs, root: copy.shown };
+    }
+    return undefined;
+  }
+
+  /** Whether the table still holds a session whose end has been reported. */
+  isReported(id: SessionId): boolean {
+    const endMs = this.#reported.get(id);
+    const session = endMs === undefined ? undefined : this.#table.get(id);
+    return session !== undefined && expiresAtMs(session) <= (endMs as Millis);
+  }
+
+  #remember(session: SessionId, endMs: Millis): void {
+    this.#reported.set(session, endMs);
+    // With two steps for each new entry, the map also shrinks again.
+    for (let step = 0; step < 2 && this.#reported.size > REPORTED_MAX; step++) {
+      const [id, itsEndMs] = this.#oldest.next().value as [SessionId, Millis];
+      this.#reported.delete(id);
+      if (this.#table.has(id)) this.#reported.set(id, itsEndMs);
+    }
+  }
+}
