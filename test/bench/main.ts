@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
+import { largeKeysBench } from "./large-keys.bench.js";
 import { loginBench } from "./login.bench.js";
 import { memoryPeakBench } from "./memory-peak.bench.js";
 import { memorySiteBench } from "./memory-site.bench.js";
@@ -59,6 +60,7 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   reads: (other) => readsBench(scale.sessions, ROOT, other),
   commands: (other) => commandsAgainst(scale.sessions, other),
   "memory-peak": (other) => memoryPeakBench(sized(20_000), other),
+  "large-keys": largeKeysBench,
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(sized(20_000), checkout)),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
@@ -89,7 +91,7 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --only NAME    one part, or several; without it those of the manual, which take 20 to 60 minutes
   --brief        only the parts ${BRIEF.join(" and ")}, which take about 10 minutes
   --sessions N   the size of reads, commands, save and scale (${DEFAULT_SCALE.sessions}); the other parts,
-                 except login, memory and sizes, grow and shrink with it
+                 except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS});
                  their other phases grow and shrink with it

@@ -9,8 +9,8 @@ const MEMORY_BYTES_MIN = 512 * MIB;
 
 /**
  * A sidecar's usual session is a few long values. Unpacking it is cheap, and keeping thousands
- * unpacked doubles the memory of a peak (bench: memory-peak). Large hashes and sets are dear to
- * unpack, so they may take the rest of the library's default.
+ * unpacked doubles the memory of a peak (bench: memory-peak). Large keys are dear to unpack,
+ * so they may take the rest of the library's default.
  */
 const HOT_BYTES_MAX = 16 * MIB;
 

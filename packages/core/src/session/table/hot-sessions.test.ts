@@ -1,4 +1,4 @@
-/** The room beyond `hotBytesMax` for sessions with many values, which are dear to unpack. */
+/** The room beyond `hotBytesMax` for sessions with many values or long ones, which are dear to unpack. */
 import { expect, test } from "vitest";
 import { sessionId, TableNode } from "../model/table.suite.js";
 
@@ -46,4 +46,14 @@ test("a session gives its room back when it is idle or ends", () => {
   writeSmallSessions(node);
   expect(hotCountOf(node)).toBe(0);
   expect(node.table.counts.hotBytes).toBeLessThanOrEqual(LIMITS.hotBytesMax);
+});
+
+test.each([
+  [200_000, 1],
+  [500_000, 4],
+])("of four sessions with one value of %i bytes, %i stay open", (length, count) => {
+  const room = { wideHotBytes: 8_192 * KIB, idleHotBytes: 2 ** 30 };
+  const node = new TableNode(11, LIMITS, room);
+  for (const id of WIDE) node.write(id, (value) => (value["view"] = "x".repeat(length)));
+  expect(hotCountOf(node)).toBe(count);
 });

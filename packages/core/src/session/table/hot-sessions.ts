@@ -24,8 +24,11 @@ const UNPROVEN_BATCH = 8;
  */
 const UNPROVEN_OVERHEAD_BYTES_MAX: Bytes = 128 * 1_024;
 
-/** With more overhead, about 35 values, a session is *wide*, and may use `wideHotBytes`. */
-const NARROW_OVERHEAD_BYTES_MAX: Bytes = 16 * 1_024;
+/**
+ * A session that is dearer to unpack is *wide*, and may use `wideHotBytes`. The cost is its overhead
+ * and a thirtieth of its size, so this is about 35 values or 450 KB (bench: large-keys, memory-site).
+ */
+const NARROW_COST_MAX = 16 * 1_024;
 
 /** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
 const PACKED_READS_MAX = 6;
@@ -98,7 +101,7 @@ export class HotSessions {
     const { overheadBytes } = session.open();
     // An open document holds its values twice: decoded, and as it last encoded them.
     const bytes = overheadBytes + 2 * session.takenBytes;
-    this.#setWeight(session, bytes, overheadBytes > NARROW_OVERHEAD_BYTES_MAX);
+    this.#setWeight(session, bytes, overheadBytes + session.takenBytes / 30 > NARROW_COST_MAX);
     const { hotBytesMax, hotSessionsMax } = this.#context.limits;
     while (this.#limitedBytes > hotBytesMax || this.count > hotSessionsMax) {
       // The caller still works with this session, so it stays even if it alone is too large.

@@ -1,4 +1,4 @@
-/** Overwritten values never cause a refusal (P14). */
+/** Overwritten values fill no node (P14), and freeing them does not stall a full one. */
 import { expect, test, vi } from "vitest";
 import { TestRuntime } from "../../model/node.suite.js";
 import { sessionId, START_MS, TableNode } from "../model/table.suite.js";
@@ -27,7 +27,7 @@ function nodeWith(sessionsBytesMax: number) {
   const { sessions, local } = runtime.machines();
   const node = Object.assign(new TableNode(22), { table: sessions.table });
   const logIn = () => local.commit(sessionId(9_999), { operations: [], birth: {} }).status;
-  return { clock, node, table: sessions.table, logIn };
+  return { clock, node, table: sessions.table, capacity: local.capacity, logIn };
 }
 
 /** The writes of all users, and the size of their sessions after the first. */
@@ -79,12 +79,12 @@ test.each([
   expect(measure).not.toHaveBeenCalled();
 });
 
-/** A node that is 90 % full of one large session, which a peer has just changed. */
-function nodeWithLargeSession() {
+/** A node that is filled by one large session, which a peer has just changed. */
+function nodeWithLargeSession(fill = 0.9) {
   const writer = new TableNode(11);
   const write = (change: Change) => writer.write(sessionId(0), change);
   const first = write((v) => (v["a"] = text(100_000, 1)));
-  const made = nodeWith(writer.table.counts.bytes / 0.9);
+  const made = nodeWith(writer.table.counts.bytes / fill);
   const receive = (change: Change): void => {
     made.node.integrate(write(change));
     made.table.measureExcess();
@@ -117,4 +117,35 @@ test("P14: a value that is deleted just after its session was measured causes no
   receive((v) => delete v["a"]);
   node.write(sessionId(1), (v) => (v["a"] = text(50_000, 1)));
   expect(logIn()).toBe("committed");
+});
+
+test.each(["session", "replacement", "growth"] as const)(
+  "a full node measures a large session once, while its changes alternate with a refused %s",
+  (demand) => {
+    const { capacity, receive } = nodeWithLargeSession(1.2);
+    using measure = vi.spyOn(Session.prototype, "measure");
+    for (let i = 1; i <= 20; i++) {
+      receive((v) => (v["count"] = i));
+      expect(capacity.refusal(demand)).toBe("sessionsBytesMax");
+    }
+    expect(measure).toHaveBeenCalledOnce();
+  },
+);
+
+test("P14: after a refusal, a deleted value stops counting within a second for 100 KB", () => {
+  const { clock, receive, logIn } = nodeWithLargeSession(1.05);
+  receive((v) => (v["count"] = 1));
+  expect(logIn()).toBe("full");
+  receive((v) => delete v["a"]);
+  clock.elapsedMs = 1_000;
+  expect(logIn()).toBe("committed");
+});
+
+test("P14: after a refused visitor, a deleted value keeps no other session from growing", () => {
+  const { node, capacity, receive, logIn } = nodeWithLargeSession(1.05);
+  receive((v) => (v["count"] = 1));
+  expect(logIn()).toBe("full");
+  receive((v) => delete v["a"]);
+  node.write(sessionId(1), (v) => (v["a"] = text(50_000, 1)));
+  expect(capacity.refusal("growth")).toBeUndefined();
 });
