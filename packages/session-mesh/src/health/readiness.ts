@@ -1,5 +1,5 @@
 /** Decides from given facts whether a node is ready for traffic. It uses no clock and no socket. */
-import type { Refusal, ReplicaStatus } from "@session-mesh/core";
+import type { Refusal, ReplicaHealth, ReplicaStatus } from "@session-mesh/core";
 import { LOG_LINES } from "../messages/log-lines.js";
 import type { Problem } from "../messages/finding.js";
 
@@ -31,7 +31,7 @@ export interface ReadinessFacts {
   /** Addresses of others to join. */
   readonly seeds: readonly string[];
   readonly requirePeers: boolean;
-  /** It has been ready on the storage of an earlier run, so it holds its cluster's sessions. */
+  /** It has been ready with its cluster's sessions, so a seed's refusal does not stop it. */
   readonly hasResumed?: boolean;
   /** Others dial this node by IPv6, and it listens only on IPv4. */
   readonly lacksIpv6?: boolean;
@@ -110,6 +110,34 @@ export function judgeReadiness(status: Status, facts: ReadinessFacts): Verdict {
   };
 }
 
+/** Decides whether a node on the storage of an earlier run has resumed its cluster's service. */
+export class Resumption {
+  hasResumed = false;
+  #wasRefused = false;
+  #knowsOthers: boolean;
+
+  /** The members on a copied storage are not in the status. */
+  constructor(isStorageCopy: boolean) {
+    this.#knowsOthers = isStorageCopy;
+  }
+
+  /**
+   * A node that was refused first, and has never met another, holds none of the cluster's sessions.
+   * It is ready only because its seed is away.
+   */
+  note(status: ReplicaHealth, seeds: readonly string[], isReady: boolean): void {
+    const { members, history, refusals } = status;
+    this.#knowsOthers ||= history.vanishedCount > 0 || members.some(({ isSelf }) => !isSelf);
+    this.#wasRefused ||= barringRefusals(refusals, seeds).length > 0;
+    this.hasResumed ||= isReady && (this.#knowsOthers || !this.#wasRefused);
+  }
+}
+
+/** A node without seeds may be the seed of the cluster whose version it refuses. */
+function barringRefusals(refusals: readonly Refusal[], seeds: readonly string[]): Refusal[] {
+  return refusals.filter(({ address, code }) => seeds.includes(address) || code === "protocol");
+}
+
 function describeRefusal({ address, code, detail, byPeer }: Refusal): string {
   const what = byPeer ? "refuses this node" : "was refused by this node";
   return `${address === "" ? "a peer" : address} ${what} (${code}): ${detail}`;
@@ -119,10 +147,7 @@ function joinObstacles(
   { hasJoined, refusals, members, filling }: Status,
   { seeds, requirePeers, hasResumed, lacksIpv6 }: ReadinessFacts,
 ): Obstacle[] {
-  // A node without seeds may be the seed of the cluster whose version it refuses.
-  const refused = refusals.filter(
-    ({ address, code }) => seeds.includes(address) || code === "protocol",
-  );
+  const refused = barringRefusals(refusals, seeds);
   if (!hasJoined && !hasResumed && refused.length > 0) {
     return refused.map((refusal) => ({
       reason: (seeds.includes(refusal.address) ? "seed " : "") + describeRefusal(refusal),

@@ -23,7 +23,7 @@ import { OperatorLog } from "../messages/operator-log.js";
 import type { CheckedOptions } from "../settings/options.js";
 import { isStaying } from "../runtime/members.js";
 import { rawIdHasher, RawIds, rawIdKeys } from "../sessions/session-ids.js";
-import { judgeReadiness, type Readiness, type Verdict } from "../health/readiness.js";
+import { judgeReadiness, type Readiness, Resumption, type Verdict } from "../health/readiness.js";
 import { SessionRecords } from "../sessions/session-records.js";
 import { watchValues } from "../sessions/many-values.js";
 import { Sessions } from "../sessions/sessions.js";
@@ -117,11 +117,11 @@ export class Mesh {
   readonly #frames: PeerFrames;
   readonly #stored: StoredSessions;
   readonly #log: OperatorLog;
+  readonly #resumption: Resumption;
   #replica: Replica | undefined;
   #address = "";
   #isStarted = false;
   #isLeaving = false;
-  #hasResumed = false;
   #failure: unknown;
   #closing: Promise<CloseOutcome> | undefined;
   readonly #hurry = new AbortController();
@@ -134,6 +134,7 @@ export class Mesh {
     this.closed = new Promise((resolve) => (this.#markClosed = resolve));
     this.node = config.node;
     this.limits = config.limits;
+    this.#resumption = new Resumption(config.isStorageCopy === true);
     this.#log = new OperatorLog(this.node, options.log);
     if (options.onEvent) this.#events.on("event", options.onEvent);
     this.#runtime = new SystemRuntime(
@@ -362,15 +363,16 @@ export class Mesh {
 
   #judge(health: ReplicaHealth): Verdict {
     const { options, discovery } = this.#parts;
+    const seeds = discovery.seeds();
     const verdict = judgeReadiness(health, {
       isAlive: this.isAlive,
       isLeaving: this.#isLeaving,
-      seeds: discovery.seeds(),
+      seeds,
       lacksIpv6: discovery.lacksIpv6,
       requirePeers: options.requirePeers && options.seeds.length > 0,
-      hasResumed: this.#hasResumed,
+      hasResumed: this.#resumption.hasResumed,
     });
-    this.#hasResumed ||= verdict.ready && this.#stored.isOfEarlierRun;
+    if (this.#stored.isOfEarlierRun) this.#resumption.note(health, seeds, verdict.ready);
     return verdict;
   }
 
