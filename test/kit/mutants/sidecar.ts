@@ -94,6 +94,20 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     tests: ["test/quick/sidecar/logouts.test.ts"],
   },
   {
+    name: "a reconnection counts as a pool",
+    file: "apps/sidecar/src/keyspace/blobs/readings.ts",
+    find: "if (clientId > (this.#newKeys.get(id) ?? -1)) return;",
+    replace: "",
+    tests: ["test/quick/sidecar/merging/traffic.test.ts"],
+  },
+  {
+    name: "a site without a pool silently merges less",
+    file: "apps/sidecar/src/keyspace/blobs/readings.ts",
+    find: "this.#pooled.has(reader.pattern) ?",
+    replace: "true ?",
+    tests: ["test/quick/sidecar/merging/traffic.test.ts"],
+  },
+  {
     name: "a slow request undoes another's idle time",
     file: "apps/sidecar/src/keyspace/sessions.ts",
     find: "save.keepsTtl &&",

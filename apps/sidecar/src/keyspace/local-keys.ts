@@ -149,6 +149,8 @@ class LocalKey implements Key {
 
   noteRead(): void {}
 
+  noteRenewal(): void {}
+
   notePurpose(): void {}
 
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {

@@ -13,6 +13,7 @@ const SAMPLES: readonly [BlobFormat, string, string[]][] = [
   ["php", 'a|i:1;cart|a:1:{s:1:"x";O:4:"Item":1:{s:2:"id";i:7;}}n|N;', ["a", "cart", "n"]],
   ["php", 'f|d:1.5E-7;b|b:0;s|s:3:"a|;";', ["f", "b", "s"]],
   ["php_serialize", 'a:2:{s:4:"user";s:3:"Ada";i:5;a:0:{}}', ['s:4:"user";', "i:5;"]],
+  ["php", "", []],
   ["php_serialize", "a:0:{}", []],
   ["msgpack", "\x82\xa1a\x01\xa1b\x92\x01\xc0", ["\xa1a", "\xa1b"]],
   ["msgpack", "\x81\x01\xd9\x03abc", ["\x01"]],

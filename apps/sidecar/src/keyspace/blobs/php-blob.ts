@@ -23,7 +23,7 @@ export function splitPhp(text: string): Map<string, string> | undefined {
     fields.set(text.slice(at, bar), text.slice(bar + 1, end));
     at = end;
   }
-  return text === "" ? undefined : fields;
+  return fields;
 }
 
 /** Joins variables into a blob. */

@@ -73,6 +73,7 @@ export class Item {
   readonly #key: Key;
   readonly #name: Buffer;
   readonly #shared: Shared;
+  #wasRead = false;
 
   constructor(key: Key, name: Buffer, shared: Shared) {
     this.#key = key;
@@ -136,12 +137,14 @@ export class Item {
     const expiry = this.#expiryOf(exptime);
     if (expiry !== "passed" && expiry !== "keep") this.#key.expire(expiry);
     const answer = encode();
+    if (expiry !== "keep" && !this.#wasRead) this.#key.noteRenewal();
     if (expiry === "passed") this.#key.remove();
     return answer;
   }
 
   /** The value, for a client whose next write may build on it. */
   read(): Buffer {
+    this.#wasRead = true;
     this.#key.noteRead();
     return this.value;
   }

@@ -57,6 +57,7 @@ function expireKey(
   if (key.type === "none") return ZERO;
   const atMs = ms + (unit.isAbsolute ? 0n : BigInt(key.nowMs));
   if (!isAllowed(flags, key, atMs)) return ZERO;
+  key.noteRenewal();
   if (atMs <= BigInt(key.nowMs)) key.remove();
   else key.expire(endOf(atMs, unit, key.nowMs));
   return ONE;
@@ -93,6 +94,7 @@ function told(name: string, tell: (key: Key) => number | undefined): Command {
 function persist(args: readonly Buffer[], context: CommandContext): Outcome {
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
     if (key.expiresAtMs === undefined) return ZERO;
+    key.noteRenewal();
     key.expire("never");
     return ONE;
   });
