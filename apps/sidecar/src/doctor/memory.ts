@@ -17,7 +17,8 @@ export function memoryChecks(isService: boolean): Check[] {
 
 /** From the text of `systemctl show`. A stopped service gets at most what systemd itself has. */
 export function serviceMemoryBytes(lines: string): number {
-  const limits = lines.match(/(?<=^(?:MemoryMax|MemoryLimit|EffectiveMemoryMax)=)\d+$/gm) ?? [];
+  const limits =
+    lines.match(/(?<=^(?:MemoryMax|MemoryHigh|MemoryLimit|EffectiveMemoryMax)=)\d+$/gm) ?? [];
   const pid = /^MainPID=([1-9]\d*)$/m.exec(lines)?.[1] ?? "1";
   return Math.min(totalmem(), cgroupMemoryBytes(undefined, pid), ...limits.map(Number));
 }
