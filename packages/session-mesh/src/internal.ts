@@ -13,12 +13,13 @@ export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
 export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
 export type { TomcatFacts, TomcatKeys } from "./health/tomcat-facts.js";
 export { retiredAddresses } from "./health/machines.js";
-export { areCompatible, incompatibleWith, placesOf } from "./health/tomcat-keys.js";
+export { areCompatible, incompatibleWith } from "./health/tomcat-keys.js";
 export {
   type ApplicationRow,
   applicationRows,
   NAMESAKE_HINT,
   placeOf,
+  placesOf,
 } from "./health/application-view.js";
 export { size } from "./messages/amounts.js";
 export type { ClusterReport } from "./health/cluster-view.js";

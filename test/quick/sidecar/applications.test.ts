@@ -1,5 +1,5 @@
 /** What applications report to their sidecar, as `status` and the metrics show it on another one. */
-import { Applications, type TomcatFacts } from "session-mesh/internal";
+import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
@@ -103,6 +103,34 @@ test("status says first that an application runs on one machine, or in differing
   expect(await b.status()).toMatch(/^0 \/shop has releases that differ/);
   await Promise.all([a.report("/shop##2", "serving"), b.report("/shop##1", "serving")]);
   expect(await b.status()).toMatch(/^0 No problem found/);
+});
+
+test("status names the machines of each release, and hints at names only outside a deploy", async () => {
+  const [a, b] = await twoMachines();
+  const tell = (deploying: string) =>
+    a.redis.call(
+      "MESH.FACTS",
+      "/shop##2.0",
+      "catalinaBase",
+      "/one",
+      "noticeMs",
+      "600000",
+      "deploying",
+      deploying,
+    );
+  await Promise.all([a.report("/shop##2.0", "serving"), b.report("/shop##1.0", "serving")]);
+  const advice =
+    /^0 [^]*^The releases of "\/shop" differ: 1\.0 on b; 2\.0 on a\. Deploy the current/m;
+  expect(await b.status("/shop")).toMatch(advice);
+  expect(await b.status()).toMatch(/Deploy the current.*sessionMeshInstance/);
+  const deployed = async () => applicationRows(await b.inspector.cluster())[0]?.hasDeployed;
+  await tell("true");
+  expect(await deployed()).toBeUndefined();
+  // A script calls `status` between two machines.
+  await tell("false");
+  expect(await deployed()).toBe(true);
+  expect(await b.status("/shop")).toMatch(advice);
+  expect(await b.status()).not.toContain("sessionMeshInstance");
 });
 
 test("status names the parallel version that a Tomcat gives to new visitors", async () => {

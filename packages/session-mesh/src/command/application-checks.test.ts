@@ -40,7 +40,12 @@ test.each([
   [
     "releases that differ",
     { rows: MIXED },
-    /^warning The releases of "\/shop".*`sessionMeshInstance`.*$/,
+    /^warning The releases of "\/shop" differ: a on a; b on b\. Deploy .*`sessionMeshInstance`.*$/,
+  ],
+  [
+    "releases that differ in the middle of a deploy",
+    { rows: MIXED.map((row) => ({ ...row, isDeploying: row.node === "b" })) },
+    /^warning The releases of "\/shop" differ: a on a; b on b\. Deploy [^.]*\.$/,
   ],
   ["no checks", { facts: [FACTS] }, /^warning .*no health check/],
   ["one check", { facts: [{ ...FACTS, checkedAgoMs: 9_000 }] }, /^warning .*came 9 s ago/],

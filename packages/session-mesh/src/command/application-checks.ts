@@ -2,7 +2,7 @@
 import {
   type ApplicationRow,
   applicationsText,
-  namesakeNotes,
+  releaseNotes,
   placeOf,
 } from "../health/application-view.js";
 import { hasEnded } from "../health/applications.js";
@@ -60,7 +60,7 @@ export function applicationChecks({ node, rows, facts, tomcats }: Machine): Chec
   );
   const shared = rows.filter((row) => own.some(({ name }) => name === row.name));
   const ofKeys = uncomparedNotes(shared).map((text): Check => ({ result: "untested", text }));
-  return [...ofTomcats, ...ofApplications, ...ofKeys, ...namesakeNotes(shared).map(warning)];
+  return [...ofTomcats, ...ofApplications, ...ofKeys, ...releaseNotes(shared).map(warning)];
 }
 
 /** The rows are those of one application. */

@@ -61,6 +61,10 @@ export function placeOf({ node, tomcat }: Pick<ApplicationRow, "node" | "tomcat"
   return tomcat ? `${node} (${tomcat})` : node;
 }
 
+export function placesOf(rows: readonly ApplicationRow[]): string {
+  return [...new Set(rows.map(placeOf))].join(", ");
+}
+
 /** The rows of the application that an operator means by `/shop`, `shop` or `ROOT`. */
 export function rowsNamed(rows: readonly ApplicationRow[], given: string): ApplicationRow[] {
   const path = given === "ROOT" ? "/" : `/${given.replace(/^\/|\/$/g, "")}`;
@@ -132,13 +136,34 @@ function mixedNames(rows: readonly ApplicationRow[]): string[] {
 export const NAMESAKE_HINT =
   "Applications with the same name share their logins. If these are different applications, name one of the Tomcats with `sessionMeshInstance`, or an embedded one's application with the option `application`. See docs/guides/TOMCAT.md#several-instances-on-a-machine";
 
-/** Differing releases are the only sign that one name may stand for two applications. */
-export function namesakeNotes(rows: readonly ApplicationRow[]): string[] {
+/**
+ * Where each of the differing releases runs. They are also the only sign that one name may stand for
+ * two applications, unless a deploy explains them.
+ */
+export function releaseNotes(rows: readonly ApplicationRow[]): string[] {
   const names = mixedNames(rows);
   if (names.length === 0) return [];
-  return [
-    `The releases of ${names.map((name) => `"${name}"`).join(", ")} differ. ${NAMESAKE_HINT}`,
-  ];
+  const sentences = names.map(
+    (name) => `The releases of "${name}" differ: ${releasesText(servingRows(rows, name))}.`,
+  );
+  const advice = `Deploy the current release on each ${nounOf(rows)} that lacks it, or users who move can lose data.`;
+  const isExplained = (name: string): boolean =>
+    rows.some((row) => row.name === name && isChanging(row));
+  return [[...sentences, advice, ...(names.every(isExplained) ? [] : [NAMESAKE_HINT])].join(" ")];
+}
+
+function isChanging({ state, isDeploying }: ApplicationRow): boolean {
+  return state === "starting" || state === "draining" || (state === "serving" && !!isDeploying);
+}
+
+/** Such as "1.0 on b; 2.0 on a, c". */
+function releasesText(rows: readonly ApplicationRow[]): string {
+  const releases = [...new Set(rows.map(({ release }) => release))].sort();
+  const parts = releases.map((release) => {
+    const places = placesOf(rows.filter((row) => row.release === release));
+    return `${release || "an unnamed one"} on ${places}`;
+  });
+  return parts.join("; ");
 }
 
 /** Such as "has failed on b, and serves on a". */

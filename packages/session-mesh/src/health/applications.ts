@@ -39,6 +39,8 @@ export interface Application {
   readonly state: (typeof APPLICATION_STATES)[number];
   /** Its Tomcat is replacing any application, or has done so within `noticeMs`. */
   readonly isDeploying?: boolean;
+  /** That replacement has ended, so it no longer fails the health checks. */
+  readonly hasDeployed?: true;
   /** The time since the last health check of its Tomcat, if regular ones have stopped. */
   readonly uncheckedMs?: Millis;
   /** Absent if its Tomcat has not reported them. */
@@ -139,6 +141,7 @@ export class Applications {
         ...entry.application,
         ...this.#tomcatOf(entry),
         ...(isDeploying !== undefined && { isDeploying }),
+        ...(isDeploying && facts?.isDeploying === false && { hasDeployed: true as const }),
         ...(facts?.keys && silenceOf(entry) < SILENCE_MS && { keys: facts.keys }),
         ...(checksStoppedAtMs !== undefined && {
           uncheckedMs: Math.round(heardAtMs - checksStoppedAtMs),

@@ -1,7 +1,7 @@
 /** Whether the Tomcats of an application can read each other's sessions, by digests of their keys. */
 import type { Millis } from "@session-mesh/core";
 import { byCause, type Finding, finding, problemOf } from "../messages/finding.js";
-import { type ApplicationRow, applicationRows, placeOf } from "./application-view.js";
+import { type ApplicationRow, applicationRows, placeOf, placesOf } from "./application-view.js";
 import { hasEnded } from "./applications.js";
 import type { ClusterReport } from "./cluster-view.js";
 import type { TomcatKeys } from "./tomcat-facts.js";
@@ -65,8 +65,4 @@ function byName(rows: readonly ApplicationRow[]): Map<string, ApplicationRow[]> 
   const running = rows.filter((row) => !hasEnded(row));
   const names = new Set(running.map(({ name }) => name));
   return new Map([...names].map((name) => [name, running.filter((row) => row.name === name)]));
-}
-
-export function placesOf(rows: readonly ApplicationRow[]): string {
-  return [...new Set(rows.map(placeOf))].join(", ");
 }

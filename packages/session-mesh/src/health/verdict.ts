@@ -7,7 +7,7 @@ import {
   applicationsText,
   applicationWarnings,
   attributeNotes,
-  namesakeNotes,
+  releaseNotes,
   versionNotes,
 } from "./application-view.js";
 import { hasEnded } from "./applications.js";
@@ -58,7 +58,7 @@ export function verdictOf(cluster: ClusterReport): Verdict {
       ...vanished.map(({ node, condition }) => [node, condition]),
     ],
     applications,
-    notes: [uncomparedNotes, namesakeNotes, versionNotes, attributeNotes].flatMap((notesOf) =>
+    notes: [uncomparedNotes, releaseNotes, versionNotes, attributeNotes].flatMap((notesOf) =>
       notesOf(applications),
     ),
     counts: members.flatMap(({ report }) =>
