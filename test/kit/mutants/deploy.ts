@@ -74,4 +74,11 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     replace: "",
     tests: [`${RELEASE}/turn.test.ts`],
   },
+  {
+    name: "a Tomcat stays ready although another takes the users",
+    file: `${RELEASE}/rollout.ts`,
+    find: "isLast && before.findings",
+    replace: "before.findings",
+    tests: [`${RELEASE}/rollout.test.ts`],
+  },
 ];

@@ -30,6 +30,7 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
         const flags = { ...given, beforeStop, beforeFirst: refuseOtherKeys };
         const base = await installTomcat(given.directory, flags);
         for (const line of await namesakeAdvice(base)) say(line);
+        return base;
       }),
     "tomcat uninstall": (given) =>
       watchingRestart("tomcat uninstall", given, (beforeStop) =>

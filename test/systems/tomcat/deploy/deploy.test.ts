@@ -153,7 +153,9 @@ describe.skipIf(missing).each(RELEASES)(
     });
 
     test("goes back to the last good release after a run that was killed, with a restart", async () => {
-      const { machine, wars, war } = site();
+      const { machine, otherMachine, wars, war } = site();
+      // The last Tomcat would stay ready.
+      await otherMachine();
       const killed = machine.begin("deploy", await wars.build("errs"), "--wait", "300");
       await machine.untilAnswers(
         `${ROUTE}?app=/shop`,
@@ -210,8 +212,8 @@ describe.skipIf(missing).each(RELEASES)(
     });
 
     test.runIf(existsSync(APACHE))("fails no request behind Apache's health checks", async () => {
-      const { folder, machine, addMachine, wars, war } = site();
-      const url = await startApache(folder, [machine, await addMachine("two")]);
+      const { folder, machine, otherMachine, wars, war } = site();
+      const url = await startApache(folder, [machine, await otherMachine()]);
       const answers = await answersDuring(url, async () => {
         expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
           rolledBack("failed to start.*no database"),

@@ -47,7 +47,9 @@ async function startSite(release: Release, whenOver: (close: () => unknown) => v
     await machine.start({ release, sidecarPort: portOf(sidecar), war });
     return machine;
   };
-  return { folder, wars, war, sidecar, addMachine, machine: await addMachine("one") };
+  let other: Promise<Machine> | undefined;
+  const otherMachine = (): Promise<Machine> => (other ??= addMachine("two"));
+  return { folder, wars, war, sidecar, otherMachine, machine: await addMachine("one") };
 }
 
 export const WHOLE = "200 [true, true, true]";

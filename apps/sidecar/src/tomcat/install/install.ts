@@ -8,6 +8,7 @@ import { basename, join } from "node:path";
 import { placeJars, type TomcatRelease, TOMCATS } from "@session-mesh/tomcat";
 import type { RedisConfig } from "../../config/config.js";
 import { accessOf, Changes, hasContent, say } from "../../host/changes.js";
+import { catchInterrupts } from "../../host/interrupts.js";
 import { CONFIG_FILE, TOMCAT_KEY_FILE } from "../../host/layout.js";
 import { readMachineConfig } from "../../machine/machine.js";
 import { setupError } from "../../host/setup-error.js";
@@ -24,7 +25,7 @@ import { hasOwnKeys, KeyCopy, type KeyFile, keyFileOfTomcat } from "./key-copy.j
 import { resolveRootLinks } from "./links.js";
 import { orderWarnings, removeOrder, writeOrder } from "./order.js";
 import { findOverrides, type Override } from "./overrides.js";
-import { runningTomcats, stopTomcat } from "./processes.js";
+import { runningTomcats, stopTomcat, type TomcatProcess } from "./processes.js";
 import { adviceFor } from "./review.js";
 import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
 import { findUnit } from "./units.js";
@@ -135,7 +136,11 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   return base;
 }
 
-export async function uninstallTomcat(directory: string | undefined, flags: Flags): Promise<void> {
+/** Returns its CATALINA_BASE. */
+export async function uninstallTomcat(
+  directory: string | undefined,
+  flags: Flags,
+): Promise<string> {
   requireRoot("tomcat uninstall");
   const base = findBase(directory);
   const files = filesOf(base);
@@ -172,6 +177,7 @@ export async function uninstallTomcat(directory: string | undefined, flags: Flag
   changes.sayIfNone();
   for (const user of users) say(`${user}, so the jar and the keys stay.`);
   if (keepsKey) say(`${files.key} stays, because its keys differ from ${TOMCAT_KEY_FILE}.`);
+  return base;
 }
 
 const readServer = (file: string): string =>
@@ -188,12 +194,25 @@ function isAsInstalled(text: string, backup: string | undefined, file: string): 
   return withManager(backup, file, text.slice(manager.start, manager.end)) === text;
 }
 
+const runningIn = (base: string): TomcatProcess[] =>
+  runningTomcats().filter((each) => realpathSync(each.base) === base);
+
+/** Undefined if it runs. Its administrator may have stopped it on purpose, so nothing starts it. */
+export function stoppedNote(base: string): string | undefined {
+  if (runningIn(base).length > 0) return undefined;
+  const unit = findUnit(base);
+  const how = unit ? `with \`systemctl start ${unit}\`` : "as you usually do";
+  return `Tomcat is stopped, and this command has not started it. Start it ${how}.`;
+}
+
 async function whileStopped(base: string, flags: Flags, edit: () => void): Promise<void> {
-  const running = runningTomcats().filter((each) => realpathSync(each.base) === base);
+  const running = runningIn(base);
   const [first] = running;
   if (!first) return edit();
   if (!flags.restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
   await flags.beforeStop?.(base);
+  const { signal, release } = catchInterrupts();
+  signal.addEventListener("abort", () => say("Going on until Tomcat has been started again."));
   const start = await stopTomcat(running);
   say("Stopped Tomcat");
   try {
@@ -203,6 +222,7 @@ async function whileStopped(base: string, flags: Flags, edit: () => void): Promi
   } finally {
     start();
     say("Started Tomcat");
+    release();
   }
 }
 

@@ -3,10 +3,10 @@ import { chmodSync, chownSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { say } from "../../host/changes.js";
+import { catchInterrupts } from "../../host/interrupts.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { isMeshManager } from "../install/context-xml.js";
 import { type Application, defaultName, findApplication, managerOf } from "./application.js";
-import { catchInterrupts } from "./interrupts.js";
 import { asUser } from "./rights.js";
 import { askSpread } from "./spread.js";
 import { findRunningTomcat } from "./running-tomcat.js";
@@ -37,7 +37,7 @@ export async function checkVerb(
   file: string,
   flags: CheckFlags & { json?: boolean },
 ): Promise<void> {
-  const signal = catchInterrupts();
+  const { signal } = catchInterrupts();
   try {
     const war = readWar(file);
     const app = findApplication(

@@ -4,10 +4,10 @@ import { existsSync, openSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { say } from "../../host/changes.js";
+import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
 import { type Application, findApplication } from "./application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
-import { catchInterrupts } from "./interrupts.js";
 import type { KeptFile } from "./kept-file.js";
 import { keptNote, layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
@@ -20,13 +20,13 @@ import { Rollout, type RolloutFlags, WAIT_SECONDS } from "./rollout.js";
 import { findRunningTomcat } from "./running-tomcat.js";
 import { askSpread } from "./spread.js";
 import type { Trial } from "./trial.js";
-import { awaitTurn, type Turn, turnOf } from "./turn.js";
+import { awaitTurn, isLast, type Turn, turnOf } from "./turn.js";
 import { readWar, type War } from "./war.js";
 
 type Flags = CheckFlags & RolloutFlags;
 
 export async function deployVerb(file: string, flags: Flags): Promise<void> {
-  const signal = catchInterrupts();
+  const { signal } = catchInterrupts();
   const war = readWar(file);
   const app = findApplication(
     await findRunningTomcat(flags.tomcat, "tomcat deploy"),
@@ -63,7 +63,14 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   };
   const holdsUsers = stopsApp && !turnsUsersAway;
   const lastStartMs = app.facts?.startMs;
-  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs, beforeChange };
+  const askIsLast = async (): Promise<boolean> => {
+    // A new application has no users yet.
+    if (app.current === undefined) return false;
+    // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
+    const spread = await askSpread(app).catch(() => undefined);
+    return spread !== undefined && isLast(spread);
+  };
+  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs, beforeChange, askIsLast };
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const tomcat = localTomcat(app);

@@ -32,6 +32,10 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
       const context = app.path.replace(/^\/$/, "") + app.version;
       orders.write({ before: before ?? "", isNew: String(app.current === undefined), context });
     },
+    stayReady() {
+      orders?.write({ isLast: "true" });
+      return orders !== undefined;
+    },
     at: (step, work) => orders?.at(step, work),
     isRunning: () => processesOf(base).length > 0,
     async stop(isHung) {

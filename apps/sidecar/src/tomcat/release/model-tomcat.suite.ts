@@ -89,7 +89,9 @@ export class ModelTomcat implements Tomcat {
   async standing(): Promise<Standing> {
     const state = this.#state();
     if (state === "silent") return { state, reason: state };
-    const findings = this.hasOldJar ? undefined : (["pausable", this.release] as Finding[]);
+    const findings = this.hasOldJar
+      ? undefined
+      : (["pausable", "can-stay-ready", this.release] as Finding[]);
     return {
       state,
       reason: state,
@@ -111,6 +113,11 @@ export class ModelTomcat implements Tomcat {
 
   withhold(mark: string | undefined): void {
     this.#withheld = { mark };
+  }
+
+  stayReady(): boolean {
+    this.#withheld = undefined;
+    return true;
   }
 
   at(step: Step, work: () => void): void {

@@ -19,8 +19,9 @@ const PROBE = "session-mesh-probe";
 /**
  * `pausable`: it can wait at its stop and its start. `other-files`: it has not loaded the present
  * WAR. `superseded`: a later version gets new visitors. `unwatched`: autoDeploy does not know it.
+ * `can-stay-ready`: its jar is newer than 0.13, and takes that order.
  */
-export type Finding = "pausable" | "other-files" | "superseded" | "unwatched";
+export type Finding = "pausable" | "other-files" | "superseded" | "unwatched" | "can-stay-ready";
 
 /** What the readiness route says. */
 export interface Standing {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findLocalNodes } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
+import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../install/processes.js";
 import { type Application, applicationsOf } from "./application.js";
 import { awaitComeback, hasStarted, type Sighting } from "./comeback.js";
@@ -17,17 +18,19 @@ const REPORT_MS = 3_000;
 
 type Verb = "tomcat install" | "tomcat uninstall";
 
-/** Runs the command, and waits if it has restarted Tomcat. */
+/** Runs the command, which returns Tomcat's CATALINA_BASE, and waits if it has restarted Tomcat. */
 export async function watchingRestart(
   verb: Verb,
   flags: { readonly restart?: boolean; readonly wait?: number },
-  command: (beforeStop: (base: string) => Promise<void>) => Promise<void>,
+  command: (beforeStop: (base: string) => Promise<void>) => Promise<string>,
 ): Promise<void> {
   let untilBack: (() => Promise<void>) | undefined;
-  await command(async (base) => {
-    untilBack = await watchRestart(base, verb, flags.wait);
+  const base = await command(async (running) => {
+    untilBack = await watchRestart(running, verb, flags.wait);
   });
-  if (untilBack) await untilBack();
+  if (untilBack) return untilBack();
+  const stopped = stoppedNote(base);
+  if (stopped) say(stopped);
   else if (flags.restart) say("Tomcat was not restarted, and whether it serves was not checked.");
 }
 

@@ -59,6 +59,7 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
       holdsUsers: true,
       lastStartMs: 0,
       beforeChange: async () => {},
+      askIsLast: async () => false,
       ...options,
       flags: { rollback: true, ...options },
     };
@@ -262,6 +263,27 @@ test.each<[string, Options, RegExp]>([
     expect(await machineWith("old").deploy(release, options)).toMatch(output);
   },
 );
+
+test.each([
+  { isLast: true, restart: false, hasOldJar: false, staysReady: true },
+  { isLast: false, restart: false, hasOldJar: false, staysReady: false },
+  { isLast: true, restart: true, hasOldJar: false, staysReady: false },
+  { isLast: true, restart: false, hasOldJar: true, staysReady: false },
+])("a Tomcat stays ready, and the command says so, only if it can and must: %j", async (row) => {
+  const { tomcat, deploy } = machineWith("old");
+  tomcat.hasOldJar = row.hasOldJar;
+  const output = await deploy("500", { restart: row.restart, askIsLast: async () => row.isLast });
+  expect(output).toContain("SM_RELEASE_ROLLED_BACK");
+  expect(tomcat.offered.has("500")).toBe(row.staysReady);
+  expect(/stays ready.*before it is tested.*holdMs/.test(output)).toBe(row.staysReady);
+});
+
+test("a slow start on the last Tomcat gets a warning that does not advise a restart", async () => {
+  const options = { holdsUsers: false, askIsLast: async () => true };
+  const output = await machineWith("old").deploy("slow", options);
+  expect(output).toContain("The start has already taken 10 s.");
+  expect(output).not.toContain("--restart");
+});
 
 test("the previous WAR outlasts a repeated deploy and a failed one", async () => {
   const { war, deploy } = machineWith("first");

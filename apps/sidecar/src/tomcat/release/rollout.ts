@@ -39,6 +39,8 @@ export interface Tomcat {
   page(path: string, timeoutMs: number): Promise<Answer>;
   /** Until the command ends, health checks fail for each start but the one with this mark. */
   withhold(mark: string | undefined): void;
+  /** After that, lets them pass during the replacement. False if Tomcat cannot be told. */
+  stayReady(): boolean;
   /** Has an application that is `pausable` wait at its next such step, while `work` runs. */
   at(step: Step, work: () => void): void;
   isRunning(): boolean;
@@ -55,11 +57,13 @@ export interface Plan {
   readonly app: string;
   readonly page: Page;
   readonly flags: RolloutFlags;
-  /** Whether requests will wait in this Tomcat while the release starts. */
+  /** Whether requests will wait in this Tomcat while the release starts, for lack of health checks. */
   readonly holdsUsers: boolean;
   readonly lastStartMs: number | undefined;
   /** Runs after the copy of the own files, and before Tomcat notices anything. It may refuse. */
   beforeChange(hasOwnFiles: boolean): Promise<void>;
+  /** Whether it is known that no other Tomcat takes the application's users. */
+  askIsLast(): Promise<boolean>;
 }
 
 /** A start to wait for. */
@@ -82,6 +86,7 @@ export class Rollout {
   readonly #say: (line: string) => void;
   readonly #noted = new Set<string>();
   #hasWarned = false;
+  #staysReady = false;
 
   constructor(tomcat: Tomcat, files: ReleaseFiles, plan: Plan, say: (line: string) => void) {
     this.#tomcat = tomcat;
@@ -138,17 +143,28 @@ export class Rollout {
       this.#nameCopies();
     }
     await this.#plan.beforeChange(this.#files.hasOwnFiles());
+    const isLast = !flags.restart && (await this.#plan.askIsLast());
     const before = await this.#tomcat.standing();
     const mayLoseUploads =
       before.state === "serving" && !isPausable(before) && this.#files.hasOwnFiles();
     if (mayLoseUploads && !flags.restart && !flags.force)
       throw setupError("SM_RELEASE_UPLOADS", { app });
-    this.#warnIfSlow("The last start took", lastStartMs);
     this.#files.stage();
     const { war, isResumed } = this.#files;
     if (war.isKept() && !isResumed && !page.isNamed && works(page.before)) war.noteWorking();
     this.#tomcat.withhold(before.mark);
+    if (isLast && before.findings?.includes("can-stay-ready")) this.#stayReady();
+    this.#warnIfSlow("The last start took", lastStartMs);
     return before;
+  }
+
+  #stayReady(): void {
+    this.#staysReady = this.#tomcat.stayReady();
+    if (!this.#staysReady) return;
+    this.#say(
+      `No other Tomcat takes the users of ${this.#plan.app}, so this one stays ready, and they meet the new release before it is tested. ` +
+        "While the application is stopped, requests wait. They get errors beyond `holdMs`, half of the threads, or the balancer's time-out.",
+    );
   }
 
   async #deploy(before: Standing): Promise<Verdict> {
@@ -264,12 +280,14 @@ export class Rollout {
   }
 
   #warnIfSlow(subject: string, ms: number): void {
-    if (!this.#plan.holdsUsers || ms < SLOW_START_MS || this.#hasWarned) return;
+    const holdsUsers = this.#plan.holdsUsers || this.#staysReady;
+    if (!holdsUsers || ms < SLOW_START_MS || this.#hasWarned) return;
     this.#hasWarned = true;
-    this.#say(
-      `${subject} ${Math.round(ms / 1_000)} s. No health checks arrive here, so users wait for a start, and get 503 if it is too long. ` +
-        "With --restart, the proxy turns to another Tomcat instead.",
-    );
+    const effect = this.#staysReady
+      ? "Users who wait for a start get 503 if it is too long."
+      : "No health checks arrive here, so users wait for a start, and get 503 if it is too long. " +
+        "With --restart, the proxy turns to another Tomcat instead.";
+    this.#say(`${subject} ${Math.round(ms / 1_000)} s. ${effect}`);
   }
 
   /** Names each copy as soon as it exists, in case the command is killed. */

@@ -22,5 +22,6 @@ export async function askSpread(app: Application): Promise<Spread | undefined> {
     checkIntervalMs: uncheckedMs === 0 ? checkIntervalMs : undefined,
     rows: applicationRows(cluster),
     answering: cluster.members.flatMap((member) => (member.report ? member.node : [])),
+    unready: cluster.members.flatMap(({ node, report }) => (report?.isReady === false ? node : [])),
   };
 }

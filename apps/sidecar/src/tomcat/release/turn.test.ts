@@ -1,16 +1,17 @@
 import type { ApplicationRow } from "session-mesh/internal";
 import { expect, test } from "vitest";
-import { awaitTurn, type Spread, type Turn, turnOf } from "./turn.js";
+import { awaitTurn, isLast, type Spread, type Turn, turnOf } from "./turn.js";
 
 /**
  * Each word is `NODE[.TOMCAT]:STATE[/APPLICATION]`, and the first is the Tomcat of the deploy. A
- * state ends with + during a deploy there, and with ? if the jar is of 0.10. `off` and `bare` are
- * machines that do not answer, or lack the application. `fresh` has just begun to serve.
+ * state ends with + during a deploy there, with - just after it, with ? if the jar is of 0.10, and
+ * with ! if the sidecar is not ready. `off` and `bare` are machines that do not answer, or lack the
+ * application. `fresh` has just begun to serve.
  */
 function spreadOf(text: string): Spread {
   const words = text.split(" ").map((word) => {
     const [, node = "", tomcat, state = "", mark, name = "/shop"] =
-      /^(\w+)(?:\.(\w+))?:(\w+)([+?])?(\/\w+)?$/.exec(word) ?? [];
+      /^(\w+)(?:\.(\w+))?:(\w+)([-+?!])?(\/\w+)?$/.exec(word) ?? [];
     if (state === "off" || state === "bare")
       return { state, row: { node, name, state: "unknown" } };
     const row = {
@@ -19,13 +20,15 @@ function spreadOf(text: string): Spread {
       name,
       state: state === "fresh" ? "serving" : state,
       forMs: state === "fresh" ? 1_000 : 60_000,
-      isDeploying: mark === "?" ? undefined : mark === "+",
+      isDeploying: mark === "?" ? undefined : mark === "+" || mark === "-",
+      ...(mark === "-" && { hasDeployed: true }),
     };
-    return { state, row };
+    return { state, mark, row };
   });
   const rows = words.map(({ row }) => row as ApplicationRow);
   const answering = words.flatMap(({ state, row }) => (state === "off" ? [] : row.node));
-  return { name: "/shop", here: rows[0]!, rows, answering };
+  const unready = words.flatMap(({ mark, row }) => (mark === "!" ? row.node : []));
+  return { name: "/shop", here: rows[0]!, rows, answering, unready };
 }
 
 const PLAIN = { hasChecks: false, restarts: false, isBroken: false };
@@ -50,6 +53,7 @@ test.each([
   ["a:failed b:off", "go go go"],
   // Another deploy.
   ["a:serving b:serving+", "go go wait"],
+  ["a:serving b:serving-", "go go wait"],
   ["a:serving b:starting+", "go wait wait"],
   ["a:serving b:gone+", "wait wait wait"],
   ["a:serving b:serving+ c:serving", "go go go"],
@@ -84,6 +88,28 @@ test.each([
   expect(turnOf(spread, { ...PLAIN, hasChecks: true })).toEqual(
     kind === "go" ? { kind } : { kind, unchecked: ["b"] },
   );
+  expect(isLast(spread)).toBe(kind === "last");
+});
+
+test.each([
+  ["a:serving", true],
+  ["a:serving a:serving", true],
+  ["a:serving b:off", true],
+  ["a:failed b:off", true],
+  ["a:serving b:gone c:failed d:starting e:draining", true],
+  ["a:serving b:bare b:serving/wiki", true],
+  ["a:serving b:serving+", true],
+  ["a:serving b:serving!", true],
+  ["a.1:serving a.2:gone", true],
+  ["a:serving b:serving", false],
+  ["a:serving b:serving?", false],
+  ["a:failed b:serving", false],
+  ["a:serving b:off c:serving", false],
+  ["a.1:serving a.2:serving b:off", false],
+  // The next step of a forced deploy to all machines.
+  ["a:serving b:serving-", false],
+])("with %s, the Tomcat of the deploy is the last: %s", (site, expected) => {
+  expect(isLast(spreadOf(site))).toBe(expected);
 });
 
 test.each(["serving+", "gone", "off"])("a fix for a broken page goes on beside b:%s", (state) => {

@@ -23,6 +23,8 @@ export interface Spread {
   readonly rows: readonly ApplicationRow[];
   /** The nodes that have answered. */
   readonly answering: readonly string[];
+  /** Those of them that are not ready, and so fail the health checks of their Tomcats. */
+  readonly unready: readonly string[];
 }
 
 /** What a deploy means for the users of this Tomcat. */
@@ -40,19 +42,14 @@ export type Turn =
   | { readonly kind: "wait"; readonly busy: readonly string[] };
 
 export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: Effect): Turn {
-  const { name, here, rows, answering, checkIntervalMs = Infinity } = spread;
+  const { name, here, rows } = spread;
   if (isBroken) return { kind: "go" };
-  // A machine that answers and lacks the application is no part of its site.
-  const site = rows.filter(
-    (row) => row.name === name && !(row.state === "unknown" && answering.includes(row.node)),
+  const others = othersIn(spread);
+  const servesHere = rows.some(
+    (row) => row.name === name && placeOf(row) === placeOf(here) && row.state === "serving",
   );
-  const others = site.filter((row) => placeOf(row) !== placeOf(here));
-  const servesHere = site.some((row) => !others.includes(row) && row.state === "serving");
-  // Its own pace may have been a script's, so it must also have missed checks at our balancer's.
-  const isUnchecked = ({ state, uncheckedMs = 0 }: ApplicationRow): boolean =>
-    state === "serving" && uncheckedMs > Math.max(FAILURES * checkIntervalMs, UNCHECKED_MS_MIN);
   const takesUsers = (row: ApplicationRow): boolean => {
-    if (isUnchecked(row)) return false;
+    if (isUnchecked(row, spread)) return false;
     if (hasChecks) return row.state === "serving" && !isDeploying(row, rows);
     if (restarts) return row.state === "serving";
     // Users wait in this Tomcat meanwhile, so only a release that fails would harm them.
@@ -61,7 +58,31 @@ export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: Effect
   if (!servesHere || others.length === 0 || others.some(takesUsers)) return { kind: "go" };
   const busy = [...new Set(others.filter((row) => isDeploying(row, rows)).map(placeOf))];
   if (busy.length > 0) return { kind: "wait", busy };
-  return { kind: "last", unchecked: [...new Set(others.filter(isUnchecked).map(placeOf))] };
+  const unchecked = others.filter((row) => isUnchecked(row, spread));
+  return { kind: "last", unchecked: [...new Set(unchecked.map(placeOf))] };
+}
+
+/** Whether no other Tomcat passes its health checks, so that failing ours would leave no server. */
+export function isLast(spread: Spread): boolean {
+  const passesChecks = (row: ApplicationRow): boolean =>
+    row.state === "serving" &&
+    !spread.unready.includes(row.node) &&
+    !isUnchecked(row, spread) &&
+    (row.hasDeployed === true || !isDeploying(row, spread.rows));
+  return !othersIn(spread).some(passesChecks);
+}
+
+/** The application's other Tomcats. A machine that answers and lacks it is no part of its site. */
+function othersIn({ name, here, rows, answering }: Spread): ApplicationRow[] {
+  return rows
+    .filter((row) => row.name === name && placeOf(row) !== placeOf(here))
+    .filter((row) => !(row.state === "unknown" && answering.includes(row.node)));
+}
+
+/** Its own pace may have been a script's, so it must also have missed checks at our balancer's. */
+function isUnchecked(row: ApplicationRow, { checkIntervalMs = Infinity }: Spread): boolean {
+  const missedMs = Math.max(FAILURES * checkIntervalMs, UNCHECKED_MS_MIN);
+  return row.state === "serving" && (row.uncheckedMs ?? 0) > missedMs;
 }
 
 /** A jar or sidecar of 0.10 does not say, but the applications of that Tomcat show most of it. */

@@ -194,7 +194,7 @@ class ReplaceTest {
   }
 
   /** Removes an application, and returns when its successor is held in its start. */
-  private static Gate replace(Server server, String name) throws Exception {
+  static Gate replace(Server server, String name) throws Exception {
     StandardContext successor = server.application(name);
     Gate start = gateStart(successor);
     Task.run(

@@ -8,6 +8,7 @@ import org.apache.catalina.Container;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleState;
 import org.apache.catalina.connector.Request;
+import sessionmesh.tomcat.internal.release.Applications;
 
 /**
  * The time from the stop of an application to the start of its successor. Tomcat does not say
@@ -72,7 +73,16 @@ final class Gap {
     return versions().anyMatch(each -> each.getState() == LifecycleState.STARTED);
   }
 
-  /** Whether health checks should fail. A broken application must not keep the others away. */
+  boolean isOf(Container itsHost, String itsPath) {
+    return host.equals(itsHost) && path.equals(itsPath);
+  }
+
+  /** Whether the balancer has no other Tomcat to turn to. */
+  boolean staysReady() {
+    return Applications.staysReady(host, path);
+  }
+
+  /** Whether a successor is coming. A broken application must not keep the others' users away. */
   boolean isUnderWay() {
     return !isAbandoned && !isServed() && hostIdleMs() < SUCCESSOR_MS;
   }

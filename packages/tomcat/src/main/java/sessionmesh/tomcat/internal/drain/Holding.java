@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.catalina.Container;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.coyote.AbstractProtocol;
@@ -39,6 +40,15 @@ final class Holding {
 
   boolean isReplacing() {
     return gaps.values().stream().anyMatch(Gap::isUnderWay);
+  }
+
+  boolean failsChecks() {
+    return gaps.values().stream().anyMatch(gap -> gap.isUnderWay() && !gap.staysReady());
+  }
+
+  /** Whether the requests for this path wait for a successor. */
+  boolean awaits(Container host, String path) {
+    return gaps.values().stream().anyMatch(gap -> gap.isOf(host, path) && !gap.isOver());
   }
 
   void forgetEnded() {

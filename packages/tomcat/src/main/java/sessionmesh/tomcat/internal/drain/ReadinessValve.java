@@ -39,7 +39,7 @@ final class ReadinessValve implements Valve {
     request.getMappingData().context = null;
     String ofTomcat =
         readiness.answer(Applications.isProbe(request) ? null : request.getRemoteAddr());
-    String ofApplication = Applications.whyNotServed(request);
+    String ofApplication = Applications.whyNotServed(request, readiness.drain.holding::awaits);
     String reason = ofApplication == null ? ofTomcat : ofApplication;
     response.setStatus(reason == null ? 200 : 503);
     response.setContentType("text/plain");

@@ -121,7 +121,7 @@ public final class ServerReadiness implements LifecycleListener {
     // A stop that begins now must either change this answer, or count from it.
     synchronized (checks) {
       String reason = hasSessions ? unmet : "the sidecar is not ready";
-      if (isUnproven || drain.holding.isReplacing()) reason = "an application is being replaced";
+      if (isUnproven || drain.holding.failsChecks()) reason = "an application is being replaced";
       if (isStopping.get()) reason = "Tomcat is stopping";
       if (asker != null) checks.note(asker, reason == null, longestWaits().noticeMs);
       return reason;
@@ -179,7 +179,7 @@ public final class ServerReadiness implements LifecycleListener {
     drain.holding.add(gap);
     if (context.getPaused() && waits.drainMs > 0) unpause(context);
     // In a parallel deployment, another version takes the requests.
-    if (!gap.isServed()) checks.noticedAt(waits.noticeMs).await();
+    if (!gap.isServed() && !gap.staysReady()) checks.noticedAt(waits.noticeMs).await();
     if (waits.drainMs > 0) drain.ofApplication(context, gap, waits.drainMs);
   }
 

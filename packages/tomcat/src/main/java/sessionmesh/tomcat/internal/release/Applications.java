@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.StringJoiner;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.catalina.Container;
 import org.apache.catalina.Context;
@@ -37,7 +38,23 @@ public final class Applications {
         .anyMatch(host -> "false".equals(ordersOf(host).get("isNew")));
   }
 
-  /** Whether users of this Engine would get a release that `tomcat deploy` has not yet passed. */
+  /**
+   * Whether `tomcat deploy` is replacing this path, and has found no other Tomcat for its users.
+   */
+  public static boolean staysReady(Container host, String path) {
+    Properties orders = ordersOf(host);
+    return isLast(orders) && path.equals(pathOf(orders.getProperty("context", "")));
+  }
+
+  private static boolean isLast(Properties orders) {
+    return "true".equals(orders.get("isLast"));
+  }
+
+  private static String pathOf(String name) {
+    return name.replaceFirst("##.*", "");
+  }
+
+  /** Whether users of this Engine should keep away from a release that has not yet been passed. */
   public static boolean hasUnproven(Container engine) {
     for (Container host : engine.findChildren()) {
       Properties orders = ordersOf(host);
@@ -58,7 +75,8 @@ public final class Applications {
 
   private static boolean isUnproven(Context context) {
     Properties orders = ordersOf(context.getParent());
-    return context.getName().equals(orders.get("context"))
+    return !isLast(orders)
+        && context.getName().equals(orders.get("context"))
         && !LastStart.statusOf(context).mark.equals(orders.get("before"));
   }
 
@@ -66,21 +84,25 @@ public final class Applications {
     return new DeployFile(((Host) host).getAppBaseFile()).orders();
   }
 
-  /** Null if all applications that the request names are served, or it names none. */
-  public static String whyNotServed(Request request) {
+  /**
+   * Null if all applications that the request names are served, or it names none. `isHeld` tells
+   * whether the requests for a Host's path wait for a successor.
+   */
+  public static String whyNotServed(Request request, BiPredicate<Container, String> isHeld) {
     // Not getParameter, which would wait for the body of a POST.
     String query = request.getQueryString();
     if (query == null) return null;
     for (String each : query.split("&")) {
       if (!each.startsWith(PARAMETER)) continue;
-      String reason = whyNotServed(request, decode(each.substring(PARAMETER.length())));
+      String reason = whyNotServed(request, decode(each.substring(PARAMETER.length())), isHeld);
       if (reason != null) return "the application " + reason;
     }
     return null;
   }
 
   /** `asked` is [HOST]/PATH[##VERSION]. */
-  private static String whyNotServed(Request request, String asked) {
+  private static String whyNotServed(
+      Request request, String asked, BiPredicate<Container, String> isHeld) {
     int slash = asked.indexOf('/');
     Container host = asked.isEmpty() ? null : request.getHost();
     if (host != null && slash > 0) {
@@ -95,13 +117,16 @@ public final class Applications {
     if (isProbe) {
       request.getResponse().setHeader(PROBE, findings(host, name, request.getHeader(PROBE)));
     }
-    if (status.state != ApplicationState.SERVING) return status.state.phrase;
-    return !isProbe && isUnproven(context) ? "is being tested" : null;
+    if (status.state == ApplicationState.SERVING)
+      return !isProbe && isUnproven(context) ? "is being tested" : null;
+    String path = pathOf(name);
+    boolean isAwaited = !isProbe && isHeld.test(host, path) && staysReady(host, path);
+    return isAwaited ? null : status.state.phrase;
   }
 
   private static String findings(Container host, String name, String stamp) {
-    StringJoiner words = new StringJoiner(" ").add("known");
-    Context newest = newest(host, name.replaceFirst("##.*", ""));
+    StringJoiner words = new StringJoiner(" ").add("known").add("can-stay-ready");
+    Context newest = newest(host, pathOf(name));
     if (newest != null && newest.getState().isAvailable() && newest.getName().compareTo(name) > 0) {
       words.add("superseded");
     }

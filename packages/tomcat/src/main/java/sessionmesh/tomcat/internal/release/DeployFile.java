@@ -22,6 +22,7 @@ import sessionmesh.tomcat.internal.report.Problem;
  *   context=/shop            the application
  *   before=MARK              each other start is not ready
  *   isNew=true               it has no users yet, so the rest of Tomcat stays ready
+ *   isLast=true              no other Tomcat takes its users, so its replacement fails no check
  *   stop=wait|reached|go     its stop waits while the command saves its files
  *   start=wait|reached|go    its start waits while the command puts them back
  * </pre>

@@ -1,0 +1,33 @@
+/** `tomcat deploy` on a site of one Tomcat, behind the guide's HAProxy. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { missingProxy, startHaproxy } from "../proxies/proxies.js";
+import { PATIENCE_MS } from "./machine.js";
+import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+
+const [BACKEND = ""] = blocksOf(sectionOf("docs/guides/TOMCAT.md", "Your proxy"), "haproxy");
+
+describe.skipIf(missing ?? missingProxy).each(RELEASES)(
+  "the only Tomcat %s",
+  { timeout: 2 * PATIENCE_MS },
+  (release) => {
+    const site = shareSite(release);
+
+    test("fails no request for a release that works, or for one that does not start", async () => {
+      const { machine, wars } = site();
+      const [throwing, second] = [await wars.build("throws"), await wars.build("second")];
+      const backend = BACKEND.replace(/.*server two.*/, "");
+      const url = await startHaproxy(backend.replace("10.0.0.5:80", new URL(machine.url).host));
+      const answers = await answersDuring(url, async () => {
+        expect(await machine.run("deploy", throwing)).toMatch(
+          /^exit 1.*stays ready.*failed to start.*SM_RELEASE_ROLLED_BACK/s,
+        );
+        expect(await machine.run("deploy", second)).toMatch(/^exit 0.*stays ready/s);
+        await sleep(4_000);
+      });
+      expect(answers).toEqual([WHOLE]);
+      expect(await machine.get("/shop/")).toBe("200 second");
+    });
+  },
+);
