@@ -40,6 +40,7 @@ export type { ListenOptions, MeshOptions } from "./settings/options.js";
 export type { Readiness } from "./health/readiness.js";
 export type { AckResult, CommitOutcome } from "./sessions/acks.js";
 export type { CommitOptions, DestroyOptions } from "./sessions/baseline.js";
+export type { ExpiredSession, ExpiryListener } from "./sessions/expiry-listeners.js";
 export type { LoadResult, OpenResult, SessionHandle } from "./sessions/session-handle.js";
 export type {
   LoadOptions,

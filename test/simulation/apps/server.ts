@@ -96,6 +96,7 @@ export class Server {
       nameOf: rawIdHasher(ID_KEY),
       acks,
       missingNodes: () => [],
+      logFailure: ignore,
       isAcksSet: true,
       isStorageAwaited: durability === "disk",
     };

@@ -14,12 +14,13 @@ import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import { logLine } from "../messages/log-lines.js";
 import { checkCookieLife } from "../adapters/long-cookies.js";
 import { open } from "../sessions/baseline.js";
+import { type ExpiryListener, requireListener } from "../sessions/expiry-listeners.js";
 import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";
 import { SUCCESSOR } from "../sessions/session-ids.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { generationOf } from "./generations.js";
-import { Migration } from "./migration.js";
+import { Migration, type WriteKind } from "./migration.js";
 import { KOA_GRACE_MS } from "./old-store.js";
 import { OpenResponses } from "./open-responses.js";
 import { type RawIdOf, rawIdsOf } from "./raw-ids.js";
@@ -70,6 +71,7 @@ import {
 } from "./stored-session.js";
 import { WriteOrder } from "./write-order.js";
 
+export type { ExpiredSession, ExpiryListener } from "../sessions/expiry-listeners.js";
 export { drainOnSignal } from "../deploy/drain-on-signal.js";
 export { readiness } from "../deploy/http-probes.js";
 export { meshFromEnv } from "../node/mesh-from-env.js";
@@ -121,8 +123,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   /** Throws a MeshError when an option is wrong. The store never closes the mesh. */
   constructor(mesh: MeshOrPromise, options: MeshStoreOptions = {}) {
     super();
-    this.#settings = storeSettings(options, (name, type) =>
-      this.#warnOnce("json", logLine("SM_STORED_AS_JSON", { name, type })),
+    this.#settings = storeSettings(
+      options,
+      (name, type) => this.#warnOnce("json", logLine("SM_STORED_AS_JSON", { name, type })),
+      (ttlMs) => this.#warnOfDefaultTtl(ttlMs),
     );
     this.#starting = whenStarted(mesh, "MeshStore", (started) => this.#attach(started));
   }
@@ -182,7 +186,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const inMesh = () => this.#set(sid, session, maxAge, koa?.ctx);
     const save = (): void | Promise<void> => {
       if (koa) this.#migration?.noteKoaCaller();
-      return this.#migration?.set(sid, session, inMesh) ?? inMesh();
+      return (
+        this.#migration?.set(sid, session, this.#kindOf(sid, session, koa?.ctx), inMesh) ?? inMesh()
+      );
     };
     this.#generated.stored(sid);
     const write = (): void | Promise<void> => {
@@ -351,6 +357,37 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return handle !== undefined && this.#staleReads.has(handle);
   }
 
+  /**
+   * Like `mesh.sessions.onExpire`, for the sessions of this store, with the value as `get` gave it.
+   * While `migration` is set, it makes no calls, because the old store may still serve the user.
+   */
+  onExpire(listener: ExpiryListener<T>): () => void {
+    requireListener(listener);
+    if (!this.#starting) return this.#listen(listener);
+    let isRemoved = false;
+    let remove: (() => void) | undefined;
+    // `whenStarted` reports a failed start.
+    this.#starting
+      .then(() => (remove = isRemoved ? undefined : this.#listen(listener)))
+      .catch(() => {});
+    return () => {
+      isRemoved = true;
+      remove?.();
+    };
+  }
+
+  #listen(listener: ExpiryListener<T>): () => void {
+    if (this.#migration) {
+      this.#warnOnce("expiry", logLine("SM_STORE_EXPIRY_MIGRATING", {}));
+      return () => {};
+    }
+    return this.#sessions.onExpire(({ name, value, expiredAtMs }) => {
+      if (!isOfStore(value, this.#settings.prefix)) return undefined;
+      const data = toSessionData(value, expiredAtMs - this.#mesh.nowMs());
+      return listener({ name, value: data as unknown as T, expiredAtMs });
+    });
+  }
+
   /** The function that gives a request a new session under a new id. express-session assigns it. */
   get generate(): Generate | undefined {
     return this.#generated.generate;
@@ -388,7 +425,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return created;
   }
 
-  #warnOnce(topic: "json" | "all" | "ids" | "destroy", line: string): void {
+  /** An `idleMs` that was not set is a day, like the default of `ttl`. */
+  #warnOfDefaultTtl(ttlMs: Millis): void {
+    const { idleMs } = this.#mesh.limits;
+    if (idleMs === ttlMs || this.#warned.has("ttl")) return;
+    this.#warnOnce("ttl", logLine("SM_STORE_IGNORES_IDLE", { seconds: idleMs / 1_000 }));
+  }
+
+  #warnOnce(topic: "json" | "all" | "ids" | "destroy" | "expiry" | "ttl", line: string): void {
     if (this.#warned.has(topic)) return;
     this.#warned.add(topic);
     this.#mesh.warn(line);
@@ -454,9 +498,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     maxAge: Millis | null,
     ctx: object | undefined,
   ): void | Promise<void> {
-    if (this.#keys.includes(sid) && !ctx && !this.#isSession(sid, data)) {
-      return this.#keys.set(sid, data, maxAge);
-    }
+    if (this.#isKey(sid, data, ctx)) return this.#keys.set(sid, data, maxAge);
     const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) throw badIdError(sid, this.#settings);
     this.#seen.add(sid);
@@ -480,7 +522,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       return this.#note(data, this.#writer.create({ sid, rawId }, data, isAdmitted));
     }
     const here = this.#sessions.open(rawId);
-    if (here.status === "destroyed" && !this.generate && isWrappedVisitor(data)) {
+    if (here.status === "destroyed" && this.#isOfVisitor(data)) {
       return this.#set(rawId.slice(this.#settings.prefix.length) + SUCCESSOR, data, maxAge, ctx);
     }
     const saved = this.#writer.replace(rawId, here, data, maxAge);
@@ -508,6 +550,19 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #supersede(rawId: string, write: Replacement): void {
     const waiting = this.#replacements.get(rawId);
     if (waiting) Object.assign(waiting, write);
+  }
+
+  #kindOf(sid: string, data: SessionData, ctx: object | undefined): WriteKind {
+    if (this.#isKey(sid, data, ctx)) return "key";
+    return this.#isOfVisitor(data) ? "visitor" : "session";
+  }
+
+  #isKey(sid: string, data: SessionData, ctx: object | undefined): boolean {
+    return this.#keys.includes(sid) && !ctx && !this.#isSession(sid, data);
+  }
+
+  #isOfVisitor(data: SessionData): boolean {
+    return !this.generate && isWrappedVisitor(data);
   }
 
   /** Whether `data` was read as a session, or made by express-session or @fastify/session. */

@@ -53,6 +53,12 @@ const ADOPTION_READS_MAX = 4;
 /** What `MeshStore` would do without a migration. */
 type InMesh<T> = () => T | Promise<T>;
 
+/**
+ * What a `set` writes: a session, a reusable key, or what a visitor of express-openid-connect
+ * stores, which may be under the id of a destroyed session.
+ */
+export type WriteKind = "session" | "key" | "visitor";
+
 /** Wraps each call of a `MeshStore`. */
 export class Migration {
   readonly #mesh: Mesh;
@@ -105,12 +111,16 @@ export class Migration {
   async get<T>(sid: string, inMesh: InMesh<T | null>): Promise<T | null> {
     if (this.#isOldDeciding) {
       await this.#announce();
-      // A server without `migration`, or an operator, ends sessions only in the mesh.
-      await this.#endInOldStoreIfEnded(sid);
+      // A server without `migration`, or an operator, ends sessions only in the mesh. The record of
+      // a key's `destroy` says nothing, because the key may have been set again.
+      if (!this.#keys.includes(sid)) await this.#endInOldStoreIfEnded(sid);
       return this.#getOld(sid);
     }
     const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
-    if (isAdopting && this.#keys.includes(sid)) return (await inMesh()) ?? this.#getOld(sid);
+    if (isAdopting && this.#keys.includes(sid) && this.#open(sid).status !== "found") {
+      const isOwn = await this.#keys.isOwnSince(sid, await this.#oldDecidedAtMs());
+      return isOwn ? inMesh() : this.#getOld(sid);
+    }
     if (isAdopting) await this.#adopt(sid);
     const found = await inMesh();
     // Some libraries call neither `set` nor `touch` for a request that only reads.
@@ -119,10 +129,10 @@ export class Migration {
   }
 
   /** Throws at once if the mesh decides and refuses the session, so that the response can say so. */
-  set(sid: string, data: SessionData, inMesh: InMesh<void>): Promise<void> {
-    if (this.#keys.includes(sid))
+  set(sid: string, data: SessionData, kind: WriteKind, inMesh: InMesh<void>): Promise<void> {
+    if (this.#isOldDeciding) return this.#setInOld(sid, data, kind, inMesh);
+    if (kind === "key")
       return Promise.all([inMesh(), this.#old.set(sid, data)]).then(() => undefined);
-    if (this.#isOldDeciding) return this.#setInOld(sid, data);
     const before = this.#open(sid);
     const held = before.status === "found" ? plainBytesIn(before.session.value) : [];
     return Promise.resolve(inMesh()).then(() => {
@@ -132,17 +142,28 @@ export class Migration {
     });
   }
 
-  async #setInOld(sid: string, data: SessionData): Promise<void> {
-    // A request that was running when its user logged out must not bring the session back.
-    if (this.#open(sid).status === "destroyed") return;
+  async #setInOld(
+    sid: string,
+    data: SessionData,
+    kind: WriteKind,
+    inMesh: InMesh<void>,
+  ): Promise<void> {
+    if (kind !== "key" && this.#open(sid).status === "destroyed") {
+      // A request that was running when its user logged out must not bring the session back.
+      if (kind === "session") return;
+      // This begins the session's successor, to which the id leads from now on.
+      await inMesh();
+    }
     await this.#old.set(sid, data);
-    await this.#reportFailure(this.#copyToMesh(sid, data));
+    const copying = kind === "key" ? Promise.resolve().then(inMesh) : this.#copyToMesh(sid, data);
+    await this.#reportFailure(copying);
   }
 
   async touch(sid: string, data: SessionData, inMesh: InMesh<void>): Promise<void> {
     if (this.#isOldDeciding) {
       const here = this.#open(sid);
       if (here.status === "found") here.session.touch();
+      else if (this.#keys.includes(sid)) await this.#reportFailure(this.#keys.touch(sid));
       return this.#old.touch(sid, data);
     }
     await inMesh();
@@ -244,7 +265,7 @@ export class Migration {
     data: SessionData,
     { agreedAtMs, idleMs }: { agreedAtMs: Millis; idleMs?: Millis | undefined },
   ): Promise<void> {
-    const { prefix, ttlMs } = this.#settings;
+    const { prefix, useTtlMs } = this.#settings;
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     const cookie = cookieFieldsOf(data.cookie) ?? null;
     const attributes = attributesOf(data, this.#settings.onStoredAsJson).map(
@@ -252,7 +273,7 @@ export class Migration {
     );
     handle.value = { ...toStoredValue(attributes, cookie, prefix), [MIRRORED]: 0 };
     const ownLifeMs = lifetimeMs(cookie ?? undefined) ?? leftMsOf(data);
-    const lifeMs = Math.max(1, Math.round(idleMs ?? ownLifeMs ?? ttlMs));
+    const lifeMs = Math.max(1, Math.round(idleMs ?? ownLifeMs ?? useTtlMs()));
     // A copy from the old store is no assignment: it must not hide what a request has added since.
     const options = { touch: true, acks: "all", idleMs: lifeMs, rules: "fields" } as const;
     let written = handle.write({ ...options, onlyIfChanged: true });

@@ -18,6 +18,7 @@ import {
   hasLapsed,
   isPast,
   lifetimeMs,
+  MIRRORED,
   toSessionData,
   toStoredValue,
 } from "./stored-session.js";
@@ -65,6 +66,12 @@ export class ReusableKeys {
     return null;
   }
 
+  /** Whether the key's value was set after `atMs`, and not as a copy of what an old store decides. */
+  async isOwnSince(key: string, atMs: Millis): Promise<boolean> {
+    const entry = (await this.#load(key)).map(({ loaded }) => entryIn(loaded)).find(Boolean);
+    return !!entry?.value && entry.atMs > atMs && !(MIRRORED in entry.value);
+  }
+
   async set(key: string, data: SessionData, maxAge: Millis | null): Promise<void> {
     const cookie = cookieFieldsOf(data.cookie);
     const lifeMs = lifetimeMs(cookie) ?? maxAge;
@@ -74,6 +81,7 @@ export class ReusableKeys {
       cookie ?? null,
       this.#settings.prefix,
     );
+    if (this.#settings.migration?.decides === "old") value[MIRRORED] = 0;
     const [current, previous] = await this.#load(key);
     await this.#write(current, value, lifeMs ?? this.#settings.ttlMs);
     if (valueIn(previous.loaded)) await this.#write(previous, null, undefined);
@@ -123,7 +131,10 @@ export class ReusableKeys {
   }
 }
 
+function entryIn(loaded: LoadResult): Entry | undefined {
+  return loaded.status === "found" ? (loaded.session.value["entry"] as Entry) : undefined;
+}
+
 function valueIn(loaded: LoadResult): Entry["value"] {
-  if (loaded.status !== "found") return null;
-  return (loaded.session.value["entry"] as Entry | undefined)?.value ?? null;
+  return entryIn(loaded)?.value ?? null;
 }

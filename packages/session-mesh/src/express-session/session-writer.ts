@@ -167,12 +167,12 @@ export class SessionWriter {
    * `lifeMs` is the new idle time. Null selects the fallback, and undefined keeps the current one.
    */
   #write(handle: SessionHandle, lifeMs: Millis | null | undefined): Written {
-    const { counters, acks, ttlMs, rules } = this.#settings;
+    const { counters, acks, useTtlMs, rules } = this.#settings;
     for (const path of counters) {
       // Adding 0 declares the counter, so a change of the number becomes an increment.
       if (isNumberAt(handle.value, path)) handle.counter(...path).increment(0);
     }
-    const idleMs = lifeMs === undefined ? undefined : Math.max(1, Math.round(lifeMs ?? ttlMs));
+    const idleMs = lifeMs === undefined ? undefined : Math.max(1, Math.round(lifeMs ?? useTtlMs()));
     const isIdleSame = idleMs === undefined || (!handle.isNew && idleMs === handle.idleMs);
     const written = handle.write({
       touch: true,

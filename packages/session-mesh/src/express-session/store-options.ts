@@ -27,7 +27,7 @@ export interface MeshStoreOptions {
   readonly freshReads?: boolean;
   /** How many peers must hold a write before `set` calls back. @default the mesh's `acks` if that is set, or else all reachable ones */
   readonly acks?: number | "all";
-  /** Idle seconds of a session whose cookie has no `maxAge`. @default 86_400, one day */
+  /** Idle seconds of a session whose cookie has no `maxAge`. The mesh's `idleMs` does not apply. @default 86_400, one day */
   readonly ttl?: number;
   /** Keeps the sessions of several stores on one mesh apart. @default "sess:" */
   readonly prefix?: string;
@@ -67,6 +67,8 @@ export interface StoreSettings {
   readonly freshReads: boolean;
   readonly acks: number | "all" | undefined;
   readonly ttlMs: Millis;
+  /** Returns `ttlMs` for a session that is about to get it, and reports if that is the default. */
+  readonly useTtlMs: () => Millis;
   readonly prefix: string;
   readonly isReusable: (key: string) => boolean;
   readonly migration: MigrationSettings | undefined;
@@ -110,6 +112,7 @@ const KNOWN = [
 export function storeSettings(
   options: MeshStoreOptions,
   onStoredAsJson: StoreSettings["onStoredAsJson"],
+  onDefaultTtl: (ttlMs: Millis) => void,
 ): StoreSettings {
   requireOptions(options, KNOWN, "MeshStore");
   const {
@@ -141,13 +144,18 @@ export function storeSettings(
     `must be a string of at most ${PREFIX_LENGTH_MAX} characters`,
   );
   const paths = counters.map((path) => path.split("."));
+  const ttlMs = ttl * 1_000;
   return {
     counters: paths,
     rules: mergeRulesOf(options.together),
     onStoredAsJson,
     freshReads,
     acks,
-    ttlMs: ttl * 1_000,
+    ttlMs,
+    useTtlMs: () => {
+      if (options.ttl === undefined) onDefaultTtl(ttlMs);
+      return ttlMs;
+    },
     prefix,
     isReusable: reusableTest(options),
     migration: options.migration && migrationSettings(options.migration),

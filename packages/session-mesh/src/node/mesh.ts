@@ -187,6 +187,7 @@ export class Mesh {
       acks: options.acks ?? 1,
       missingNodes: () => this.problems.missing(),
       onCommit: watchValues((line) => this.warn(line)),
+      logFailure: (line, error) => this.#log.failed(line, error),
       isAcksSet: options.acks !== undefined,
       isStorageAwaited: options.durability === "disk",
     });

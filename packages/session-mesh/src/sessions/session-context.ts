@@ -20,5 +20,7 @@ export interface SessionContext {
   readonly missingNodes: () => readonly string[];
   readonly nameOf: (rawId: string) => SessionId;
   readonly onCommit?: (operations: readonly Operation[]) => void;
+  /** Logs a line, and what was thrown. */
+  readonly logFailure: (line: string, error: unknown) => void;
   readonly emit: (event: EventBody) => void;
 }

@@ -36,7 +36,47 @@ async function start(options: MeshOptions = {}) {
 
 const STEPS = ["old decides", "adopting", "adopted"] as const;
 
+test.each([
+  ["the old store alone", "old decides"],
+  ["old decides", "adopting"],
+  ["the old store alone", "old decides", "adopting"],
+  ["adopting", "adopted"],
+])("servers of these steps agree on a key that is used again: %s, %s", async (...steps) => {
+  const { old, inOld, stores } = await start();
+  const alone = {
+    get: inOld,
+    set: promisify(old.set.bind(old)),
+    destroy: promisify(old.destroy.bind(old)),
+  };
+  const servers = steps.map((step) => stores[step as keyof typeof stores] ?? alone);
+  // Step 2 follows the old store alone only in time, so it reads what the others have left.
+  const writers = servers.slice(0, 2);
+  const read = () =>
+    Promise.all(servers.map(async (server) => Reflect.get((await server.get(MARK)) ?? {}, "n")));
+  let n = 0;
+  for (const setter of writers) {
+    for (const destroyer of writers) {
+      await destroyer.destroy(MARK);
+      for (const server of [destroyer, setter]) await server.set(MARK, sessionWith({ n: ++n }));
+      expect(await read()).toEqual(servers.map(() => n));
+      await destroyer.destroy(MARK);
+      expect(await read()).toEqual(servers.map(() => undefined));
+    }
+  }
+});
+
 describe.each(STEPS)("in the step %s", (step) => {
+  test("P3: a late write does not undo the logout of a session whose id looks like a key", async () => {
+    const { inOld, stores } = await start();
+    const req = { sessionID: MARK } as never;
+    const running = stores[step].createSession(req, sessionWith({ user: "ada" }));
+    await stores[step].set(MARK, running);
+    expect(await stores[step].get(MARK)).toMatchObject({ user: "ada" });
+    await stores[step].destroy(MARK);
+    await stores[step].set(MARK, running).catch(() => {});
+    expect([await inOld(MARK), await stores[step].get(MARK)]).toEqual([undefined, null]);
+  });
+
   test("a write and a logout reach both stores", async () => {
     const { inOld, stores, isFailing } = await start();
     await stores[step].set("id", sessionWith({ user: "ada" }));
@@ -93,6 +133,7 @@ describe.each(STEPS)("in the step %s", (step) => {
     await stores[step].set(MARK, sessionWith({ n: 1 }));
     await stores[step].destroy(MARK);
     await stores[step].set(MARK, sessionWith({ n: 2 }));
+    expect(await stores[step].get(MARK)).toMatchObject({ n: 2 });
     expect(await inOld(MARK)).toMatchObject({ n: 2 });
     expect(await stores.plain.get(MARK)).toMatchObject({ n: 2 });
   });

@@ -5,7 +5,8 @@ import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import compression from "compression";
 import express, { type RequestHandler } from "express";
-import { MeshStore } from "session-mesh/express-session";
+import { MemoryStore } from "express-session";
+import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
 import { expect, test } from "vitest";
 import { Browser, listen, SECRET, startCluster } from "../../../kit/index.js";
 
@@ -35,11 +36,23 @@ async function startProvider() {
   return { issuer, token };
 }
 
-test("the provider logs a user out on every node, after each login", async () => {
+/** The options of a store without a migration, and in each step of one. */
+const STEPS: Record<string, (store: MemoryStore) => MeshStoreOptions> = {
+  "no migration": () => ({}),
+  "step 1": (store) => ({ migration: { store, decides: "old" } }),
+  "step 2": (store) => ({ migration: { store, decides: "mesh", adoptUntil: "2999-01-01" } }),
+  "after adoptUntil": (store) => ({
+    migration: { store, decides: "mesh", adoptUntil: "2001-01-01" },
+  }),
+};
+const eachStep = test.each(Object.keys(STEPS));
+
+eachStep("the provider logs a user out on every node, after each login: %s", async (step) => {
+  const storeOptions = STEPS[step]!(new MemoryStore());
   const { issuer, token } = await startProvider();
   const cluster = await startCluster({ nodes: 2 });
   const serve = cluster.nodes.map((mesh) => {
-    const session = { store: new MeshStore(mesh) };
+    const session = { store: new MeshStore(mesh, storeOptions) };
     const options = {
       issuerBaseURL: issuer,
       baseURL: "http://shop.test",
@@ -78,13 +91,13 @@ test("the provider logs a user out on every node, after each login", async () =>
 });
 
 /** Each page stores its query in the session, and shows the session. */
-async function startShop() {
+async function startShop(storeOptions: MeshStoreOptions = {}) {
   const { issuer } = await startProvider();
   const cluster = await startCluster({ nodes: 2 });
   const events = new EventEmitter();
   const options = { issuerBaseURL: issuer, baseURL: "http://shop.test", clientID: "shop" };
   const serve = cluster.nodes.map((mesh) => {
-    const session = { store: new MeshStore(mesh) };
+    const session = { store: new MeshStore(mesh, storeOptions) };
     const app = express().use(auth({ ...options, secret: SECRET, session, authRequired: false }));
     app.use(async (req, res) => {
       if (req.path === "/slow") await new Promise((go) => events.emit("read", go));
@@ -111,6 +124,16 @@ test("a request that only reads does not restore a used token", async () => {
   const { a, browser, overlap } = await startShop();
   await overlap("/?refresh_token=new");
   expect(await browser.json(`${a}/`)).toEqual({ refresh_token: "new" });
+});
+
+eachStep("a visitor can store data under the id of a destroyed session: %s", async (step) => {
+  const { a, b, browser } = await startShop(STEPS[step]!(new MemoryStore()));
+  for (const name of ["language", "theme"]) {
+    await browser.copy().get(`${b}/out`);
+    await browser.copy().get(`${a}/?id_token=late`);
+    await browser.get(`${a}/?${name}=1`);
+    expect(await browser.json(`${b}/`)).toEqual({ [name]: "1" });
+  }
 });
 
 test("P3: a request that runs at a logout succeeds, and its cookie begins an empty session", async () => {
