@@ -14,7 +14,8 @@ export const handle: Handle = ({ event, resolve }) => {
   if (building) return resolve(event);
   return withSession(event, (session) => {
     event.locals.session = session;
-    if (event.url.pathname === "/account" && session.user === undefined) {
+    // The path is not decoded yet, so `/%61ccount` would pass a test of `event.url`.
+    if (event.route.id === "/account" && session.user === undefined) {
       session.returnTo = "/account";
       redirect(303, "/");
     }

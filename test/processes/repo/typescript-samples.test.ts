@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { compareEntries } from "session-mesh/records";
 import { describe, expect, test } from "vitest";
 import { whenOver } from "../../kit/index.js";
-import { blocksOf } from "../../kit/manual.js";
+import { blocksOf, sectionOf } from "../../kit/manual.js";
 import { ROOT, sources } from "../../kit/sources.js";
 
 const samples = sources(".md").flatMap(({ text }) => blocksOf(text, "(?:tsx?|typescript)"));
@@ -41,6 +41,23 @@ describe("TypeScript samples", () => {
       expect.stringMatching(new RegExp(`\\b${alone.length}\\.mts.*TS7006`)),
     ]);
   });
+
+  test.each(["A session id in a header", "Poll without keeping the session alive"])(
+    "include the recipe: %s",
+    (heading) => {
+      const [recipe] = blocksOf(sectionOf("docs/guides/EXPRESS.md", heading), "js");
+      const app = `
+        import "session-mesh/express/types";
+        import { meshSession } from "session-mesh/express";
+        declare const app: import("express").Express;
+        declare const mesh: import("session-mesh").Mesh;
+        declare const secret: string | string[];
+        declare function sign(value: string, secret: string): string;
+        declare function unsign(input: string, secret: string): string | false;`;
+      // That package has no types of its own.
+      expect(compile([app + recipe!.replace(/^import .* "cookie-signature";/m, "")])).toBe("");
+    },
+  );
 
   // These need their frameworks, with which test/systems/repo/package/examples.alone.test.ts builds them.
   test("that name a file are that file of an example, which compiles with strict", () => {

@@ -13,10 +13,11 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
   EXPRESS: {
     "Set it up": [1, APPS],
     "The session": [1, PARTS],
+    "When a session expires": [1, PARTS],
     "A session id in a header": [1, PARTS],
     "Poll without keeping the session alive": [1, PARTS],
     "Without Express": [1, APPS],
-    Libraries: [5, "processes/session-mesh/express/libraries.test.ts"],
+    Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
   },
   "EXPRESS-SESSION": {
     "Change the store": [2, PARTS],

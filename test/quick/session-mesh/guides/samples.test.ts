@@ -45,6 +45,9 @@ const set =
   (req) =>
     void Object.assign(req.session, values);
 
+const valueAt = (path: string) => (session: Loose) =>
+  path.split(".").reduce((part, name) => part?.[name], session);
+
 /** The code in a guide's running text that begins with `start`. */
 const inline = (guide: string, heading: string, start: string): string | undefined =>
   sectionOf(`docs/guides/${guide}.md`, heading)
@@ -148,6 +151,62 @@ test("a token in a header opens its own session on every server, until the logou
   expect([await withToken(ada), await withToken(bob)]).toEqual([{}, { user: "bob" }]);
 });
 
+test("the recipes for a header and for polling work while the secret changes", async () => {
+  const [poll] = samplesOf("EXPRESS", "Poll without keeping the session alive");
+  const [header] = samplesOf("EXPRESS", "A session id in a header");
+  const cluster = await startCluster({ nodes: 1 });
+  const [OLD, NEW] = [SECRET, `new ${SECRET}`];
+  const [ada, tokens] = [new Browser(), [] as string[]];
+  for (const secret of [OLD, [OLD, NEW], [NEW, OLD]]) {
+    let tokenOf: Code;
+    const site = await serve(cluster, async (app) => {
+      tokenOf = await run(`${poll}\n${header} return tokenOf;`, {
+        app,
+        mesh: cluster.nodes[0],
+        secret,
+      });
+    });
+    if (secret === OLD) await site(ada, set({ user: "ada", unread: 3 }));
+    expect((await ada.get(`${site.origin}/unread`)).text).toBe("3");
+    tokens.push(await site(new Browser(), (req) => set({ user: "bob" })(req) ?? tokenOf(req)));
+    for (const token of tokens) {
+      const headers = { authorization: `Bearer ${token}` };
+      expect(await site(new Browser(), attributes, headers)).toEqual({ user: "bob" });
+    }
+    const browser = ada.copy();
+    browser.cookies.set("theme", "dark");
+    for (const token of ["of.another.service", "%", "a; b"]) {
+      const headers = { authorization: `Bearer ${token}` };
+      expect(await site(browser, (req) => buy(1)(req) && req.headers.cookie, headers)).toContain(
+        "theme=dark",
+      );
+      expect(await site(browser, attributes)).toMatchObject({ user: "ada" });
+    }
+    if (secret[0] !== NEW) continue;
+    await site(browser, (req) => req.session.destroy());
+    expect((await ada.get(`${site.origin}/unread`)).status).toBe(401);
+  }
+});
+
+test("stock is released at expiry, although every server gets the call", async () => {
+  const [sample] = samplesOf("EXPRESS", "When a session expires");
+  const cluster = await startCluster({ mesh: { idleMs: 10 * MINUTE } });
+  const query = vi.fn();
+  const [a, b] = await serveTwice(cluster, async (app, mesh) => {
+    app.use(meshSession(mesh, { secret }));
+    await run(sample, { mesh, db: { query } });
+  });
+  const [idle, active, visitor] = users();
+  await a(idle, set({ reservations: { r1: 1 } }));
+  await a(active, set({ reservations: { r2: 1 } }));
+  await a(visitor, set({ theme: "dark" }));
+  for (const minutes of [7, 7]) {
+    await b(active, attributes);
+    await cluster.clock.advance(minutes * MINUTE);
+  }
+  expect(query.mock.calls.map(([, values]) => values)).toEqual([["r1"], ["r1"]]);
+});
+
 test("a polling route reads the session, and lets it expire", async () => {
   const [sample] = samplesOf("EXPRESS", "Poll without keeping the session alive");
   const cluster = await startCluster();
@@ -209,9 +268,11 @@ test.each(LOGINS)(
     );
     const [ada, phone, bob, visitor] = users();
     await Promise.all([a(ada, set(login(7))), b(phone, set(login("7"))), b(bob, set(login(8)))]);
-    const change: Code = (req) =>
-      run(sample, { req, mesh: cluster.nodes[0] }).then(() => attributes(req));
-    await expect(a(visitor, change)).rejects.toThrow("TypeError");
+    const change: Code = (req) => {
+      const userId = valueAt(userAttribute)(req.session);
+      return run(sample, { req, mesh: cluster.nodes[0], userId }).then(() => attributes(req));
+    };
+    await expect(a(visitor, change)).rejects.toThrow("SM_INVALID_USER");
     expect(await a(ada, change)).toEqual(login(7));
     expect(await Promise.all([ada, phone, bob].map((user) => b(user, isLoggedIn)))).toEqual([
       true,
@@ -221,13 +282,15 @@ test.each(LOGINS)(
   },
 );
 
-describe.each(["MeshStore", "meshSession"])("with %s, the sample of revoke", (kind) => {
+describe.each(["sess:", "shop:", "meshSession"])("with %s, the sample of revoke", (kind) => {
   const [sample] = samplesOf("EXPRESS-SESSION", "End a user's sessions");
   async function logIn(userAttribute: string) {
     const cluster = await startCluster({ mesh: { ...PATIENT, userAttribute } });
     const [a, b] = await serveTwice(cluster, (app, mesh) =>
       app.use(
-        kind === "MeshStore" ? overStore(new MeshStore(mesh)) : meshSession(mesh, { secret }),
+        kind === "meshSession"
+          ? meshSession(mesh, { secret })
+          : overStore(new MeshStore(mesh, { prefix: kind })),
       ),
     );
     const ada = new Browser();
@@ -235,7 +298,7 @@ describe.each(["MeshStore", "meshSession"])("with %s, the sample of revoke", (ki
       req.session.passport = { user: { id: 7, username: "ada" } };
       req.session.cookie.maxAge = 90 * MINUTE;
     });
-    const change = () => a(ada, (req) => run(sample, { req, mesh: cluster.nodes[0] }));
+    const change = () => a(ada, (req) => run(sample, { req, mesh: cluster.nodes[0], userId: 7 }));
     return { change, visit: (code: Code) => b(ada, code) };
   }
 
@@ -307,26 +370,30 @@ describe("a migration", () => {
   });
 
   describe.each([1, 2] as const)("in step %i", (step) => {
-    test.each(LOGINS)("the loop ends only the caller's other sessions (%s)", async (_, login) => {
-      const cluster = await startCluster({ mesh: PATIENT });
-      const redisStore = new session.MemoryStore();
-      const old = await serve(cluster, (app) => app.use(overStore(redisStore)));
-      const [ada, unmoved, phone, bob] = users();
-      await Promise.all([
-        old(ada, set(login(7))),
-        old(unmoved, set(login("7"))),
-        old(bob, set(login(8))),
-      ]);
-      const [a, b] = await deploy(cluster, STEPS[step], redisStore);
-      await b(phone, set(login(7)));
-      const change: Code = (req) => run(loop, { req, store: req.sessionStore });
-      await expect(a(new Browser(), change)).rejects.toThrow("no user id");
-      await a(ada, change);
-      for (const visit of [old, b]) {
-        const seen = [ada, unmoved, phone, bob].map((user) => visit(user, isLoggedIn));
-        expect(await Promise.all(seen)).toEqual([true, false, false, true]);
-      }
-    });
+    test.each(LOGINS)(
+      "the loop ends only the caller's other sessions (%s)",
+      async (path, login) => {
+        const cluster = await startCluster({ mesh: PATIENT });
+        const redisStore = new session.MemoryStore();
+        const old = await serve(cluster, (app) => app.use(overStore(redisStore)));
+        const [ada, unmoved, phone, bob] = users();
+        await Promise.all([
+          old(ada, set(login(7))),
+          old(unmoved, set(login("7"))),
+          old(bob, set(login(8))),
+        ]);
+        const [a, b] = await deploy(cluster, STEPS[step], redisStore);
+        await b(phone, set(login(7)));
+        const change: Code = (req) =>
+          run(loop, { req, store: req.sessionStore, userIdOf: valueAt(path) });
+        await expect(a(new Browser(), change)).rejects.toThrow("no user id");
+        await a(ada, change);
+        for (const visit of [old, b]) {
+          const seen = [ada, unmoved, phone, bob].map((user) => visit(user, isLoggedIn));
+          expect(await Promise.all(seen)).toEqual([true, false, false, true]);
+        }
+      },
+    );
   });
 
   test("servers with MeshStore and with meshSession serve each other's users", async () => {

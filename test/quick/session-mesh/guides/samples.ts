@@ -11,7 +11,7 @@ import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import type { Loose } from "../parity/sites.js";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
-const MODULES = { cookie, "cookie-signature": cookieSignature };
+const MODULES = { cookie, "cookie-signature": cookieSignature, express };
 
 /** The JavaScript samples under a heading of a guide. */
 export const samplesOf = (guide: string, heading: string): string[] =>
@@ -83,7 +83,8 @@ export async function overlap(user: Browser, ...requests: [Visit, Code][]): Prom
 const sumOf = (prices: number[]): number => prices.reduce((sum, each) => sum + each);
 export const attributes: Code = ({ session }) => ({ ...session, cookie: undefined });
 export const isTotalRight: Code = ({ session }) => session.total === sumOf(session.cart);
-export const isLoggedIn: Code = ({ session }) => Boolean(session.user ?? session.passport);
+export const isLoggedIn: Code = ({ session }) =>
+  Boolean(session.user ?? session.userId ?? session.passport);
 
 /** Adds a price to the cart, and stores the cart's total. */
 export const buy =
@@ -96,6 +97,8 @@ export const buy =
 /** The ways in which apps name their user, under the `userAttribute` for each. */
 export const LOGINS: [string, (id: unknown) => object][] = [
   ["user", (user) => ({ user })],
+  ["userId", (userId) => ({ userId })],
+  ["user._id", (_id) => ({ user: { _id, id: "another id" } })],
   ["user.id", (id) => ({ user: { id, role: "member" } })],
   ["passport.user", (user) => ({ passport: { user } })],
   ["passport.user.id", (id) => ({ passport: { user: { id } } })],

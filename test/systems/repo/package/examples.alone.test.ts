@@ -161,6 +161,7 @@ async function returnsAfterLogin(
   { expect }: TestContext,
 ): Promise<void> {
   const browser = new Browser();
+  expect((await new Browser().get(`${one}/%61ccount`)).status).not.toBe(200);
   expect((await browser.get(`${one}/account`)).headers.get("location")).toBe("/");
   expect((await logIn(example, browser, two, "ada")).headers.get("location")).toBe("/account");
   expect(await browser.json(`${three}/account`)).toEqual({ user: "ada" });
