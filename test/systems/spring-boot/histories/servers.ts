@@ -1,0 +1,28 @@
+/** One server without the starter, and two with it. */
+import type { Builder } from "../build.js";
+import type { Site } from "../site.js";
+
+export interface Servers {
+  readonly plain: readonly string[];
+  readonly one: readonly string[];
+  readonly two: readonly string[];
+}
+
+export const PROPERTIES = {
+  "server.forward-headers-strategy": "native",
+  "server.servlet.session.tracking-modes": "cookie",
+  "session-mesh.drain-ms": 0,
+};
+
+const withoutStarter = (pom: string): string =>
+  pom.replace(/<dependency>\s*<groupId>example\.sessionmesh[^]*?<\/dependency>/, "");
+
+export async function startServers(builder: Builder, site: Site, boot: string): Promise<Servers> {
+  const plainJar = await builder.build(boot, { sources: ["histories"], editPom: withoutStarter });
+  const jar = await builder.build(boot, { sources: ["histories", "password"] });
+  const [plain, [a, b]] = await Promise.all([
+    site.start(plainJar, 0, PROPERTIES),
+    site.startBoth(jar, () => PROPERTIES),
+  ]);
+  return { plain: [plain.url], one: [a.url], two: [a.url, b.url] };
+}
