@@ -75,7 +75,7 @@ export class IdReuse {
     const isNewLife = standsIn && !wanted.generation;
     const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
     const isNewAuthor = isNew
-      ? standsIn || this.#capacity.mayHaveDropped(session.id)
+      ? standsIn || this.#mayHaveEarlierCommits(session)
       : this.#hasForgottenCommits(session);
     return planCommit(session, wanted, {
       own: this.#context.config.writer,
@@ -85,6 +85,16 @@ export class IdReuse {
       isNewLife,
       isNewAuthor,
     });
+  }
+
+  /**
+   * Whether another node may hold commits of this process under the id of a new session. A full node
+   * drops sessions without asking, and a member that was given up is not asked either.
+   */
+  #mayHaveEarlierCommits({ id }: Session): boolean {
+    const { history, table } = this.#sessions;
+    if (history.vanished.count > 0 && table.hasDropped(id)) return true;
+    return this.#capacity.mayHaveDropped(id);
   }
 
   /**

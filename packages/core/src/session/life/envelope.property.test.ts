@@ -5,6 +5,8 @@ import type { Hlc, WriterId } from "../../ids.js";
 import type { Envelope, Join, NamedField } from "../../messages.js";
 import { createEnvelope, joinEnvelopes, withIdle, withTouch } from "./envelope.js";
 import { touchQuantum } from "./expiry.js";
+import { ENDED, endedIn, GENERATION } from "./generations.js";
+import { maxField, withNamed } from "./named-fields.js";
 
 const small = fc.nat({ max: 5 });
 const stamp = fc.record({
@@ -53,6 +55,40 @@ describe("joining copies", () => {
       }),
       { numRuns: 2_000 },
     );
+  });
+
+  test("M9, M11: drops the fields of ended generations, in whatever order copies arrive", () => {
+    const ended = small.map((hlc): [string, NamedField] => [ENDED, maxField(hlc)]);
+    const generation = fc.tuple(
+      small.map((born) => GENERATION + born),
+      field,
+    );
+    const copy = fc
+      .tuple(envelope, fc.array(fc.oneof(ended, generation), { maxLength: 4 }))
+      .map(([start, fields]) =>
+        fields.reduce((all, each) => withNamed(all, new Map([each])), start),
+      );
+    fc.assert(
+      fc.property(copy, copy, copy, (a, b, c) => {
+        const all = joinEnvelopes(joinEnvelopes(a, b), c);
+        expect(joinEnvelopes(joinEnvelopes(c, b), a)).toEqual(all);
+        for (let born = 0; born <= (endedIn(all.named) ?? -1); born++) {
+          expect(all.named.has(GENERATION + born)).toBe(false);
+        }
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  test("P4: the first epoch's end depends on the order, and one more exchange settles it", () => {
+    const at = (hlc: number) => ({ hlc: hlc as Hlc, writer: 1 as WriterId });
+    const long = createEnvelope({ nowMs: 0, idleMs: 1_000, absoluteMs: 9_000, stamp: at(1) });
+    const short = withIdle(long, 100, at(2));
+    const standIn = withNamed(long, new Map([["life.0", maxField(0)]]));
+    const one = joinEnvelopes(joinEnvelopes(long, short), standIn);
+    const other = joinEnvelopes(joinEnvelopes(long, standIn), short);
+    expect([one, other].map((each) => each.named.get("life.0")?.value)).toEqual([100, 1_000]);
+    expect([joinEnvelopes(one, other), joinEnvelopes(other, one)]).toEqual([other, other]);
   });
 
   test("M10: keeps the later of two touches, and both a touch and a new idle time", () => {

@@ -534,6 +534,11 @@ export class SessionTable {
     return createdAtMs < (this.#dropped.get(id) ?? Number.NEGATIVE_INFINITY);
   }
 
+  /** Whether this node remembers that it dropped a session of this id, with commits of its own. */
+  hasDropped(id: SessionId): boolean {
+    return this.#dropped.has(id);
+  }
+
   /** Whether this node may have dropped a session of this id, with commits of its own. */
   mayHaveDropped(id: SessionId): boolean {
     return this.#dropped.has(id) || this.#dropped.size === DROPPED_SESSIONS_MAX;

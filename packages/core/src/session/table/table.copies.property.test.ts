@@ -1,0 +1,139 @@
+/** Whole copies of a session form a semilattice, and its digest decides what it shows. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { type Hlc, hlcAfter } from "../../ids.js";
+import type { DeltaItem, ShellFields, StateItem } from "../../messages.js";
+import { declareCounter, diff, resetCounter } from "../document/diff.js";
+import type { Snapshot } from "../document/view.js";
+import { FORGOT } from "../life/deleted-names.js";
+import { sessionId, TableNode } from "../model/table.suite.js";
+
+const S = sessionId(1);
+
+interface Value {
+  name?: unknown;
+  views?: number;
+  cart?: { id: number; note?: number }[];
+  user?: Record<string, number>;
+}
+
+const EDITS = {
+  set: (value, n) => (value.name = [n, { a: n }, [n]][n % 3]),
+  unset: (value) => delete value.name,
+  push: (value, n) => (value.cart ??= []).push({ id: n }),
+  shift: (value) => value.cart?.shift(),
+  move: (value) => value.cart?.reverse(),
+  annotate: (value, n) => value.cart?.forEach((item) => (item.note = n)),
+  empty: (value) => delete value.cart,
+  field: (value, n) => ((value.user ??= {})[`f${n % 2}`] = n),
+  leave: (value) => delete value.user,
+  increment: (value, _, snapshot) => {
+    declareCounter(snapshot, ["views"]);
+    value.views = (value.views ?? 0) + 1;
+  },
+  reset: (value, _, snapshot) => {
+    resetCounter(snapshot, ["views"]);
+    value.views = 0;
+  },
+} satisfies Record<string, (value: Value, n: number, snapshot: Snapshot) => unknown>;
+
+type Action = keyof typeof EDITS | "copy" | "deliver" | "forget";
+type Step = readonly [action: Action, who: number, other: number];
+
+const stepsOf = (...more: Action[]): fc.Arbitrary<Step[]> => {
+  const actions = [...(Object.keys(EDITS) as Action[]), "copy", "deliver", "deliver"] as const;
+  const step = fc.tuple(fc.constantFrom(...actions, ...more), fc.nat(2), fc.nat(2));
+  return fc.array(step, { minLength: 10, maxLength: 40, size: "max" });
+};
+
+/** Building a node takes longer than a run, so the runs share them. */
+const NODES = [11, 22, 33, 44].map((writer) => new TableNode(writer));
+
+function emptied(node: TableNode): TableNode {
+  node.table.drop(S, "absolute");
+  node.events.length = 0;
+  return node;
+}
+
+const copyOf = (node: TableNode): StateItem => node.table.toItem(S) as StateItem;
+const digestOf = (node: TableNode): string => JSON.stringify(node.table.get(S)?.digest);
+
+function commit(node: TableNode, action: keyof typeof EDITS | "forget", n: number): DeltaItem {
+  const session = node.table.use(node.table.get(S)!).open();
+  const snapshot = session.read();
+  if (action !== "forget") EDITS[action](snapshot.value as Value, n, snapshot);
+  const forgot: ShellFields = new Map([[FORGOT, { join: "max", value: session.hlcMax }]]);
+  return node.table.commit(session, {
+    operations: diff(snapshot.base, snapshot.value, { bytesMax: 1_000_000 }),
+    removalsMax: 1,
+    idleMs: undefined,
+    fields: action === "forget" ? forgot : undefined,
+    nowMs: node.nowMs,
+    stamp: { hlc: hlcAfter(node.nowMs + n, 0 as Hlc, session.hlcMax), writer: node.writer },
+  });
+}
+
+/** Three nodes after these steps. At every step, equal digests must mean equal values. */
+function play(steps: readonly Step[]): TableNode[] {
+  const nodes = NODES.slice(0, 3).map(emptied);
+  const first = nodes[0]!.write(S, (value) => (value["cart"] = [{ id: -1 }, { id: -2 }]));
+  for (const node of nodes) node.integrate(first);
+  const logs: DeltaItem[][] = [[], [], []];
+  const values = new Map<string, unknown>();
+  for (const [n, [action, who, other]] of steps.entries()) {
+    const node = nodes[who]!;
+    if (action === "copy") node.integrate(copyOf(nodes[other]!));
+    else if (action === "deliver") for (const delta of logs[other]!) node.integrate(delta);
+    else logs[who]!.push(commit(node, action, n));
+    if (!values.has(digestOf(node))) values.set(digestOf(node), node.read(S));
+    expect(node.read(S)).toEqual(values.get(digestOf(node)));
+  }
+  return nodes;
+}
+
+function joined(...copies: StateItem[]): TableNode {
+  const node = emptied(NODES[3]!);
+  for (const copy of copies) node.integrate(copy);
+  return node;
+}
+
+const outcomeOf = (node: TableNode): unknown => [digestOf(node), node.read(S)];
+
+test("M11: merging whole copies is commutative, associative and idempotent", () => {
+  const property = fc.property(stepsOf(), (steps) => {
+    const [a, b, c] = play(steps).map(copyOf) as [StateItem, StateItem, StateItem];
+    const expected = outcomeOf(joined(a, b, c));
+    expect(outcomeOf(joined(c, b, a))).toEqual(expected);
+    expect(outcomeOf(joined(a, copyOf(joined(c, b))))).toEqual(expected);
+    expect(outcomeOf(joined(b, a, c, a, b))).toEqual(expected);
+  });
+  fc.assert(property, { numRuns: 100 });
+});
+
+test("M3, P8: nodes that forget deletions at any time converge by exchanging what differs", () => {
+  const property = fc.property(stepsOf("forget", "forget"), (steps) => {
+    const nodes = play(steps);
+    for (const to of [...nodes, ...nodes, ...nodes]) {
+      for (const from of nodes) if (digestOf(to) !== digestOf(from)) to.integrate(copyOf(from));
+    }
+    for (const node of nodes) expect(outcomeOf(node)).toEqual(outcomeOf(nodes[0]!));
+  });
+  fc.assert(property, { numRuns: 100 });
+});
+
+test("M3, P8: digests differ if a late write met its deletion on only one node", () => {
+  const steps: Step[] = [
+    ["set", 1, 0],
+    ["set", 0, 0],
+    ["unset", 0, 0],
+    ["forget", 0, 0],
+    ["deliver", 1, 0],
+    ["deliver", 0, 1],
+  ];
+  const [forgetful, author] = play(steps) as [TableNode, TableNode];
+  expect(forgetful.read(S)).toHaveProperty("name");
+  expect(digestOf(forgetful)).not.toBe(digestOf(author));
+  forgetful.integrate(copyOf(author));
+  expect(outcomeOf(forgetful)).toEqual(outcomeOf(author));
+  expect(author.read(S)).not.toHaveProperty("name");
+});
