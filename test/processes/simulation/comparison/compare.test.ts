@@ -15,3 +15,13 @@ test.each([
   const defect = { name: channel, edits: [{ file: `packages/core/src/${file}`, find, replace }] };
   expect(await compareBuilds({ ...SAME, defect })).toMatch(new RegExp(`${channel}.* before:`));
 });
+
+test("the comparison reaches the code for stuck links", async () => {
+  const edit = {
+    file: "packages/core/src/members/membership.ts",
+    find: "heartbeatIntervalMs + 2 * TICK_MS",
+    replace: "heartbeatIntervalMs * 0",
+  };
+  const defect = { name: "stuck", edits: [edit] };
+  expect(await compareBuilds({ ...SAME, seeds: 10, defect })).toContain("The builds differ");
+});

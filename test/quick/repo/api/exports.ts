@@ -2,6 +2,7 @@
  * Lists the library's exports with their declarations. TypeScript 7 has no API for that, so this
  * uses the compiler of TypeScript 5.
  */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript-5";
 import { ENTRY_POINTS } from "../../../../scripts/entry-points.js";
@@ -30,19 +31,21 @@ export interface Export {
   readonly firstIn: string | undefined;
 }
 
+const ENTRIES = Object.entries(ENTRY_POINTS).map(([subpath, module]) => ({
+  subpath: `session-mesh${subpath.slice(1)}`,
+  path: join(ROOT, "packages/session-mesh/src", `${module}.ts`),
+}));
+
+const ENTRY_PATHS = ENTRIES.map(({ path }) => path);
+
 /** The exports of all published subpaths: for each, values before types, and then by name. */
 export function findExports(): Export[] {
-  const entries = Object.entries(ENTRY_POINTS).map(([subpath, module]) => ({
-    subpath: `session-mesh${subpath.slice(1)}`,
-    path: join(ROOT, "packages/session-mesh/src", `${module}.ts`),
-  }));
-  const rootNames = entries.map(({ path }) => path);
-  const program = ts.createProgram(rootNames, OPTIONS);
+  const program = ts.createProgram(ENTRY_PATHS, OPTIONS);
   const checker = program.getTypeChecker();
   const places = new Map<ts.Symbol, string>();
   const isType = (symbol: ts.Symbol): number => Number(!(symbol.flags & ts.SymbolFlags.Value));
 
-  return entries.flatMap(({ subpath, path }) =>
+  return ENTRIES.flatMap(({ subpath, path }) =>
     checker
       .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(path)!)!)
       .map((alias) => ({
@@ -59,19 +62,65 @@ export function findExports(): Export[] {
   );
 }
 
-const declarationFiles = new Map<ts.SourceFile, ts.SourceFile>();
+/**
+ * The declarations that the exports refer to, at any depth, and that no subpath exports. A program
+ * can depend on them all the same. They have no paths or comments, so moving one changes nothing.
+ */
+export function findReachedDeclarations(): string[] {
+  const program = ts.createProgram(ENTRY_PATHS, OPTIONS, {
+    ...ts.createCompilerHost(OPTIONS),
+    getSourceFile: (path) => (path.includes("/node_modules/") ? undefined : declarationsOf(path)),
+  });
+  const checker = program.getTypeChecker();
+  const resolved = (symbol: ts.Symbol): ts.Symbol =>
+    symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+  const exported = ENTRY_PATHS.flatMap((path) =>
+    checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(path)!)!),
+  ).map(resolved);
+
+  const reached = new Set(exported);
+  function visit(node: ts.Node): void {
+    const symbol = ts.isIdentifier(node) && checker.getSymbolAtLocation(node);
+    if (symbol) reached.add(resolved(symbol));
+    ts.forEachChild(node, visit);
+  }
+  // The loop also takes the symbols that are added while it runs.
+  for (const symbol of reached) topLevelDeclarationsOf(symbol).forEach(visit);
+
+  const printer = ts.createPrinter({ removeComments: true });
+  return [...reached]
+    .filter((symbol) => !exported.includes(symbol))
+    .flatMap(topLevelDeclarationsOf)
+    .map((node) => printer.printNode(ts.EmitHint.Unspecified, node, node.getSourceFile()))
+    .map((text) => text.replace(/^(export )?(declare )?/, "").replaceAll("    ", "  "))
+    .map((text) => text.replaceAll(/import\("[^"]*"\)\./g, ""))
+    .sort();
+}
+
+function topLevelDeclarationsOf({ declarations = [] }: ts.Symbol): ts.Declaration[] {
+  return declarations.filter(
+    (node) => ts.isVariableDeclaration(node) || (node.parent && ts.isSourceFile(node.parent)),
+  );
+}
+
+const declarationFiles = new Map<string, ts.SourceFile>();
 
 /** A source file without bodies and without what is `@internal`. */
-function declarationsOf(file: ts.SourceFile): ts.SourceFile {
-  if (!declarationFiles.has(file)) {
-    const { outputText } = ts.transpileDeclaration(file.text, { compilerOptions: OPTIONS });
-    declarationFiles.set(file, ts.createSourceFile("a.d.ts", outputText, OPTIONS.target!, true));
+function declarationsOf(path: string): ts.SourceFile {
+  if (!declarationFiles.has(path)) {
+    const source = readFileSync(path, "utf8");
+    const { outputText } = ts.transpileDeclaration(source, { compilerOptions: OPTIONS });
+    const format = {
+      languageVersion: OPTIONS.target!,
+      impliedNodeFormat: ts.ModuleKind.ESNext,
+    } as const;
+    declarationFiles.set(path, ts.createSourceFile(path, outputText, format, true));
   }
-  return declarationFiles.get(file)!;
+  return declarationFiles.get(path)!;
 }
 
 function describe(symbol: ts.Symbol): Pick<Export, "summary" | "signature"> {
-  const { statements } = declarationsOf(symbol.declarations![0]!.getSourceFile());
+  const { statements } = declarationsOf(symbol.declarations![0]!.getSourceFile().fileName);
   const own = statements.filter((statement) => {
     const named = ts.isVariableStatement(statement)
       ? statement.declarationList.declarations[0]
