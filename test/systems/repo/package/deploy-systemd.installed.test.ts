@@ -194,7 +194,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
   test(
     "deploys a broken release, and then a good one with a restart",
     unnoticed(async () => {
-      const deploy = guide("ssh $host session-mesh tomcat deploy").replace("ssh $host ", "");
+      const deploy = "session-mesh tomcat deploy shop.war";
       expect(await one.try(`cp shop-broken.war shop.war; ${deploy}`)).toEqual({
         code: 1,
         output: expect.stringMatching(

@@ -6,6 +6,7 @@ import { text } from "node:stream/consumers";
 import { expect } from "vitest";
 import { listen, Program, scratchDirectory, until } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { inClone, writeTools } from "../shipped-scripts.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, type Result, type Site } from "./machines.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
@@ -22,7 +23,7 @@ export const blocks = (page: string, heading: string, language = "sh"): string[]
 export const [PROXY_LINES = ""] = blocks("TOMCAT", "Your proxy", "apache");
 export const [NEW_CHECK = ""] = blocks("TOMCAT", "Your proxy", "haproxy");
 export const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
-const [ROLL = ""] = blocks("TOMCAT", "Verify");
+const [VARIABLES = ""] = blocks("TOMCAT", "Verify");
 
 /** Why the site cannot run here; undefined if it can. */
 export async function whyNoSite(...tools: string[]): Promise<string | undefined> {
@@ -156,25 +157,26 @@ export class GuideSite {
   }
 
   /**
-   * Saves the guide's roll.sh, and a script beside it, on a machine from which `ssh` and `curl`
-   * reach the site. `outputs` fills with the output of each `ssh`.
+   * Saves a script of the guides, for a machine with the guide's variables, from which `ssh` and
+   * `curl` reach the site. `outputs` fills with the output of each `ssh`.
    */
   async save(script: string, hosts?: string): Promise<{ file: string; outputs: string[] }> {
     const outputs: string[] = [];
+    const serverAt = (path?: string) =>
+      this.#site!.servers.find((it) => path === `/${it.address}`)!;
     const sshd = createServer(async (request, response) => {
-      const server = this.#site!.servers.find(({ address }) => request.url === `/${address}`)!;
-      const { code, output } = await server.try(await text(request));
+      const { code, output } = await serverAt(request.url).try(await text(request));
       outputs.push(output);
       response.writeHead(code === 0 ? 200 : 500).end(output);
     });
-    const tools = `
-      ssh() { to=$1; shift; command curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to; }
-      scp() { :; } # The machines have the files already.
-      curl() { ip netns exec ${this.network.hub.namespace} curl "$@"; }\n`;
-    const roll = hosts === undefined ? ROLL : ROLL.replace(/^hosts=.*/, `hosts="${hosts}"`);
-    writeFileSync(join(this.folder, "roll.sh"), tools + roll);
+    const tools = writeTools(join(this.folder, "tools"), {
+      ssh: `to=$1; shift; /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
+      scp: ": The machines have the files already.",
+      curl: `exec ip netns exec ${this.network.hub.namespace} /usr/bin/curl "$@"`,
+    });
+    const lines = [`cd '${this.folder}'`, `PATH=${tools}`, VARIABLES, hosts && `hosts="${hosts}"`];
     const file = join(this.folder, "script.sh");
-    writeFileSync(file, `cd '${this.folder}'${tools}${script}`);
+    writeFileSync(file, [...lines, inClone(script)].join("\n"));
     return { file, outputs };
   }
 

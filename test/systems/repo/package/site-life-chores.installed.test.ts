@@ -33,7 +33,7 @@ const NEW_KEY = "the-key-that-replaces-the-first";
 const NEW_SECRET = "0f1e2d3c4b5a69788796a5b4c3d2e1f0";
 
 const rollIn = (page: string, heading: string): string =>
-  /`(sh roll\.sh [^`]+)`/.exec(sectionOf(`docs/guides/${page}.md`, heading))![1]!;
+  /`(sh \S+roll\.sh [^`]+)`/.exec(sectionOf(`docs/guides/${page}.md`, heading))![1]!;
 const ROLL_KEY = rollIn("TOMCAT", "Replace Tomcat's key");
 const ROLL_SECRET = rollIn("NETWORK", "Secrets");
 const [BACKUP = ""] = blocks("RECOVERY", "Backups");
@@ -247,7 +247,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 20 * MINUTES }, () => {
       await two.boot();
       await untilPasses(one, "session-mesh status | grep -q 'outdated machine first'");
       expect(await two.run("curl -s localhost:9464/readyz")).toContain('"ready":false');
-      expect(await site.try("sh roll.sh systemctl restart tomcat10")).toMatchObject({
+      expect(await site.try(ROLL_SECRET.replace(/\S+$/, "tomcat10"))).toMatchObject({
         code: 1,
         output: expect.stringContaining("only 10.0.0.1 serves"),
         outputs: [],

@@ -32,7 +32,7 @@ const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The life of the guide's site is not tested: ${whyNot}\n`);
 if (!hasHistory) process.stderr.write("The site is not upgraded: the repository has no history\n");
 
-const RESTART = /-- (sh roll.*)/.exec(blocks("TOMCAT", "Verify").join(""))![1]!;
+const RESTART = /-- (sh \S+roll\.sh .*)/.exec(blocks("TOMCAT", "Verify").join(""))![1]!;
 const [DEPLOY = ""] = blocks("TOMCAT", "Deploy a new version");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
@@ -43,12 +43,12 @@ let users: Users | undefined;
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
 /** Fills a cart, and lets `verify` watch a restart of both Tomcats as that user. */
-async function verifyRestart(url: string, page = ""): Promise<unknown> {
+async function verifyRestart(url: string, page = "$page"): Promise<unknown> {
   const [browser, cookies] = [new Browser(), join(site.folder, "cookie.txt")];
   await browser.get(`${url}/shop/cart?add`);
   writeFileSync(cookies, browser.cookieHeader);
   const flags = ["--cookie-file", cookies, "--expect", "1", "--after", "1", "--json"];
-  const { file } = await site.save(`page=${page} ${RESTART}`);
+  const { file } = await site.save(`page="${page}" ${RESTART}`);
   const verify = runNode([...BUILT, "verify", `${url}/shop/cart`, ...flags, "--", "sh", file]);
   await verify.exited;
   process.stderr.write(verify.stdout);
@@ -115,6 +115,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       expect(await server.run(`${copy}; session-mesh tomcat install`)).not.toContain("Warning");
     }
     await onBoth("cp shop-2.war shop.war");
+    writeFileSync(join(site.folder, "shop.war"), "");
     await site.run(DEPLOY);
     await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
     await expectWell(one);

@@ -14,6 +14,7 @@ import {
 } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars.js";
+import { inClone, writeTools } from "../../repo/shipped-scripts.js";
 import { missingFor } from "../tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";
 import { missingProxy, startApache, startHaproxy } from "./proxies.js";
@@ -25,7 +26,7 @@ const blocks = (heading: string, language: string): string[] =>
   blocksOf(sectionOf("docs/guides/TOMCAT.md", heading), language);
 const [MOD_PROXY = "", MOD_JK = ""] = blocks("Your proxy", "apache");
 const [BACKEND = ""] = blocks("Your proxy", "haproxy");
-const [RESTART = ""] = blocks("Verify", "sh");
+const [VARIABLES = "", VERIFY = ""] = blocks("Verify", "sh");
 
 const APACHES = {
   http: ({ ports }: Machine) =>
@@ -85,7 +86,7 @@ async function doctor({ sidecar, base }: Machine): Promise<string> {
   return lines.filter((line) => line.includes(base) || line.includes("/shop")).join("\n");
 }
 
-/** The guide's script, with an `ssh` that has this process restart the Tomcat. */
+/** The guide's restart, with an `ssh` that has this process restart the Tomcat. */
 async function restartScript(machines: readonly Machine[], hosts: string[]): Promise<string> {
   const systemd = createServer(async ({ url = "" }, response) => {
     const machine = machines[hosts.indexOf(url.slice(1))];
@@ -93,7 +94,8 @@ async function restartScript(machines: readonly Machine[], hosts: string[]): Pro
     response.end();
     await machine?.start();
   });
-  return `ssh() { curl -fsS ${await listen(systemd)}/$1; }\n${withHosts(RESTART, hosts)}`;
+  const tools = writeTools(tempFolder(), { ssh: `curl -fsS ${await listen(systemd)}/$1` });
+  return `PATH=${tools}\n${withHosts(VARIABLES, hosts)}${inClone(VERIFY.split("-- ")[1]!)}`;
 }
 
 /** A second judge, which knows what the session must hold. The result ends it, and lists faults. */
@@ -153,8 +155,7 @@ test.skipIf(missing)(
       verify(sites[1], "enter"),
       verify(sites[2], "enter"),
     ]);
-    const script = await restartScript(machines, hosts);
-    const command = ["sh", "-c", script, "roll.sh", "systemctl restart tomcat10"];
+    const command = ["sh", "-c", await restartScript(machines, hosts)];
     const roll = await verify(sites[0], "enter", "--after", "1", "--", ...command);
     await roll.exited;
 

@@ -1,0 +1,54 @@
+/** deploy/deploy.sh, with folders for hosts. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Program, tempFolder } from "../../kit/index.js";
+import { ROOT } from "../../kit/sources.js";
+import { writeTools } from "./shipped-scripts.js";
+
+const ODD_WAR = "-it's a:shop##2 $HOME.war";
+
+/** The host `off` does not exist, and `refuses` takes no release. */
+async function deploy(variables: object, ...words: string[]): Promise<string> {
+  const cwd = tempFolder();
+  for (const name of ["a", "b", "refuses", "target"]) mkdirSync(join(cwd, name));
+  for (const name of ["target/shop.war", ODD_WAR]) writeFileSync(join(cwd, name), "release");
+  const PATH = writeTools(join(cwd, "tools"), {
+    scp: 'cp "$1" "${2%:}/" 2>/dev/null',
+    ssh: 'cd "$1" && host=$1 sh -c "$2"',
+    "session-mesh": `printf '%s|' "$host" "$@" "$(cat "$3")"; [ "$host" != refuses ]`,
+    sleep: 'echo "pause $1"',
+  });
+  const env = { PATH, ...variables };
+  const program = new Program("sh", [join(ROOT, "deploy/deploy.sh"), ...words], { cwd, env });
+  return `${await program.exited} ${program.output}`;
+}
+
+test("deploys to each host in turn, with the pause after each", async () => {
+  expect(await deploy({ hosts: "a b" }, "target/shop.war")).toBe(
+    "0 a|tomcat|deploy|./shop.war|release|pause 6\nb|tomcat|deploy|./shop.war|release|pause 6\n",
+  );
+});
+
+test("hands the WAR's name and each flag on as it is", async () => {
+  expect(await deploy({ hosts: "a", pause: "12" }, ODD_WAR, "--path", "/?a='1'&b=`c` *", "")).toBe(
+    `0 a|tomcat|deploy|./${ODD_WAR}|--path|/?a='1'&b=\`c\` *||release|pause 12\n`,
+  );
+});
+
+test.each([
+  ["a refuses b", /^1 a\|.*\nrefuses\|.*release\|Stopped.*failed on refuses\.\n.* is on: a\n$/],
+  ["a off b", /^1 a\|.*\nStopped.*not copied to off\..*\n.* is on: a\n$/],
+  ["off a", /^1 Stopped.*not copied to off\..*\n$/],
+])("with the hosts %s, it stops, and says which have the release", async (hosts, expected) => {
+  expect(await deploy({ hosts }, "target/shop.war")).toMatch(expected);
+});
+
+test.each([
+  [{}, ["target/shop.war"], "hosts is not set"],
+  [{ hosts: "a" }, [], "no WAR is named"],
+  [{ hosts: "a" }, ["--force", "target/shop.war"], "--force is no file"],
+  [{ hosts: "a", pause: "soon" }, ["target/shop.war"], 'pause is "soon"'],
+])("refuses %j with %j before it copies anything", async (variables, words, reason) => {
+  expect(await deploy(variables, ...words)).toMatch(`1 Stopped, because ${reason}.`);
+});

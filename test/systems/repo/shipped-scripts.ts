@@ -1,0 +1,17 @@
+/** What it takes to run the files of deploy/ as the guides call them. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../../kit/sources.js";
+
+/** Where the .deb and the .rpm put them. */
+export const INSTALLED = "/usr/lib/session-mesh/deploy";
+
+export const inClone = (text: string): string => text.replaceAll(INSTALLED, join(ROOT, "deploy"));
+
+/** Writes shell scripts that stand in for programs, and returns a PATH that finds them first. */
+export function writeTools(folder: string, tools: Readonly<Record<string, string>>): string {
+  mkdirSync(folder, { recursive: true });
+  for (const [name, script] of Object.entries(tools))
+    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  return `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`;
+}
