@@ -92,6 +92,20 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     }
   });
 
+  test("a user who has missed a new id from either jar begins a session that both jars serve", async () => {
+    for (const first of [oldJar, newJar]) {
+      const user = new Browser();
+      await user.get(first, "set?name=x&value=1");
+      await user.copy().get(first, "regenerate");
+      expect((await user.get(newJar, "get?name=x")).text).toBe("no session");
+      await user.get(newJar, "/secure");
+      await user.get(oldJar, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
+      for (const tomcat of [oldJar, newJar]) {
+        expect((await user.get(tomcat, "/secure")).text).toBe("hello ada true");
+      }
+    }
+  });
+
   test("the new jar's reports raise no alarm on the old sidecar", () => {
     expect([...refusedByOld.keys()]).not.toContain("mesh.report");
   });
