@@ -280,6 +280,22 @@ function mixedTests(): void {
     return () => old.program.stop();
   }, 10 * MINUTES);
 
+  test("a form of the new jar logs a user in who has missed a login's answer from either jar", async () => {
+    for (const [at, first] of [old, one].entries()) {
+      const form = { username: `missed-${at}`, password: "demo" };
+      const user = new Shopper(first.url);
+      await user.ask(200, "/login");
+      const before = user.browser.cookies.get("JSESSIONID")!;
+      await user.ask(302, "/login", { ...form, username: `dropped-${at}` });
+      user.browser.cookies.set("JSESSIONID", before);
+      user.urls = [one.url];
+      await user.ask(200, "/login");
+      user.urls = [old.url];
+      await user.ask(302, "/login", form);
+      for (const app of [one, old]) expect(await seen(app, user)).toBe(form.username);
+    }
+  });
+
   test("a switched session stays the administrator's, whichever jar did what", async () => {
     for (const [first, second] of [
       [one, old],
