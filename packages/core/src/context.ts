@@ -174,7 +174,7 @@ export interface Runtime {
 
 type Purpose = "auditOrder" | "auditTimes" | "dials" | "gossip" | "probes" | "relays";
 
-/** What every machine of a replica shares: its settings, and its way to the world. */
+/** What every component of a replica shares: its settings, and its way to the world. */
 export interface Context extends Omit<Runtime, "send" | "random"> {
   /** Each purpose has its own generator, so an extra draw for one does not change the others. */
   readonly random: Readonly<Record<Purpose, Prng>>;

@@ -50,7 +50,7 @@ export interface UpgradeMessage {
   readonly facts: UpgradeFacts;
 }
 
-/** When a node was last in step with a process, by the cluster's time. */
+/** When a node was last in sync with a process, by the cluster's time. */
 export interface Contact {
   readonly writer: WriterId;
   readonly atMs: Millis;
@@ -347,7 +347,7 @@ interface AfterChanges {
   readonly seen?: VersionVector | undefined;
 }
 
-/** How the sender ranks as a decider of exclusive commands. */
+/** How the sender ranks as an owner of keys, which decides their exclusive commands. */
 export interface StandingMessage extends AfterChanges {
   readonly type: "standing";
   readonly standing: number;

@@ -267,7 +267,7 @@ export class UserIndex {
   }
 }
 
-type Fields = SessionDescription["fields"];
+type DescribedFields = SessionDescription["fields"];
 
 const USER = "user";
 const CUTOFF_OF = "cutoff-of";
@@ -306,14 +306,14 @@ export function fieldsOfCutoff({ user, atMs }: Cutoff): ShellFields {
 }
 
 /** Whether a user was ever recorded for the session. */
-export function isMarked(fields: Fields): boolean {
+export function isMarked(fields: DescribedFields): boolean {
   return fields.has(USER);
 }
 
 /**
  * The login of a session. One dated after `latestMs` counts as the oldest: every cutoff ends it.
  */
-export function loginIn(fields: Fields, latestMs: Millis): Login | undefined {
+export function loginIn(fields: DescribedFields, latestMs: Millis): Login | undefined {
   const value = fields.get(USER)?.value;
   if (!Array.isArray(value)) return undefined;
   const [user, sinceMs] = value as unknown[];
@@ -327,7 +327,7 @@ export function loginIn(fields: Fields, latestMs: Millis): Login | undefined {
  * The cutoff in a session. One after `latestMs` is ignored, since no member's clock can have set
  * it.
  */
-export function cutoffIn(fields: Fields, latestMs: Millis): Cutoff | undefined {
+export function cutoffIn(fields: DescribedFields, latestMs: Millis): Cutoff | undefined {
   const atMs = fields.get(CUTOFF)?.value;
   const user = fields.get(CUTOFF_OF)?.value;
   if (!isTime(atMs) || atMs > latestMs || !isUserName(user)) return undefined;

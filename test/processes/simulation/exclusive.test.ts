@@ -90,11 +90,11 @@ test("others take over the keys of a node that has crashed", () => {
 });
 
 test.each([
-  ["a new decider waits for no confirmation", "pair.confirmedRound < this.#round &&", "false &&"],
+  ["a new owner waits for no confirmation", "pair.confirmedRound < this.#round &&", "false &&"],
   ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
   ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
 ])("the check fails if %s", async (name, find, replace) => {
-  const edits = [{ file: "packages/core/src/deciders.ts", find, replace }];
+  const edits = [{ file: "packages/core/src/key-owners.ts", find, replace }];
   using bundle = await bundleSimulation({ canary: { name, edits } });
   const simulation = (await import(bundle.url)) as Simulation;
   expect(SEEDS.some((seed) => raceDuringDeploy(seed, simulation).doubleWins.length > 0)).toBe(true);

@@ -70,7 +70,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter",
     {
       file: `${CORE}/reads/open.ts`,
-      find: "copy.isStandIn && this.#membership.isAnyoneMissing;",
+      find: "copy.isStandIn && this.#membership.view.isAnyoneMissing;",
       replace: "false;",
     },
   ),
@@ -254,7 +254,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     "strings",
     {
-      file: `${CORE}/members/membership.ts`,
+      file: `${CORE}/members/membership-view.ts`,
       find: "if (relinkMs > 0 && ",
       replace: "if (false && ",
     },

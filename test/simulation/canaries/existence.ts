@@ -187,7 +187,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/lifecycle.ts`,
+        file: `${CORE}/replication/bootstrap.ts`,
         find: "if (this.#graceLeftMs > 0 && !this.#auditAll()) return;",
         replace: "",
       },

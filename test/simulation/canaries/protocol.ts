@@ -11,7 +11,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/replication/repair/round.ts`,
+        file: `${CORE}/replication/anti-entropy/round.ts`,
         find: "return this.#ask(CELLS_FIRST);",
         replace: "return;",
       },
@@ -24,9 +24,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 80,
     edits: [
       {
-        file: `${CORE}/replication/follower.ts`,
-        find: "    const seq = mergedSeqOf(following);\n",
-        replace: "    const seq = following.receivedSeq;\n",
+        file: `${CORE}/replication/push-receiver.ts`,
+        find: "    const seq = mergedSeqOf(stream);\n",
+        replace: "    const seq = stream.receivedSeq;\n",
       },
     ],
   },
@@ -47,7 +47,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/follower.ts`,
+        file: `${CORE}/replication/push-receiver.ts`,
         find: " && this.#diskQueue.isDurable(unacked[0].point)",
         replace: "",
       },
@@ -115,12 +115,12 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/replication/lifecycle.ts`,
+        file: `${CORE}/replication/drain.ts`,
         find: "if (!staying.every((member) => this.#hasEverything(member))) return;",
         replace: "if (staying.length === 0) return;",
       },
       {
-        file: `${CORE}/replication/lifecycle.ts`,
+        file: `${CORE}/replication/drain.ts`,
         find: "peers > 0 && complete === peers",
         replace: "peers > 0",
       },
@@ -164,8 +164,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/members/membership.ts`,
-        find: 'if (isRevived) this.roster.setState(member, "alive", "heard again");',
+        file: `${CORE}/members/failure-detector.ts`,
+        find: 'if (isRevived) this.#roster.setState(member, "alive", "heard again");',
         replace: "",
       },
       {
@@ -174,7 +174,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
         replace: "accuser ||",
       },
       {
-        file: `${CORE}/members/membership.ts`,
+        file: `${CORE}/members/connector.ts`,
         find: 'roster.setState(member, "alive", "said hello");',
         replace: "",
       },
@@ -206,7 +206,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/pusher.ts`,
-        find: "member !== undefined && this.#membership.isLeaving(member)",
+        find: "member !== undefined && this.#membership.links.isLeaving(member)",
         replace: "false",
       },
     ],
@@ -220,8 +220,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/pusher.ts`,
-        find: "isApart: this.#membership.isApart(stream.peer)",
-        replace: "isApart: true",
+        find: "isInOtherZone: this.#membership.links.isInOtherZone(stream.peer)",
+        replace: "isInOtherZone: true",
       },
     ],
   },
@@ -272,7 +272,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads/sharing.ts`,
+        file: `${CORE}/reads/unshared-revisions.ts`,
         find: "if (lacking?.length === 0) continue;",
         replace: "if (lacking?.length === 0 || author !== own) continue;",
       },
@@ -285,7 +285,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 20,
     edits: [
       {
-        file: `${CORE}/replication/repair/audits.ts`,
+        file: `${CORE}/replication/anti-entropy/anti-entropy.ts`,
         find: "const peer = this.#cycle.shift();",
         replace: `const peer = this.#cycle.shift();
     if (peer) this.#parts.outboxes.offer(peer, [...this.#parts.sessions.table.ids()].slice(0, 1));`,
@@ -299,7 +299,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/replication/repair/responder.ts`,
+        file: `${CORE}/replication/anti-entropy/responder.ts`,
         find: "entry && entry.a === digest.a && entry.b === digest.b",
         replace: "entry && entry.a === digest.a && entry.b === digest.b && !isThorough",
       },

@@ -33,7 +33,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
     '"ended" : "ended"',
   ]),
   canary("unowed-proofs", "a budget takes the proofs that an absent member needs", REVIVED, [
-    `${CORE}/budgets/absences.ts`,
+    `${CORE}/budgets/tombstone-holds.ts`,
     "createdAtMs <= holdsUntilMs",
     "false",
   ]),
@@ -54,7 +54,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
   ]),
   canary("unnoticed-suspend", "a suspended machine misses no logout", UNMARKED, [
     `${CORE}/reads/missed-changes.ts`,
-    " || clock.hasJumped",
+    " || wallClock.hasJumped",
     "",
   ]),
   canary("late-renewal", "a renewal ranks as of its commit", "M10", [

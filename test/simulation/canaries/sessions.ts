@@ -244,7 +244,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication/repair/retention.ts`,
+        file: `${CORE}/replication/anti-entropy/retention.ts`,
         find: "members?.every((member) => ",
         replace: "members?.every((member) => true || ",
       },

@@ -3,7 +3,7 @@
  *
  * One node, the *holder*, has a session that another, the *witness*, lacks. That proves its end only
  * if the witness has had the session, and may have forgotten an end that the holder missed. The
- * witness has had it if it was in step with a process after that process wrote to the session.
+ * witness has had it if it was in sync with a process after that process wrote to the session.
  */
 import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
@@ -20,17 +20,17 @@ export type Inference = "ended" | "unproven" | "lives";
 export interface Party {
   readonly writer: WriterId;
   readonly horizons: Horizons;
-  /** When this node first started, or the oldest node that it was ever in step with, if earlier. */
+  /** When this node first started, or the oldest node that it was ever in sync with, if earlier. */
   readonly beganAtMs: Millis;
   readonly doubts: number;
-  /** When this node was last in step with the given process; 0 for never. */
+  /** When this node was last in sync with the given process; 0 for never. */
   contactWith(writer: WriterId): Millis;
 }
 
 export interface Meeting {
   readonly witness: Party;
   readonly holder: Party;
-  /** When holder and witness were last in step, directly or through other nodes; 0 for never. */
+  /** When holder and witness were last in sync, directly or through other nodes; 0 for never. */
   readonly sharedMs: Millis;
   readonly nowMs: Millis;
 }
@@ -50,7 +50,7 @@ export function infer(
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
   const partedAtMs = witness.contactWith(holder.writer);
   // The witness met the holder recently, so it still has every tombstone that the holder may have
-  // missed (absences.ts).
+  // missed (tombstone-holds.ts).
   if (partedAtMs > nowMs - goneAfterMs) return "lives";
   // The witness may have dropped the session as expired, because it was full or its clock leapt.
   if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";

@@ -33,7 +33,7 @@ class Bench {
     runtime.schedule = (_timer, delayMs) => this.delays.push(delayMs);
     this.events = runtime.events;
     this.batches = runtime.batches;
-    const { diskQueue, sessions, persister } = runtime.machines();
+    const { diskQueue, sessions, persister } = runtime.components();
     this.diskQueue = diskQueue;
     this.#table = sessions.table;
     this.#persister = persister;

@@ -62,8 +62,8 @@ function start(way: string, { records, journal, isStorageCopy = false, failsAt }
         ? undefined
         : stored.filter((each) => each.session >= from).slice(0, count),
   });
-  const machines = runtime.machines();
-  const { persister, sessions } = machines;
+  const components = runtime.components();
+  const { persister, sessions } = components;
   if (way === "at once") persister.restore(stored, journal);
   else persister.restoreGradually(journal);
   persister.finishRestore();
@@ -74,9 +74,9 @@ function start(way: string, { records, journal, isStorageCopy = false, failsAt }
     const reported = runtime.eventsOf("restored").flatMap((event) => Object.entries(event));
     return Object.fromEntries(reported.filter(([name, count]) => name !== "type" && count !== 0));
   };
-  const status = () => machines.local.get(S, "envelope").status;
+  const status = () => components.local.get(S, "envelope").status;
   const hasHorizon = () => sessions.history.horizons.horizonMs > 0;
-  return { ...machines, runtime, loaded, finish, status, hasHorizon };
+  return { ...components, runtime, loaded, finish, status, hasHorizon };
 }
 
 describe.each(["at once", "in slices"])("a disk that is loaded %s", (way) => {
@@ -174,7 +174,7 @@ describe.each(["at once", "in slices"])("a disk that is loaded %s", (way) => {
 
   test("P4: puts the clock in doubt unless it is empty", () => {
     const nodes = [{}, { [MEMBERS_RECORD]: MEMBERS }].map((records) => start(way, { records }));
-    expect(nodes.map(({ membership }) => membership.clock.isInDoubt)).toEqual([false, true]);
+    expect(nodes.map(({ membership }) => membership.wallClock.isInDoubt)).toEqual([false, true]);
   });
 });
 

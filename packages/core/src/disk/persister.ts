@@ -327,7 +327,7 @@ export class Persister {
   finishRestore(): void {
     if (this.#scan) this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
     else this.#endRestore();
-    if (this.#hasRecords) this.#membership.clock.startedWithDisk();
+    if (this.#hasRecords) this.#membership.wallClock.startedWithDisk();
     this.#diskQueue.changed(MEMBERS_RECORD);
     this.#diskQueue.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);

@@ -17,7 +17,7 @@ function bench(limits: Partial<Limits> = {}) {
   const runtime = new TestRuntime("a", { writer: node.writer, limits });
   runtime.wallMs = () => node.nowMs;
   runtime.elapsedMs = () => node.nowMs - START_MS;
-  const { sessions, local, pusher } = runtime.machines();
+  const { sessions, local, pusher } = runtime.components();
   Object.assign(node, { table: sessions.table });
   const { events } = runtime;
   const pushed = () =>

@@ -32,7 +32,7 @@ describe("dissemination", () => {
       const runtime = new TestRuntime(name, { writer: 9 as WriterId, address: "" });
       runtime.send = (link, frame) =>
         this.sent.push({ link, members: (decodeFrame(frame) as MembersMessage).members });
-      const { context, roster } = runtime.machines();
+      const { context, roster } = runtime.components();
       this.roster = roster;
       this.hear(facts);
       this.dissemination = new Dissemination(context, roster);
@@ -131,8 +131,8 @@ describe("dissemination", () => {
     node.sent.length = 0;
     const fact: MemberFact = { ...node.roster.self, node: "x" as NodeId, state: "suspect" };
     node.hear([fact]);
-    node.roster.untold.heard(2 as LinkId, [fact]);
-    node.roster.untold.heard(3 as LinkId, [{ ...fact, state: "alive" }]);
+    node.roster.gossipQueue.heard(2 as LinkId, [fact]);
+    node.roster.gossipQueue.heard(3 as LinkId, [{ ...fact, state: "alive" }]);
     node.dissemination.tick();
     expect(node.sent.map(({ link }) => link)).toEqual([3, 4]);
     // No peer has reported the fact that supersedes it.

@@ -38,7 +38,7 @@ describe("the roster", () => {
     roster.hear(fact({ incarnation: 4, state: "gone" }));
     expect(roster.get("other" as NodeId)?.fact).toEqual(fact());
     roster.hear(fact({ incarnation: 4, state: "left" }));
-    expect(roster.untold.take().facts).toEqual([fact({ incarnation: 4, state: "left" })]);
+    expect(roster.gossipQueue.take().facts).toEqual([fact({ incarnation: 4, state: "left" })]);
   });
 
   test("P12: does not let a peer drive a member to the highest possible incarnation", () => {
@@ -130,7 +130,7 @@ const SELF = "self" as NodeId;
 
 function rosterOf(limits: Partial<Limits> = {}) {
   const runtime = new TestRuntime(SELF, { writer: 9 as WriterId, limits });
-  return { roster: runtime.machines().roster, events: runtime.events };
+  return { roster: runtime.components().roster, events: runtime.events };
 }
 
 function factOf(node: string, fact: Partial<MemberFact> = {}): MemberFact {
@@ -180,10 +180,10 @@ describe("hearsay", () => {
   test("is forwarded once, except for the local verdict `gone`", () => {
     const { roster } = rosterOf();
     const member = roster.meet(factOf("n"));
-    expect(roster.untold.take().facts).toHaveLength(1);
-    expect(roster.untold.take().facts).toEqual([]);
+    expect(roster.gossipQueue.take().facts).toHaveLength(1);
+    expect(roster.gossipQueue.take().facts).toEqual([]);
     if (member) roster.setState(member, "gone", "test");
-    expect(roster.untold.take().facts).toEqual([]);
+    expect(roster.gossipQueue.take().facts).toEqual([]);
     expect(roster.facts().map(({ node }) => node)).toEqual([SELF]);
   });
 });
@@ -197,7 +197,7 @@ describe("refutation", () => {
     expect(events).toContainEqual({ type: "refuted", incarnation: 6, accuser: "n" });
     roster.hearOfSelf(doubt, "n" as NodeId);
     expect(roster.self.incarnation).toBe(6);
-    expect(roster.untold.take().facts).toEqual([roster.self]);
+    expect(roster.gossipQueue.take().facts).toEqual([roster.self]);
   });
 
   test("a node raises its incarnation above a former process of its name, but not above itself", () => {
@@ -236,7 +236,7 @@ describe("processes that come back", () => {
     }
     greeter.meet(factOf("n", { writer: 2 as WriterId }));
     greeter.hear(left);
-    for (const fact of greeter.untold.take().facts) other.hear(fact);
+    for (const fact of greeter.gossipQueue.take().facts) other.hear(fact);
     for (const roster of [greeter, other]) {
       const fact = { state: "alive", draining: false, writer: 2 };
       expect(roster.get("n" as NodeId)?.fact).toMatchObject(fact);

@@ -204,7 +204,7 @@ describe("P1: a wait for acknowledgements", () => {
   });
 });
 
-describe("a follower", () => {
+describe("the receiver of pushes", () => {
   function following(options = {}) {
     const node = new TestNode("a", options).meet("b").meet("c");
     const author = new TableNode(writerOf("b"));

@@ -16,7 +16,7 @@ function bench() {
   const runtime = new TestRuntime("a", { writer: node.writer, limits });
   runtime.wallMs = () => node.nowMs;
   runtime.elapsedMs = () => node.nowMs - START_MS;
-  const { sessions } = runtime.machines();
+  const { sessions } = runtime.components();
   Object.assign(node, { table: sessions.table });
   const { events } = runtime;
   const take = (item: Item): string => sessions.merge(PEER, item, "push");

@@ -12,7 +12,7 @@ import {
   type ModelView,
   type Own,
   type Path,
-  type Standing,
+  type MergeRole,
   textOf,
 } from "./merge-model.js";
 
@@ -116,7 +116,7 @@ class Writing {
   }
 
   /** States a value with all its parts. What is in a list element comes and goes with the element. */
-  #state(path: Path, value: JsonValue, as: Standing | undefined): void {
+  #state(path: Path, value: JsonValue, as: MergeRole | undefined): void {
     const kind = kindOf(value);
     this.#say("own", { t: "own", path, value: kind === "scalar" ? scalarOf(value) : { kind }, as });
     const ofParts = as === "assigned" ? "part" : as;

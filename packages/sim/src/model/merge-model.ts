@@ -24,7 +24,7 @@ export type Own =
 /**
  * An assigned value overrules older facts within it. Its parts count only while it stands (M14).
  */
-export type Standing = "assigned" | "part" | FirstElements;
+export type MergeRole = "assigned" | "part" | FirstElements;
 
 /** The list of several elements that a request put under an absent key (M5). */
 interface FirstElements {
@@ -38,7 +38,7 @@ export type Fact =
       readonly t: "own";
       readonly path: Path;
       readonly value: Own | undefined;
-      readonly as?: Standing | undefined;
+      readonly as?: MergeRole | undefined;
     }
   /** The fields that a request saw in the object that it deleted (M4). */
   | { readonly t: "saw"; readonly path: Path; readonly names: readonly string[] }
@@ -55,7 +55,7 @@ export interface ModelView {
   readonly shown: Kind;
   readonly latest: FactStamp;
   readonly own: Own | undefined;
-  readonly as: Standing | undefined;
+  readonly as: MergeRole | undefined;
   readonly fields: ReadonlyMap<string, ModelView>;
   readonly items: ReadonlyMap<string, ModelView>;
   readonly counter: ModelCounter | undefined;
@@ -73,7 +73,7 @@ export interface ModelCounter {
 interface Register<T> {
   readonly value: T;
   readonly stamp: FactStamp;
-  readonly as?: Standing | undefined;
+  readonly as?: MergeRole | undefined;
 }
 
 /** How a path is looked at. */

@@ -18,7 +18,7 @@ test.each([
 
 test("the comparison reaches the code for stuck links", async () => {
   const edit = {
-    file: "packages/core/src/members/membership.ts",
+    file: "packages/core/src/members/link-table.ts",
     find: "heartbeatIntervalMs + 2 * TICK_MS",
     replace: "heartbeatIntervalMs * 0",
   };

@@ -33,22 +33,26 @@ export function pureCore(files: readonly Source[]): Findings {
 }
 
 /**
- * The files and folders of core, from the bottom up. `disk` stands twice: every machine queues
+ * The files and folders of core, from the bottom up. `disk` stands twice: every component queues
  * records for the disk, and what is loaded from the disk is merged like data from a peer.
  */
 const CORE_LAYERS = `
   errors ids config events messages wire/message-pack wire/fields wire/facts wire/items wire context
   disk/stored-records disk/disk-queue
   session/life session/document session/table
-  members/wall-clock members/facts members/peer-clocks members/namesakes members/roster-sums
-  members/untold-facts members/roster members/dissemination members/dialer members/membership members
-  replication/replicated-sessions replication/repair replication/change-log replication/stream
-  replication/pusher replication/follower replication/acks replication
+  members/wall-clock members/facts members/peer-clocks members/name-conflicts members/roster-sums
+  members/gossip-queue members/roster members/dissemination members/dialer
+  members/silence-meter members/stall-detector members/cluster-clock members/own-doubts
+  members/link-table members/membership-view members/failure-detector members/gossip
+  members/connector members/membership members
+  replication/replicated-sessions replication/anti-entropy replication/change-log replication/stream
+  replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
-  budgets/inference budgets/absences budgets
+  budgets/inference budgets/tombstone-holds budgets
   local/id-reuse local/renewals local/local-sessions local
-  reads/pull-batches reads/pulls reads/freshness reads/sharing reads/missed-changes reads/open reads
-  deciders replica revocations index`;
+  reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
+  reads/open reads
+  key-owners components replica-status replica revocations index`;
 
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `

@@ -201,16 +201,16 @@ function spansOf(entries: readonly StoredEntry[], stateVector: VersionVector): W
 }
 
 /** A Yjs item: consecutive entries that are all kept or all dropped. */
-interface Item {
+interface YjsItem {
   readonly index: number;
   readonly isKept: boolean;
   length: number;
 }
 
-function itemsOf({ fromInclusive, toExclusive, entries }: WriterSpan): Item[] {
-  const items: Item[] = [];
+function itemsOf({ fromInclusive, toExclusive, entries }: WriterSpan): YjsItem[] {
+  const items: YjsItem[] = [];
   let next = fromInclusive;
-  let kept: Item | undefined;
+  let kept: YjsItem | undefined;
   for (const { index } of entries) {
     if (index > next) items.push({ index: next, isKept: false, length: index - next });
     if (index > next || !kept) items.push((kept = { index, isKept: true, length: 0 }));
@@ -233,7 +233,7 @@ function encodeSpans(spans: readonly WriterSpan[]): Uint8Array {
   return out.uint(0).copy();
 }
 
-type WriterItems = readonly { readonly writer: WriterId; readonly items: readonly Item[] }[];
+type WriterItems = readonly { readonly writer: WriterId; readonly items: readonly YjsItem[] }[];
 
 /**
  * Yjs' encoder allocates a buffer for each column, and most small documents have the same columns.
@@ -277,7 +277,7 @@ function encodeColumns(writers: WriterItems): Uint8Array {
 function writeItem(
   encoder: Y.UpdateEncoderV1 | Y.UpdateEncoderV2,
   writer: WriterId,
-  { index, isKept, length }: Item,
+  { index, isKept, length }: YjsItem,
 ): void {
   encoder.writeInfo((isKept ? CONTENT_ANY : CONTENT_DELETED) | (index > 0 ? HAS_ORIGIN : 0));
   if (index > 0) {
@@ -350,10 +350,10 @@ function check(isValid: boolean): asserts isValid {
   if (!isValid) throw new RangeError("malformed update");
 }
 
-type Decoder = Y.UpdateDecoderV1 | Y.UpdateDecoderV2;
+type YjsDecoder = Y.UpdateDecoderV1 | Y.UpdateDecoderV2;
 
 /** Checks that an item starts or continues its writer's array. Returns its kind of content. */
-function readItemHead(decoder: Decoder, writer: WriterId, index: number): number {
+function readItemHead(decoder: YjsDecoder, writer: WriterId, index: number): number {
   const info = decoder.readInfo();
   if (index === 0) {
     check(decoder.readParentInfo() && decoder.readString() === rootName(writer));
@@ -410,7 +410,7 @@ class UpdateReader {
     return this.#value(0);
   }
 
-  #span(decoder: Decoder): WriterSpan {
+  #span(decoder: YjsDecoder): WriterSpan {
     const itemCount = this.#uint();
     const writer: unknown = decoder.readClient();
     const fromInclusive = this.#uint();

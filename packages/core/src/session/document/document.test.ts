@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { VersionVector } from "../../messages.js";
 import { declareCounter, diff, resetCounter } from "./diff.js";
-import type { Merge } from "./entries.js";
+import type { Merge } from "./merge-reports.js";
 import { SessionDocument } from "./document.js";
 import { atomic, type JsonObject } from "./values.js";
 import { EMPTY_VECTOR, withVersion } from "../life/version-vector.js";

@@ -21,7 +21,8 @@ import {
 } from "./codec.js";
 import { type DeletedNames, forgottenUpTo } from "../life/deleted-names.js";
 import type { Operation } from "./diff.js";
-import { counterWriterOf, Entries, type Merge } from "./entries.js";
+import { counterWriterOf, Entries } from "./entries.js";
+import type { Merge } from "./merge-reports.js";
 import { MergedGenerations, soleView } from "./generation-view.js";
 import { type Generation, isEndedEntry } from "../life/generations.js";
 import { rangesSlotId, slotKey } from "./keys.js";

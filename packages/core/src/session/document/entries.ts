@@ -14,11 +14,20 @@
  * notes of a deletion and of a new list also only hide (M4, M5).
  */
 import { assert } from "../../errors.js";
-import type { Law } from "../../events.js";
-import { type Hlc, isHlc, type Stamp, type WriterId } from "../../ids.js";
-import type { VersionVector } from "../../messages.js";
-import { HLC_LIMIT, type StoredEntry, type WriterSpan } from "./codec.js";
+import { type Hlc, isHlc, type WriterId } from "../../ids.js";
 import type { DeletedNames } from "../life/deleted-names.js";
+import { isCounterWriter } from "../life/lives.js";
+import { HLC_LIMIT, type StoredEntry, type WriterSpan } from "./codec.js";
+import { counterView, latestOfCounter } from "./counter-view.js";
+import {
+  addPartsOf,
+  type Attribute,
+  Branch,
+  markFieldStale,
+  markStale,
+  NO_ITEMS,
+  ParsedEntry,
+} from "./entry-tree.js";
 import {
   parseKey,
   parseSlotId,
@@ -29,13 +38,10 @@ import {
   SlotRanges,
   type Step,
 } from "./keys.js";
-import { isCounterWriter } from "../life/lives.js";
-import { equalWholes, type Leaf, leafOf, leafPayload, rangesOfPayload } from "./values.js";
-import { versionOf } from "../life/version-vector.js";
+import { counterMergeOf, type Merge, mergeOf } from "./merge-reports.js";
+import { type Leaf, rangesOfPayload } from "./values.js";
 import {
-  type CellView,
   compareEntries,
-  type CounterView,
   type Entry,
   Fields,
   type Kind,
@@ -49,11 +55,8 @@ import {
   hasLaterCopy,
   isHidden,
   isNote,
-  isOfAssignment,
   isSameCommit,
   namesInNote,
-  type Role,
-  roleIn,
   SEEN_STEP,
   type SeenFields,
   SESSION_MARKER_KEY,
@@ -67,157 +70,8 @@ const BRANCH_BYTES = 600;
 /** In a list this short, ranges also cover the unused ids between elements, at two bytes each. */
 const SHORT_LIST_MAX = 16;
 
-const NO_ITEMS: readonly View[] = [];
-
 /** Shorter values are not much larger than their key and clock, so they do not count as long. */
 const LONG_VALUE_MIN = 256;
-
-/** With more changed attributes than this, an object's view is rebuilt instead of patched. */
-const STALE_FIELDS_MAX = 8;
-
-/** The same limit for an object that is kept as a tree, as a share of its attributes. */
-const STALE_SHARE_MAX = 1 / 4;
-
-/** An entry in memory. If it is a scalar attribute with nothing beneath it, it is its own view. */
-class ParsedEntry {
-  readonly key: string;
-  /** The name of its attribute, or the id of its list element. */
-  readonly name: string;
-  readonly hlc: Hlc;
-  readonly writer: WriterId;
-  readonly index: number;
-  readonly leaf: Leaf;
-  readonly role: Role | undefined;
-  memo: View["memo"];
-  /** Whether there is a branch at its key. It spares most writes a search for one. */
-  hasBranch = false;
-  /** It deletes an attribute, and not a list element. */
-  readonly isDeletedName: boolean;
-  readonly #rev: number;
-  readonly #seen: VersionVector | undefined;
-  /** The entry as it is stored; undefined if the other fields can reproduce it. */
-  readonly #raw: unknown;
-
-  constructor(key: string, step: Step, stored: StoredEntry, context: UpdateContext | undefined) {
-    const raw = stored.raw as readonly unknown[];
-    const leaf = leafOf(raw[2], step);
-    this.key = key;
-    this.name = nameOf(step);
-    this.hlc = raw[1] as Hlc;
-    this.writer = stored.writer;
-    this.index = stored.index;
-    this.leaf = leaf;
-    this.role = roleIn(raw);
-    this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
-    this.#rev = context?.rev ?? 0;
-    this.#seen = context?.seen;
-    const isExact =
-      raw.length === 2 || (raw.length === (this.role ? 4 : 3) && isPayloadOf(leaf, raw[2]));
-    this.#raw = isExact ? undefined : raw;
-  }
-
-  get clock(): number {
-    return this.index;
-  }
-
-  get context(): UpdateContext | undefined {
-    return this.#seen && { writer: this.writer, rev: this.#rev, seen: this.#seen };
-  }
-
-  get raw(): unknown {
-    const { key, hlc, leaf, role } = this;
-    if (this.#raw) return this.#raw;
-    if (leaf.kind === "cleared") return [key, hlc];
-    return role ? [key, hlc, leafPayload(leaf), role] : [key, hlc, leafPayload(leaf)];
-  }
-
-  get shown(): Kind {
-    return "scalar";
-  }
-  get own(): Leaf {
-    return this.leaf;
-  }
-  get latest(): Entry {
-    return this;
-  }
-  get fields(): Fields {
-    return Fields.EMPTY;
-  }
-  get items(): readonly View[] {
-    return NO_ITEMS;
-  }
-  get rank(): undefined {
-    return undefined;
-  }
-  get counter(): undefined {
-    return undefined;
-  }
-}
-
-function isPayloadOf(leaf: Leaf, payload: unknown): boolean {
-  const isPlain = leaf.kind === "scalar" && leaf.value === payload;
-  return isPlain || equalWholes(leafPayload(leaf), payload);
-}
-
-function nameOf(step: Step): string {
-  return step.kind === "field" ? step.name : step.kind === "slot" ? step.id : "";
-}
-
-/**
- * What lies beneath a key: of the session, an object, a list, a list element or a counter. A removal
- * and the kind that is shown depend on all of it (M6, M12). Concurrent writes can leave attributes,
- * elements and a counter beneath one key. A scalar attribute has no branch.
- */
-class Branch {
-  readonly key: string;
-  readonly parent: Branch | undefined;
-  /** The name of its attribute, or the id of its list element. */
-  readonly name: string;
-  readonly isElement: boolean;
-  /** It is a list element that was removed. A removal is final. */
-  isRemoved = false;
-
-  /** The keys of its attributes. */
-  fields: string[] | undefined;
-  slots: Branch[] | undefined;
-  /** Removed elements that are not in `slots`. None of these sets contains another. */
-  ranges: readonly { readonly entry: Entry; readonly removed: SlotRanges }[] | undefined;
-  start: Entry | undefined;
-  cells: Map<WriterId, Entry> | undefined;
-  floors: Map<WriterId, readonly Entry[]> | undefined;
-  /** The attribute or element that a known commit wrote last. Only merge reports use it. */
-  lastWritten: Entry | undefined;
-
-  /**
-   * As of the last build: the branch's own entry unless it is hidden, and the latest assignment at
-   * or above it.
-   */
-  marker: ParsedEntry | undefined;
-  assigned: ParsedEntry | undefined;
-
-  view: View | undefined;
-  /** True if an entry here or beneath has changed since `view` was built. */
-  isStale = false;
-  /** The views of `fields` as last built, and the attributes that have changed since. */
-  fieldViews: Fields | undefined;
-  staleFields: Attribute[] | undefined;
-
-  constructor(key: string, parent?: Branch, step?: Step) {
-    this.key = key;
-    this.parent = parent;
-    this.name = step ? nameOf(step) : "";
-    this.isElement = step?.kind === "slot";
-  }
-
-  /** Whether `step` leads to an element that a range has removed. */
-  hasRangeOver(step: Step): boolean {
-    if (!this.ranges || step.kind !== "slot") return false;
-    return this.ranges.some(({ removed }) => removed.has(step.id));
-  }
-}
-
-/** An attribute's branch or, if it has none, its entry. */
-type Attribute = Branch | ParsedEntry;
 
 /** The winning entry of each attribute and list element, by key. It may be a deletion. */
 export class Entries extends Map<string, ParsedEntry> {
@@ -326,8 +180,7 @@ export class Entries extends Map<string, ParsedEntry> {
     if (last.kind === "field") return this.#addAttribute(entry, parent, last);
     if (last.kind === "slot") return this.#addElement(entry, parent, last);
     if (this.#addToCounter(entry, parent, last)) markStale(parent);
-    const cell = concurrentCell(parent, entry);
-    return cell && report("M8", entry, cell);
+    return counterMergeOf(parent, entry);
   }
 
   /** What the entries show, or undefined if they show nothing. */
@@ -732,187 +585,10 @@ export function pathOf({ raw, writer, path: known }: StoredEntry): Path | undefi
   return last?.kind === "cell" && !isCounterWriter(last.writer, { writer, hlc }) ? undefined : path;
 }
 
-/** Adds the entries that a branch holds itself: the parts of its counter, and its ranges. */
-function addPartsOf(branch: Branch, entries: StoredEntry[]): StoredEntry[] {
-  if (branch.start) entries.push(branch.start);
-  branch.cells?.forEach((cell) => entries.push(cell));
-  branch.floors?.forEach((floors) => entries.push(...floors));
-  branch.ranges?.forEach(({ entry }) => entries.push(entry));
-  return entries;
-}
-
 /** Whether floor `b` supersedes floor `a`. */
 function isBelow(a: Entry, b: Entry): boolean {
   if (a.leaf.kind !== "totals") return b.leaf.kind === "totals" || compareEntries(a, b) <= 0;
   if (b.leaf.kind !== "totals") return false;
   assert(a !== b, "an entry was added twice");
   return a.leaf.plus <= b.leaf.plus && a.leaf.minus <= b.leaf.minus;
-}
-
-function markStale(changed: Branch): void {
-  for (let branch: Branch | undefined = changed; branch; branch = branch.parent) {
-    if (branch.isStale) continue;
-    branch.isStale = true;
-    branch.view = undefined;
-    if (branch.parent && !branch.isElement) markFieldStale(branch.parent, branch);
-  }
-}
-
-function markFieldStale(object: Branch, attribute: Attribute): void {
-  if (!object.fieldViews) return;
-  const stale = object.staleFields;
-  const { changesAsTree, size } = object.fieldViews;
-  // A repeated attribute only costs time: its last patch wins.
-  const at = stale && !changesAsTree ? stale.findIndex(({ key }) => key === attribute.key) : -1;
-  if (!stale) object.staleFields = [attribute];
-  else if (at >= 0) stale[at] = attribute;
-  else if (stale.push(attribute) > (changesAsTree ? size * STALE_SHARE_MAX : STALE_FIELDS_MAX)) {
-    object.fieldViews = object.staleFields = undefined;
-  }
-}
-
-// Counters
-
-/** The entries of a counter. */
-export interface CounterParts {
-  start: Entry | undefined;
-  cells: Map<WriterId, Entry> | undefined;
-  floors: Map<WriterId, readonly Entry[]> | undefined;
-}
-
-/** The counter, if it has a start value or a cell above its floor. */
-export function counterView(branch: CounterParts): CounterView | undefined {
-  const isStarted = branch.start?.leaf.kind === "scalar";
-  if (!isStarted && !branch.cells) return undefined;
-  const cells: CellView[] = [];
-  let value = startOf(branch);
-  // Floating-point sums depend on their order, so every node adds in the order of the writers.
-  for (const writer of [...(branch.cells?.keys() ?? [])].sort((a, b) => a - b)) {
-    const leaf = branch.cells?.get(writer)?.leaf;
-    if (leaf?.kind !== "totals") continue;
-    const floor = floorOf(branch, writer);
-    if (leaf.plus <= floor.plus && leaf.minus <= floor.minus) continue;
-    cells.push({ writer, plus: leaf.plus, minus: leaf.minus });
-    value += Math.max(0, leaf.plus - floor.plus) - Math.max(0, leaf.minus - floor.minus);
-  }
-  if (!isStarted && cells.length === 0) return undefined;
-  return { start: isStarted ? branch.start : undefined, cells, value: finite(value) };
-}
-
-function startOf(branch: CounterParts): number {
-  return branch.start?.leaf.kind === "scalar" ? (branch.start.leaf.value as number) : 0;
-}
-
-function finite(value: number): number {
-  if (Number.isNaN(value)) return 0;
-  return Math.min(Math.max(value, -Number.MAX_VALUE), Number.MAX_VALUE) + 0;
-}
-
-function floorOf(branch: CounterParts, writer: WriterId): { plus: number; minus: number } {
-  let plus = 0;
-  let minus = 0;
-  for (const { leaf } of branch.floors?.get(writer) ?? []) {
-    if (leaf.kind !== "totals") continue;
-    plus = Math.max(plus, leaf.plus);
-    minus = Math.max(minus, leaf.minus);
-  }
-  return { plus, minus };
-}
-
-function latestOfCounter(branch: Branch, counter: CounterView): Entry | undefined {
-  let latest = counter.start;
-  for (const { writer } of counter.cells) latest = laterEntry(latest, branch.cells?.get(writer));
-  return latest;
-}
-
-// Merge reports
-//
-// Two writes are concurrent if neither author had seen the other's. Reports are best effort and
-// never affect the result: commits are only known while the document stays in memory.
-
-/** Two concurrent writes that met. */
-export interface Merge {
-  readonly law: Law;
-  /** The path on which they met. It may hold user data: hash it before it leaves the process. */
-  readonly key: string;
-  readonly winner: Stamp;
-  readonly loser: Stamp;
-}
-
-/**
- * Call once for each new attribute or element, after it is merged. `branch` is the one at its key,
- * or the removed element that it lies in. `rival` was the entry there before.
- */
-function mergeOf(
-  entries: Entries,
-  entry: ParsedEntry,
-  parent: Branch,
-  branch: Branch | undefined,
-  rival: ParsedEntry | undefined,
-): Merge | undefined {
-  if (!entry.context) return undefined;
-  const sibling = parent.lastWritten;
-  parent.lastWritten = entry;
-  const isElement = branch?.isElement === true;
-  if (rival && areConcurrent(entry, rival)) {
-    const isAssigned = isOfAssignment(entry) || isOfAssignment(rival);
-    const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
-    const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
-    return report(law, entry, rival, entries.get(entry.key) === entry);
-  }
-  if (entry.leaf.kind === "cleared") {
-    const child = branch?.lastWritten;
-    const isMet = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
-    return isMet ? report("M4", entry, child) : undefined;
-  }
-  if (rival) return undefined;
-  const deletion = concurrentDeletion(entries, parent, entry);
-  if (deletion) return report("M4", entry, deletion);
-  if (!sibling || sibling.leaf.kind === "cleared" || !areConcurrent(entry, sibling)) {
-    return undefined;
-  }
-  if (isElement) return report("M5", entry, sibling);
-  return parent.isElement ? report("M7", entry, sibling) : undefined;
-}
-
-function report(
-  law: Law,
-  entry: ParsedEntry,
-  other: Entry,
-  wins = compareEntries(entry, other) > 0,
-): Merge {
-  const [winner, loser] = wins ? [entry, other] : [other, entry];
-  return { law, key: entry.key, winner: stampOf(winner), loser: stampOf(loser) };
-}
-
-function areConcurrent(entry: Entry, other: Entry): boolean {
-  if (entry.writer === other.writer || !entry.context || !other.context) return false;
-  const seen = versionOf(entry.context.seen, other.writer);
-  const seenByOther = versionOf(other.context.seen, entry.writer);
-  return other.context.rev > seen && entry.context.rev > seenByOther;
-}
-
-function lawOfOneKey(isElement: boolean, a: Leaf, b: Leaf): Law {
-  if (isElement) return a.kind === b.kind ? "M2" : "M6";
-  if (a.kind === "cleared" || b.kind === "cleared") return a.kind === b.kind ? "M2" : "M3";
-  if (a.kind !== b.kind) return "M12";
-  if (a.kind === "object") return "M1";
-  return a.kind === "list" ? "M5" : "M2";
-}
-
-function concurrentCell(counter: Branch, entry: Entry): Entry | undefined {
-  for (const cell of counter.cells?.values() ?? []) if (areConcurrent(entry, cell)) return cell;
-  return undefined;
-}
-
-function concurrentDeletion(entries: Entries, parent: Branch, entry: Entry): Entry | undefined {
-  for (let branch = parent; branch.parent; branch = branch.parent) {
-    const own = entries.get(branch.key);
-    if (own?.leaf.kind === "cleared" && areConcurrent(entry, own)) return own;
-  }
-  return undefined;
-}
-
-function stampOf({ hlc, writer }: Entry): Stamp {
-  return { hlc, writer };
 }

@@ -37,7 +37,7 @@ export interface Writes {
 }
 
 /** The clock and time of a commit. `seen` is the highest clock in the session before the commit. */
-interface Moment {
+interface CommitMoment {
   readonly hlc: Hlc;
   readonly seen: Hlc;
   readonly nowMs: Millis;
@@ -50,7 +50,7 @@ interface Moment {
 export function intoGeneration(
   writes: Writes,
   fields: Envelope["named"],
-  moment: Moment,
+  moment: CommitMoment,
 ): Writes & { readonly born?: Hlc } {
   const { generation: change, idleMs } = writes;
   const known = generationsIn(fields);
@@ -89,7 +89,7 @@ export function intoGeneration(
 function begin(
   endsEarlier: boolean,
   known: Generations | undefined,
-  { hlc, seen, nowMs }: Moment,
+  { hlc, seen, nowMs }: CommitMoment,
   written: Map<string, Pick<NamedField, "join" | "value">>,
 ): Pick<Generation, "born" | "prefix" | "startMs"> {
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;

@@ -27,7 +27,7 @@ export interface Present {
   readonly forgetsUpTo?: Hlc | undefined;
 }
 
-type Write = Extract<Operation, { kind: "set" }>;
+type SetOperation = Extract<Operation, { kind: "set" }>;
 
 export function fitOperations(
   operations: readonly Operation[],
@@ -83,7 +83,7 @@ function keptCopies(
 
 /** Whether the session already shows the list that `start` begins (M5). */
 function isStarted(
-  start: Write,
+  start: SetOperation,
   operations: readonly Operation[],
   entries: Entries,
   present: Present,
@@ -127,7 +127,7 @@ function sweepsFor(
   );
 }
 
-function writesObject(operation: Operation): operation is Write {
+function writesObject(operation: Operation): operation is SetOperation {
   return operation.kind === "set" && operation.content.kind === "object";
 }
 

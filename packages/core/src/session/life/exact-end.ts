@@ -2,10 +2,10 @@
 import { compareStamps, type Hlc, HLC_ZERO, type Millis } from "../../ids.js";
 import { END_IDLE, EXACT_END } from "./field-names.js";
 import { generationsIn } from "./generations.js";
-import type { Fields } from "./named-fields.js";
+import type { NamedFields } from "./named-fields.js";
 
 /** When a session with this idle time ends. Infinite for never, and 0 if it is deleted. */
-export function exactEndIn(fields: Fields, idleMs: Millis): Millis {
+export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
   const generations = generationsIn(fields);
   if (generations) return generations.endMs;
   const end = fields.get(EXACT_END);
@@ -17,7 +17,7 @@ export function exactEndIn(fields: Fields, idleMs: Millis): Millis {
 }
 
 /** The clock that a write must exceed to replace that end. */
-export function endClockIn(fields: Fields): Hlc {
+export function endClockIn(fields: NamedFields): Hlc {
   const clocks = generationsIn(fields)?.all.map(({ born, stamp }) => stamp?.hlc ?? born) ?? [];
   return Math.max(fields.get(EXACT_END)?.stamp.hlc ?? HLC_ZERO, ...clocks) as Hlc;
 }

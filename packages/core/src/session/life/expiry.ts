@@ -2,7 +2,7 @@
 import type { Millis } from "../../ids.js";
 import type { Envelope, NamedField, VersionVector } from "../../messages.js";
 import { generationsIn, hasGenerations } from "./generations.js";
-import { type Fields, joinFields, maxField, NO_FIELDS, replaced } from "./named-fields.js";
+import { type NamedFields, joinFields, maxField, NO_FIELDS, replaced } from "./named-fields.js";
 import { versionOf } from "./version-vector.js";
 
 /** Touches are rounded up to this fraction of the idle time, so most requests write nothing. */
@@ -25,7 +25,7 @@ export function usedAtMs(envelope: Lifetimes): Millis {
 }
 
 /** Whether `usedAtMs` can differ from `touchedAtMs`. */
-export function hasOwnUse(fields: Fields): boolean {
+export function hasOwnUse(fields: NamedFields): boolean {
   return hasExactUse(fields) || hasGenerations(fields);
 }
 
@@ -75,7 +75,7 @@ interface ExactUse {
 const parsedUses = new WeakMap<NamedField, ExactUse>();
 
 /** Whether the idle time was ever cut so short that the envelope carries an exact last use. */
-export function hasExactUse(fields: Fields): boolean {
+export function hasExactUse(fields: NamedFields): boolean {
   return fields !== NO_FIELDS && fields.has(EXACT_USE);
 }
 
@@ -96,7 +96,7 @@ export function firstExactUse(
   { idleMs, idleStamp, touchedAtMs }: Envelope,
   nowMs: Millis,
   rev: number,
-): Fields | undefined {
+): NamedFields | undefined {
   const knownMs = hasExactUse(before.named) ? usedAtMs(before) : nowMs;
   const lastMs = touchQuantum(Math.max(nowMs, knownMs), idleMs);
   if (lastMs >= touchedAtMs) return undefined;
@@ -111,7 +111,7 @@ export function withLaterUse(envelope: Envelope, lastMs: Millis): Envelope | und
   return replaced(envelope, { named: joinFields(envelope.named, later) });
 }
 
-function formatUse(use: ExactUse): Fields {
+function formatUse(use: ExactUse): NamedFields {
   const text = [use.idleHlc, use.touchedAtMs, use.usedAtMs, use.rev]
     .map((part) => String(part).padStart(EXACT_USE_DIGITS, "0"))
     .join("/");

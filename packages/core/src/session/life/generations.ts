@@ -19,7 +19,7 @@ import { compareStamps, type Hlc, HLC_ZERO, isHlc, type Millis, type Stamp } fro
 import type { Envelope } from "../../messages.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
 
-type Fields = Envelope["named"];
+type NamedFields = Envelope["named"];
 
 /** `[start, end, time to live]`. An end of 0 is never; a time to live of 0 says that none was set. */
 export const GENERATION = "g.";
@@ -59,31 +59,31 @@ export interface Generations {
 }
 
 /** Every read checks expiry, so the fields are parsed only once. */
-const parsed = new WeakMap<Fields, Generations>();
+const parsed = new WeakMap<NamedFields, Generations>();
 
-export function hasGenerations(fields: Fields): boolean {
+export function hasGenerations(fields: NamedFields): boolean {
   return fields.size > 0 && fields.has(KEPT);
 }
 
 /** Undefined for a session that has only ever been plain. */
-export function generationsIn(fields: Fields): Generations | undefined {
+export function generationsIn(fields: NamedFields): Generations | undefined {
   if (!hasGenerations(fields)) return undefined;
   let generations = parsed.get(fields);
   if (!generations) parsed.set(fields, (generations = parse(fields)));
   return generations;
 }
 
-export function isDeleted(fields: Fields): boolean {
+export function isDeleted(fields: NamedFields): boolean {
   return generationsIn(fields)?.all.length === 0;
 }
 
 /** Whether a generation began or ended after this clock. */
-export function hasGenerationAfter(fields: Fields, hlc: Hlc): boolean {
+export function hasGenerationAfter(fields: NamedFields, hlc: Hlc): boolean {
   const generations = generationsIn(fields);
   return Math.max(generations?.ended ?? 0, generations?.all[0]?.born ?? 0) > hlc;
 }
 
-function parse(fields: Fields): Generations {
+function parse(fields: NamedFields): Generations {
   const ended = endedIn(fields);
   const plain = plainIn(fields, ended);
   const all = plain ? [plain] : [];
@@ -114,7 +114,7 @@ function parse(fields: Fields): Generations {
   return { ended, all, shown, endMs, ttlMs: last?.ttlMs, keptUntilMs: numberIn(fields, KEPT) };
 }
 
-function plainIn(fields: Fields, ended: Hlc | undefined): Generation | undefined {
+function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | undefined {
   let born = ended === undefined ? HLC_ZERO : undefined;
   for (const name of ended === undefined ? [] : fields.keys()) {
     const since = clockAfter(LIFE_START, name);
@@ -131,13 +131,13 @@ function plainIn(fields: Fields, ended: Hlc | undefined): Generation | undefined
 }
 
 /** Whether a field belongs to a generation that has ended by either of two envelopes. */
-export function isEndedField(name: string, a: Fields, b: Fields): boolean {
+export function isEndedField(name: string, a: NamedFields, b: NamedFields): boolean {
   const born = clockAfter(GENERATION, name);
   return born !== undefined && born <= Math.max(endedIn(a) ?? -1, endedIn(b) ?? -1);
 }
 
 /** The clock up to which generations have ended, if any has. */
-export function endedIn(fields: Fields): Hlc | undefined {
+export function endedIn(fields: NamedFields): Hlc | undefined {
   const value = fields.size > 0 ? fields.get(ENDED)?.value : undefined;
   return isHlc(value) ? value : undefined;
 }
@@ -167,7 +167,7 @@ function clockAfter(prefix: string, name: string): Hlc | undefined {
   return isHlc(clock) ? clock : undefined;
 }
 
-function numberIn(fields: Fields, name: string): number {
+function numberIn(fields: NamedFields, name: string): number {
   const value = fields.get(name)?.value;
   return typeof value === "number" && Number.isFinite(value) ? value : 0;
 }

@@ -10,7 +10,7 @@ import {
 import type { Commit, Envelope, NamedField } from "../../messages.js";
 import { expiresAtMs, lifetimeAt, usedAtMs } from "./expiry.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
-import { type Fields, maxField, NO_FIELDS, withNamed } from "./named-fields.js";
+import { type NamedFields, maxField, NO_FIELDS, withNamed } from "./named-fields.js";
 import { versionOf } from "./version-vector.js";
 
 // Reused ids
@@ -92,7 +92,7 @@ export interface Beginning {
 export function beginningOf(
   { since, nowMs, idleMs, newAuthor }: Beginning,
   expired: Envelope | undefined,
-): Fields {
+): NamedFields {
   const fields = new Map<string, NamedField>();
   const endedAtMs = expired ? idleEndMs(expired) : 0;
   if (!expired || !hasLives(expired.named)) fields.set(FIRST_LIFE, maxField(endedAtMs));
@@ -104,7 +104,7 @@ export function beginningOf(
 }
 
 /** The fields of a life that continues the one before it. It only gives its process a new writer id. */
-export function continuationOf(beginning: Beginning, envelope: Envelope): Fields {
+export function continuationOf(beginning: Beginning, envelope: Envelope): NamedFields {
   return new Map(beginningOf(beginning, envelope)).set(LIFE_START + beginning.since, maxField(0));
 }
 
@@ -185,7 +185,7 @@ function lifeOf(counter: WriterId, writer: WriterId): number {
  */
 export function isCountedSince(
   since: Hlc,
-  fields: Fields,
+  fields: NamedFields,
   counter: WriterId,
   writer: WriterId,
 ): boolean {
@@ -196,7 +196,7 @@ export function isCountedSince(
   });
 }
 
-function mayHaveBegun(fields: Fields, life: Hlc, writer: WriterId): boolean {
+function mayHaveBegun(fields: NamedFields, life: Hlc, writer: WriterId): boolean {
   const prefix = `${LIFE_AUTHOR}${life}.`;
   if (fields.has(prefix + writer)) return true;
   // Version 0.5 does not name the author, so it may be any writer.
@@ -208,12 +208,12 @@ export function hasLifeAfter({ named }: Pick<Envelope, "named">, hlc: Hlc): bool
   return hasLives(named) && livesIn(named).some(({ since }) => since > hlc);
 }
 
-export function hasLives(fields: Fields): boolean {
+export function hasLives(fields: NamedFields): boolean {
   return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }
 
 /** The lives of a session, latest first. */
-function livesIn(fields: Fields): { since: Hlc; endsAtMs: Millis }[] {
+function livesIn(fields: NamedFields): { since: Hlc; endsAtMs: Millis }[] {
   const lives = [];
   for (const [name, { value }] of fields) {
     const since = name.startsWith(LIFE_END) ? Number(name.slice(LIFE_END.length)) : Number.NaN;
@@ -223,12 +223,12 @@ function livesIn(fields: Fields): { since: Hlc; endsAtMs: Millis }[] {
   return lives.sort((a, b) => b.since - a.since);
 }
 
-function nameOfLatestLife(fields: Fields): string {
+function nameOfLatestLife(fields: NamedFields): string {
   return LIFE_END + (livesIn(fields)[0]?.since ?? 0);
 }
 
 /** The fields that tell a peer which life a change belongs to. */
-export function namesOfLife(fields: Fields): string[] {
+export function namesOfLife(fields: NamedFields): string[] {
   return hasLives(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
 }
 
@@ -240,7 +240,7 @@ export function withLatestLife(envelope: Envelope): Envelope {
 }
 
 /** If only one of two copies knows of several lives, the other one extends the first life. */
-export function joinLives(a: Envelope, b: Envelope, joined: Fields): Fields {
+export function joinLives(a: Envelope, b: Envelope, joined: NamedFields): NamedFields {
   if (hasLives(a.named) === hasLives(b.named)) return joined;
   const endsAtMs = idleEndMs(hasLives(a.named) ? b : a);
   if ((joined.get(FIRST_LIFE)?.value as number) >= endsAtMs) return joined;

@@ -7,10 +7,10 @@ import type { Envelope, NamedField, ShellFields } from "../../messages.js";
 import { endedIn, isEndedField } from "./generations.js";
 
 /** The named fields of an envelope, by name. */
-export type Fields = Envelope["named"];
+export type NamedFields = Envelope["named"];
 
 /** The named fields of most sessions. */
-export const NO_FIELDS: Fields = new Map();
+export const NO_FIELDS: NamedFields = new Map();
 
 /** The stamp of fields whose join ignores when they were written. */
 export const NO_STAMP: Stamp = { hlc: HLC_ZERO, writer: 0 as WriterId };
@@ -29,7 +29,10 @@ export function replaced(envelope: Envelope, parts: Partial<Envelope>): Envelope
 }
 
 /** The fields of both maps. For a name that is in both, `above` wins. */
-export function overlay(below: Fields | undefined, above: Fields | undefined): Fields | undefined {
+export function overlay(
+  below: NamedFields | undefined,
+  above: NamedFields | undefined,
+): NamedFields | undefined {
   return below && above ? new Map([...below, ...above]) : (below ?? above);
 }
 
@@ -37,7 +40,7 @@ export function overlay(below: Fields | undefined, above: Fields | undefined): F
 const FIELD_BYTES = 28;
 
 /** The estimated size of the named fields in a record. */
-export function sizeOfFields(fields: Fields): number {
+export function sizeOfFields(fields: NamedFields): number {
   if (fields === NO_FIELDS) return 0;
   let size = 0;
   for (const [name, { value }] of fields) {
@@ -46,7 +49,7 @@ export function sizeOfFields(fields: Fields): number {
   return size;
 }
 
-export function pick(fields: Fields, names: readonly string[]): Fields {
+export function pick(fields: NamedFields, names: readonly string[]): NamedFields {
   const picked = new Map<string, NamedField>();
   for (const name of names) {
     const field = fields.get(name);
@@ -55,7 +58,7 @@ export function pick(fields: Fields, names: readonly string[]): Fields {
   return picked;
 }
 
-export function stampFields(fields: ShellFields, stamp: Stamp): Fields {
+export function stampFields(fields: ShellFields, stamp: Stamp): NamedFields {
   const stamped = new Map<string, NamedField>();
   for (const [name, { join, value }] of fields) {
     stamped.set(name, { join, value, stamp: join === "last" ? stamp : NO_STAMP });
@@ -67,12 +70,12 @@ export function maxField(value: number | string): NamedField {
   return { join: "max", value, stamp: NO_STAMP };
 }
 
-export function withNamed(envelope: Envelope, fields: Fields): Envelope {
+export function withNamed(envelope: Envelope, fields: NamedFields): Envelope {
   const named = joinFields(envelope.named, fields);
   return named === envelope.named ? envelope : replaced(envelope, { named });
 }
 
-export function joinFields(a: Fields, b: Fields): Fields {
+export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
   if (a === b) return a;
   let joined: Map<string, NamedField> | undefined;
   for (const [name, field] of b) {

@@ -46,7 +46,7 @@ export class TableNode {
     Object.assign(runtime, { wantsDigests: () => this.wantsDigests });
     this.limits = runtime.config.limits;
     this.events = runtime.events;
-    this.table = runtime.machines().sessions.table;
+    this.table = runtime.components().sessions.table;
     this.sweeper = new Sweeper(this.table, this.limits);
   }
 

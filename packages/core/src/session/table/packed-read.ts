@@ -15,7 +15,8 @@ import {
   type UpdateFormat,
   type WriterSpan,
 } from "../document/codec.js";
-import { type CounterParts, counterView, pathOf, sortBy } from "../document/entries.js";
+import { type CounterParts, counterView } from "../document/counter-view.js";
+import { pathOf, sortBy } from "../document/entries.js";
 import { type Path, rankOf, type SlotRanges, type Step } from "../document/keys.js";
 import { SessionDocument } from "../document/document.js";
 import type { Session } from "./session.js";

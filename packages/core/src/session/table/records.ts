@@ -19,7 +19,7 @@ import type { RecordView } from "../document/bytes.js";
 // walking the others. An entry costs its id and twenty bytes, where a Map of objects costs two hundred.
 
 /** A slot contains an address plus one, or 0 if it is empty. */
-interface Partition {
+interface RecordPartition {
   slots: Uint32Array;
   /**
    * For each slot, the hash of its id, so that probing need not read the records that it passes.
@@ -44,13 +44,16 @@ const NEVER_DUE = 2 ** 32 - 1;
 /** Session → bytes, divided by {@link partitionOf}. */
 export class RecordMap {
   readonly #slab = new Slab((from, to) => this.#moved(from, to));
-  readonly #partitions: readonly Partition[] = Array.from({ length: PARTITION_COUNT }, () => ({
-    slots: NO_SLOTS,
-    hashes: NO_SLOTS,
-    dues: NO_SLOTS,
-    dueMin: NEVER_DUE,
-    count: 0,
-  }));
+  readonly #partitions: readonly RecordPartition[] = Array.from(
+    { length: PARTITION_COUNT },
+    () => ({
+      slots: NO_SLOTS,
+      hashes: NO_SLOTS,
+      dues: NO_SLOTS,
+      dueMin: NEVER_DUE,
+      count: 0,
+    }),
+  );
   #count = 0;
 
   get count(): number {
@@ -83,7 +86,7 @@ export class RecordMap {
   }
 
   /** Returns the record's slot. */
-  #put(partition: Partition, session: SessionId, record: Uint8Array): number {
+  #put(partition: RecordPartition, session: SessionId, record: Uint8Array): number {
     let slot = this.#slotOf(partition, session);
     if (slot >= 0) {
       const address = addressIn(partition, slot);
@@ -156,13 +159,13 @@ export class RecordMap {
     return this.#partitions[partition]?.count ?? 0;
   }
 
-  #partition(session: SessionId): Partition {
+  #partition(session: SessionId): RecordPartition {
     const partition = this.#partitions[partitionOf(session)];
     assert(partition !== undefined, "a session is in no partition", session);
     return partition;
   }
 
-  #slotOf({ slots, hashes }: Partition, session: SessionId): number {
+  #slotOf({ slots, hashes }: RecordPartition, session: SessionId): number {
     if (slots.length === 0) return -1;
     const hash = hashOf(session);
     for (let slot = firstSlot(slots, hash); ; slot = after(slots, slot)) {
@@ -209,7 +212,7 @@ export class RecordMap {
     slots[slot] = to + 1;
   }
 
-  #grow(partition: Partition): void {
+  #grow(partition: RecordPartition): void {
     const { slots, hashes, dues } = partition;
     const length = Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH));
     partition.slots = new Uint32Array(length);
@@ -223,7 +226,7 @@ export class RecordMap {
   }
 
   /** Empties a slot, and moves up the entries that probing would no longer reach. */
-  #closeGap({ slots, hashes, dues }: Partition, from: number): void {
+  #closeGap({ slots, hashes, dues }: RecordPartition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
       const first = firstSlot(slots, hashes[slot] as number);
@@ -260,7 +263,7 @@ function nameIn(bytes: Uint8Array, at: number): SessionId {
 
 const NO_SLOTS = new Uint32Array(0);
 
-function addressIn({ slots }: Partition, slot: number): Address {
+function addressIn({ slots }: RecordPartition, slot: number): Address {
   return (slots[slot] as number) - 1;
 }
 
@@ -277,7 +280,7 @@ function after(slots: Uint32Array, slot: number): number {
   return slot + 1 === slots.length ? 0 : slot + 1;
 }
 
-function occupySlot({ slots, hashes }: Partition, hash: number, address: Address): number {
+function occupySlot({ slots, hashes }: RecordPartition, hash: number, address: Address): number {
   let slot = firstSlot(slots, hash);
   while (slots[slot] !== 0) slot = after(slots, slot);
   slots[slot] = address + 1;

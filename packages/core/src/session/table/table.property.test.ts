@@ -77,7 +77,7 @@ class Run {
     if (!news || news.from === to) return;
     const verdict = to.integrate(news.item);
     this.verdicts.set(verdict, (this.verdicts.get(verdict) ?? 0) + 1);
-    // As a follower does: a gap is filled with the whole session.
+    // As after a push: a gap is filled with the whole session.
     const whole = verdict === "gap" && news.from.table.toItem(news.item.session);
     if (whole) to.integrate(whole);
   }

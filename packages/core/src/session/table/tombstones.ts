@@ -49,7 +49,7 @@ const ODD_BYTES: Bytes = 160;
 /** How many tombstones are looked at to find the age of the oldest ones. */
 const SAMPLE_COUNT = 4_096;
 
-interface Partition {
+interface TombstonePartition {
   words: Uint32Array;
   count: number;
   /** Lower bounds, which spare a search where nothing is due. */
@@ -69,12 +69,15 @@ export function isPinned(absoluteExpiresAtMs: Millis): boolean {
 export class Tombstones {
   count = 0;
   pinnedCount = 0;
-  readonly #partitions: readonly Partition[] = Array.from({ length: PARTITION_COUNT }, () => ({
-    words: NO_WORDS,
-    count: 0,
-    endMsMin: Infinity,
-    dateMsMin: Infinity,
-  }));
+  readonly #partitions: readonly TombstonePartition[] = Array.from(
+    { length: PARTITION_COUNT },
+    () => ({
+      words: NO_WORDS,
+      count: 0,
+      endMsMin: Infinity,
+      dateMsMin: Infinity,
+    }),
+  );
   readonly #odd = new Map<SessionId, DatedTombstone>();
   #nextSampled = 0;
 
@@ -187,7 +190,7 @@ export class Tombstones {
     return lastMs === undefined ? 0 : lastMs + 1;
   }
 
-  #at(partition: number): Partition {
+  #at(partition: number): TombstonePartition {
     return this.#partitions[partition] ?? NO_PARTITION;
   }
 
@@ -208,7 +211,7 @@ export class Tombstones {
 
 const NO_WORDS = new Uint32Array(0);
 /** For a number from a peer that names no partition. */
-const NO_PARTITION: Partition = {
+const NO_PARTITION: TombstonePartition = {
   words: NO_WORDS,
   count: 0,
   endMsMin: Infinity,
@@ -315,7 +318,7 @@ function closeGap(words: Uint32Array, from: number): void {
   words[gap + 6] = 0;
 }
 
-function resize(partition: Partition): void {
+function resize(partition: TombstonePartition): void {
   const former = partition.words;
   const slots = Math.max(SLOTS_MIN, Math.ceil((partition.count + 1) / LOAD_MIN));
   const words = new Uint32Array(slots * WORDS);

@@ -24,7 +24,7 @@ function nodeWith(sessionsBytesMax: number) {
   runtime.wallMs = () => START_MS;
   const clock = { elapsedMs: 0 };
   runtime.elapsedMs = () => clock.elapsedMs;
-  const { sessions, local } = runtime.machines();
+  const { sessions, local } = runtime.components();
   const node = Object.assign(new TableNode(22), { table: sessions.table });
   const logIn = () => local.commit(sessionId(9_999), { operations: [], birth: {} }).status;
   return { clock, node, table: sessions.table, capacity: local.capacity, logIn };

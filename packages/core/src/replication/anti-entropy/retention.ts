@@ -83,7 +83,7 @@ export class Retention {
    */
   #whenSent(): Moment {
     const { earliestMs, elapsedMs } = this.now();
-    const { frameAgeMs } = this.#membership;
+    const { frameAgeMs } = this.#membership.stalls;
     return { earliestMs: earliestMs - frameAgeMs, elapsedMs: elapsedMs - frameAgeMs };
   }
 
@@ -126,7 +126,7 @@ export class Retention {
   get mayBeRevived(): boolean {
     if (this.#sessions.history.vanished.count > 0) return true;
     const { roster } = this.#membership;
-    return !this.#membership.everyExpected((member) => roster.isTrusted(member));
+    return !this.#membership.view.everyExpected((member) => roster.isTrusted(member));
   }
 
   /** The peer's process ended, and its data with it. */
@@ -141,10 +141,10 @@ export class Retention {
   collect(expiries: ExpiryQueue | undefined): boolean {
     if (expiries?.isEmpty === false) return true;
     const { unreadable, replaced } = this.#sessions;
-    const members = expiries && this.#mayLeaverServe ? undefined : this.#membership.expected();
+    const members = expiries && this.#mayLeaverServe ? undefined : this.#membership.view.expected();
     const isSettled = (summary: SessionSummary): boolean =>
       members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
-    const { keptBeforeMs } = this.#membership.clock;
+    const { keptBeforeMs } = this.#membership.wallClock;
     // A peer that doubts its clock keeps its tombstones, and every audit would bring them back.
     const peers = this.#membership.roster.trusted();
     const keepsTombstones = peers.some(({ doubts }) => (doubts & DOUBTS.clock) !== 0);
@@ -166,7 +166,7 @@ export class Retention {
    * dropped session back, but nothing takes back what the host does at an expiry.
    */
   get #mayLeaverServe(): boolean {
-    const ageMs = this.#membership.silentLeaverAgeMs ?? Infinity;
+    const ageMs = this.#membership.view.silentLeaverAgeMs ?? Infinity;
     if (ageMs >= this.#context.limits.goneAfterMs) return false;
     return this.#sessions.history.vanished.list().some(({ hasLeft }) => hasLeft);
   }
@@ -212,8 +212,8 @@ export class Retention {
 
   now(): Moment {
     const membership = this.#membership;
-    const earliestMs = membership.clock.earliest(
-      this.#context.wallMs() - membership.clockAheadMs(),
+    const earliestMs = membership.wallClock.earliest(
+      this.#context.wallMs() - membership.clusterClock.aheadMs(),
     );
     return { earliestMs, elapsedMs: this.#context.elapsedMs() };
   }

@@ -116,7 +116,7 @@ export class Outboxes {
     if (this.#maySend(outbox)) this.#sendChunk(peer, outbox);
     const { answers } = outbox;
     while (answers[0] && answers[0].afterCount <= outbox.takenCount) {
-      this.#membership.send(peer, answers[0].message);
+      this.#membership.links.send(peer, answers[0].message);
       answers.shift();
     }
     if (!this.#maySearch(peer, outbox) && !this.#maySend(outbox)) return;

@@ -377,7 +377,7 @@ describe("whole sessions", () => {
 
 test("P4: retention knows when each partition was last equal, until the peer restarts", () => {
   const runtime = new TestRuntime();
-  const { retention } = runtime.machines();
+  const { retention } = runtime.components();
   const peer = "b" as NodeId;
   const sessions = [1, 2, 3].map(sessionId);
   const times = () => sessions.map((session) => retention.comparedAtMs(peer, session));

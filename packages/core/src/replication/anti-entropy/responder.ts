@@ -40,12 +40,12 @@ export class Responder {
     const root = sums.root();
     const isEqual = root.a === a && root.b === b && count === sums.count;
     if (isEqual) {
-      this.#membership.send(peer, { type: "partitions", round, sums: [] });
+      this.#membership.links.send(peer, { type: "partitions", round, sums: [] });
     } else if (cells === 0) {
       const sizes = sums.partitions().map((partition) => table.sizeOf(partition));
-      this.#membership.send(peer, { type: "partitions", round, sums: sums.toArray(), sizes });
+      this.#membership.links.send(peer, { type: "partitions", round, sums: sums.toArray(), sizes });
     } else {
-      this.#membership.send(peer, { type: "cells", round, cells: sums.cells.first(cells) });
+      this.#membership.links.send(peer, { type: "cells", round, cells: sums.cells.first(cells) });
     }
     return isEqual;
   }
@@ -62,7 +62,7 @@ export class Responder {
       !isEqual && areCellsShorter(count, message.count)
         ? liveCells(table, partitions, { count, expiredByMs }).first(count)
         : NO_CELLS;
-    this.#membership.send(peer, { type: "compared", round, slice, isEqual, cells });
+    this.#membership.links.send(peer, { type: "compared", round, slice, isEqual, cells });
   }
 
   onList(peer: NodeId, list: ListMessage): void {

@@ -1,6 +1,6 @@
 /**
- * Which peer is audited when. Audits are the one way of repair: after a reconnection, now and then,
- * and for a node that starts empty or with an old disk.
+ * Decides when to run a round of anti-entropy, an *audit*, and with which peer: after a
+ * reconnection, periodically, and when this node starts empty or with an old disk.
  *
  * A node runs one {@link Round} at a time, and answers the rounds of others at any time. A node that
  * *joins* differs in two ways, so that it gets each session once (P9):
@@ -23,24 +23,24 @@ import type {
 } from "../../messages.js";
 import { UNASKED } from "../replicated-sessions.js";
 import type { Responder } from "./responder.js";
-import { type Copies, InStep } from "./in-step.js";
+import { type Copies, SyncProofs } from "./sync-proofs.js";
 import { JoinReport } from "./join-report.js";
 import { type AuditEvent, Round, type RepairParts } from "./round.js";
 
 /** How many peers a joining node fetches from at once. More would only queue up at the node. */
 const DONORS_MAX = 4;
 
-/** An audit of either side has ended. What it proved is in {@link InStep} already. */
+/** An audit of either side has ended. What it proved is in {@link SyncProofs} already. */
 export interface AuditResult {
   readonly peer: NodeId;
   /** This node has received all that the peer had. */
   readonly hasReceivedAll: boolean;
 }
 
-export class Audits {
+export class AntiEntropy {
   /** The node still reads its disk, so it has nothing to compare yet. */
   isLoading = false;
-  readonly inStep: InStep;
+  readonly syncProofs: SyncProofs;
   readonly #parts: RepairParts;
   readonly #context: Context;
   readonly #membership: Membership;
@@ -56,7 +56,7 @@ export class Audits {
    * The rounds of a join that divide the partitions, and whether each has left some to another
    * round.
    */
-  readonly #sharing = new Map<Round, boolean>();
+  readonly #donorRounds = new Map<Round, boolean>();
   /** The last audit of each peer that is not answered yet. */
   readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
   #isFilled = false;
@@ -69,7 +69,7 @@ export class Audits {
     this.#context = parts.context;
     this.#membership = parts.membership;
     this.#responder = responder;
-    this.inStep = new InStep(parts.context, parts.membership);
+    this.syncProofs = new SyncProofs(parts.context, parts.membership);
   }
 
   /** Whether this node is fetching sessions, from its disk or from filled peers. */
@@ -91,7 +91,7 @@ export class Audits {
   #isDonor(peer: NodeId): boolean {
     const { roster } = this.#membership;
     const isFilled = roster.isTrusted(peer) && roster.get(peer)?.isFilled === true;
-    return !this.#isFilled && isFilled && this.#membership.isComparable(peer);
+    return !this.#isFilled && isFilled && this.#membership.links.isComparable(peer);
   }
 
   /** This node has what its peers had when it started. */
@@ -106,7 +106,7 @@ export class Audits {
    * One round repairs both nodes, so only one starts it. If their digest versions differ, both do.
    */
   peerUp(peer: NodeId): void {
-    const isFirst = this.#context.config.node < peer || !this.#membership.isComparable(peer);
+    const isFirst = this.#context.config.node < peer || !this.#membership.links.isComparable(peer);
     if (this.#isDonor(peer) && this.#joinState === "none") this.#joinState = "due";
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
@@ -123,9 +123,9 @@ export class Audits {
    * until the answer is yes.
    */
   require(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
-    if (this.inStep.isCompleteSince(peer, sinceMs, copies)) return true;
+    if (this.syncProofs.isCompleteSince(peer, sinceMs, copies)) return true;
     // A round with a peer of another digest version only sends. That peer sends its copies unasked.
-    if (copies === "theirs" && !this.#membership.isComparable(peer)) return false;
+    if (copies === "theirs" && !this.#membership.links.isComparable(peer)) return false;
     const running = this.#rounds.get(peer);
     const willProve = running?.isThorough === true && running.provesSinceMs >= sinceMs;
     if (!willProve) this.request(peer, { thorough: true });
@@ -166,12 +166,13 @@ export class Audits {
   }
 
   #start(peer: NodeId, thorough: boolean): void {
-    const round = new Round(this.#parts, peer, { thorough, provesSinceMs: this.inStep.nowMs });
-    if (!thorough && !this.#membership.isComparable(peer)) return this.#end(round, "incomparable");
+    const round = new Round(this.#parts, peer, { thorough, provesSinceMs: this.syncProofs.nowMs });
+    if (!thorough && !this.#membership.links.isComparable(peer))
+      return this.#end(round, "incomparable");
     assert(!this.#rounds.has(peer), "a peer gets two rounds at once", peer);
     this.#rounds.set(peer, round);
     assert(this.#rounds.size <= DONORS_MAX, "too many rounds run at once", this.#rounds.size);
-    if (this.#isDonor(peer)) this.#sharing.set(round, false);
+    if (this.#isDonor(peer)) this.#donorRounds.set(round, false);
     round.begin(++this.#roundCount);
     this.#advance(round);
   }
@@ -203,12 +204,12 @@ export class Audits {
   onSync(peer: NodeId, { request, items }: SyncMessage): void {
     this.#join?.received(items);
     this.#rounds.get(peer)?.onSync(items);
-    this.#membership.send(peer, { type: "synced", request });
+    this.#membership.links.send(peer, { type: "synced", request });
   }
 
   /** A peer with another digest version has sent all of its sessions. */
   onSentAll(peer: NodeId): void {
-    this.inStep.proved(peer, ["theirs"]);
+    this.syncProofs.proved(peer, ["theirs"]);
     this.#results.push({ peer, hasReceivedAll: true });
   }
 
@@ -228,35 +229,35 @@ export class Audits {
 
   #advance(round: Round): void {
     for (let taken = round.openSlice(); taken.length > 0; taken = round.openSlice()) {
-      if (!this.#sharing.has(round)) continue;
-      for (const other of this.#sharing.keys()) this.#leaveOut(other, taken);
+      if (!this.#donorRounds.has(round)) continue;
+      for (const other of this.#donorRounds.keys()) this.#leaveOut(other, taken);
     }
     this.#reportProgress();
     if (!round.isDone) return;
-    if (this.#sharing.get(round) !== true) return this.#finish(round);
+    if (this.#donorRounds.get(round) !== true) return this.#finish(round);
     // A slow donor keeps its slices for `rangeDeadlineMs`. Then this round's donor is asked for
     // them too.
     round.progressAtMs = this.#context.elapsedMs();
     if (this.#takenByOthers(round).length > 0) return;
-    this.#sharing.delete(round);
+    this.#donorRounds.delete(round);
     round.begin(++this.#roundCount);
   }
 
   #takenByOthers(round: Round): number[] {
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.rangeDeadlineMs;
-    const others = [...this.#sharing.keys()].filter((other) => other !== round);
+    const others = [...this.#donorRounds.keys()].filter((other) => other !== round);
     return others.flatMap((other) => other.openPartitions(sinceMs));
   }
 
   #leaveOut(round: Round, partitions: readonly number[]): void {
-    if (!this.#sharing.has(round)) return;
+    if (!this.#donorRounds.has(round)) return;
     for (const partition of partitions) {
-      if (round.waiting.delete(partition)) this.#sharing.set(round, true);
+      if (round.waiting.delete(partition)) this.#donorRounds.set(round, true);
     }
   }
 
   tick(): void {
-    this.inStep.tick();
+    this.syncProofs.tick();
     const nowMs = this.#context.elapsedMs();
     for (const round of this.#rounds.values()) {
       const isSilent = nowMs - round.progressAtMs > this.#context.limits.auditDeadlineMs;
@@ -267,7 +268,7 @@ export class Audits {
   }
 
   peerDown(peer: NodeId): void {
-    this.inStep.peerDown(peer);
+    this.syncProofs.peerDown(peer);
     this.#deferred.delete(peer);
     this.#parts.outboxes.peerDown(peer);
     const round = this.#rounds.get(peer);
@@ -283,8 +284,8 @@ export class Audits {
 
   #foundEqual(peer: NodeId): void {
     this.#parts.retention.compared(peer, []);
-    this.inStep.compared(peer);
-    this.inStep.proved(peer, ["theirs", "ours", "ours-with-expired"]);
+    this.syncProofs.compared(peer);
+    this.syncProofs.proved(peer, ["theirs", "ours", "ours-with-expired"]);
     this.#results.push({ peer, hasReceivedAll: true });
     if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
   }
@@ -292,26 +293,26 @@ export class Audits {
   #finish(round: Round): void {
     const { rung: method } = round.report();
     if (method === "everything") {
-      this.#membership.send(round.peer, { type: "sync", request: UNASKED, items: [] });
+      this.#membership.links.send(round.peer, { type: "sync", request: UNASKED, items: [] });
     } else {
-      this.inStep.compared(round.peer);
+      this.syncProofs.compared(round.peer);
     }
     this.#end(round, method === "none" ? "equal" : "repaired");
     // A round that waited for this one's slices need not wait for the next tick.
-    for (const other of this.#sharing.keys()) this.#advance(other);
+    for (const other of this.#donorRounds.keys()) this.#advance(other);
   }
 
   #end(round: Round, outcome: AuditEvent["outcome"]): void {
     const { peer } = round;
     this.#rounds.delete(peer);
-    this.#sharing.delete(round);
+    this.#donorRounds.delete(round);
     this.#context.emit({ ...round.report(), outcome });
     const isComplete = outcome === "equal" || (outcome === "repaired" && round.isThorough);
-    const hasReceivedAll = isComplete && this.#membership.isComparable(peer);
+    const hasReceivedAll = isComplete && this.#membership.links.isComparable(peer);
     if (isComplete) {
       const copies: Copies[] = hasReceivedAll ? ["theirs", "ours"] : ["ours"];
       if (round.isEqual || !round.hasSkippedExpired) copies.push("ours-with-expired");
-      this.inStep.proved(peer, copies, round.provesSinceMs);
+      this.syncProofs.proved(peer, copies, round.provesSinceMs);
       if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
     }
     this.#results.push({ peer, hasReceivedAll });

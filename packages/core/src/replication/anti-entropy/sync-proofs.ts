@@ -1,5 +1,5 @@
 /**
- * Since when this node is in step with each peer: what the audits on the current link have proved.
+ * Since when this node is in sync with each peer: what the audits on the current link have proved.
  *
  * A complete audit proves that each side has all that the other had when the audit began. Readiness,
  * draining, stale reads and the horizon all ask here, and differ only in the moment that they need.
@@ -17,7 +17,7 @@ export type Copies = "theirs" | "ours" | "ours-with-expired";
  */
 const MARK_STEP_MS: Millis = 0.001;
 
-export class InStep {
+export class SyncProofs {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sinceMs = new Map<NodeId, Partial<Record<Copies, Millis>>>();
@@ -53,9 +53,9 @@ export class InStep {
 
   /** Whether this node has all that a peer has now, except for pushes that are on their way. */
   hasCompared(peer: NodeId): boolean {
-    const { stallMs, clock, roster } = this.#membership;
+    const { stalls, wallClock, roster } = this.#membership;
     // Peers stop waiting for a paused node, so their changes may have piled up.
-    const wasPaused = stallMs > 0 || clock.hasJumped;
+    const wasPaused = stalls.stallMs > 0 || wallClock.hasJumped;
     return !wasPaused && this.#compared.has(peer) && roster.isTrusted(peer);
   }
 
@@ -69,7 +69,7 @@ export class InStep {
    * here during a stall, so only the opening of the link is known to be earlier.
    */
   proved(peer: NodeId, copies: readonly Copies[], beganAtMs?: Millis): void {
-    const sinceMs = beganAtMs ?? this.#membership.linkedAtMs(peer);
+    const sinceMs = beganAtMs ?? this.#membership.links.linkedAtMs(peer);
     if (sinceMs === undefined) return;
     const proofs = this.#sinceMs.get(peer) ?? {};
     for (const each of copies) proofs[each] = Math.max(proofs[each] ?? sinceMs, sinceMs);

@@ -1,4 +1,4 @@
-/** The events that tell operators how far a starting node has come. */
+/** The events that tell operators how far a bootstrap has come. */
 import type { Context } from "../../context.js";
 import { type Bytes, type Millis, PARTITION_COUNT } from "../../ids.js";
 import { itemBytes, type WholeItem } from "../../messages.js";

@@ -1,5 +1,5 @@
 /**
- * One audit that this node has started: it finds and mends every difference with one peer (P8).
+ * One audit that this node has started: it finds and repairs every difference with one peer (P8).
  *
  *   A ──audit(root)──────────▶ B
  *   A ◀─cells(…)────────────── B    a few cells name a few differences among any number of sessions
@@ -64,7 +64,7 @@ const ALL_PARTITIONS = Array.from({ length: PARTITION_COUNT }, (_, partition) =>
 
 export type AuditEvent = Extract<EventBody, { type: "audit-finished" }>;
 
-/** The machines that both sides of an audit work with. */
+/** The components that both sides of an audit work with. */
 export interface RepairParts {
   readonly context: Context;
   readonly membership: Membership;
@@ -172,7 +172,7 @@ export class Round {
   begin(number: number): void {
     this.#number = number;
     this.#sums = undefined;
-    if (this.#parts.membership.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
+    if (this.#parts.membership.links.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
     // Digests of another version all look different, so nothing is compared.
     this.#method = "everything";
     for (const partition of ALL_PARTITIONS) this.waiting.add(partition);
@@ -184,7 +184,7 @@ export class Round {
     this.#cells = cells;
     this.#askedAtMs = this.#parts.context.elapsedMs();
     const round = this.#number;
-    this.#parts.membership.send(this.peer, {
+    this.#parts.membership.links.send(this.peer, {
       type: "audit",
       round,
       a,
@@ -197,7 +197,7 @@ export class Round {
   #takeAnswer(message: CellsMessage | PartitionsMessage): boolean {
     if (this.#askedAtMs === undefined || !this.#isAnswer(message)) return false;
     const { context, membership } = this.#parts;
-    membership.noteRoundTrip(this.peer, context.elapsedMs() - this.#askedAtMs);
+    membership.links.noteRoundTrip(this.peer, context.elapsedMs() - this.#askedAtMs);
     return true;
   }
 
@@ -311,7 +311,7 @@ export class Round {
     const { partitions, expiredByMs } = slice;
     const number = partitions[0] as number;
     this.#compared.set(number, slice);
-    this.#parts.membership.send(this.peer, {
+    this.#parts.membership.links.send(this.peer, {
       type: "compare",
       round: this.#number,
       slice: number,
@@ -395,7 +395,7 @@ export class Round {
     content: Pick<ListMessage, "partitions" | "entries" | "differing" | "lacking">,
   ): void {
     this.#listed.push(slice);
-    this.#parts.membership.send(this.peer, {
+    this.#parts.membership.links.send(this.peer, {
       type: "list",
       round: this.#number,
       isThorough: this.isThorough,

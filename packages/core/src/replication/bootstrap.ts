@@ -1,0 +1,105 @@
+/** The start of a node: it fetches the cluster's sessions, and is then *filled*. */
+import { JOIN_GRACE_MS } from "../config.js";
+import type { Context } from "../context.js";
+import type { Millis, NodeId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type { AntiEntropy } from "./anti-entropy/anti-entropy.js";
+import type { PushReceiver } from "./push-receiver.js";
+
+/** How much a starting node has of the cluster's sessions. */
+export interface FillingStatus {
+  readonly isFilled: boolean;
+  /** From 0 to 1, for display. */
+  readonly share: number;
+  /** If the bootstrap makes no progress for this long, the node is ready anyway. */
+  readonly graceLeftMs: Millis;
+}
+
+/** The first audit counts as this share of the progress. Audits with further peers are the rest. */
+const JOIN_SHARE = 0.9;
+
+/** For the bootstrap, any audit on the current link counts, whenever it began. */
+const ANY_TIME: Millis = Number.NEGATIVE_INFINITY;
+
+/**
+ * Decides when a starting node has what the others have, so that a load balancer may use it and a
+ * deploy may move on.
+ *
+ *   start ──▶ links ──▶ an audit with each filled peer ──▶ filled, for good
+ *
+ * Peers that are not filled are not waited for: nodes that start together have nothing to give.
+ */
+export class Bootstrap {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #antiEntropy: AntiEntropy;
+  readonly #pushReceiver: PushReceiver;
+  /** In `awakeMs`, so that a stall does not use up the grace. */
+  #progressAtMs: Millis = 0;
+  #filledAtMs: Millis | undefined;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    antiEntropy: AntiEntropy,
+    pushReceiver: PushReceiver,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#antiEntropy = antiEntropy;
+    this.#pushReceiver = pushReceiver;
+  }
+
+  /** How long this node has been filled: at least 1 once it is, and 0 before. */
+  get filledForMs(): Millis {
+    if (this.#filledAtMs === undefined) return 0;
+    return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#filledAtMs));
+  }
+
+  get status(): FillingStatus {
+    if (this.#filledAtMs !== undefined) return { isFilled: true, share: 1, graceLeftMs: 0 };
+    return { isFilled: false, share: this.#share(), graceLeftMs: this.#graceLeftMs };
+  }
+
+  /** Missing sessions arrived, or an audit was complete. */
+  progressed(): void {
+    this.#progressAtMs = this.#membership.stalls.awakeMs;
+  }
+
+  review(): void {
+    if (this.#filledAtMs !== undefined) return;
+    if (this.#graceLeftMs > 0 && !this.#auditAll()) return;
+    this.#filledAtMs = this.#context.elapsedMs();
+    this.#pushReceiver.sendHeartbeats({ isFilled: true });
+    this.#antiEntropy.filled();
+  }
+
+  /** Requests the audits that are due, and returns whether all are done. */
+  #auditAll(): boolean {
+    if (this.#membership.view.mayMeetMore) return false;
+    const isDone = this.#filledPeers().map((peer) =>
+      this.#antiEntropy.require(peer, ANY_TIME, "theirs"),
+    );
+    return isDone.every(Boolean);
+  }
+
+  get #graceLeftMs(): Millis {
+    const idleMs = this.#membership.stalls.awakeMs - this.#progressAtMs;
+    return Math.max(0, (this.#context.config.joinGraceMs ?? JOIN_GRACE_MS) - idleMs);
+  }
+
+  #filledPeers(): NodeId[] {
+    const filled = this.#membership.roster.trusted().filter(({ isFilled }) => isFilled);
+    return filled.map(({ fact }) => fact.node);
+  }
+
+  #share(): number {
+    const peers = this.#filledPeers();
+    const { syncProofs } = this.#antiEntropy;
+    const audited = peers.filter((peer) =>
+      syncProofs.isCompleteSince(peer, ANY_TIME, "theirs"),
+    ).length;
+    if (audited === 0) return (this.#antiEntropy.joinShare ?? 0) * JOIN_SHARE;
+    return JOIN_SHARE + (1 - JOIN_SHARE) * (audited / peers.length);
+  }
+}

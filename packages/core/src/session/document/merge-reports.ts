@@ -1,0 +1,107 @@
+/**
+ * Reports concurrent writes that have met, for events and metrics.
+ *
+ * Two writes are concurrent if neither author had seen the other's. Reports are best effort and
+ * never affect the result: commits are only known while the document stays in memory.
+ */
+import type { Law } from "../../events.js";
+import type { Stamp } from "../../ids.js";
+import { versionOf } from "../life/version-vector.js";
+import type { Branch, ParsedEntry } from "./entry-tree.js";
+import type { Leaf } from "./values.js";
+import { compareEntries, type Entry } from "./view.js";
+import { isOfAssignment } from "./wholes.js";
+
+/** Two concurrent writes that met. */
+export interface Merge {
+  readonly law: Law;
+  /** The path on which they met. It may hold user data: hash it before it leaves the process. */
+  readonly key: string;
+  readonly winner: Stamp;
+  readonly loser: Stamp;
+}
+
+/**
+ * Call once for each new attribute or element, after it is merged. `branch` is the one at its key,
+ * or the removed element that it lies in. `rival` was the entry there before.
+ */
+export function mergeOf(
+  entries: ReadonlyMap<string, ParsedEntry>,
+  entry: ParsedEntry,
+  parent: Branch,
+  branch: Branch | undefined,
+  rival: ParsedEntry | undefined,
+): Merge | undefined {
+  if (!entry.context) return undefined;
+  const sibling = parent.lastWritten;
+  parent.lastWritten = entry;
+  const isElement = branch?.isElement === true;
+  if (rival && areConcurrent(entry, rival)) {
+    const isAssigned = isOfAssignment(entry) || isOfAssignment(rival);
+    const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
+    const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
+    return report(law, entry, rival, entries.get(entry.key) === entry);
+  }
+  if (entry.leaf.kind === "cleared") {
+    const child = branch?.lastWritten;
+    const isMet = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
+    return isMet ? report("M4", entry, child) : undefined;
+  }
+  if (rival) return undefined;
+  const deletion = concurrentDeletion(entries, parent, entry);
+  if (deletion) return report("M4", entry, deletion);
+  if (!sibling || sibling.leaf.kind === "cleared" || !areConcurrent(entry, sibling)) {
+    return undefined;
+  }
+  if (isElement) return report("M5", entry, sibling);
+  return parent.isElement ? report("M7", entry, sibling) : undefined;
+}
+
+/** Call once for each new entry of a counter, after it is merged. */
+export function counterMergeOf(counter: Branch, entry: ParsedEntry): Merge | undefined {
+  for (const cell of counter.cells?.values() ?? []) {
+    if (areConcurrent(entry, cell)) return report("M8", entry, cell);
+  }
+  return undefined;
+}
+
+function report(
+  law: Law,
+  entry: ParsedEntry,
+  other: Entry,
+  wins = compareEntries(entry, other) > 0,
+): Merge {
+  const [winner, loser] = wins ? [entry, other] : [other, entry];
+  return { law, key: entry.key, winner: stampOf(winner), loser: stampOf(loser) };
+}
+
+function areConcurrent(entry: Entry, other: Entry): boolean {
+  if (entry.writer === other.writer || !entry.context || !other.context) return false;
+  const seen = versionOf(entry.context.seen, other.writer);
+  const seenByOther = versionOf(other.context.seen, entry.writer);
+  return other.context.rev > seen && entry.context.rev > seenByOther;
+}
+
+function lawOfOneKey(isElement: boolean, a: Leaf, b: Leaf): Law {
+  if (isElement) return a.kind === b.kind ? "M2" : "M6";
+  if (a.kind === "cleared" || b.kind === "cleared") return a.kind === b.kind ? "M2" : "M3";
+  if (a.kind !== b.kind) return "M12";
+  if (a.kind === "object") return "M1";
+  return a.kind === "list" ? "M5" : "M2";
+}
+
+function concurrentDeletion(
+  entries: ReadonlyMap<string, ParsedEntry>,
+  parent: Branch,
+  entry: Entry,
+): Entry | undefined {
+  for (let branch = parent; branch.parent; branch = branch.parent) {
+    const own = entries.get(branch.key);
+    if (own?.leaf.kind === "cleared" && areConcurrent(entry, own)) return own;
+  }
+  return undefined;
+}
+
+function stampOf({ hlc, writer }: Entry): Stamp {
+  return { hlc, writer };
+}
