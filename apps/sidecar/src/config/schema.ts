@@ -128,7 +128,12 @@ const storage = object({
   ),
   durability: checked((params) => z.enum(["disk", "memory"], params), checkOf("durability"))
     .default("disk")
-    .meta(notes("when a write is acknowledged: once it is on disk, or already in memory")),
+    .meta(
+      notes(
+        "when a write is confirmed: once it is on disk, or already in memory. " +
+          "If the disk takes longer than `ackDeadlineMs`, the reply leaves anyway, as degraded",
+      ),
+    ),
 });
 
 const admin = object({
