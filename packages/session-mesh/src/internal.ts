@@ -9,18 +9,22 @@ export { defaultReadinessDelayMs } from "./deploy/drain-on-signal.js";
 export { cgroupMemoryBytes } from "./runtime/cgroup-memory.js";
 export { defaultLimitsFor, processMemory } from "./runtime/process-memory.js";
 export type { Users } from "./sessions/users.js";
-export { END_IDLE, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
-export { APPLICATION_STATES, Applications, type AttributeCount } from "./health/applications.js";
-export type { TomcatFacts, TomcatKeys } from "./health/tomcat-facts.js";
+export { END_IDLE, KEY_NAME, renewalSlackMs, withoutSecrets } from "@session-mesh/core";
+export {
+  APPLICATION_STATES,
+  Applications,
+  type AttributeCount,
+} from "./health/tomcat/applications.js";
+export type { TomcatFacts, TomcatKeys } from "./health/tomcat/tomcat-facts.js";
 export { retiredAddresses } from "./health/machines.js";
-export { areCompatible, incompatibleWith } from "./health/tomcat-keys.js";
+export { areCompatible, incompatibleWith } from "./health/tomcat/tomcat-keys.js";
 export {
   type ApplicationRow,
   applicationRows,
   NAMESAKE_HINT,
   placeOf,
   placesOf,
-} from "./health/application-view.js";
+} from "./health/tomcat/application-view.js";
 export { size } from "./messages/amounts.js";
 export type { ClusterReport } from "./health/cluster-view.js";
 export { findLocalNodes } from "./command/node-client.js";

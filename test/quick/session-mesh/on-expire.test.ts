@@ -3,8 +3,8 @@ import { setImmediate as turn } from "node:timers/promises";
 import session, { type SessionData } from "express-session";
 import { createMemoryStorage, type ExpiredSession, type Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
+import { KEY_NAME } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
-import { NAME_FIELD } from "../../../apps/sidecar/src/keyspace/key.js";
 import { startCluster, until } from "../../kit/index.js";
 
 const MINUTE = 60_000;
@@ -106,7 +106,7 @@ test("a logout, a replaced id, a cutoff and a sidecar's key get no call", async 
   await create(a, { user: "eve" });
   await a.sessions.revoke({ user: "eve" });
   expect(a.sessions.names()).toContain(a.sessions.nameOf(unmarked.id));
-  const fields = new Map([[NAME_FIELD, { join: "max", value: "sealed" } as const]]);
+  const fields = new Map([[KEY_NAME, { join: "max", value: "sealed" } as const]]);
   a.records.commit(a.records.nameOf("key"), { operations: [], fields, birth: {} });
   await create(a, { user: "ada" });
   await cluster.clock.advance(2 * 86_400_000);

@@ -3,7 +3,7 @@
  */
 import { accessSync, constants, existsSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { Check, Patient } from "session-mesh/command";
+import type { Check, DoctorTarget } from "session-mesh/command";
 import { beginLine, errorMessage, findLocalNodes, hostPort } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { ConfigError } from "../config/config-error.js";
@@ -29,7 +29,7 @@ const failed = (text: string): Check => ({ result: "failed", text });
 export async function examine(
   file: string | undefined,
   log: (line: string) => void,
-): Promise<Patient> {
+): Promise<DoctorTarget> {
   const isService = file !== undefined && resolve(file) === CONFIG_FILE;
   const unit = isService ? readUnit() : undefined;
   if (isService && existsSync(file) && !isReadable(file)) requireRoot("doctor");

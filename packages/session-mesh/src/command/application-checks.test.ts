@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ApplicationRow } from "../health/application-view.js";
+import type { ApplicationRow } from "../health/tomcat/application-view.js";
 import { applicationChecks } from "./application-checks.js";
 
 const keys = { digests: ["0123abcd"], isRequired: true };

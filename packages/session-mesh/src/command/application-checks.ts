@@ -4,10 +4,10 @@ import {
   applicationsText,
   releaseNotes,
   placeOf,
-} from "../health/application-view.js";
-import { hasEnded } from "../health/applications.js";
-import type { TomcatFacts } from "../health/tomcat-facts.js";
-import { uncomparedNotes } from "../health/tomcat-keys.js";
+} from "../health/tomcat/application-view.js";
+import { hasEnded } from "../health/tomcat/applications.js";
+import type { TomcatFacts } from "../health/tomcat/tomcat-facts.js";
+import { uncomparedNotes } from "../health/tomcat/tomcat-keys.js";
 import { duration } from "../messages/finding.js";
 import type { Check } from "./output.js";
 

@@ -6,7 +6,7 @@ import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { beginLine, duration } from "../messages/finding.js";
-import { applicationRows } from "../health/application-view.js";
+import { applicationRows } from "../health/tomcat/application-view.js";
 import { lookupFailure } from "../health/peer-problems.js";
 import { checkManifest } from "../storage/manifest.js";
 import {
@@ -47,7 +47,7 @@ const LINGER_MS: Millis = 2_500;
 export type { Check };
 
 /** A node to examine. */
-export interface Patient {
+export interface DoctorTarget {
   readonly options: MeshOptions;
   /** The CATALINA_BASE of each Tomcat that should report to it. */
   readonly tomcats?: readonly string[];
@@ -56,26 +56,26 @@ export interface Patient {
 }
 
 /** Waits up to `waitMs` for seeds that do not answer yet. */
-export async function doctor(read: () => Promise<Patient>, waitMs: Millis): Promise<Outcome> {
-  let patient: Patient;
+export async function doctor(read: () => Promise<DoctorTarget>, waitMs: Millis): Promise<Outcome> {
+  let target: DoctorTarget;
   let options: CheckedOptions;
   try {
-    patient = await read();
-    options = checkOptions(patient.options);
+    target = await read();
+    options = checkOptions(target.options);
     checkPlacement(options);
   } catch (error) {
     const lines = (error as Error).message.split("\n");
     return { ...outcomeOf(lines.map((text) => ({ result: "failed", text }))), code: EXIT.usage };
   }
   const examination = new Examination(options);
-  const ofNetwork = await examination.run(waitMs, patient.tomcats ?? []);
+  const ofNetwork = await examination.run(waitMs, target.tomcats ?? []);
   // A hung disk must not keep the other results back.
   const hung = { result: "failed", text: "The storage does not answer. Check its disk." } as const;
   const ofStorage = checkStorage(options);
   return outcomeOf([
     { result: "ok", text: "The configuration is valid." },
     ...(await Promise.race([ofStorage, delay(STORAGE_MS, [hung], { ref: false })])),
-    ...((await patient.checks?.(examination.isRunning)) ?? []),
+    ...((await target.checks?.(examination.isRunning)) ?? []),
     ...ofNetwork,
   ]);
 }

@@ -9,7 +9,7 @@ import { forget, leave } from "./forget.js";
 import type { CommandName, Given, Handlers, SidecarCommand } from "./line/command.js";
 import { localNode, type Target } from "./node-client.js";
 import { type Outcome, usageError } from "./output.js";
-import { type Examiner, findPatient } from "./patient.js";
+import { type Examiner, findDoctorTarget } from "./doctor-target.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
 import { awaitWell, localStatus, status } from "./status.js";
 import { verify } from "./verify/verify.js";
@@ -19,7 +19,7 @@ export type LibraryCommand = Exclude<CommandName, SidecarCommand>;
 export function libraryHandlers(examiner?: Examiner): Handlers<LibraryCommand, Promise<Outcome>> {
   return {
     status: showStatus,
-    doctor: ({ config, wait }) => doctor(findPatient(config, examiner), millisOf(wait)),
+    doctor: ({ config, wait }) => doctor(findDoctorTarget(config, examiner), millisOf(wait)),
     verify: ({ url, command, after, ...flags }) =>
       verify(url, command, { ...flags, afterMs: millisOf(after) }),
     sessions: showSessions,

@@ -6,9 +6,9 @@ import { allCommands, type Handlers, type Setting, type SidecarCommand } from ".
 import { helpOf, overview } from "./line/help.js";
 import { findCommand, hasFlag, type Lookup, parse, unknownCommand } from "./line/parse.js";
 import { CommandError, EXIT, type Outcome, printable, usageError } from "./output.js";
-import type { Examiner } from "./patient.js";
+import type { Examiner } from "./doctor-target.js";
 
-export type { Check, Patient } from "./doctor.js";
+export type { Check, DoctorTarget } from "./doctor.js";
 export type { Given } from "./line/command.js";
 
 /** What the sidecar's binary adds. */

@@ -7,7 +7,7 @@ import {
   applicationsText,
   rowsNamed,
   servesEverywhere,
-} from "../health/application-view.js";
+} from "../health/tomcat/application-view.js";
 import type { ClusterReport } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";

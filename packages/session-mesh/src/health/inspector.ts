@@ -18,7 +18,7 @@ import type { SessionRecords } from "../sessions/session-records.js";
 import type { Sessions } from "../sessions/sessions.js";
 import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import type { Users } from "../sessions/users.js";
-import { type Applications, fitted } from "./applications.js";
+import { type Applications, fitted } from "./tomcat/applications.js";
 import { CopyComparer } from "./copy-comparer.js";
 import { type Census, SessionCounter } from "./census.js";
 import { type ClusterReport, judgeCluster, type Vitals } from "./cluster-view.js";
@@ -26,7 +26,7 @@ import type { Problem } from "../messages/finding.js";
 import { type NodeReport, type ReportedMesh, reportOf } from "./node-report.js";
 import { PeerQuestions } from "./peer-questions.js";
 import { idsIn, type SessionQuery } from "./session-query.js";
-import { withKeyProblems } from "./tomcat-keys.js";
+import { withKeyProblems } from "./tomcat/tomcat-keys.js";
 
 /** These keep an answer within the length of a signal. */
 const SESSIONS_MAX = 50;

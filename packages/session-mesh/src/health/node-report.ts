@@ -1,7 +1,7 @@
 /** What a node says about itself: its figures and its problems. */
 import type { Bytes, Limits, Millis, ReplicaStatus } from "@session-mesh/core";
-import type { Application } from "./applications.js";
-import type { NamedFacts } from "./tomcat-facts.js";
+import type { Application } from "./tomcat/applications.js";
+import type { NamedFacts } from "./tomcat/tomcat-facts.js";
 import type { Readiness } from "./readiness.js";
 import type { Absence } from "./machines.js";
 import type { Problem } from "../messages/finding.js";

@@ -1,6 +1,6 @@
 /** Everything from which a node's problems follow. */
 import type { Limits, Millis, Refusal, ReplicaHealth } from "@session-mesh/core";
-import type { OwnAilments } from "./ailments.js";
+import type { OwnAilments } from "./process-monitor.js";
 import type { Machine } from "./machines.js";
 import type { Condition } from "./peer-conditions.js";
 import type { Symptom } from "./symptoms.js";

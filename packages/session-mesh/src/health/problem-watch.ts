@@ -12,7 +12,7 @@ import {
   type ProblemId,
   problemOf,
 } from "../messages/finding.js";
-import { Ailments } from "./ailments.js";
+import { ProcessMonitor } from "./process-monitor.js";
 import { type Absence, absenceOf, Machines, retiredAddresses } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { comparedLimits, PeerConditions } from "./peer-conditions.js";
@@ -49,7 +49,7 @@ export interface WatchedNode {
   log(line: string): void;
 }
 
-interface Standing {
+interface ActiveProblem {
   readonly found: Finding;
   readonly sinceMs: Millis;
   readonly elapsedSinceMs: Millis;
@@ -66,12 +66,12 @@ export class ProblemWatch {
   degradedWrites = 0;
   readonly #node: WatchedNode;
   readonly #symptoms: Symptoms;
-  readonly #ailments: Ailments;
+  readonly #processMonitor: ProcessMonitor;
   readonly #conditions: PeerConditions;
   readonly #sources: (() => readonly Finding[])[] = [];
   /** Why each seed or member did not answer. */
   readonly #unreached = new Map<string, string>();
-  #standing = new Map<string, Standing>();
+  #active = new Map<string, ActiveProblem>();
   #startedAtMs: Millis | undefined;
   #isReviewing = false;
   #cancelReview: (() => void) | undefined;
@@ -79,7 +79,7 @@ export class ProblemWatch {
   constructor(node: WatchedNode) {
     this.#node = node;
     this.#symptoms = new Symptoms(() => node.clock.elapsedMs());
-    this.#ailments = new Ailments(node.clock, () => node.health().storage);
+    this.#processMonitor = new ProcessMonitor(node.clock, () => node.health().storage);
     this.#conditions = new PeerConditions(node.signalling("condition"));
     this.machines = new Machines({
       signalling: node.signalling,
@@ -92,12 +92,12 @@ export class ProblemWatch {
 
   start(): void {
     this.#startedAtMs = this.#node.clock.elapsedMs();
-    if (this.#node.isSampled) this.#ailments.start();
+    if (this.#node.isSampled) this.#processMonitor.start();
     this.#reviewRepeatedly();
   }
 
   stop(): void {
-    this.#ailments.stop();
+    this.#processMonitor.stop();
     this.#cancelReview?.();
   }
 
@@ -107,7 +107,7 @@ export class ProblemWatch {
   }
 
   hear(event: EventBody): void {
-    if (event.type === "persisted") this.#ailments.persisted(event.tookMs);
+    if (event.type === "persisted") this.#processMonitor.persisted(event.tookMs);
     if (event.type === "acks-settled" && event.degraded) this.degradedWrites += 1;
     if (event.type === "link-opened") {
       this.machines.linkOpened(event.peer);
@@ -131,7 +131,7 @@ export class ProblemWatch {
   list(): Problem[] {
     const { node } = this.#node.state().health;
     this.review();
-    return [...this.#standing.values()]
+    return [...this.#active.values()]
       .map(({ found, sinceMs }) => problemOf(found, node, sinceMs))
       .sort(byCause);
   }
@@ -192,12 +192,12 @@ export class ProblemWatch {
   }
 
   get #findings(): Finding[] {
-    return Array.from(this.#standing.values(), ({ found }) => found);
+    return Array.from(this.#active.values(), ({ found }) => found);
   }
 
   #reviewRepeatedly(): void {
     this.#cancelReview = this.#node.clock.after(REVIEW_MS, () => this.#reviewRepeatedly());
-    if (this.#node.isSampled) this.#ailments.probeFiles();
+    if (this.#node.isSampled) this.#processMonitor.probeFiles();
     this.machines.correctOwnEntry();
     this.#giveUpExcused();
     this.review();
@@ -215,7 +215,11 @@ export class ProblemWatch {
     for (const address of this.#unreached.keys()) {
       if (!dialled.some((each) => each.address === address)) this.#unreached.delete(address);
     }
-    const own = { ...state, ailments: this.#ailments.current, symptoms: this.#symptoms.current() };
+    const own = {
+      ...state,
+      ailments: this.#processMonitor.current,
+      symptoms: this.#symptoms.current(),
+    };
     const limits = comparedLimits(state.limits, this.machines.isKept);
     const condition = { slowness: slownessOf(own), limits };
     this.#conditions.update(condition, members);
@@ -236,14 +240,14 @@ export class ProblemWatch {
 
   #replace(findings: readonly Finding[]): void {
     const { clock } = this.#node;
-    const before = this.#standing;
+    const before = this.#active;
     const begun: Finding[] = [];
     const logged = [...before.values()].filter(({ isLogged }) => isLogged);
     const loggedSubjects = new Set(logged.map(({ found }) => found.subject));
-    this.#standing = new Map();
+    this.#active = new Map();
     for (const found of findings) {
       const key = `${found.id} ${found.subject}`;
-      if (this.#standing.has(key)) continue;
+      if (this.#active.has(key)) continue;
       const { sinceMs = clock.wallMs(), elapsedSinceMs = clock.elapsedMs() } =
         before.get(key) ?? {};
       // The end line of a logged problem names its successor, so the successor must be logged too.
@@ -251,10 +255,10 @@ export class ProblemWatch {
       const isSuccessor = Number.isFinite(afterMs) && loggedSubjects.has(found.subject);
       const isLogged = isSuccessor || clock.elapsedMs() - elapsedSinceMs >= afterMs;
       if (isLogged && !before.get(key)?.isLogged) begun.push(found);
-      this.#standing.set(key, { found, sinceMs, elapsedSinceMs, isLogged });
+      this.#active.set(key, { found, sinceMs, elapsedSinceMs, isLogged });
     }
     for (const [key, { found, isLogged }] of before) {
-      if (isLogged && !this.#standing.has(key)) this.#node.log(this.#endLine(found));
+      if (isLogged && !this.#active.has(key)) this.#node.log(this.#endLine(found));
     }
     for (const found of begun) this.#node.log(beginLine(found));
   }

@@ -9,10 +9,10 @@ import {
   attributeNotes,
   releaseNotes,
   versionNotes,
-} from "./application-view.js";
-import { hasEnded } from "./applications.js";
+} from "./tomcat/application-view.js";
+import { hasEnded } from "./tomcat/applications.js";
 import type { ClusterReport } from "./cluster-view.js";
-import { uncomparedNotes } from "./tomcat-keys.js";
+import { uncomparedNotes } from "./tomcat/tomcat-keys.js";
 
 const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 

@@ -38,7 +38,7 @@ import { type AdminPlace, openServer } from "./admin-server.js";
 import { DrainWatch } from "./drain-watch.js";
 import { EventStreams } from "./event-streams.js";
 import { digestsOf, revealed } from "./held-sessions.js";
-import { Metrics } from "./metrics.js";
+import { Metrics } from "./metrics/metrics.js";
 import type { PageFiles } from "./page-files.js";
 import { RoomRelay } from "./room-relay.js";
 import { refuseUpgrade } from "../transports/refuse-upgrade.js";

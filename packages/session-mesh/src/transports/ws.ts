@@ -18,7 +18,7 @@ import {
 import { type DialTls, isTlsServer } from "./tls-options.js";
 import { type OwnPort, openPort } from "./own-port.js";
 import { refuseUpgrade } from "./refuse-upgrade.js";
-import { Strangers } from "./strangers.js";
+import { PendingConnections } from "./pending-connections.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 import { acceptUpgrades, isAloneAt, keepUpgrades, withoutOffer } from "./upgrade-offers.js";
 import { adoptSocket, closeSocket, IS_BUN } from "./ws-connection.js";
@@ -99,10 +99,10 @@ class WebSocketTransport implements Transport {
     const { host, tls } = this.#place;
     const server = this.#place.opened ?? (await openPort(this.#place));
     this.#ownServer = server;
-    const strangers = new Strangers();
-    strangers.watch(server);
+    const pending = new PendingConnections();
+    pending.watch(server);
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      strangers.leave(request.socket);
+      pending.leave(request.socket);
       this.#upgrade(request, socket, head);
     });
     const bound = server.address() as AddressInfo;

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { awaitComeback, type Sighting } from "./comeback.js";
-import type { Standing } from "./probe.js";
+import { awaitComeback, type AppObservation } from "./comeback.js";
+import type { AppStatus } from "./probe.js";
 
 const START_MS = 30_000;
 
-const seen = (state: Standing["state"], status?: number, page?: number): Sighting => ({
-  standing: { state, status, reason: state },
+const seen = (state: AppStatus["state"], status?: number, page?: number): AppObservation => ({
+  appStatus: { state, status, reason: state },
   isMapped: page !== undefined,
   path: "/shop/",
   answer: page === undefined ? undefined : { status: page },
 });
 
-const SIGHTINGS = {
+const OBSERVATIONS = {
   serves: seen("serving", 200, 200),
   "has no front page": seen("serving", 200, 404),
   "answers 500": seen("serving", 200, 500),
@@ -22,7 +22,7 @@ const SIGHTINGS = {
   "shows nothing": seen("unknown", 404),
   "has ended": undefined,
 };
-type Kind = keyof typeof SIGHTINGS;
+type Kind = keyof typeof OBSERVATIONS;
 
 const SERVES = /^\/shop serves\.$/;
 
@@ -47,7 +47,7 @@ test.each<[verb: string, before: Kind, after: Kind, lastLine: RegExp, seconds: n
 ])("%s, where it %s before and %s after, says %s", async (verb, before, after, line, seconds) => {
   const lines: string[] = [];
   let nowMs = 0;
-  const mapOf = (kind: Kind) => SIGHTINGS[kind] && new Map([["/shop", SIGHTINGS[kind]]]);
+  const mapOf = (kind: Kind) => OBSERVATIONS[kind] && new Map([["/shop", OBSERVATIONS[kind]]]);
   const tomcat = {
     look: async () => mapOf(nowMs < START_MS ? "is silent" : after),
     keepsRoute: verb === "install",

@@ -1,14 +1,14 @@
 /** Waits, after `install` or `uninstall` has restarted Tomcat, for what served before. */
 import { setupError } from "../../host/setup-error.js";
 import { type Answer, isError, judgePage, type Page, works } from "./page.js";
-import type { Standing } from "./probe.js";
+import type { AppStatus } from "./probe.js";
 import { LAUNCH_MS } from "./rollout.js";
 
 const POLL_MS = 500;
 
 /** What can be seen of one application. */
-export interface Sighting {
-  readonly standing: Standing;
+export interface AppObservation {
+  readonly appStatus: AppStatus;
   /** Whether Tomcat shows that it has the application even without the readiness route. */
   readonly isMapped: boolean;
   /** Its front page. */
@@ -22,7 +22,7 @@ export interface Restarted {
   look(
     names: readonly string[],
     timeoutMs: number,
-  ): Promise<ReadonlyMap<string, Sighting> | undefined>;
+  ): Promise<ReadonlyMap<string, AppObservation> | undefined>;
   /** False after an `uninstall`. */
   readonly keepsRoute: boolean;
   /** Where its log is, and the errors in it since the restart. */
@@ -38,18 +38,22 @@ type Outcome =
   | { readonly kind: "serves" | "unknown" }
   | { readonly kind: "late" | "failed"; readonly reason: string };
 
-export const hasStarted = ({ standing, isMapped }: Sighting): boolean =>
-  standing.state === "serving" || (standing.state === "unknown" && isMapped);
+export const hasStarted = ({ appStatus, isMapped }: AppObservation): boolean =>
+  appStatus.state === "serving" || (appStatus.state === "unknown" && isMapped);
 
-function outcomeOf(before: Sighting, now: Sighting | undefined, keepsRoute: boolean): Outcome {
+function outcomeOf(
+  before: AppObservation,
+  now: AppObservation | undefined,
+  keepsRoute: boolean,
+): Outcome {
   if (!now) return { kind: "late", reason: "Tomcat does not have it" };
-  const { state, status, reason } = now.standing;
+  const { state, status, reason } = now.appStatus;
   const late = { kind: "late", reason } as const;
   if (state === "silent" || state === "starting") return late;
   if (!hasStarted(before) && !hasStarted(now)) return { kind: "unknown" };
   if (state === "failed" || state === "stopped") return { kind: "failed", reason };
   // Another program may have taken the port.
-  const needsRoute = state !== "unknown" || (keepsRoute && before.standing.state !== "unknown");
+  const needsRoute = state !== "unknown" || (keepsRoute && before.appStatus.state !== "unknown");
   if (needsRoute && (state !== "serving" || status !== 200)) return late;
   if (!hasStarted(now) && before.isMapped) return { kind: "late", reason: "it does not answer" };
   if (hasStarted(before) && works(before.answer)) {
@@ -64,15 +68,17 @@ function outcomeOf(before: Sighting, now: Sighting | undefined, keepsRoute: bool
 /** Throws if an application that served before is not back in time. It never stops Tomcat. */
 export async function awaitComeback(
   tomcat: Restarted,
-  before: ReadonlyMap<string, Sighting>,
+  before: ReadonlyMap<string, AppObservation>,
   seconds: number,
 ): Promise<void> {
   const awaited = new Map(
-    [...before].filter(([, { standing }]) => ["serving", "unknown"].includes(standing.state)),
+    [...before].filter(([, { appStatus }]) => ["serving", "unknown"].includes(appStatus.state)),
   );
-  for (const [name, { standing }] of before) {
+  for (const [name, { appStatus }] of before) {
     if (!awaited.has(name))
-      tomcat.say(`Cannot tell whether ${name} will serve. Before the restart: ${standing.reason}.`);
+      tomcat.say(
+        `Cannot tell whether ${name} will serve. Before the restart: ${appStatus.reason}.`,
+      );
   }
   if (awaited.size === 0) return;
   tomcat.say(`Waiting up to ${seconds} s for ${[...awaited.keys()].join(", ")}`);

@@ -13,7 +13,7 @@ import { keptNote, layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
 import { requireRoom } from "./own-files.js";
 import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
-import { askPage, askStanding, type Standing } from "./probe.js";
+import { askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { refuseImpossible, refuseRisky } from "./refusals.js";
 import { fileOfDoomedVersion, ReleaseFiles } from "./release-files.js";
 import { Rollout, type RolloutFlags, WAIT_SECONDS } from "./rollout.js";
@@ -35,18 +35,18 @@ export async function deployVerb(file: string, flags: Flags): Promise<void> {
   );
   lock(app.tomcat.base);
   const layout = layoutOf(app);
-  const standing = await askStanding(app);
-  refuseImpossible(app, standing, flags);
+  const appStatus = await askAppStatus(app);
+  refuseImpossible(app, appStatus, flags);
   requireRoom(dirname(app.war), war.bytes.length + war.unpackedBytes);
   const doomed = flags.force ? undefined : fileOfDoomedVersion(app, layout.user);
   if (doomed) throw setupError("SM_RELEASE_OLD_VERSION", { file: JSON.stringify(doomed) });
 
   // A run that was killed has left the last good release there.
-  const isResumed = layout.war.isKept() && !(await servesItsWar(app, layout.war, standing, flags));
+  const isResumed = layout.war.isKept() && !(await servesItsWar(app, layout.war, appStatus, flags));
   const lastGood = isResumed ? layout.war.old : app.current;
   const trial = await tryCheck({ ...app, current: lastGood }, war, flags, signal);
   // The page may create a session, which the check must not count.
-  const page = await choosePage(app, standing, flags);
+  const page = await choosePage(app, appStatus, flags);
   // A new parallel version stops nothing.
   const stopsApp = flags.restart === true || app.current === app.war;
   const turnsUsersAway = flags.restart === true || app.facts?.checkIntervalMs !== undefined;
@@ -114,7 +114,7 @@ async function requireTurn(
   if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
 }
 
-async function choosePage(app: Application, { state }: Standing, flags: Flags): Promise<Page> {
+async function choosePage(app: Application, { state }: AppStatus, flags: Flags): Promise<Page> {
   const path = pathOfPage(app.path, flags.path);
   const hasOtherVersion = app.current !== undefined && app.current !== app.war;
   // Otherwise the root application would answer.
@@ -126,11 +126,11 @@ async function choosePage(app: Application, { state }: Standing, flags: Flags): 
 async function servesItsWar(
   app: Application,
   war: KeptFile,
-  standing: Standing,
+  appStatus: AppStatus,
   flags: Flags,
 ): Promise<boolean> {
-  if (standing.findings?.includes("other-files")) return false;
-  const { before, isNamed } = await choosePage(app, standing, flags);
+  if (appStatus.findings?.includes("other-files")) return false;
+  const { before, isNamed } = await choosePage(app, appStatus, flags);
   return war.hasWorked() && !isNamed ? works(before) : !isError(before?.status);
 }
 

@@ -4,7 +4,7 @@ import { say } from "../../host/changes.js";
 import { starterOf, stopTomcat, unitOf } from "../install/processes.js";
 import { type Application, isRootsChoice } from "./application.js";
 import { DeployFile } from "./deploy-file.js";
-import { askPage, askStanding } from "./probe.js";
+import { askPage, askAppStatus } from "./probe.js";
 import { openFolder } from "./rights.js";
 import type { Tomcat } from "./rollout.js";
 import { processesOf } from "./running-tomcat.js";
@@ -19,7 +19,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
   const processes = processesOf(base);
   let orders: DeployFile | undefined;
   return {
-    standing: () => askStanding(app),
+    appStatus: () => askAppStatus(app),
     page: (path, timeoutMs) => askPage(app, path, timeoutMs),
     withhold(before) {
       const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));

@@ -15,7 +15,7 @@ import { basename, dirname, join } from "node:path";
 import { zipSync } from "fflate";
 import type { Step } from "./deploy-file.js";
 import type { Answer } from "./page.js";
-import type { Finding, Standing } from "./probe.js";
+import type { Finding, AppStatus } from "./probe.js";
 import type { Tomcat } from "./rollout.js";
 import { unpackAll } from "./war.js";
 
@@ -79,14 +79,14 @@ export class ModelTomcat implements Tomcat {
     this.compiledPage = join(base, "work/jsp/index");
   }
 
-  #state(): Standing["state"] {
+  #state(): AppStatus["state"] {
     if (!this.isRunning()) return "silent";
     if (this.release === undefined) return "missing";
     if (this.#nowMs < this.#startedAtMs) return "starting";
     return this.release === "throws" ? "failed" : "serving";
   }
 
-  async standing(): Promise<Standing> {
+  async appStatus(): Promise<AppStatus> {
     const state = this.#state();
     if (state === "silent") return { state, reason: state };
     const findings = this.hasOldJar

@@ -24,7 +24,7 @@ const PROBE = "session-mesh-probe";
 export type Finding = "pausable" | "other-files" | "superseded" | "unwatched" | "can-stay-ready";
 
 /** What the readiness route says. */
-export interface Standing {
+export interface AppStatus {
   /** `silent`: Tomcat does not answer. `unknown`: it answers, but not for an application. */
   readonly state: "missing" | "starting" | "serving" | "failed" | "stopped" | "silent" | "unknown";
   /** Differs for each start of the application. */
@@ -35,7 +35,7 @@ export interface Standing {
   readonly findings?: readonly Finding[] | undefined;
 }
 
-export async function askStanding(app: Application): Promise<Standing> {
+export async function askAppStatus(app: Application): Promise<AppStatus> {
   const name = encodeURIComponent(app.host + app.path + app.version);
   const [connector] = app.connectors;
   if (connector === undefined) throw setupError("SM_RELEASE_NO_CONNECTOR", {});
@@ -50,7 +50,7 @@ export async function askStanding(app: Application): Promise<Standing> {
   }
   const body = await text(response).catch(() => "");
   return {
-    state: state as Standing["state"],
+    state: state as AppStatus["state"],
     mark,
     findings: headers[PROBE]?.toString().split(" ") as Finding[] | undefined,
     status,

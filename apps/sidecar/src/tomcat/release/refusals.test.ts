@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type Checked, report } from "./check.js";
-import type { Standing } from "./probe.js";
+import type { AppStatus } from "./probe.js";
 import { refuseImpossible, refuseRisky, type Risks } from "./refusals.js";
 
 function refusalOf(decide: () => void): string {
@@ -31,7 +31,7 @@ test.each<[Partial<Risks>, string]>([
   ]);
 });
 
-test.each<[Partial<Standing & { isWatched: boolean; hasLaterVersion: boolean }>, string, string]>([
+test.each<[Partial<AppStatus & { isWatched: boolean; hasLaterVersion: boolean }>, string, string]>([
   [{ state: "failed" }, "none", "none"],
   [{ state: "missing" }, "none", "none"],
   [{ state: "unknown", status: 404 }, "none", "none"],
@@ -45,9 +45,9 @@ test.each<[Partial<Standing & { isWatched: boolean; hasLaterVersion: boolean }>,
   [{ hasLaterVersion: true, findings: [] }, "none", "none"],
 ])("despite --force, the refusal for %j is %s, and with --restart %s", (given, ...refusals) => {
   const app = { name: "/shop", isWatched: true, hasLaterVersion: false, ...given };
-  const standing: Standing = { state: "serving", reason: "", ...given };
+  const appStatus: AppStatus = { state: "serving", reason: "", ...given };
   const refusal = (restart: boolean) =>
-    refusalOf(() => refuseImpossible(app, standing, { restart, force: true }));
+    refusalOf(() => refuseImpossible(app, appStatus, { restart, force: true }));
   expect([refusal(false), refusal(true)]).toEqual(refusals);
 });
 

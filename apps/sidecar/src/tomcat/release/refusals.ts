@@ -2,7 +2,7 @@
 import { setupError } from "../../host/setup-error.js";
 import type { Application } from "./application.js";
 import type { Page } from "./page.js";
-import type { Standing } from "./probe.js";
+import type { AppStatus } from "./probe.js";
 import type { RolloutFlags } from "./rollout.js";
 import type { Trial } from "./trial.js";
 
@@ -11,7 +11,7 @@ type Flags = Pick<RolloutFlags, "restart" | "force">;
 /** What `--force` does not override, because the release could not be seen to serve. */
 export function refuseImpossible(
   app: Pick<Application, "name" | "isWatched" | "hasLaterVersion">,
-  { state, status, reason, findings }: Standing,
+  { state, status, reason, findings }: AppStatus,
   { restart }: Flags,
 ): void {
   // A Tomcat in which no application has started may have no route yet.

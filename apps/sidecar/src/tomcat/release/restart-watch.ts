@@ -6,9 +6,9 @@ import { say } from "../../host/changes.js";
 import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../install/processes.js";
 import { type Application, applicationsOf } from "./application.js";
-import { awaitComeback, hasStarted, type Sighting } from "./comeback.js";
+import { awaitComeback, hasStarted, type AppObservation } from "./comeback.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
-import { addsSlash, askPage, askStanding, type Standing } from "./probe.js";
+import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { WAIT_SECONDS } from "./rollout.js";
 import { findRunningTomcat, processesOf } from "./running-tomcat.js";
 import { followLog } from "./tomcat-log.js";
@@ -45,11 +45,15 @@ async function watchRestart(
     const { tomcat, apps } = await findApplications(base, verb);
     // Without HTTP, only the Manager's reports tell.
     const unheard = new Set(keepsRoute ? apps.filter(lacksHttp).map(nameOf) : []);
-    const sight = (app: Application, timeoutMs: number, sinceMs: number): Promise<Sighting> =>
+    const observe = (
+      app: Application,
+      timeoutMs: number,
+      sinceMs: number,
+    ): Promise<AppObservation> =>
       unheard.has(nameOf(app)) ? hear(app, sinceMs) : see(app, timeoutMs);
-    const before = await byName(apps, (app) => sight(app, OLD_PAGE_MS, 0));
-    for (const [name, { standing }] of before) {
-      const isUnused = standing.state === "missing" || standing.findings?.includes("superseded");
+    const before = await byName(apps, (app) => observe(app, OLD_PAGE_MS, 0));
+    for (const [name, { appStatus }] of before) {
+      const isUnused = appStatus.state === "missing" || appStatus.findings?.includes("superseded");
       if (isUnused) before.delete(name);
     }
     if (before.size === 0) return cannotTell("no application was found");
@@ -61,7 +65,7 @@ async function watchRestart(
       // A restart can change the Connectors. Finding them fails if Tomcat has ended.
       const now = await findRunningTomcat(base, verb).catch(() => undefined);
       const awaited = now && applicationsOf(now).filter((app) => names.includes(nameOf(app)));
-      return awaited && byName(awaited, (app) => sight(app, timeoutMs, stoppedAtMs));
+      return awaited && byName(awaited, (app) => observe(app, timeoutMs, stoppedAtMs));
     };
     const restarted = { look, keepsRoute, log, errors, say, sleep, nowMs: () => performance.now() };
     return () => awaitComeback(restarted, before, seconds);
@@ -89,23 +93,23 @@ async function findApplications(base: string, verb: Verb) {
 
 async function byName(
   apps: readonly Application[],
-  sight: (app: Application) => Promise<Sighting>,
-): Promise<Map<string, Sighting>> {
+  observe: (app: Application) => Promise<AppObservation>,
+): Promise<Map<string, AppObservation>> {
   return new Map(
-    await Promise.all(apps.map(async (app) => [nameOf(app), await sight(app)] as const)),
+    await Promise.all(apps.map(async (app) => [nameOf(app), await observe(app)] as const)),
   );
 }
 
-const unseen = (app: Application, standing: Standing): Sighting => ({
-  standing,
+const unseen = (app: Application, appStatus: AppStatus): AppObservation => ({
+  appStatus,
   isMapped: false,
   path: pathOfPage(app.path),
 });
 
-async function see(app: Application, timeoutMs: number): Promise<Sighting> {
+async function see(app: Application, timeoutMs: number): Promise<AppObservation> {
   if (lacksHttp(app)) return unseen(app, { state: "silent", reason: "no HTTP Connector is known" });
-  const seen = unseen(app, await askStanding(app));
-  const { state, status } = seen.standing;
+  const seen = unseen(app, await askAppStatus(app));
+  const { state, status } = seen.appStatus;
   if (state !== "serving" && state !== "unknown") return seen;
   if (app.path !== "/") {
     const mapped = { ...seen, isMapped: await addsSlash(app) };
@@ -121,7 +125,7 @@ async function see(app: Application, timeoutMs: number): Promise<Sighting> {
 }
 
 /** A Tomcat that was killed has left its last report behind, so only states since then count. */
-async function hear(app: Application, sinceMs: number): Promise<Sighting> {
+async function hear(app: Application, sinceMs: number): Promise<AppObservation> {
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   const states = nodes
     .flatMap(({ report }) => report.applications ?? [])

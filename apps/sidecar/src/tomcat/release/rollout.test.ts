@@ -51,7 +51,7 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
     const { fileName = "shop", isResumed = false } = options;
     const release = { file: name, bytes: warOf(name), unpackedBytes: 1 };
     const files = new ReleaseFiles({ ...layout, fileName }, release, isResumed);
-    const before = (await tomcat.standing()).state === "serving" ? await tomcat.page() : undefined;
+    const before = (await tomcat.appStatus()).state === "serving" ? await tomcat.page() : undefined;
     const page = { path: "/shop/", isNamed: false, before };
     const plan = {
       app: "/shop",
@@ -203,9 +203,9 @@ test("a WAR that Tomcat has not noticed does not count as serving", async () => 
 
 test("a release that has started but is not ready does not count as serving", async () => {
   const { tomcat, deploy } = machineWith("old");
-  const standing = tomcat.standing.bind(tomcat);
-  tomcat.standing = async () => ({
-    ...(await standing()),
+  const appStatus = tomcat.appStatus.bind(tomcat);
+  tomcat.appStatus = async () => ({
+    ...(await appStatus()),
     ...(tomcat.release === "new" && { status: 503 }),
   });
   expect(await deploy("new")).toContain("ROLLED_BACK");

@@ -2,7 +2,7 @@
 import { setupError } from "../../host/setup-error.js";
 import type { Step } from "./deploy-file.js";
 import { type Answer, judgePage, type Page, type Verdict, works } from "./page.js";
-import type { Standing } from "./probe.js";
+import type { AppStatus } from "./probe.js";
 import type { ReleaseFiles } from "./release-files.js";
 
 const POLL_MS = 250;
@@ -35,7 +35,7 @@ export interface RolloutFlags {
 
 /** All that a rollout needs of Tomcat, and the time that passes for it. */
 export interface Tomcat {
-  standing(): Promise<Standing>;
+  appStatus(): Promise<AppStatus>;
   page(path: string, timeoutMs: number): Promise<Answer>;
   /** Until the command ends, health checks fail for each start but the one with this mark. */
   withhold(mark: string | undefined): void;
@@ -76,7 +76,7 @@ interface Goal {
 
 const fails = (text: string): Verdict => ({ kind: "fails", text });
 const failureOf = (error: unknown): Verdict => fails((error as Error).message);
-const isPausable = ({ findings }: Standing): boolean => findings?.includes("pausable") === true;
+const isPausable = ({ findings }: AppStatus): boolean => findings?.includes("pausable") === true;
 
 /** One attempt to deploy a release. */
 export class Rollout {
@@ -117,7 +117,7 @@ export class Rollout {
     for (const line of this.#tomcat.errors()) this.#say(`  ${line}`);
     if (!flags.rollback) {
       // Tomcat may notice the WAR only after this command has ended.
-      if ((await this.#tomcat.standing()).mark === before.mark) this.#files.vacate();
+      if ((await this.#tomcat.appStatus()).mark === before.mark) this.#files.vacate();
       this.#nameCopies();
       if (this.#files.war.isKept()) this.#say(`The old WAR is ${this.#files.war.old}`);
       throw setupError("SM_RELEASE_LEFT", { app, reason });
@@ -130,7 +130,7 @@ export class Rollout {
   }
 
   /** The last chance to refuse. */
-  async #prepare(): Promise<Standing> {
+  async #prepare(): Promise<AppStatus> {
     const { app, page, flags, lastStartMs = 0 } = this.#plan;
     const stale = flags.force ? undefined : this.#files.stalePages();
     if (stale) {
@@ -144,7 +144,7 @@ export class Rollout {
     }
     await this.#plan.beforeChange(this.#files.hasOwnFiles());
     const isLast = !flags.restart && (await this.#plan.askIsLast());
-    const before = await this.#tomcat.standing();
+    const before = await this.#tomcat.appStatus();
     const mayLoseUploads =
       before.state === "serving" && !isPausable(before) && this.#files.hasOwnFiles();
     if (mayLoseUploads && !flags.restart && !flags.force)
@@ -167,7 +167,7 @@ export class Rollout {
     );
   }
 
-  async #deploy(before: Standing): Promise<Verdict> {
+  async #deploy(before: AppStatus): Promise<Verdict> {
     const { page, flags } = this.#plan;
     if (flags.restart) await this.#whileStopped(() => this.#say(this.#files.replace()));
     else {
@@ -184,11 +184,11 @@ export class Rollout {
   }
 
   /** Undefined if there is no old release. */
-  async #rollBack(before: Standing): Promise<Verdict | undefined> {
+  async #rollBack(before: AppStatus): Promise<Verdict | undefined> {
     const files = this.#files;
     const { page, flags } = this.#plan;
     const isFirst = !files.war.isKept();
-    const now = await this.#tomcat.standing();
+    const now = await this.#tomcat.appStatus();
     const isAtRest = now.state === "serving" || now.state === "failed";
     const risksFiles = files.risksContext() || (files.hasOwnFiles() && !isPausable(before));
     if (isAtRest && !risksFiles && !flags.restart) {
@@ -211,14 +211,14 @@ export class Rollout {
     });
   }
 
-  #vacateAtStop(standing: Standing): void {
+  #vacateAtStop(appStatus: AppStatus): void {
     const vacate = (): void => this.#files.vacate();
-    if (standing.state === "serving" && isPausable(standing)) this.#tomcat.at("stop", vacate);
+    if (appStatus.state === "serving" && isPausable(appStatus)) this.#tomcat.at("stop", vacate);
     else vacate();
   }
 
   async #whileStopped(edit: () => void): Promise<void> {
-    const { state } = await this.#tomcat.standing();
+    const { state } = await this.#tomcat.appStatus();
     this.#say("Stopping Tomcat");
     await this.#tomcat.stop(state === "starting" || state === "silent");
     try {
@@ -235,7 +235,7 @@ export class Rollout {
     const { page } = this.#plan;
     const untilMs = this.#tomcat.nowMs() + WAIT_SECONDS * 1_000;
     for (; ; await this.#tomcat.sleep(POLL_MS)) {
-      const { state, reason } = await this.#tomcat.standing();
+      const { state, reason } = await this.#tomcat.appStatus();
       let verdict = fails(state === "silent" ? reason : "Tomcat has not removed it");
       if (["missing", "failed", "unknown"].includes(state)) {
         if (!works(page.before)) return undefined;
@@ -252,7 +252,7 @@ export class Rollout {
     const untilMs = tomcat.nowMs() + seconds * 1_000;
     const [endedMs, brokenMs, startingMs] = [streak(tomcat), streak(tomcat), streak(tomcat)];
     for (; ; await tomcat.sleep(POLL_MS)) {
-      const { state, mark, status, reason, findings } = await tomcat.standing();
+      const { state, mark, status, reason, findings } = await tomcat.appStatus();
       let verdict = fails(reason);
       if (mark !== undefined && mark === markBefore)
         verdict = fails("Tomcat has not started the WAR");

@@ -43,7 +43,7 @@ export interface OwnAilments {
 }
 
 /** Samples the process four times a second, from `start` on. */
-export class Ailments {
+export class ProcessMonitor {
   readonly #clock: Clock;
   readonly #storage: () => ReplicaHealth["storage"];
   #pauses: { readonly atMs: Millis; readonly lengthMs: Millis }[] = [];

@@ -1,8 +1,8 @@
 /** The applications of a whole cluster: a row for each machine and application, and the words. */
 import type { Millis } from "@session-mesh/core";
-import { counted } from "../messages/amounts.js";
+import { counted } from "../../messages/amounts.js";
 import { type Application, type AttributeCount, REMOVED_MS } from "./applications.js";
-import type { ClusterReport } from "./cluster-view.js";
+import type { ClusterReport } from "../cluster-view.js";
 
 /** The first line has no more sentences about applications than this. The table has all. */
 const SENTENCES_MAX = 2;

@@ -1,9 +1,9 @@
 /** Whether the Tomcats of an application can read each other's sessions, by digests of their keys. */
 import type { Millis } from "@session-mesh/core";
-import { byCause, type Finding, finding, problemOf } from "../messages/finding.js";
+import { byCause, type Finding, finding, problemOf } from "../../messages/finding.js";
 import { type ApplicationRow, applicationRows, placeOf, placesOf } from "./application-view.js";
 import { hasEnded } from "./applications.js";
-import type { ClusterReport } from "./cluster-view.js";
+import type { ClusterReport } from "../cluster-view.js";
 import type { TomcatKeys } from "./tomcat-facts.js";
 
 /** Whether users can move both ways. That holds in each step of a key change. */

@@ -1,9 +1,9 @@
 /** A node's status as gauges: its sessions, its members, and how full each of its limits is. */
 import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
-import type { Mesh } from "../node/mesh.js";
-import { APPLICATION_STATES } from "../health/applications.js";
-import { PROBLEM_IDS } from "../messages/finding.js";
+import type { Mesh } from "../../node/mesh.js";
+import { APPLICATION_STATES } from "../../health/tomcat/applications.js";
+import { PROBLEM_IDS } from "../../messages/finding.js";
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
 

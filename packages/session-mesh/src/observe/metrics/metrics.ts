@@ -4,10 +4,10 @@
  */
 import type { Event } from "@session-mesh/core";
 import { Counter, Gauge, Registry } from "prom-client";
-import type { Mesh } from "../node/mesh.js";
+import type { Mesh } from "../../node/mesh.js";
 import { watchEventLoop } from "./event-loop-delay.js";
 import { createEventMetrics } from "./event-metrics.js";
-import { type EventStreams, STREAMS_MAX } from "./event-streams.js";
+import { type EventStreams, STREAMS_MAX } from "../event-streams.js";
 import { createStatusMetrics } from "./status-metrics.js";
 
 /** The metrics of one node. */

@@ -5,12 +5,12 @@
 import type { Server, Socket } from "node:net";
 
 /** How many sockets may be open without having sent their request. */
-const STRANGERS_MAX = 1_024;
+const PENDING_MAX = 1_024;
 
 type FarEnd = Pick<Socket, "remoteAddress" | "remotePort">;
 
-/** The strangers at one server. */
-export class Strangers {
+/** The pending connections of one server. */
+export class PendingConnections {
   /**
    * The oldest first. The key is the remote address, because TLS wraps a socket in another object.
    */
@@ -32,7 +32,7 @@ export class Strangers {
     socket.once("close", () => {
       if (this.#sockets.get(key) === socket) this.#sockets.delete(key);
     });
-    if (this.#sockets.size <= STRANGERS_MAX) return;
+    if (this.#sockets.size <= PENDING_MAX) return;
     for (const [oldestKey, oldest] of this.#sockets) {
       this.#sockets.delete(oldestKey);
       oldest.destroy();

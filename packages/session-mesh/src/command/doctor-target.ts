@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { optionsOfProcess } from "../node/mesh-from-env.js";
 import type { MeshOptions } from "../settings/options.js";
 import { Variables } from "../settings/variables.js";
-import type { Patient } from "./doctor.js";
+import type { DoctorTarget } from "./doctor.js";
 import { usageError } from "./output.js";
 
 /** How a program reads its configuration. */
@@ -12,7 +12,7 @@ export interface Examiner {
   /** The file that applies if none is named. */
   readonly usualFile?: string | undefined;
   /** Reads a JSON file, or without one only the variables. */
-  examine(file: string | undefined): Promise<Patient>;
+  examine(file: string | undefined): Promise<DoctorTarget>;
 }
 
 const OF_APP: Examiner = {
@@ -20,10 +20,10 @@ const OF_APP: Examiner = {
 };
 
 /** Throws if nothing configures a node here, because a check of the defaults would prove nothing. */
-export function findPatient(
+export function findDoctorTarget(
   named: string | undefined,
   examiner: Examiner = OF_APP,
-): () => Promise<Patient> {
+): () => Promise<DoctorTarget> {
   const variables = new Variables(process.env);
   const file = named ?? variables.written("config") ?? examiner.usualFile;
   if (!(file ?? variables.describeNode())) throw usageError("SM_CLI_CONFIG_REQUIRED", {});
