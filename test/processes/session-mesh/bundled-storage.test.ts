@@ -1,4 +1,5 @@
 /** An app that has the library in its bundle, and a data directory. */
+import { mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { expect, test } from "vitest";
@@ -23,4 +24,40 @@ test("a bundled app with storage says what to leave out of the bundle", async ()
   const app = new Program(process.execPath, [outfile], { env });
   expect(await app.exited).toBe(1);
   expect(app.stderr).toContain("Leave the packages session-mesh and lmdb out of the bundle");
+});
+
+test("an app that is bundled as a module stores its sessions, with lmdb beside it", async () => {
+  const folder = tempFolder();
+  const outfile = join(folder, "app.mjs");
+  const contents = `import { createMesh } from "session-mesh";
+    import { createLmdbStorage } from "session-mesh/lmdb";
+    const start = () => createMesh({ storage: createLmdbStorage({ dataDir: "data" }) });
+    const first = await start();
+    const session = first.sessions.create();
+    session.value.cart = "tea";
+    await session.commit();
+    await first.close();
+    const second = await start();
+    console.log(second.records.heldCount);
+    await second.close();`;
+  await build({
+    stdin: { contents, resolveDir: join(ROOT, "test") },
+    outfile,
+    plugins: [PACKED_VERSION],
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    external: ["lmdb"],
+    // The usual line that lets packages such as ws call `require` in a module.
+    banner: {
+      js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
+    },
+    logLevel: "error",
+  });
+  mkdirSync(join(folder, "node_modules"));
+  const lmdb = realpathSync(join(ROOT, "packages/session-mesh/node_modules/lmdb"));
+  symlinkSync(lmdb, join(folder, "node_modules/lmdb"));
+  const app = new Program(process.execPath, [outfile], { cwd: folder });
+  expect(await app.exited, app.stderr).toBe(0);
+  expect(app.stdout).toMatch(/^1$/m);
 });
