@@ -1,7 +1,7 @@
 # One host's turn, for sidecar.yml. An upgrade restarts the sidecar, so a failure ends the play
 # before the next host.
 - name: Install the package
-  when: inventory_hostname == session_mesh_turn
+  when: inventory_hostname == session_mesh_turn and not ansible_check_mode
   any_errors_fatal: true
   vars:
     session_mesh_kind: "{{ session_mesh_package | splitext | last }}"
@@ -63,6 +63,11 @@
           delay: 1
           changed_when: false
           failed_when: false
+        # Because of `failed_when`, Ansible goes on after the last try.
+        - name: Refuse to go on without this sidecar
+          ansible.builtin.fail:
+            msg: The sidecar on {{ inventory_hostname }} is not ready. Run `session-mesh doctor` there.
+          when: session_mesh_status is failed
         - name: Wait until the balancer has taken this host back
           ansible.builtin.wait_for:
             timeout: "{{ session_mesh_pause | default(6) }}"
