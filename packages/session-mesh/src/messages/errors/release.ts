@@ -41,7 +41,7 @@ export const RELEASE_ERRORS = {
   SM_RELEASE_LAST_MACHINE: {
     problem: "Nothing was deployed, because no other Tomcat is ready to serve {app}.",
     remedy:
-      "Start it on another, let the deploy there end, or run `tomcat check` and then pass --force to give its users an untested release.",
+      "Start it on another, let the deploy there end, or run `tomcat check` and then pass --force, which gives its users an untested release and can interrupt them.",
   },
   SM_RELEASE_BUSY: {
     problem: "Another deploy to {base} is running.",
