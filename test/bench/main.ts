@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
+import { expiryBench } from "./expiry.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { largeKeysBench } from "./large-keys.bench.js";
@@ -46,6 +47,7 @@ const benches: Record<string, Part> = {
   reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
   login: async (redis) => (redis ? loginBench(redis) : []),
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
+  expiry: () => expiryBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
   scale: () => scaleBench(scale, ROOT),
 };
@@ -90,8 +92,8 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
 
   --only NAME    one part, or several; without it those of the manual, which take 20 to 60 minutes
   --brief        only the parts ${BRIEF.join(" and ")}, which take about 10 minutes
-  --sessions N   the size of reads, commands, save and scale (${DEFAULT_SCALE.sessions}); the other parts,
-                 except login, memory, sizes and large-keys, grow and shrink with it
+  --sessions N   the size of reads, commands, expiry, save and scale (${DEFAULT_SCALE.sessions}); the other
+                 parts, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS});
                  their other phases grow and shrink with it
