@@ -111,15 +111,15 @@ export class Migration {
   async get<T>(sid: string, inMesh: InMesh<T | null>): Promise<T | null> {
     if (this.#isOldDeciding) {
       await this.#announce();
-      // A server without `migration`, or an operator, ends sessions only in the mesh. The record of
-      // a key's `destroy` says nothing, because the key may have been set again.
-      if (!this.#keys.includes(sid)) await this.#endInOldStoreIfEnded(sid);
+      if (this.#keys.includes(sid)) return this.#getOldKey(sid);
+      // A server without `migration`, or an operator, ends sessions only in the mesh.
+      await this.#endInOldStoreIfEnded(sid);
       return this.#getOld(sid);
     }
     const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
     if (isAdopting && this.#keys.includes(sid) && this.#open(sid).status !== "found") {
       const isOwn = await this.#keys.isOwnSince(sid, await this.#oldDecidedAtMs());
-      return isOwn ? inMesh() : this.#getOld(sid);
+      return isOwn ? inMesh() : this.#getOldKey(sid);
     }
     if (isAdopting) await this.#adopt(sid);
     const found = await inMesh();
@@ -216,6 +216,19 @@ export class Migration {
 
   async #getOld<T>(sid: string): Promise<T | null> {
     return ((await this.#old.get(sid))?.data ?? null) as T | null;
+  }
+
+  /**
+   * The record of a key's `destroy` says nothing, because the key may have been set again. But a
+   * session's id can look like a key, and `revoke` ends a user's session only in the mesh.
+   */
+  async #getOldKey<T>(sid: string): Promise<T | null> {
+    const data = await this.#getOld<T>(sid);
+    const isOfUser = this.#sessions.context.users?.userIn(data) !== undefined;
+    if (!isOfUser || this.#open(sid).status !== "destroyed") return data;
+    if (await this.#keys.get(sid)) return data;
+    await this.#old.destroy(sid);
+    return null;
   }
 
   /**

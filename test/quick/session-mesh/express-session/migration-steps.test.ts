@@ -77,6 +77,21 @@ describe.each(STEPS)("in the step %s", (step) => {
     expect([await inOld(MARK), await stores[step].get(MARK)]).toEqual([undefined, null]);
   });
 
+  test("P13: revoke ends a session whose id looks like a key", async () => {
+    const { mesh, stores } = await start({ userAttribute: "user" });
+    const req = { sessionID: MARK } as never;
+    await stores[step].set(MARK, stores[step].createSession(req, sessionWith({ user: "ada" })));
+    await mesh.sessions.revoke({ user: "ada" });
+    expect(await stores[step].get(MARK)).toBeNull();
+  });
+
+  test("a key that names a user can be set again", async () => {
+    const { stores } = await start({ userAttribute: "user" });
+    await stores[step].destroy(MARK);
+    await stores[step].set(MARK, sessionWith({ user: "ada" }));
+    expect(await stores[step].get(MARK)).toMatchObject({ user: "ada" });
+  });
+
   test("a write and a logout reach both stores", async () => {
     const { inOld, stores, isFailing } = await start();
     await stores[step].set("id", sessionWith({ user: "ada" }));
