@@ -5,10 +5,8 @@ import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/nod
 const ERROR_LENGTH_MAX = 1_000;
 const REASON_LENGTH_MAX = 300;
 
-/** The only skips that CI accepts, by "file > test". */
-const LISTED_SKIPS: readonly { readonly test: RegExp; readonly reason: string }[] = [
-  { test: /^test\/\w+\/cluster\/scenarios\//, reason: "the table exempts this door" },
-];
+/** The only files in which CI accepts a skip, and only with a reason. The table exempts some doors. */
+const LISTED_SKIPS: readonly RegExp[] = [/^test\/\w+\/cluster\/scenarios\//];
 
 export const gapsReporter: Reporter = {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
@@ -24,7 +22,7 @@ export const gapsReporter: Reporter = {
       ...modules.flatMap(failureLines),
       ...unhandled.map((error) => failureLine("outside any test", error)),
     ];
-    const unlisted = skipped.filter((test) => listedReason(test) === undefined);
+    const unlisted = skipped.filter((test) => !isListed(test));
     // A test that lacks a tool must not pass for a green run.
     if (unlisted.length > 0) {
       lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);
@@ -36,13 +34,17 @@ export const gapsReporter: Reporter = {
 
 const nameOf = (test: TestCase): string => `${test.module.relativeModuleId} > ${test.fullName}`;
 
-function listedReason(test: TestCase): string | undefined {
-  return LISTED_SKIPS.find((listed) => listed.test.test(nameOf(test)))?.reason;
+function reasonOf(test: TestCase): string | undefined {
+  const result = test.result();
+  return result.state === "skipped" ? result.note : undefined;
+}
+
+function isListed(test: TestCase): boolean {
+  return !!reasonOf(test) && LISTED_SKIPS.some((file) => file.test(nameOf(test)));
 }
 
 function skipLine(test: TestCase): string {
-  const result = test.result();
-  const reason = (result.state === "skipped" && result.note) || listedReason(test);
+  const reason = reasonOf(test);
   return `Not run: ${nameOf(test)}${reason ? ` (${reason})` : ""}`;
 }
 

@@ -1,15 +1,16 @@
 /** Skips, retries and failures, as a real run of Vitest reports them. */
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "../../kit/sources.js";
 import { Program, tempFolder } from "../../kit/index.js";
 
-async function run(tests: string) {
+async function run(tests: string, folder = ".") {
   const cwd = tempFolder();
   symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
+  mkdirSync(join(cwd, folder), { recursive: true });
   writeFileSync(
-    join(cwd, "a.test.js"),
+    join(cwd, folder, "a.test.js"),
     `import { afterAll, describe, test, expect } from "vitest";
     import { retryIfBusy } from "${join(ROOT, "test/kit/retry.ts")}"; ${tests}`,
   );
@@ -46,6 +47,12 @@ test("an unlisted skip fails the run", async () => {
     code: 1,
     gaps: expect.stringMatching(/^Not run: .*absent \(no server\)\n.*not listed/),
   });
+});
+
+test("in a listed file, only a skip with a reason is accepted", async () => {
+  const listed = "test/quick/cluster/scenarios";
+  expect((await run(SKIP, listed)).code).toBe(0);
+  expect((await run('test.skip("forgotten", () => {});', listed)).code).toBe(1);
 });
 
 test("a suite can ask for the retry of its tests", async () => {

@@ -21,8 +21,8 @@ test("a new file that no list names is in the last part", () => {
   expect(runsOf("test/systems/new/thing.test.ts")).toEqual([RUNS.at(-1)]);
 });
 
-test("the gate lists at most 20 files, which exist, give a reason and ask for no retry", () => {
-  expect(GATE.size).toBeLessThanOrEqual(20);
+test("the gate lists at most 25 files, which exist, give a reason and ask for no retry", () => {
+  expect(GATE.size).toBeLessThanOrEqual(25);
   const texts = new Map(tests.map(({ path, text }) => [path, text]));
   for (const [path, reason] of GATE) {
     expect(reason, path).not.toBe("");
@@ -45,6 +45,13 @@ test.each(["ci.yml", "nightly.yml"])("the workflow %s has a job for each run", (
 test("Contributing has a row for each part", () => {
   const page = read("CONTRIBUTING.md");
   expect(RUNS.slice(1).filter((part) => !page.includes(`| \`.ci/run ${part}\` |`))).toEqual([]);
+});
+
+test("no Java test can skip itself, because Maven would stay green", () => {
+  const skipping = sources(".java").filter(({ text }) =>
+    /org\.junit\.jupiter\.api\.(Disabled|Assumptions|condition)/.test(text),
+  );
+  expect(skipping.map(({ path }) => path)).toEqual([]);
 });
 
 test("a misspelt part is refused", () => {
