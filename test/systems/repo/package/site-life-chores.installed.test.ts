@@ -163,7 +163,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 20 * MINUTES }, () => {
     const join = `session-mesh join --no-start <both-keys >/dev/null; cat ${KEY}; rm -r ${FILES}`;
     if (hasHistory) {
       await three.run("dpkg -i previous.deb");
-      expect(await three.run(join)).toBe(`${NEW_KEY}\n`);
+      expect(await three.run(join)).toBe(`${NEW_KEY}\n${firstKey}`);
     }
     await three.run("dpkg -i session-mesh_*.deb");
     expect(await three.run(join)).toBe(`${NEW_KEY}\n${firstKey}`);
