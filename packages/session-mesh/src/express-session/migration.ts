@@ -119,7 +119,7 @@ export class Migration {
     const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
     if (isAdopting && this.#keys.includes(sid) && this.#open(sid).status !== "found") {
       const isOwn = await this.#keys.isOwnSince(sid, await this.#oldDecidedAtMs());
-      return isOwn ? inMesh() : this.#getOldKey(sid);
+      return isOwn ? inMesh() : this.#getOld(sid);
     }
     if (isAdopting) await this.#adopt(sid);
     const found = await inMesh();

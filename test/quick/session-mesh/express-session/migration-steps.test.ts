@@ -36,6 +36,26 @@ async function start(options: MeshOptions = {}) {
 
 const STEPS = ["old decides", "adopting", "adopted"] as const;
 
+// While sessions are adopted, the guide ends a user's sessions through the store instead.
+test.each(["old decides", "adopted"] as const)(
+  "P13: in the step %s, revoke ends a session whose id looks like a key",
+  async (step) => {
+    const { mesh, stores } = await start({ userAttribute: "user" });
+    const req = { sessionID: MARK } as never;
+    await stores[step].set(MARK, stores[step].createSession(req, sessionWith({ user: "ada" })));
+    await mesh.sessions.revoke({ user: "ada" });
+    expect(await stores[step].get(MARK)).toBeNull();
+  },
+);
+
+test("adoption keeps a key that names a user, and that only the old store has got again", async () => {
+  const { old, inOld, stores } = await start({ userAttribute: "user" });
+  await stores["old decides"].destroy(MARK);
+  await promisify(old.set.bind(old))(MARK, sessionWith({ user: "ada" }));
+  expect(await stores.adopting.get(MARK)).toMatchObject({ user: "ada" });
+  expect(await inOld(MARK)).toMatchObject({ user: "ada" });
+});
+
 test.each([
   ["the old store alone", "old decides"],
   ["old decides", "adopting"],
@@ -75,14 +95,6 @@ describe.each(STEPS)("in the step %s", (step) => {
     await stores[step].destroy(MARK);
     await stores[step].set(MARK, running).catch(() => {});
     expect([await inOld(MARK), await stores[step].get(MARK)]).toEqual([undefined, null]);
-  });
-
-  test("P13: revoke ends a session whose id looks like a key", async () => {
-    const { mesh, stores } = await start({ userAttribute: "user" });
-    const req = { sessionID: MARK } as never;
-    await stores[step].set(MARK, stores[step].createSession(req, sessionWith({ user: "ada" })));
-    await mesh.sessions.revoke({ user: "ada" });
-    expect(await stores[step].get(MARK)).toBeNull();
   });
 
   test("a key that names a user can be set again", async () => {
