@@ -19,7 +19,20 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          [gate, quick, defects, simulation, machines, node, deploys, tomcat, spring, sidecar, rest]
+          [
+            gate,
+            quick,
+            defects,
+            simulation,
+            machines,
+            node,
+            deploys,
+            proxies,
+            tomcat,
+            spring,
+            sidecar,
+            rest,
+          ]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests use Debian's packages, network namespaces and systemd.

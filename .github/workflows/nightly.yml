@@ -73,7 +73,20 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          [gate, quick, defects, simulation, machines, node, deploys, tomcat, spring, sidecar, rest]
+          [
+            gate,
+            quick,
+            defects,
+            simulation,
+            machines,
+            node,
+            deploys,
+            proxies,
+            tomcat,
+            spring,
+            sidecar,
+            rest,
+          ]
     env:
       SESSION_MESH_FUZZ_SEED: ${{ needs.draw.outputs.seed }}
     runs-on: ubuntu-24.04

@@ -24,6 +24,6 @@ export function isInRun(run: string | undefined, path: string): boolean {
   if (!RUNS.includes(run))
     throw new Error(`SESSION_MESH_TESTS is "${run}". Set it to one of: ${RUNS.join(", ")}.`);
   if (isQuick(path)) return run === "quick" || (run === "gate" && !isForNewcomers(path));
-  if (GATE.has(path)) return run === "gate";
+  if (run === "gate") return GATE.has(path);
   return run === PARTS.find(([, text]) => text !== "" && path.includes(text))?.[0];
 }

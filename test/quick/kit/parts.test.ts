@@ -4,21 +4,25 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { GATE, isInRun, PARTS, RUNS } from "../../kit/parts.js";
 import { ROOT, sources } from "../../kit/sources.js";
+import { isQuick } from "../../kit/tiers.js";
 
 const tests = sources(".test.ts");
 const paths = tests.map(({ path }) => path);
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
-/** The part "quick" repeats files of the gate. */
-const runsOf = (path: string) =>
-  [undefined, ...RUNS].filter((run) => run !== "quick" && isInRun(run, path));
+const partsOf = (path: string) => RUNS.slice(1).filter((part) => isInRun(part, path));
 
-test("each file is in exactly one of `npm test`, the rest of the gate, and the parts", () => {
-  expect(paths.filter((path) => runsOf(path).length !== 1)).toEqual([]);
+test("each file is in exactly one part", () => {
+  expect(paths.filter((path) => partsOf(path).length !== 1)).toEqual([]);
+});
+
+test("the gate runs the quick tier and its own list, and no file twice", () => {
+  const ran = [undefined, "gate"].flatMap((run) => paths.filter((path) => isInRun(run, path)));
+  expect(ran.sort()).toEqual([...paths.filter(isQuick), ...GATE.keys()].sort());
 });
 
 test("a new file that no list names is in the last part", () => {
-  expect(runsOf("test/systems/new/thing.test.ts")).toEqual([RUNS.at(-1)]);
+  expect(partsOf("test/systems/new/thing.test.ts")).toEqual([RUNS.at(-1)]);
 });
 
 test("the gate lists at most 25 files, which exist, give a reason and ask for no retry", () => {
