@@ -55,7 +55,6 @@ async function make() {
   await bundleCommonJs(sources);
   for (const file of filesIn("dist", ".js")) replaceIn(file, ...YJS_MARK);
   declareTypes();
-  writeEntries();
   // An installation by git URL has no built page, and would need the tools of the whole repository.
   if (existsSync(PAGE)) cpSync(PAGE, "dist/visualizer", { recursive: true });
 }
@@ -135,25 +134,6 @@ function declareTypes() {
     const core = importPath(file, "dist/core/index.js");
     replaceIn(file, '"@session-mesh/core"', JSON.stringify(core));
     cpSync(file, join("dist/cjs", relative("dist", file)));
-  }
-}
-
-/** The pattern in `exports` leads to these files, so that apps can import no other. */
-function writeEntries() {
-  for (const [subpath, module] of Object.entries(ENTRY_POINTS)) {
-    if (subpath === ".") continue;
-    const entry = join("entries", subpath);
-    const target = JSON.stringify(importPath(entry, `${module}.js`));
-    const files = {
-      [`dist/${entry}.js`]: `export * from ${target};`,
-      [`dist/${entry}.d.ts`]: `export * from ${target};`,
-      [`dist/cjs/${entry}.js`]: `module.exports = require(${target});`,
-      [`dist/cjs/${entry}.d.ts`]: `export * from ${target};`,
-    };
-    for (const [file, line] of Object.entries(files)) {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, `${line}\n`);
-    }
   }
 }
 

@@ -35,42 +35,41 @@ export function withEntryPoints({ published, workspace }) {
   const { peerDependencies } = workspace;
   const optional = Object.keys(peerDependencies).map((name) => [name, { optional: true }]);
   const peers = { peerDependencies, peerDependenciesMeta: Object.fromEntries(optional) };
+  // For TypeScript's `moduleResolution: "node10"`, which does not read `exports`.
+  const types = Object.entries(ENTRY_POINTS)
+    .filter(([subpath]) => subpath !== ".")
+    .map(([subpath, module]) => [subpath.slice(2), [`./dist/${module}.d.ts`]]);
   return {
     published: {
       ...published,
       ...peers,
-      // For TypeScript's `moduleResolution: "node10"`, which does not read `exports`.
-      typesVersions: { "*": { "*": ["./dist/entries/*.d.ts", "./*"] } },
-      exports: {
-        ".": conditionsOf("index"),
-        // Only public subpaths have a file in entries/, which bundle-library.js writes.
-        "./*": conditionsOf("entries/*"),
-        "./package.json": "./package.json",
-      },
+      typesVersions: { "*": Object.fromEntries(types) },
+      exports: exportsOf(ENTRY_POINTS, (module) => ({
+        "module-sync": built(module),
+        module: built(module),
+        import: built(module),
+        require: built(`cjs/${module}`),
+      })),
     },
     workspace: {
       ...workspace,
       ...peers,
-      exports: { ...workspaceExports(), "./package.json": "./package.json" },
+      exports: exportsOf({ ...ENTRY_POINTS, ...WORKSPACE_ENTRY_POINTS }, (module) => ({
+        "session-mesh-source": `./src/${module}.ts`,
+        ...built(module),
+      })),
     },
   };
 }
 
-/** TypeScript finds the declarations beside each file. */
-function conditionsOf(module) {
-  const file = `./dist/${module}.js`;
-  return { "module-sync": file, module: file, import: file, require: `./dist/cjs/${module}.js` };
+function exportsOf(entryPoints, targetOf) {
+  const targets = Object.entries(entryPoints).map(([subpath, module]) => [
+    subpath,
+    targetOf(module),
+  ]);
+  return { ...Object.fromEntries(targets), "./package.json": "./package.json" };
 }
 
-function workspaceExports() {
-  const modules = Object.entries({ ...ENTRY_POINTS, ...WORKSPACE_ENTRY_POINTS });
-  const targets = modules.map(([subpath, module]) => [
-    subpath,
-    {
-      "session-mesh-source": `./src/${module}.ts`,
-      types: `./dist/${module}.d.ts`,
-      default: `./dist/${module}.js`,
-    },
-  ]);
-  return Object.fromEntries(targets);
+function built(module) {
+  return { types: `./dist/${module}.d.ts`, default: `./dist/${module}.js` };
 }

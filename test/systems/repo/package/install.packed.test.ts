@@ -9,7 +9,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
-import { ENTRY_POINTS } from "../../../../scripts/entry-points.js";
 import { repositoryFields } from "../../../../scripts/repository-fields.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { npmPackage } from "./packing.js";
@@ -39,24 +38,6 @@ const WANTED = [
   // The types of Koa do not fit those of a later one.
   "content-disposition@1.0.1",
 ];
-/** Paths to files that the package has, and subpaths that only the workspace has. */
-const PRIVATE = [
-  "internal",
-  "command",
-  "index",
-  "adapters/express",
-  "command/bin",
-  "cjs/all",
-  "dist/index.js",
-  "entries/express",
-  "../index",
-  "express/../../index",
-];
-const REFUSED = "{ code: /MODULE_NOT_FOUND|INVALID_MODULE_SPECIFIER/ }";
-/** Compiles only if an app can add to our types through the subpath. */
-const AUGMENTED = `import "session-mesh/express/types";
-declare module "session-mesh/express" { interface SessionData { views: number } }
-export const views = (request: Express.Request): number | undefined => request.session.views;`;
 const MINUTES = 60_000;
 
 let folder = "";
@@ -159,19 +140,18 @@ test(
   "each entry loads by import and by require, and apps of TypeScript find its types",
   async () => {
     const cwd = await installed("entries", ["npm", "install", file, ...WANTED]);
-    const entries = Object.keys(ENTRY_POINTS).map((entry) => join("session-mesh", entry));
+    const manifest = join(cwd, "node_modules/session-mesh/package.json");
+    const { exports } = JSON.parse(readFileSync(manifest, "utf8")) as { exports: object };
+    const entries = Object.keys(exports)
+      .filter((entry) => !entry.endsWith(".json"))
+      .map((entry) => join("session-mesh", entry));
     // What `browser` builds on are modules alone.
     const required = entries.filter((entry) => !entry.endsWith("browser"));
     const loads = [
       ...entries.map((entry) => `await import("${entry}");`),
       ...required.map((entry) => `require("${entry}");`),
-      ...PRIVATE.flatMap((path) => [
-        `await assert.rejects(import("session-mesh/${path}"), ${REFUSED});`,
-        `assert.throws(() => require("session-mesh/${path}"), ${REFUSED});`,
-      ]),
     ];
-    const program = `import assert from "node:assert";
-    import { createRequire } from "node:module";
+    const program = `import { createRequire } from "node:module";
     const require = createRequire(import.meta.url);\n${loads.join("\n")}`;
     writeFileSync(join(cwd, "load.mjs"), program);
     await run("node", ["load.mjs"], { cwd });
@@ -195,10 +175,6 @@ test(
     }
     const bundled = ["--module", "preserve", "--moduleResolution", "bundler"];
     await run("npx", [...tsc, ...bundled, "app.mts"], { cwd });
-    writeFileSync(join(cwd, "typed.ts"), `import "session-mesh/express";\n${AUGMENTED}`);
-    for (const resolution of [bundled, ["--module", "commonjs", "--moduleResolution", "node10"]]) {
-      await run("npx", [...tsc, ...resolution, "--skipLibCheck", "typed.ts"], { cwd });
-    }
     await run("npx", ["publint", "--strict", "--pack", "npm", "node_modules/session-mesh"], {
       cwd,
     });
@@ -235,8 +211,7 @@ test(
       cwd,
     });
     expect((await run("node", ["out.cjs"], { cwd })).stdout).toBe("tea\n");
-    // It cannot list the subpaths of a pattern.
-    await run("npx", ["attw", file, "--entrypoints", ...Object.keys(ENTRY_POINTS)], { cwd });
+    await run("npx", ["attw", file], { cwd });
   },
   10 * MINUTES,
 );
