@@ -196,9 +196,15 @@ class Writing {
       const token = tokenOfView(view);
       free.set(token, [...(free.get(token) ?? []), uid]);
     }
+    // A merge can leave two elements with one id (M5), so unchanged ones are paired first.
+    const unchanged = wanted.map((value) => {
+      const [uids, text] = [free.get(tokenOf(value)) ?? [], unordered(value)];
+      const at = uids.findIndex((uid) => textOf(had.get(uid) as ModelView) === text);
+      return at < 0 ? undefined : uids.splice(at, 1)[0];
+    });
     let isChanged = path.length === 1 && this.#intents.moved.has((path[0] as string).slice(1));
-    for (const value of wanted) {
-      const uid = free.get(tokenOf(value))?.shift();
+    for (const [i, value] of wanted.entries()) {
+      const uid = unchanged[i] ?? free.get(tokenOf(value))?.shift();
       const at = [...path, `#${uid ?? this.#nextId()}`];
       if (uid === undefined) this.#state(at, value, undefined);
       const isWritten = uid === undefined || this.#value(at, had.get(uid), value);
