@@ -23,6 +23,19 @@ export const SESSION_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "generous-touch",
+    says: "a touch is rounded up one step too far",
+    checkers: ["P4 late"],
+    seedsMax: 10,
+    edits: [
+      {
+        file: `${CORE}/session/life/expiry.ts`,
+        find: "return Math.ceil(nowMs / quantumMs) * quantumMs;",
+        replace: "return Math.ceil(nowMs / quantumMs + 1) * quantumMs;",
+      },
+    ],
+  },
+  {
     name: "room-from-live",
     says: "a full node drops live sessions to make room",
     checkers: ["P4 early"],

@@ -102,6 +102,9 @@ export class Commits {
     const mayBegin = change.commit?.birth !== undefined;
     if (result.status === "gone") this.#parts.durability.refused(run, session, { mayBegin });
     counts.full += Number(result.status === "full");
+    // A request that changed nothing is a use too, which its node may commit later.
+    if (result.status === "unchanged" && result.isRenewed)
+      this.#parts.lifetimes.touched(record, run);
     if (result.status !== "committed") return undefined;
     const held = before?.revisions ?? NOTHING;
     const stamp = this.#stamp as Stamp | undefined;
