@@ -1,4 +1,5 @@
 /** What has no counterpart in DeltaManager. The last tests stop a sidecar. */
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -6,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { bundled } from "../../../kit/bundled.js";
 import { freePort, Program, tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
-import type { Sidecar } from "../../../kit/sidecars.js";
+import { BUILT, type Sidecar } from "../../../kit/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { Browser } from "../browser.js";
 import { portOf, whilePaused } from "../cluster.js";
@@ -427,11 +428,12 @@ function guide(): string {
   return readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
 }
 
-/** Apache with the modules and the lines of the guide. */
+/** Apache with the modules of the guide, and the lines that its command prints. */
 async function startApache([first, second]: Site): Promise<Tomcat> {
   const [folder, port] = [tempFolder(), await freePort()];
   const [, modules = ""] = /^a2enmod ([\w ]+)$/m.exec(guide()) ?? [];
-  const [, lines = ""] = /```apache\n(# From [^`]+)```/.exec(guide()) ?? [];
+  const command = [...BUILT, "apache", "10.0.0.5", "10.0.0.6", "--app", "/shop"];
+  const lines = execFileSync(process.execPath, command, { encoding: "utf8" });
   const loaded = ["mpm_event", "authz_core", "authz_host", "alias", ...modules.split(" ")].map(
     (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
   );

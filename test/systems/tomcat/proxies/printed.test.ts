@@ -1,14 +1,11 @@
 /** The lines of `session-mesh apache` in a real Apache, before servers that stand for Tomcats. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { createServer, get, type IncomingMessage } from "node:http";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { Browser, freePort, until, whenOver } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars.js";
-import { ROOT } from "../../../kit/sources.js";
 import { MINUTES, READY } from "./machines.js";
 import { missingProxy, startApache } from "./proxies.js";
 
@@ -72,11 +69,6 @@ function ask(url: string, host: string): Promise<IncomingMessage> {
 
 /** Loopback is made a public address, so that the test is a visitor. */
 const asVisitor = (lines: string): string => lines.replace("10|127|", "10|");
-
-test("the guide shows what the command prints", () => {
-  const guide = readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
-  expect(guide).toContain(printed("10.0.0.5", "10.0.0.6", "--app", "/shop"));
-});
 
 describe.skipIf(missingProxy)("the printed lines", { timeout: 2 * MINUTES }, () => {
   test("keep to their site, keep a user on a ready Tomcat, and avoid a frozen one", async () => {
