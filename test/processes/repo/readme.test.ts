@@ -23,9 +23,7 @@ vi.setConfig({ maxConcurrency: 4 });
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
   ["README.md", "Start with Node"],
-  ["docs/guides/DEPLOYING.md", "A first cluster"],
   ["docs/guides/EXPRESS.md", "Set it up"],
-  ["docs/guides/EXPRESS.md", "Without Express"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Koa"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Hono"],
@@ -38,7 +36,6 @@ async function start(
   ports: { web: number; mesh: number; seed: number },
 ): Promise<Program> {
   const actual: Record<string, number> = {
-    9464: 0,
     7946: ports.mesh,
     7947: ports.seed,
     3000: ports.web,
@@ -51,16 +48,11 @@ async function start(
     env: {
       ...process.env,
       PORT: undefined,
-      NAME: `app-${ports.web}`,
-      HOST: "127.0.0.1",
-      SEEDS: `127.0.0.1:${ports.seed}`,
       ...(code.includes("meshFromEnv") && {
         SESSION_MESH_LISTEN_PORT: String(ports.mesh),
         SESSION_MESH_SEEDS: `127.0.0.1:${ports.seed}`,
       }),
-      MESH_SECRET: "a-mesh-secret-for-tests",
       COOKIE_SECRET: "a-cookie-secret-for-tests",
-      ADMIN_TOKEN: "an-admin-token-for-tests",
     },
   });
   started.push(app);

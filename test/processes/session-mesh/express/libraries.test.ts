@@ -15,8 +15,7 @@ async function startPage(section: string, language: "js" | "ts"): Promise<string
   const origin = `http://127.0.0.1:${await freePort()}`;
   const code = blocksOf(section, language)
     .join("\n")
-    .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`)
-    .replace(/createMesh\(\{.*\}\)/, "createMesh({})");
+    .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`);
   const path = join(
     ROOT,
     `test/processes/session-mesh/express/libraries-${process.pid}.m${language}`,

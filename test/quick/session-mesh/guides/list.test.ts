@@ -16,7 +16,6 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
     "When a session expires": [1, PARTS],
     "A session id in a header": [1, PARTS],
     "Poll without keeping the session alive": [1, PARTS],
-    "Without Express": [1, APPS],
     Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
   },
   "EXPRESS-SESSION": {

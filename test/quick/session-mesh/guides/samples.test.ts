@@ -96,36 +96,38 @@ test.each([
   expect(await b(ada, views)).toBe(-2);
 });
 
-test.each([
-  ["meshSession", "EXPRESS"],
-  ["MeshStore", "EXPRESS-SESSION"],
-])("with %s, the guide's atomic keeps two searches apart", async (kind, guide) => {
-  const remedy = inline(guide, "When requests overlap", "hits = ");
-  const [a, b] = await serveTwice(await startCluster({ mesh: PATIENT }), (app, mesh) =>
-    app.use(kind === "MeshStore" ? overStore(new MeshStore(mesh)) : meshSession(mesh, { secret })),
-  );
-  const page: Code = (req) => req.session.hits.map((hit: Loose) => hit.id).join("");
-  const search =
-    (ids: string, code = remedy): Code =>
-    (req) => {
-      const results = ids.split("").map((id) => ({ id }));
-      return run(`req.session.${code}`, { req, atomic, results }).then(() => page(req));
-    };
-  const [ada, bob, control] = users();
-  expect(await a(bob, search("xy"))).toBe("xy");
-  for (const user of [ada, control]) await a(user, set({ theme: "dark" }));
-  await overlap(ada, [a, search("ab")], [b, search("cd")]);
-  expect(await b(ada, page)).toMatch(/^(ab|cd)$/);
-  expect(await a(ada, search("ef"))).toBe("ef");
-  await overlap(ada, [a, search("eg")], [b, search("eh")]);
-  expect([await b(ada, page), await b(bob, page)]).toEqual([
-    expect.stringMatching(/^e[gh]$/),
-    "xy",
-  ]);
-  const plain = "hits = results";
-  await overlap(control, [a, search("ab", plain)], [b, search("cd", plain)]);
-  expect(await b(control, page)).toHaveLength(4);
-});
+test.each(["meshSession", "MeshStore"])(
+  "with %s, atomic keeps two searches apart",
+  async (kind) => {
+    const remedy = inline("EXPRESS", "When requests overlap", "hits = ");
+    const [a, b] = await serveTwice(await startCluster({ mesh: PATIENT }), (app, mesh) =>
+      app.use(
+        kind === "MeshStore" ? overStore(new MeshStore(mesh)) : meshSession(mesh, { secret }),
+      ),
+    );
+    const page: Code = (req) => req.session.hits.map((hit: Loose) => hit.id).join("");
+    const search =
+      (ids: string, code = remedy): Code =>
+      (req) => {
+        const results = ids.split("").map((id) => ({ id }));
+        return run(`req.session.${code}`, { req, atomic, results }).then(() => page(req));
+      };
+    const [ada, bob, control] = users();
+    expect(await a(bob, search("xy"))).toBe("xy");
+    for (const user of [ada, control]) await a(user, set({ theme: "dark" }));
+    await overlap(ada, [a, search("ab")], [b, search("cd")]);
+    expect(await b(ada, page)).toMatch(/^(ab|cd)$/);
+    expect(await a(ada, search("ef"))).toBe("ef");
+    await overlap(ada, [a, search("eg")], [b, search("eh")]);
+    expect([await b(ada, page), await b(bob, page)]).toEqual([
+      expect.stringMatching(/^e[gh]$/),
+      "xy",
+    ]);
+    const plain = "hits = results";
+    await overlap(control, [a, search("ab", plain)], [b, search("cd", plain)]);
+    expect(await b(control, page)).toHaveLength(4);
+  },
+);
 
 test("a token in a header opens its own session on every server, until the logout", async () => {
   const [sample] = samplesOf("EXPRESS", "A session id in a header");

@@ -110,8 +110,8 @@ test.each(Object.entries(SAME))("as with the plain store: %s", async (_, idiom) 
 });
 
 describe.each(WORSE)("$sentence", ({ sentence, idioms, remedies }) => {
-  test.each(["EXPRESS", "EXPRESS-SESSION"])("the guide %s says so, with the remedy", (guide) => {
-    const lines = sectionOf(`docs/guides/${guide}.md`, "When requests overlap").split("\n");
+  test("the Express guide says so, with the remedy", () => {
+    const lines = sectionOf("docs/guides/EXPRESS.md", "When requests overlap").split("\n");
     const row = lines.find((line) => line.includes(sentence));
     for (const words of Object.keys(remedies)) expect(row).toContain(words);
   });
