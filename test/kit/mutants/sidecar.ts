@@ -220,14 +220,14 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
   {
-    name: "a decider does not wait for what the holder wrote through another node",
+    name: "a key owner does not wait for what the holder wrote through another node",
     file: "packages/core/src/key-owners.ts",
     find: "!this.#hasAll(inbox[0].seen)",
     replace: "false",
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
   {
-    name: "a release is answered before its decider has it",
+    name: "a release is answered before its owner has it",
     file: "apps/sidecar/src/keyspace/exclusive/exclusive-commands.ts",
     find: "if (!told) return done;",
     replace: "return done;",
@@ -236,12 +236,12 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a release overtakes what the holder wrote through another node",
     file: "apps/sidecar/src/keyspace/exclusive/exclusive-commands.ts",
-    find: "this.syncWithDeciders(ids)?.then(write) ?? write()",
+    find: "this.syncWithOwners(ids)?.then(write) ?? write()",
     replace: "write()",
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
   {
-    name: "a decider does not compare watched keys",
+    name: "a key owner does not compare watched keys",
     file: "apps/sidecar/src/protocols/resp/transaction.ts",
     find: "new Map(watched)",
     replace: "new Map()",

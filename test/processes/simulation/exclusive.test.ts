@@ -38,10 +38,10 @@ function raceDuringDeploy(seed: number, simulation?: typeof healthy): healthy.Ra
 }
 
 test.each(SEEDS)("every command wins alone during a rolling deploy, seed %i", (seed) => {
-  const { answeredCount, doubleWins, deciders } = raceDuringDeploy(seed);
+  const { answeredCount, doubleWins, owners } = raceDuringDeploy(seed);
   expect(doubleWins).toEqual([]);
   expect(answeredCount).toBeGreaterThan(300);
-  expect(deciders.size).toBeGreaterThan(1);
+  expect(owners.size).toBeGreaterThan(1);
 });
 
 test("each side of a cut decides (P6), and one node does after it has healed", () => {
@@ -83,14 +83,14 @@ test.each(SEEDS)("no command fails or runs twice when links are replaced, seed %
 
 test("others take over the keys of a node that has crashed", () => {
   const { mesh, commands } = start(3);
-  const [decider = ""] = commands.race(500).deciders;
-  mesh.run("100ms").crash(decider);
+  const [owner = ""] = commands.race(500).owners;
+  mesh.run("100ms").crash(owner);
   expect(commands.race(3_000)).toMatchObject({ doubleWins: [] });
   expect(commands.race(500)).toMatchObject({ failedCount: 0, doubleWins: [] });
 });
 
 test.each([
-  ["a new owner waits for no confirmation", "pair.confirmedRound < this.#round &&", "false &&"],
+  ["a new owner waits for no confirmation", "linked.confirmedRound < this.#round &&", "false &&"],
   ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
   ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
 ])("the check fails if %s", async (name, find, replace) => {

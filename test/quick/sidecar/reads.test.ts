@@ -70,7 +70,7 @@ test("a kept reply does not overtake that of a write which waits for its peer", 
   expect((await here.until("after kept\r\n")).slice(from)).toContain("+OK\r\n$1\r\n1\r\n");
 });
 
-// A transaction that watches one key runs at its decider. With several, it runs on this node.
+// A transaction that watches one key runs at its owner. With several, it runs on this node.
 test.each(["watched", "watched other"])("WATCH %s notices another node's write", async (keys) => {
   await ask(here, ["SET", "watched", "1"]);
   await ask(here, ["WATCH", ...keys.split(" ")]);

@@ -65,7 +65,7 @@ function readText(file: string): string {
   }
 }
 
-interface Reading {
+interface ConfigSource {
   readonly file: string;
   readonly text: string;
   warn(line: string): void;
@@ -75,7 +75,7 @@ interface Reading {
  * Warns of valid JSON that may not mean what was intended: a repeated key, or a number like
  * `100.000`.
  */
-function warnOfDoubts(node: Node, path: readonly string[], reading: Reading): void {
+function warnOfDoubts(node: Node, path: readonly string[], reading: ConfigSource): void {
   const { file, text, warn } = reading;
   const placeOf = ({ offset }: Node): string => `${file}:${positionOf(text, offset)}`;
   if (

@@ -40,14 +40,14 @@ export async function warmUp(isNeeded: () => boolean): Promise<number> {
 }
 
 /** Sends a Redis command, and resolves with the bytes of its reply. */
-type Client = (...args: string[]) => Promise<string>;
+type WarmUpClient = (...args: string[]) => Promise<string>;
 
-async function writeSessions(clients: Client[], isNeeded: () => boolean): Promise<number> {
+async function writeSessions(clients: WarmUpClient[], isNeeded: () => boolean): Promise<number> {
   let storedCount = 0;
   for (let i = 0; i < WARM_UP_SESSIONS && isNeeded(); i++) {
     // The nodes take turns, because V8 would otherwise optimize for the closures of a single
     // writer.
-    const call = clients[i % clients.length] as Client;
+    const call = clients[i % clients.length] as WarmUpClient;
     const key = `sess:${i}`;
     if ((await call("SET", key, '{"views":1}', "EX", "1800")) === "+OK\r\n") storedCount += 1;
     if (i % VISITED_EVERY > 0) continue;
@@ -58,7 +58,7 @@ async function writeSessions(clients: Client[], isNeeded: () => boolean): Promis
   return storedCount;
 }
 
-function connectTo(mesh: Mesh): Client {
+function connectTo(mesh: Mesh): WarmUpClient {
   const door = new RedisServer({
     settings: DEFAULT_REDIS_SETTINGS,
     table: createCommandTable(),

@@ -83,7 +83,7 @@ describe("a write to a key that this node does not have", () => {
       expect(rig.meshes[0]?.records.isCaughtUp).toBe(true);
       return rig.client(0)(...line.split(" "));
     });
-    // With NX the key's decider asks, which may be the other node.
+    // With NX the key's owner asks, which may be the other node.
     const counts = rig.keyspaces.map((keyspace) => keyspace.counts.missAskedCount);
     expect(counts.toSorted()).toEqual([0, asked]);
     expect(await rig.client(1)("GET", "k")).toBe("v");

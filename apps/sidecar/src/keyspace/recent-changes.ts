@@ -8,7 +8,7 @@ import type { SessionId } from "session-mesh";
 /** A caller that is further behind is told to check all its sessions. */
 const CHANGES_MAX = 20_000;
 
-export interface Changes {
+export interface ChangesSince {
   /** The cursor to pass to the next call. */
   readonly cursor: string;
   /** Oldest first. Undefined if the changes since the caller's cursor are not known. */
@@ -35,7 +35,7 @@ export class RecentChanges {
     this.#versions = [];
   }
 
-  since(cursor: string): Changes {
+  since(cursor: string): ChangesSince {
     if (!this.#changed) this.#series = randomUUID();
     const changed = this.#changed ?? [];
     this.#changed = new Set();

@@ -14,7 +14,7 @@ interface Member {
   readonly port: number;
 }
 
-interface Flags {
+interface ApacheFlags {
   readonly port: string;
   /** The paths of the applications that a ready Tomcat must serve. */
   readonly app?: readonly string[];
@@ -46,7 +46,7 @@ const ADDRESS = /^(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d+)$/i;
 const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Without addresses, it takes the machines that this one's sidecar knows. */
-export function printApache(addresses: readonly string[], flags: Flags): void {
+export function printApache(addresses: readonly string[], flags: ApacheFlags): void {
   const given = addresses.length > 0 ? addresses : clusterHosts();
   const members = given.map((address) => parseMember(address, flags.port));
   const names = new Map(members.map((each) => [hostPort(each.host, each.port), each]));
@@ -110,7 +110,7 @@ const routeOf = (place: string): string =>
 const memberLine = (place: string, options: string): string =>
   `  BalancerMember http://${place} \${MESH_MEMBER} ${options}`;
 
-function configuration(members: readonly Member[], flags: Flags): string {
+function configuration(members: readonly Member[], flags: ApacheFlags): string {
   const { app = [], balancer = [], notice = 7, sticky = true } = flags;
   const places = members.map(({ host, port }) => hostPort(host, port));
   const checked = places.map((place) =>

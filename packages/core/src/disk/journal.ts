@@ -101,7 +101,7 @@ export class Journal {
     const isFree = (write: Write): write is WholeWrite =>
       "record" in write && !this.#named.has(write.name);
     const free = writes.filter(isFree);
-    const isDirect = this.#isBulk(bytesOf(free)) || slice.length > 0;
+    const isDirect = this.#isBulk(bytesOfWrites(free)) || slice.length > 0;
     const appended = isDirect ? writes.filter((write) => !isFree(write)) : writes;
     const batch = batchOf(isDirect ? [...free, ...slice] : []);
     this.#inFlight = { slice, entryBytes: 0 };
@@ -177,7 +177,7 @@ export class Journal {
       if (isFull && slice.length >= 2 * writes.length) return slice;
       const whole = this.#wholeOf(name);
       slice.push(whole);
-      bytes += bytesOf([whole]);
+      bytes += bytesOfWrites([whole]);
     }
     this.#phase = "ending";
     return slice;
@@ -206,6 +206,6 @@ export function batchOf(writes: readonly WholeWrite[]): StorageBatch {
 }
 
 /** The size of these whole records in a batch. */
-export function bytesOf(writes: readonly WholeWrite[]): Bytes {
+export function bytesOfWrites(writes: readonly WholeWrite[]): Bytes {
   return writes.reduce((sum, { name, record }) => sum + name.length + (record?.length ?? 0), 0);
 }

@@ -14,7 +14,7 @@ import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import { bytesOfChanges, type DiskQueue } from "./disk-queue.js";
 import type { WholeWrite, Write } from "./journal-format.js";
 import { JournalReplay } from "./journal-replay.js";
-import { bytesOf, Journal } from "./journal.js";
+import { bytesOfWrites, Journal } from "./journal.js";
 import {
   decodeMembers,
   decodeRecord,
@@ -139,7 +139,7 @@ export class Persister {
     for (const name of this.#journal.holdsWrites ? [] : this.#diskQueue.takeNames()) {
       const write = this.#takeWrite(name);
       writes.push(write);
-      bytes += "record" in write ? bytesOf([write]) : bytesOfChanges(write.changes);
+      bytes += "record" in write ? bytesOfWrites([write]) : bytesOfChanges(write.changes);
       if (bytes >= this.#context.limits.persistBatchBytesMax) break;
     }
     const names = writes.map(({ name }) => name);

@@ -26,7 +26,7 @@ const CLOCK_LAG_MS: Millis = 1_000;
  * A renewal ranks above the end that it renews, and otherwise just before its use. No response waits
  * for it, so only the clocks order a peer's later change after it (M10).
  */
-export function rankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): Hlc {
+export function renewalRankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): Hlc {
   return hlcAfter(usedAtMs - Math.min(CLOCK_LAG_MS, idleMs * EARLY_SHARE_MAX), endClock);
 }
 

@@ -42,7 +42,7 @@ export class RosterSums {
   }
 
   #add(fact: MemberFact, sign: 1 | -1): void {
-    const { part, hash } = hashOf(fact);
+    const { part, hash } = hashOfFact(fact);
     this.#sums[part] = (this.#sums[part] as number) + sign * hash;
   }
 }
@@ -57,7 +57,7 @@ export function partsFor(members: number): number {
 /** A fact's part among {@link PARTS_MAX}. It depends only on the node's name. */
 export const partOf = ({ node }: MemberFact): number => scramble(hashText(0, node)) % PARTS_MAX;
 
-function hashOf(fact: MemberFact): { part: number; hash: number } {
+function hashOfFact(fact: MemberFact): { part: number; hash: number } {
   const { node, incarnation, state, draining, writer, address } = fact;
   const name = hashText(0, node);
   let hash = hashText(hashNumber(name, incarnation), state);

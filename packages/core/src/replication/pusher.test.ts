@@ -205,7 +205,7 @@ describe("P1: a wait for acknowledgements", () => {
 });
 
 describe("the receiver of pushes", () => {
-  function following(options = {}) {
+  function receiving(options = {}) {
     const node = new TestNode("a", options).meet("b").meet("c");
     const author = new TableNode(writerOf("b"));
     const change = (): Item => author.write(sessionId(1), (value) => (value["n"] = ++author.nowMs));
@@ -221,7 +221,7 @@ describe("the receiver of pushes", () => {
   }
 
   test("P10: acknowledges each change only after its batch is on disk", () => {
-    const { node, push, acks } = following({ durability: "disk" });
+    const { node, push, acks } = receiving({ durability: "disk" });
     push(1);
     push(2);
     node.pass(2);
@@ -234,7 +234,7 @@ describe("the receiver of pushes", () => {
   });
 
   test("P8: reports progress once, without a promise, while its disk is stuck", () => {
-    const { node, push, acks } = following({ durability: "disk" });
+    const { node, push, acks } = receiving({ durability: "disk" });
     push(1);
     node.pass(3_000);
     expect(node.take("b", "integrated")).toEqual([{ type: "integrated", seq: 1 }]);
@@ -244,7 +244,7 @@ describe("the receiver of pushes", () => {
   });
 
   test("resumes a new link at what it acknowledged, not at what it merged", () => {
-    const { node, push, acks } = following({ durability: "disk" });
+    const { node, push, acks } = receiving({ durability: "disk" });
     push(1);
     node.pass(2);
     node.meet("b").replica.persisted();
@@ -252,7 +252,7 @@ describe("the receiver of pushes", () => {
   });
 
   test("asks the peer to resume when a push skips changes", () => {
-    const { node, push, acks } = following();
+    const { node, push, acks } = receiving();
     push(1);
     push(3);
     expect([node.take("b", "resume").at(-1)?.haveSeq, acks()]).toEqual([1, [1]]);
@@ -265,7 +265,7 @@ describe("the receiver of pushes", () => {
   ])(
     "P1: acknowledges a gap only after its own fetch: answer from %s",
     (_name, from, isRelinked, expected) => {
-      const { node, change, push, acks } = following();
+      const { node, change, push, acks } = receiving();
       push(1);
       change();
       push(2);
@@ -278,7 +278,7 @@ describe("the receiver of pushes", () => {
   );
 
   test("acknowledges up to the oldest gap while later ones are open", () => {
-    const { node, acks } = following();
+    const { node, acks } = receiving();
     const author = new TableNode(writerOf("b"));
     for (const seq of [1, 2, 3]) {
       author.write(sessionId(seq), (value) => (value["n"] = 0));
@@ -294,7 +294,7 @@ describe("the receiver of pushes", () => {
   });
 
   test("P3: answers a change to a destroyed session with the tombstone", () => {
-    const { node, push, acks } = following();
+    const { node, push, acks } = receiving();
     node.replica.destroy(sessionId(1));
     push(1);
     expect(node.take("b", "sync")).toMatchObject([{ items: [{ kind: "tombstone" }] }]);
@@ -565,8 +565,10 @@ test("the change log stays within its bounds, and keeps every change above its r
 
 describe("P1: zones", () => {
   /** Node b is a worker of the same machine, and c runs on another. */
-  function written(acks: number, apart: { zone?: string } = { zone: "there" }) {
-    const node = new TestNode("a", { zone: "here" }).meet("b", { zone: "here" }).meet("c", apart);
+  function written(acks: number, otherZone: { zone?: string } = { zone: "there" }) {
+    const node = new TestNode("a", { zone: "here" })
+      .meet("b", { zone: "here" })
+      .meet("c", otherZone);
     const seq = node.write(1);
     const outcome = node.wait((ticket) => node.replica.awaitAcks(ticket, { seq, acks }));
     node.pass(0);
@@ -575,11 +577,11 @@ describe("P1: zones", () => {
   }
 
   test.each([
-    { acks: 1, apart: { zone: "there" } },
-    { acks: 2, apart: { zone: "there" } },
-    { acks: 1, apart: {} },
-  ])("$acks acknowledgements include one from $apart", ({ acks, apart }) => {
-    const { node, seq, outcome } = written(acks, apart);
+    { acks: 1, otherZone: { zone: "there" } },
+    { acks: 2, otherZone: { zone: "there" } },
+    { acks: 1, otherZone: {} },
+  ])("$acks acknowledgements include one from $otherZone", ({ acks, otherZone }) => {
+    const { node, seq, outcome } = written(acks, otherZone);
     expect(outcome()).toBeUndefined();
     node.hear("c", { type: "ack", seq });
     expect(outcome()).toEqual({ kind: "acks", acks: 2, degraded: false });

@@ -10,15 +10,15 @@ const PAGE_HEADERS = [
   /^(connection|keep-alive|trailer|transfer-encoding)$/,
 ];
 
-export type Refusal = 500 | 503;
+export type RefusalStatus = 500 | 503;
 
-export function headersOf(refusal: Refusal): Record<string, string> {
+export function headersOf(refusal: RefusalStatus): Record<string, string> {
   // Express closes the connection when the error reaches it after the response.
   return { ...(refusal === 503 && RETRY_AFTER), "Cache-Control": "no-store", Connection: "close" };
 }
 
 /** A browser shows a body whatever the status is, and the application's would welcome the user. */
-export function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
+export function emptyAnswer(res: ServerResponse, refusal: RefusalStatus): string {
   // For the access log.
   res.statusCode = refusal;
   const kept = Object.entries(res.getHeaders()).filter(
@@ -32,7 +32,7 @@ export function emptyAnswer(res: ServerResponse, refusal: Refusal): string {
 }
 
 /** For a response that has no gate, and so cannot be replaced. */
-export function abortResponse(res: ServerResponse, refusal: Refusal): void {
+export function abortResponse(res: ServerResponse, refusal: RefusalStatus): void {
   res.flushHeaders();
   // Without an error, HTTP/2 tells the client that the stream has ended well.
   res.destroy(res.req?.httpVersionMajor === 2 ? new Error(STATUS_CODES[refusal]) : undefined);

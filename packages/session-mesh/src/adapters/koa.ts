@@ -50,7 +50,7 @@ export type MeshSessionOptions = SessionOptions<ParameterizedContext>;
 
 const SESSION: unique symbol = Symbol("session-mesh");
 
-interface Holder {
+interface SessionHolder {
   [SESSION]?: Session | undefined;
 }
 
@@ -70,7 +70,7 @@ export function meshSession(
     hasWarned = true;
   });
   return async (ctx, next) => {
-    const holder = ctx as Holder;
+    const holder = ctx as SessionHolder;
     if (holder[SESSION] !== undefined || !adapter.covers(ctx.originalUrl)) return next();
     if (!Object.hasOwn(ctx.app.context, "session")) {
       Object.defineProperty(ctx.app.context, "session", ACCESSOR);
@@ -93,7 +93,7 @@ export function meshSession(
 }
 
 /** The `session` property, which all contexts of an app share. */
-const ACCESSOR: PropertyDescriptor & ThisType<Holder> = {
+const ACCESSOR: PropertyDescriptor & ThisType<SessionHolder> = {
   configurable: true,
   get() {
     return this[SESSION];

@@ -20,7 +20,7 @@ interface Rules {
 }
 
 type Chunk = string | Buffer;
-type Done = (error?: Error | null) => void;
+type WriteCallback = (error?: Error | null) => void;
 
 /** Gates `res` until it has finished. Returns false if it does not leave through a socket of its own. */
 export function gateResponse(res: ServerResponse, rules: Rules): boolean {
@@ -70,7 +70,7 @@ class SocketGate {
     });
   }
 
-  #onBatch(batch: readonly { chunk: Chunk }[], done: Done, send: () => void): void {
+  #onBatch(batch: readonly { chunk: Chunk }[], done: WriteCallback, send: () => void): void {
     if (this.#state === "refused") return done();
     let isHead = false;
     if (this.#state === "before-head") {
@@ -100,7 +100,7 @@ class SocketGate {
   }
 
   /** Sends `answer` if there is one, and closes the connection. */
-  #refuse(answer: string | undefined, done: Done): void {
+  #refuse(answer: string | undefined, done: WriteCallback): void {
     const socket = this.#socket;
     this.#state = "refused";
     this.#isClosing = true;

@@ -8,7 +8,7 @@ import type {
   Dial,
   Transport,
 } from "../transports/transport.js";
-import { type Port, type Report, say } from "./port-messages.js";
+import { type Port, type PageReport, say } from "./port-messages.js";
 
 /** The transport that is lent at the other end of `port`. */
 export function borrowTransport(port: Port): Transport {
@@ -27,7 +27,7 @@ class BorrowedTransport implements Transport {
 
   constructor(port: Port) {
     this.#port = port;
-    port.onmessage = ({ data }) => this.#hear(data as Report);
+    port.onmessage = ({ data }) => this.#hear(data as PageReport);
   }
 
   listen(accepted: (connection: Connection) => ConnectionListener): Promise<string> {
@@ -51,7 +51,7 @@ class BorrowedTransport implements Transport {
     });
   }
 
-  #hear(report: Report): void {
+  #hear(report: PageReport): void {
     switch (report.report) {
       case "listening":
         return this.#listening?.resolve(report.address);

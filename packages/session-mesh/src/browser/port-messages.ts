@@ -21,7 +21,7 @@ export type Order =
   | { readonly order: "close"; readonly id: number; readonly reason: string };
 
 /** From the page. */
-export type Report =
+export type PageReport =
   | { readonly report: "listening"; readonly address: string }
   | { readonly report: "deaf"; readonly reason: string }
   | { readonly report: "opened"; readonly id: number; readonly remote: string }
@@ -33,7 +33,7 @@ export type Report =
   | { readonly report: "ended" };
 
 /** Posts a message. A frame is copied once, and the copy is transferred. */
-export function say(port: Port, said: Order | Report): void {
+export function say(port: Port, said: Order | PageReport): void {
   if (!("frame" in said)) return port.postMessage(said, []);
   const frame = Uint8Array.from(said.frame);
   port.postMessage({ ...said, frame }, [frame.buffer]);

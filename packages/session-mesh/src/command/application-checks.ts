@@ -23,7 +23,7 @@ type Facts = Pick<TomcatFacts, "catalinaBase" | "noticeMs" | "checkedAgoMs" | "c
   readonly tomcat?: string;
 };
 
-interface Machine {
+interface CheckedMachine {
   readonly node: string;
   /** Of the whole cluster. */
   readonly rows: readonly ApplicationRow[];
@@ -34,7 +34,7 @@ interface Machine {
 
 const warning = (text: string): Check => ({ result: "warning", text });
 
-export function applicationChecks({ node, rows, facts, tomcats }: Machine): Check[] {
+export function applicationChecks({ node, rows, facts, tomcats }: CheckedMachine): Check[] {
   const own = rows.filter((row) => row.node === node && row.state !== "unknown");
   const hasOldJar = own.some(
     (row) => !hasEnded(row) && !facts.some(({ name }) => name === row.name),

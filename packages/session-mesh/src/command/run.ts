@@ -4,7 +4,7 @@ import { VERSION } from "../runtime/version.js";
 import { type LibraryCommand, libraryHandlers } from "./handlers.js";
 import { allCommands, type Handlers, type Setting, type SidecarCommand } from "./line/command.js";
 import { helpOf, overview } from "./line/help.js";
-import { findCommand, hasFlag, type Lookup, parse, unknownCommand } from "./line/parse.js";
+import { findCommand, hasFlag, type CommandLookup, parse, unknownCommand } from "./line/parse.js";
 import { CommandError, EXIT, type Outcome, printable, usageError } from "./output.js";
 import type { Examiner } from "./doctor-target.js";
 
@@ -57,7 +57,7 @@ export function prefersSidecar(args: readonly string[]): boolean {
 }
 
 /** The help or the version, if the line asks for one of them. */
-function askedText(lookup: Lookup, hasSidecar: boolean): string[] | undefined {
+function askedText(lookup: CommandLookup, hasSidecar: boolean): string[] | undefined {
   const { command, candidates, rest, isHelp } = lookup;
   const help = (): string[] => (command ? helpOf(command) : overview(candidates, hasSidecar));
   if (isHelp) return help();

@@ -154,7 +154,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override get(sid: string, callback: (error: unknown, session?: T | null) => void): void;
   override get(
     sid: string,
-    callback?: Answer<T | null>,
+    callback?: StoreCallback<T | null>,
     koa?: KoaCall,
   ): Promise<T | null> | undefined {
     const inMesh = () => this.#get(sid, koa?.ctx);
@@ -178,7 +178,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override set(
     sid: string,
     given: SessionData | WrappedSession,
-    last?: Answer<void> | number,
+    last?: StoreCallback<void> | number,
     koa?: KoaCall,
   ): Promise<void> | undefined {
     const session = given as SessionData;
@@ -225,7 +225,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override touch(
     sid: string,
     session: SessionData,
-    callback?: Answer<void>,
+    callback?: StoreCallback<void>,
   ): Promise<void> | undefined {
     const inMesh = () => this.#touch(sid, session);
     const touch = () => this.#migration?.touch(sid, session, inMesh) ?? inMesh();
@@ -241,7 +241,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override destroy(sid: string | readonly string[], callback?: (error?: unknown) => void): void;
   override destroy(
     sid: string | readonly string[],
-    callback?: Answer<void>,
+    callback?: StoreCallback<void>,
   ): Promise<void> | undefined {
     const ctx = (callback as KoaCall | undefined)?.ctx;
     if (ctx && this.#sources.get(ctx)?.sid === sid) this.#sources.delete(ctx);
@@ -260,7 +260,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
    */
   override all(): Promise<(T & { id: string })[]>;
   override all(callback: (error: unknown, sessions?: (T & { id: string })[]) => void): void;
-  override all(callback?: Answer<(T & { id: string })[]>): Promise<T[]> | undefined {
+  override all(callback?: StoreCallback<(T & { id: string })[]>): Promise<T[]> | undefined {
     return this.#answer(async () => {
       const old = await this.#migration?.all();
       if (this.#migration && !old) this.#warnOnce("all", logLine("SM_STORE_ALL_MIGRATING", {}));
@@ -290,7 +290,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
    */
   ids(): Promise<string[]>;
   ids(callback: (error: unknown, ids?: string[]) => void): void;
-  ids(callback?: Answer<string[]>): Promise<string[]> | undefined {
+  ids(callback?: StoreCallback<string[]>): Promise<string[]> | undefined {
     const isAlive = (sid: string): boolean => {
       const rawId = this.#rawIdOf(sid);
       const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
@@ -305,7 +305,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   /** How many live sessions of this store this node holds. */
   override length(): Promise<number>;
   override length(callback: (error: unknown, length?: number) => void): void;
-  override length(callback?: Answer<number>): Promise<number> | undefined {
+  override length(callback?: StoreCallback<number>): Promise<number> | undefined {
     return this.#answer(async () => {
       let count = 0;
       await this.#forEach(() => void (count += 1));
@@ -316,7 +316,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   /** Ends every session of this store that this node holds, on every node. */
   override clear(): Promise<void>;
   override clear(callback?: (error?: unknown) => void): void;
-  override clear(callback?: Answer<void>): Promise<void> | undefined {
+  override clear(callback?: StoreCallback<void>): Promise<void> | undefined {
     return this.#answer(async () => {
       const endings: Promise<unknown>[] = [];
       await this.#forEach((name) => void endings.push(this.#sessions.destroyNamed(name)));
@@ -440,7 +440,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   #answer<R>(
     work: () => R | Promise<R>,
-    last: Answer<R> | number | undefined,
+    last: StoreCallback<R> | number | undefined,
   ): Promise<R> | undefined {
     const starting = this.#starting;
     return answer(starting ? () => starting.then(work) : work, last);
@@ -692,7 +692,7 @@ class SeenIds {
 }
 
 /** Called when done: with an error, or with null and the result. */
-type Answer<T> = (error: unknown, result?: T) => void;
+type StoreCallback<T> = (error: unknown, result?: T) => void;
 
 /**
  * Runs `work` and answers by callback, synchronously if possible, or else by promise. An ignored
@@ -700,7 +700,7 @@ type Answer<T> = (error: unknown, result?: T) => void;
  */
 function answer<T>(
   work: () => T | Promise<T>,
-  last: Answer<T> | number | undefined,
+  last: StoreCallback<T> | number | undefined,
 ): Promise<T> | undefined {
   const callback = typeof last === "function" ? last : undefined;
   let result: T | Promise<T>;
@@ -730,7 +730,7 @@ function answer<T>(
 }
 
 /** Without a result the callback gets no argument at all, as from express-session's own stores. */
-function succeed<T>(callback: Answer<T>, result: T): void {
+function succeed<T>(callback: StoreCallback<T>, result: T): void {
   if (result === undefined) (callback as () => void)();
   else callback(null, result);
 }

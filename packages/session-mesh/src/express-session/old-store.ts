@@ -35,7 +35,7 @@ export interface OldSession {
   readonly endsAtMs: Millis;
 }
 
-type Done<T> = (error: unknown, result?: T) => void;
+type OldStoreCallback<T> = (error: unknown, result?: T) => void;
 
 /** Every call rejects if the store fails or does not answer in time. */
 export class OldStore {
@@ -128,14 +128,17 @@ function withoutEnd<T>(holder: T, name: string): [T, Millis] {
   return typeof endsAtMs === "number" ? [rest as T, endsAtMs] : [holder, Infinity];
 }
 
-function settle<T>(answer: Promise<T>, done: Done<T>): void {
+function settle<T>(answer: Promise<T>, done: OldStoreCallback<T>): void {
   answer.then(
     (result) => done(null, result),
     (error: unknown) => done(error ?? "no reason given"),
   );
 }
 
-function call<T>(work: (done: Done<T>) => void, waitMs = ANSWER_MS): Promise<T | undefined> {
+function call<T>(
+  work: (done: OldStoreCallback<T>) => void,
+  waitMs = ANSWER_MS,
+): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const fail = (cause: unknown): void => {
       const reason = cause instanceof Error ? cause.message : String(cause);

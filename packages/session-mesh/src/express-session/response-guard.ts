@@ -6,7 +6,12 @@
  * object leads to the response.
  */
 import { type ServerResponse, STATUS_CODES } from "node:http";
-import { abortResponse, emptyAnswer, headersOf, type Refusal } from "../adapters/empty-answer.js";
+import {
+  abortResponse,
+  emptyAnswer,
+  headersOf,
+  type RefusalStatus,
+} from "../adapters/empty-answer.js";
 import { gateResponse } from "../adapters/socket-gate.js";
 import { MeshStoreError } from "./store-options.js";
 
@@ -66,7 +71,7 @@ export function refuseResponse(req: GuardedRequest, error: unknown): void {
   guardOf(req)?.note(refusalFor(error));
 }
 
-function refusalFor(error: unknown): Refusal {
+function refusalFor(error: unknown): RefusalStatus {
   return error instanceof MeshStoreError && error.code === "full" ? 503 : 500;
 }
 
@@ -87,7 +92,7 @@ class ResponseGuard {
   #saveCount = 0;
   /** The number of the latest save that has ended, and the status for its failure. */
   #decidedBy = 0;
-  #refusal: Refusal | undefined;
+  #refusal: RefusalStatus | undefined;
   #hasFailed = false;
   /** Whether the body describes a failure. It is known once a save has failed and the head is built. */
   #isErrorPage = false;
@@ -111,7 +116,7 @@ class ResponseGuard {
     const isCorked = this.#req.httpVersionMajor === 1 && !this.#res.headersSent;
     const socket = isCorked ? this.#res.socket : undefined;
     socket?.cork?.();
-    const end = async (refusal?: Refusal): Promise<void> => {
+    const end = async (refusal?: RefusalStatus): Promise<void> => {
       this.note(refusal, number);
       if (socket) setImmediate(() => socket.uncork?.());
       if (earlier) await earlier;
@@ -125,7 +130,7 @@ class ResponseGuard {
   }
 
   /** Records how a save has ended. */
-  note(refusal: Refusal | undefined, number: number = ++this.#saveCount): void {
+  note(refusal: RefusalStatus | undefined, number: number = ++this.#saveCount): void {
     if (number < this.#decidedBy) return;
     this.#decidedBy = number;
     this.#refusal = refusal;

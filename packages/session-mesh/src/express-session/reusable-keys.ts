@@ -26,7 +26,7 @@ import {
 const WINDOW_MS: Millis = 30 * 86_400_000;
 
 /** The last write to a key. Its time makes a repeated value count as a change. */
-interface Entry {
+interface LastWrite {
   readonly atMs: Millis;
   /** Null after `destroy`. */
   readonly value: Record<string, unknown> | null;
@@ -116,7 +116,7 @@ export class ReusableKeys {
 
   async #write(
     { id, loaded }: Place,
-    value: Entry["value"],
+    value: LastWrite["value"],
     lifeMs: Millis | undefined,
   ): Promise<void> {
     const handle =
@@ -131,10 +131,10 @@ export class ReusableKeys {
   }
 }
 
-function entryIn(loaded: LoadResult): Entry | undefined {
-  return loaded.status === "found" ? (loaded.session.value["entry"] as Entry) : undefined;
+function entryIn(loaded: LoadResult): LastWrite | undefined {
+  return loaded.status === "found" ? (loaded.session.value["entry"] as LastWrite) : undefined;
 }
 
-function valueIn(loaded: LoadResult): Entry["value"] {
+function valueIn(loaded: LoadResult): LastWrite["value"] {
   return entryIn(loaded)?.value ?? null;
 }

@@ -32,7 +32,7 @@ export interface Comparison {
   }[];
 }
 
-interface Mesh {
+interface ComparedMesh {
   readonly node: string;
   readonly records: SessionRecords;
   readonly signalling: MeshSignalling;
@@ -41,11 +41,11 @@ interface Mesh {
 
 /** It works only when it is asked, and neither loads nor renews a session. */
 export class CopyComparer {
-  readonly #mesh: Mesh;
+  readonly #mesh: ComparedMesh;
   readonly #questions: PeerQuestions<readonly SessionId[]>;
   #askedAtMs: Millis[] = [];
 
-  constructor(mesh: Mesh) {
+  constructor(mesh: ComparedMesh) {
     this.#mesh = mesh;
     this.#questions = new PeerQuestions(mesh.signalling.about("digests"), (names) =>
       names

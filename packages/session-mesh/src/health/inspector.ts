@@ -35,7 +35,7 @@ const LAGS_MAX = 64;
 const NAMES_MAX = 500;
 const ANSWER_LENGTH_MAX = SIGNAL_LENGTH_MAX - 100;
 
-type Mesh = ReportedMesh & {
+type InspectedMesh = ReportedMesh & {
   readonly node: string;
   readonly problems: { hear(event: EventBody): void };
   readonly records: SessionRecords;
@@ -88,13 +88,13 @@ export class Inspector {
   /** Set by a sidecar, to which applications report. */
   applications: Applications | undefined;
   readonly comparer: CopyComparer;
-  readonly #mesh: Mesh;
+  readonly #mesh: InspectedMesh;
   readonly #cluster: string;
   readonly #counter: SessionCounter;
   readonly #questions: PeerQuestions<"vitals" | SessionId[]>;
   readonly #startedAtMs = performance.now();
 
-  constructor(mesh: Mesh, cluster: string, users: Users | undefined) {
+  constructor(mesh: InspectedMesh, cluster: string, users: Users | undefined) {
     this.#mesh = mesh;
     this.#cluster = cluster;
     this.comparer = new CopyComparer(mesh);

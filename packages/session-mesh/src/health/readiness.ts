@@ -22,7 +22,7 @@ export interface Readiness {
 }
 
 /** Readiness without the problems, which depend on it. */
-export type Verdict = Omit<Readiness, "warnings" | "problems">;
+export type ReadinessVerdict = Omit<Readiness, "warnings" | "problems">;
 
 /** What readiness depends on beside the replica's status. */
 export interface ReadinessFacts {
@@ -37,7 +37,7 @@ export interface ReadinessFacts {
   readonly lacksIpv6?: boolean;
 }
 
-type Status = Pick<
+type ReadinessStatus = Pick<
   ReplicaStatus,
   | ("hasJoined" | "refusals" | "isClockSafe" | "clockOffsetMs" | "isDraining" | "members")
   | "filling"
@@ -67,7 +67,7 @@ function remedyFor({ code }: Refusal): string {
 }
 
 /** Decides on readiness. Once a node is filled, losing peers does not make it unready. */
-export function judgeReadiness(status: Status, facts: ReadinessFacts): Verdict {
+export function judgeReadiness(status: ReadinessStatus, facts: ReadinessFacts): ReadinessVerdict {
   const obstacles: Obstacle[] = [];
   if (!facts.isAlive) {
     obstacles.push({
@@ -144,7 +144,7 @@ function describeRefusal({ address, code, detail, byPeer }: Refusal): string {
 }
 
 function joinObstacles(
-  { hasJoined, refusals, members, filling }: Status,
+  { hasJoined, refusals, members, filling }: ReadinessStatus,
   { seeds, requirePeers, hasResumed, lacksIpv6 }: ReadinessFacts,
 ): Obstacle[] {
   const refused = barringRefusals(refusals, seeds);

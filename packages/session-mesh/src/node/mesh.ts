@@ -23,7 +23,12 @@ import { OperatorLog } from "../messages/operator-log.js";
 import type { CheckedOptions } from "../settings/options.js";
 import { isStaying } from "../runtime/members.js";
 import { rawIdHasher, RawIds, rawIdKeys } from "../sessions/session-ids.js";
-import { judgeReadiness, type Readiness, Resumption, type Verdict } from "../health/readiness.js";
+import {
+  judgeReadiness,
+  type Readiness,
+  Resumption,
+  type ReadinessVerdict,
+} from "../health/readiness.js";
 import { SessionRecords } from "../sessions/session-records.js";
 import { watchValues } from "../sessions/many-values.js";
 import { Sessions } from "../sessions/sessions.js";
@@ -362,7 +367,7 @@ export class Mesh {
     return this.#requireReplica().health();
   }
 
-  #judge(health: ReplicaHealth): Verdict {
+  #judge(health: ReplicaHealth): ReadinessVerdict {
     const { options, discovery } = this.#parts;
     const seeds = discovery.seeds();
     const verdict = judgeReadiness(health, {

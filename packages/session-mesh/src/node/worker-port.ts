@@ -55,7 +55,7 @@ export async function takeWorkerPort(options: CheckedOptions): Promise<WorkerPor
   const { server, port } = await openFirstFree(listen, ports, app);
   const others = ports.filter((other) => other !== port);
   const holders = await Promise.all(others.map((other) => holderOf(other, options, app)));
-  const held = (by: Holder): number[] => others.filter((_, i) => holders[i] === by);
+  const held = (by: PortHolder): number[] => others.filter((_, i) => holders[i] === by);
   const stranger = held("stranger").find((other) => other < port);
   if (stranger !== undefined) {
     log(`[session-mesh] ${logLine("SM_WORKER_PORT_MOVED", { taken: stranger, port })}`);
@@ -101,13 +101,13 @@ async function openFirstFree(
   throw meshError("SM_WORKER_PORTS_TAKEN", { host, first, last });
 }
 
-type Holder = "sibling" | "stranger" | "nobody";
+type PortHolder = "sibling" | "stranger" | "nobody";
 
 /**
  * The holder of a local port. A process that accepts but does not answer counts as a sibling
  * that is busy: a seed too many costs little, and workers that miss each other do not share sessions.
  */
-function holderOf(port: number, { listen, tls }: CheckedOptions, app: string): Promise<Holder> {
+function holderOf(port: number, { listen, tls }: CheckedOptions, app: string): Promise<PortHolder> {
   const place = listen as OwnPlace;
   const signal = AbortSignal.timeout(ANSWER_DEADLINE_MS);
   const target = { host: localHost(place), port, agent: false, signal };

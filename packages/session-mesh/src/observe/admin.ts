@@ -65,7 +65,7 @@ const PREFLIGHT = {
   "access-control-max-age": "600",
 };
 
-type Endpoint = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
+type RouteHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 /**
  * Creates a node's admin endpoints. Call it right after `createMesh`, so that it counts all events;
@@ -88,7 +88,7 @@ export class Admin {
   readonly #streams: EventStreams;
   readonly #metrics: Metrics;
   readonly #drain = new DrainWatch();
-  readonly #endpoints: ReadonlyMap<string, Endpoint>;
+  readonly #endpoints: ReadonlyMap<string, RouteHandler>;
   readonly #rooms: RoomRelay | undefined;
   #server: Server | undefined;
 
@@ -107,7 +107,7 @@ export class Admin {
     this.#hasToken = rules.tokens.length > 0;
     this.#streams = new EventStreams(streamBytesMax);
     this.#metrics = new Metrics(mesh, this.#streams);
-    this.#endpoints = new Map<string, Endpoint>([
+    this.#endpoints = new Map<string, RouteHandler>([
       ["/healthz", liveness(mesh)],
       ["/readyz", readiness(mesh)],
       ["/drained", (_request, response) => this.#answerDrained(response)],
@@ -224,7 +224,7 @@ export class Admin {
     else this.#rooms?.upgrade(request, socket, head);
   };
 
-  #endpointBeneath(path: string): Endpoint | undefined {
+  #endpointBeneath(path: string): RouteHandler | undefined {
     if (this.#page && /^\/visualizer(\/|$)/.test(path)) return this.#answerPage;
     if (this.#isRevealing && path.startsWith(SESSIONS)) return this.#answerSession;
     return undefined;
@@ -272,7 +272,7 @@ export class Admin {
     return true;
   }
 
-  readonly #answerPage: Endpoint = (request, response) => {
+  readonly #answerPage: RouteHandler = (request, response) => {
     const name = pathOf(request).slice("/visualizer".length);
     // The location is relative, so that it works wherever the handler is mounted.
     if (name === "") response.writeHead(302, { location: "visualizer/" }).end();
@@ -281,7 +281,7 @@ export class Admin {
     }
   };
 
-  readonly #answerSession: Endpoint = (request, response) => {
+  readonly #answerSession: RouteHandler = (request, response) => {
     if (!this.#access.isNear(request)) {
       answer(response, 403, { error: errorMessage("SM_HTTP_VALUES_LOCAL", {}) });
       return;

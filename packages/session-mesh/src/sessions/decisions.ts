@@ -1,4 +1,4 @@
-/** Runs exclusive commands, such as locks. All commands for a key run on one node, its decider. */
+/** Runs exclusive commands, such as locks. All commands for a key run on one node, its owner. */
 import type { DecisionOutcome, SessionId } from "@session-mesh/core";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
 
@@ -35,7 +35,7 @@ export class Decisions {
   }
 
   /**
-   * Passes a command to the decider of `key`, which runs it at most once. An optional one gives up
+   * Passes a command to the owner of `key`, which runs it at most once. An optional one gives up
    * sooner.
    */
   request(key: SessionId, command: Uint8Array, isOptional = false): Promise<DecisionOutcome> {

@@ -14,7 +14,7 @@ const PORT = 7_946;
 const OF_SIDECAR = /^SESSION_MESH_(ADMIN|REDIS|MEMCACHED|KEYS)_/;
 
 /** What is known of the place where a process runs. */
-export interface Machine {
+export interface ProcessFacts {
   readonly variables: Environment;
   readonly devices: () => ReturnType<typeof networkInterfaces>;
   /** Workers find each other only from a known port. */
@@ -26,7 +26,7 @@ export interface Machine {
 
 /** Lays the variables over `defaults`. `createMesh` checks the values. */
 export function optionsFrom(
-  machine: Machine,
+  machine: ProcessFacts,
   defaults: MeshOptions,
 ): { options: MeshOptions; unread: string[]; warnings: string[] } {
   const read = new Variables(machine.variables);
@@ -60,7 +60,7 @@ export function optionsFrom(
 }
 
 /** Workers share their variables, but not a directory. PM2 gives each a number that it keeps. */
-function storageOf(dataDir: string | undefined, machine: Machine): MeshOptions["storage"] {
+function storageOf(dataDir: string | undefined, machine: ProcessFacts): MeshOptions["storage"] {
   if (dataDir === undefined) return undefined;
   const instance = machine.isWorker ? machine.variables["NODE_APP_INSTANCE"] : undefined;
   return machine.storageIn(instance ? join(dataDir, `worker-${instance}`) : dataDir);
@@ -70,18 +70,18 @@ function storageOf(dataDir: string | undefined, machine: Machine): MeshOptions["
  * Apps without settings share a range of ports, so only a cluster's name keeps them apart. Stored
  * sessions depend on that name, so it stays where there is storage.
  */
-function keptApart(given: MeshOptions, { app }: Machine): MeshOptions {
+function keptApart(given: MeshOptions, { app }: ProcessFacts): MeshOptions {
   const isSet = given.cluster ?? given.secret ?? given.storage ?? given.seeds?.length;
   return app === undefined || isSet ? given : { ...given, cluster: `app-${app}` };
 }
 
 /** Reads the variable of one setting that is true or false. */
-export function flagFrom(variables: Machine["variables"], key: string): boolean | undefined {
+export function flagFrom(variables: ProcessFacts["variables"], key: string): boolean | undefined {
   return new Variables(variables).flag(key);
 }
 
 /** Adds where the node listens. It stays on loopback unless another machine is named. */
-function placed(given: MeshOptions, read: Variables, machine: Machine): MeshOptions {
+function placed(given: MeshOptions, read: Variables, machine: ProcessFacts): MeshOptions {
   const own = (given.listen ?? {}) as { host?: string; port?: number | string };
   const addressesOf = (texts: readonly unknown[]): string[] =>
     texts.flatMap((text) => {
@@ -109,7 +109,7 @@ function placed(given: MeshOptions, read: Variables, machine: Machine): MeshOpti
 }
 
 /** The address of this machine that is among `named`, or else its only one. */
-function ownHost(named: readonly string[], { devices }: Machine): string {
+function ownHost(named: readonly string[], { devices }: ProcessFacts): string {
   const all = candidatesOf(devices());
   const listed = all.filter(({ address }) => named.some((each) => hostOf(each) === address));
   const [first, second] = listed.length > 0 ? listed : all;

@@ -187,27 +187,27 @@ const CLUSTER = "default";
 const LOOKUP_INTERVAL_MS: Millis = 10_000;
 
 /** A cluster may have any such name, since its stored sessions depend on it. */
-const shortText: Check = (value) =>
+const shortText: Validator = (value) =>
   typeof value === "string" && value.length > 0 && value.length <= NAME_LENGTH_MAX
     ? undefined
     : `must be a string of 1 to ${NAME_LENGTH_MAX} characters`;
 
-const name: Check = (value) =>
+const name: Validator = (value) =>
   typeof value === "string" && /[\p{Cc}\p{Zl}\p{Zp}]/u.test(value)
     ? "must not contain control characters"
     : shortText(value);
 
-const acks: Check = (value) =>
+const acks: Validator = (value) =>
   value === "all" || (Number.isSafeInteger(value) && (value as number) >= 0)
     ? undefined
     : 'must be "all" or a whole number of at least 0';
 
-const delayMs: Check = (value) =>
+const delayMs: Validator = (value) =>
   value === 0 || durationMs(value) === undefined
     ? undefined
     : 'must be a finite number of milliseconds, 0 or more, or a duration such as "30s"';
 
-const absoluteMs: Check = (value) =>
+const absoluteMs: Validator = (value) =>
   value === Number.POSITIVE_INFINITY
     ? "must be finite, because logouts are remembered for as long; set the longest lifetime that you need"
     : durationMs(value);
@@ -215,27 +215,28 @@ const absoluteMs: Check = (value) =>
 /** A new worker asks each of these ports at once. */
 const WORKER_PORTS_MAX = 1_024;
 
-const workerPorts: Check = (value) =>
+const workerPorts: Validator = (value) =>
   Number.isInteger(value) && (value as number) >= 1 && (value as number) <= WORKER_PORTS_MAX
     ? undefined
     : `must be a whole number from 1 to ${WORKER_PORTS_MAX}`;
 
-const boolean: Check = (value) =>
+const boolean: Validator = (value) =>
   typeof value === "boolean" ? undefined : "must be true or false";
 
-const callback: Check = (value) => (typeof value === "function" ? undefined : "must be a function");
+const callback: Validator = (value) =>
+  typeof value === "function" ? undefined : "must be a function";
 
-const transport: Check = (value) =>
+const transport: Validator = (value) =>
   typeof (value as Partial<Transport> | null)?.dial === "function"
     ? undefined
     : "must be a transport, such as one from createMemoryNetwork()";
 
-const storage: Check = (value) =>
+const storage: Validator = (value) =>
   typeof (value as Partial<SessionStorage> | null)?.open === "function"
     ? undefined
     : "must be storage, such as createLmdbStorage({ dataDir }) from session-mesh/lmdb";
 
-const durability: Check = (value) =>
+const durability: Validator = (value) =>
   value === "disk" || value === "memory" ? undefined : 'must be "disk" or "memory"';
 
 /** The URL is bounded because every peer keeps it. */
@@ -245,10 +246,10 @@ const ADMIN_URL_LENGTH_MAX = 256;
 const DNS_PREFIX = /^dns:(?!\/\/)/i;
 
 /** Returns the problem and its remedy, or undefined if the value is valid. */
-type Check = (value: unknown) => string | undefined;
+type Validator = (value: unknown) => string | undefined;
 
 /** Above 0 and finite. */
-const durationMs: Check = (value) =>
+const durationMs: Validator = (value) =>
   typeof value === "number" && Number.isFinite(value) && value > 0
     ? undefined
     : 'must be a finite number of milliseconds above 0, or a duration such as "30m"';
@@ -260,24 +261,24 @@ function quotedAddress(value: unknown): string {
   return JSON.stringify(shown.replace(/([\s=?#]|(?=[\w+]{16})).+/s, "$1…"));
 }
 
-const address: Check = (value) => {
+const address: Validator = (value) => {
   const parsed = parseAddress(value);
   return parsed.ok ? undefined : `${quotedAddress(value)} ${parsed.problem}; write "10.0.0.6:7946"`;
 };
 
-const advertise: Check = (value) => {
+const advertise: Validator = (value) => {
   const parsed = parseAddress(value);
   if (!parsed.ok) return address(value);
   if (!isWildcardHost(hostOf(parsed.address))) return undefined;
   return "is a wildcard, which other nodes cannot dial; set the address of this machine";
 };
 
-const seeds: Check = (value) =>
+const seeds: Validator = (value) =>
   Array.isArray(value)
     ? firstProblem(value, (seed) => address(withoutPrefix(seed)))
     : 'must be a list of addresses, such as ["10.0.0.6:7946"]';
 
-const discovery: Check = (value) => {
+const discovery: Validator = (value) => {
   if (typeof value !== "object" || value === null)
     return "must be an object, such as { intervalMs: 5000 }";
   const { servers, intervalMs, ...others } = value as Record<string, unknown>;
@@ -301,7 +302,7 @@ function serversProblem(servers: unknown): string | undefined {
   return 'needs `servers` to be a list of IP addresses of DNS servers, such as ["10.0.0.10"]';
 }
 
-const adminUrl: Check = (value) => {
+const adminUrl: Validator = (value) => {
   const url = typeof value === "string" && URL.canParse(value) ? new URL(value) : undefined;
   const isPlain =
     url && /^https?:$/.test(url.protocol) && !url.username && !url.search && !url.hash;
@@ -309,7 +310,7 @@ const adminUrl: Check = (value) => {
   return 'must be the URL of the admin server without a token, such as "http://10.0.0.5:9464"';
 };
 
-const listen: Check = (value) => {
+const listen: Validator = (value) => {
   if (typeof value !== "object" || value === null)
     return "must be an object, such as { port: 7946 }";
   if ("server" in value) return sharedPlaceProblem(value);
@@ -348,7 +349,7 @@ function canonicalOf(seed: string, scheme: Scheme): string {
 }
 
 /** The problem of the first value that has one. */
-function firstProblem(values: readonly unknown[], check: Check): string | undefined {
+function firstProblem(values: readonly unknown[], check: Validator): string | undefined {
   for (const value of values) {
     const problem = check(value);
     if (problem !== undefined) return problem;
@@ -359,7 +360,7 @@ function firstProblem(values: readonly unknown[], check: Check): string | undefi
 const SECRET_LENGTH_MIN = 16;
 
 /** Checks one secret or key. */
-const key: Check = (value) => {
+const key: Validator = (value) => {
   if (typeof value !== "string")
     return "must be a string; if it comes from an environment variable, check that it is set";
   if (value.length >= SECRET_LENGTH_MIN) return undefined;
@@ -367,7 +368,7 @@ const key: Check = (value) => {
 };
 
 /** Checks `secret`: one, or several while it is rotated. */
-const secret: Check = (value) => {
+const secret: Validator = (value) => {
   if (!Array.isArray(value)) return key(value);
   const isCountBad = value.length === 0 || value.length > SECRETS_MAX;
   if (isCountBad) return `must contain 1 to ${SECRETS_MAX} secrets; two are enough to replace one`;
@@ -434,7 +435,7 @@ export function limitProblem(limit: string, amount: unknown): string | undefined
 }
 
 /** Every option and what is wrong with a value of it. */
-const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
+const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Validator } = {
   listen,
   tls: dialTlsProblem,
   advertise,

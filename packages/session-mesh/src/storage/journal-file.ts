@@ -14,7 +14,7 @@ export interface JournalFile {
   close(): void;
 }
 
-interface OpenFile {
+interface JournalDescriptor {
   readonly fd: number;
   readonly ino: number;
   readonly name: string | undefined;
@@ -25,7 +25,7 @@ interface OpenFile {
 export function journalFile(fs: typeof Fs, path: string, directory: string): JournalFile {
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;
-  let file: OpenFile | undefined;
+  let file: JournalDescriptor | undefined;
   /** The offset from which the file has only zeros. It is unknown after a failed write. */
   let end: number | undefined;
 
@@ -48,7 +48,7 @@ export function journalFile(fs: typeof Fs, path: string, directory: string): Jou
     file = end = undefined;
     if (fd !== undefined) fs.closeSync(fd);
   };
-  const open = (isNew: boolean): OpenFile => {
+  const open = (isNew: boolean): JournalDescriptor => {
     const { O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
     const fd = fs.openSync(path, O_RDWR | O_CREAT | (isNew ? O_TRUNC : 0), 0o600);
     try {

@@ -66,7 +66,7 @@ export function packBatch({ puts, removals }: StorageBatch): PackedBatch {
 }
 
 /** How a request ended. */
-export interface Answer {
+export interface WriterAnswer {
   readonly problem: string | undefined;
 }
 
@@ -170,7 +170,7 @@ function serve(
       problem = error instanceof Error ? error.message : String(error);
     }
     if ("close" in request) return;
-    parentPort.postMessage({ problem } satisfies Answer);
+    parentPort.postMessage({ problem } satisfies WriterAnswer);
     if (request.batch) free(request.batch.bytes);
     if (typeof request.journal === "object") free(request.journal.bytes);
   });

@@ -24,7 +24,7 @@ import { lockDirectory } from "./directory-lock.js";
 import { requireWith } from "./find-package.js";
 import { JOURNAL_NAME } from "./journal-file.js";
 import {
-  type Answer,
+  type WriterAnswer,
   MANIFEST_KEY,
   type OpenFile,
   packBatch,
@@ -377,7 +377,7 @@ class Writer {
   #start(): Worker {
     const lmdbPath = requireWith("lmdb").resolve("lmdb");
     const worker = new Worker(writerProgram(lmdbPath), { eval: true, workerData: this.#file });
-    worker.on("message", ({ problem }: Answer) => {
+    worker.on("message", ({ problem }: WriterAnswer) => {
       const asked = this.#asked.shift();
       // The worker stays referenced while a caller waits for it to end.
       if (this.#asked.length === 0 && this.#worker === worker) worker.unref();

@@ -13,7 +13,7 @@ const TURNS_MAX = 1_000;
 const WAITING_FRAMES_MAX = 10_000;
 
 /** One end of an open connection. */
-interface End {
+interface CuttableEnd {
   readonly address: string;
   readonly connection: Connection;
   readonly listener: ConnectionListener;
@@ -22,7 +22,7 @@ interface End {
 
 export class CuttableNetwork {
   readonly #network = createMemoryNetwork();
-  readonly #ends = new Set<End>();
+  readonly #ends = new Set<CuttableEnd>();
   /** By address. All addresses without an entry are on one side. */
   readonly #sides = new Map<string, symbol>();
   #eventCount = 0;
@@ -97,7 +97,7 @@ export class CuttableNetwork {
     connection: Connection,
     listener: ConnectionListener,
   ): ConnectionListener {
-    const end: End = { address, connection, listener, waiting: [] };
+    const end: CuttableEnd = { address, connection, listener, waiting: [] };
     this.#ends.add(end);
     // The network was split while the dial was on its way.
     if (!this.reaches(address, connection.remote)) connection.close("the network is cut");

@@ -24,7 +24,7 @@ export function toHex(bytes: Uint8Array): string {
 }
 
 /** What a peer said, for logs: at most `lengthMax` octets, and only printable ones. */
-export function printable(bytes: Uint8Array, lengthMax: number): string {
+export function printableText(bytes: Uint8Array, lengthMax: number): string {
   const octets = bytes.subarray(0, lengthMax);
   return Array.from(octets, (octet) =>
     octet >= 0x20 && octet <= 0x7e ? String.fromCharCode(octet) : "?",

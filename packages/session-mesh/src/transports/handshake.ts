@@ -21,7 +21,7 @@
  * and versions.
  */
 import { assert, PROTOCOL_MAX, PROTOCOL_MIN, type RefusalCode } from "@session-mesh/core";
-import { concatBytes, printable, toBytes } from "./bytes.js";
+import { concatBytes, printableText, toBytes } from "./bytes.js";
 import { type KeyShare, type LinkCrypto, SHARE_BYTES } from "./link-crypto.js";
 
 /** The version of this exchange, apart from the protocol spoken after it. */
@@ -255,6 +255,6 @@ function refuse(code: RefusalCode, detail: string): HandshakeStep {
 function readRefusal(frame: Uint8Array): HandshakeStep {
   const code = REFUSALS[frame[1] ?? REFUSALS.length];
   if (code === undefined) return malformed("a refusal without a known code");
-  const detail = printable(frame.subarray(2), DETAIL_BYTES_MAX);
+  const detail = printableText(frame.subarray(2), DETAIL_BYTES_MAX);
   return { status: "refused", code, byPeer: true, detail, reply: undefined };
 }

@@ -102,7 +102,7 @@ export function adoptSocket(
   });
   socket.on("close", (_code: number, said: Buffer) => {
     unproven?.off("data", countUnproven);
-    const peerReason = said.length > 0 ? printable(said) : "connection lost";
+    const peerReason = said.length > 0 ? printableReason(said) : "connection lost";
     listener.closed({
       reason: fault ?? ownReason ?? peerReason,
       isPeerFault: fault !== undefined,
@@ -149,6 +149,6 @@ function fitReason(reason: string): string {
 }
 
 /** Peers choose these bytes and logs show them: no character may end a line or steer a terminal. */
-function printable(bytes: Buffer): string {
+function printableReason(bytes: Buffer): string {
   return bytes.toString("utf8").replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?");
 }

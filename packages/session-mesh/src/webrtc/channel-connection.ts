@@ -5,7 +5,7 @@
  * channel. WebRTC for Node ends the process when a channel closes under an end that is sending.
  */
 import { after } from "../runtime/timers.js";
-import { printable } from "../transports/bytes.js";
+import { printableText } from "../transports/bytes.js";
 import {
   type Connection,
   type ConnectionListener,
@@ -72,7 +72,7 @@ export function adoptChannel(
     else if (read.kind === "frame") {
       if (ownReason === undefined) listener.received(read.bytes);
     } else {
-      peerReason = printable(read.bytes, REASON_LENGTH_MAX);
+      peerReason = printableText(read.bytes, REASON_LENGTH_MAX);
       peer.destroy();
     }
   };

@@ -23,7 +23,7 @@ export interface RaceResult {
   /** The answers that an earlier command had already got. */
   readonly doubleWins: string[];
   /** The machines that decided. */
-  readonly deciders: Set<string>;
+  readonly owners: Set<string>;
 }
 
 export class ExclusiveCommands {
@@ -97,12 +97,12 @@ export class ExclusiveCommands {
     run.later(this.#random.range(0, DECISION_MS_MAX), () => {
       this.#mesh.commit(draft, (value) => Object.assign(value, { number: next }));
       isBusy[key] = false;
-      this.#result.deciders.add(run.machine);
+      this.#result.owners.add(run.machine);
       run.input((replica) => replica.finishDecision(id, Uint8Array.of(next >> 8, next)));
     });
   }
 }
 
 function noResult(): RaceResult {
-  return { answeredCount: 0, failedCount: 0, doubleWins: [], deciders: new Set() };
+  return { answeredCount: 0, failedCount: 0, doubleWins: [], owners: new Set() };
 }

@@ -72,7 +72,7 @@ test("a forwarded command keeps its database, protocol, script and errors", asyn
   }
 });
 
-test("one machine wins memcached's add and cas, even if the decider has no such port", async () => {
+test("one machine wins memcached's add and cas, even if the owner has no such port", async () => {
   const race = (request: string): Promise<string[]> =>
     Promise.all(
       sidecars.slice(0, 2).map(async ({ memcachedPort }) => {

@@ -1,5 +1,5 @@
 /**
- * Runs a command that must have one winner, such as SET NX, on the decider of its key: here, or on
+ * Runs a command that must have one winner, such as SET NX, on the owner of its key: here, or on
  * another sidecar, whose door of the same kind runs it.
  *
  *   command = door ‖ what the door makes of it
@@ -13,12 +13,12 @@ import type { AnyReply, Deferred, Done, Failure, Outcome } from "../outcome.js";
 import type { Reserve } from "../reserve.js";
 import { SealedParts } from "./sealed-parts.js";
 
-type DoorName = "redis" | "redis transaction" | "memcached";
+type ForwardingDoor = "redis" | "redis transaction" | "memcached";
 
 /**
  * What a command does to its key, which decides where it runs.
  *
- *   claims    it must have one winner, so it always runs at the decider
+ *   claims    it must have one winner, so it always runs at the owner
  *   others    they run there only if the key is listed in `keys.exclusive`
  *   deletes   it may release a lock, if this sidecar has claimed the key (see `syncedWith`)
  */
@@ -31,13 +31,13 @@ export type Decided = { readonly kind: "encoded"; readonly bytes: Buffer } | Fai
 export type Decide = (parts: Buffer[]) => Promise<Decided>;
 
 export interface ExclusiveCommand<R> {
-  readonly door: DoorName;
+  readonly door: ForwardingDoor;
   readonly id: KeyId;
   readonly effect: Effect;
   runHere(): Outcome<R>;
   /** The command for the door's `Decide` on another node. */
   parts(): readonly Uint8Array[];
-  /** Turns a decider's reply into that of this door. */
+  /** Turns a key owner's reply into that of this door. */
   take(decided: Decided): R | Failure;
   /** Runs instead of an error if the command is too large to pass on. */
   runUndecided?(): Outcome<R>;
@@ -52,10 +52,10 @@ const FRAMING_BYTES = 1_024;
 const CLAIMED_MAX = 16_384;
 const CLAIMED_NAME_BYTES_MAX = 512;
 
-/** How many keys of one command are sent to their deciders at a time. */
+/** How many keys of one command are sent to their owners at a time. */
 export const AT_ONCE_MAX = 256;
 
-/** Announces a key that may use the reserve of a full decider. */
+/** Announces a key that may use the reserve of a full owner. */
 const SUCCESSOR = "successor";
 
 const error = (text: string): Failure => ({ kind: "error", text });
@@ -98,7 +98,7 @@ export class ExclusiveCommands {
   }
 
   /** Lets a door run the commands that this node decides. */
-  serve(door: DoorName, decide: Decide): void {
+  serve(door: ForwardingDoor, decide: Decide): void {
     this.#doors.set(door, decide);
     this.#mesh.records.decisions.offer((command) => this.#decide(command));
   }
@@ -108,13 +108,13 @@ export class ExclusiveCommands {
     return this.#mesh.records.decisions.withdraw();
   }
 
-  /** False if no command with this effect involves a decider now, whatever its key. */
+  /** False if no command with this effect involves a key owner now, whatever its key. */
   mayDecide(effect: Effect): boolean {
     if (effect === "claims" || this.#patterns.length > 0) return true;
     return effect === "deletes" && this.#claimed.size > 0;
   }
 
-  /** Whether a command with this effect on a key runs at the key's decider. */
+  /** Whether a command with this effect on a key runs at the key's owner. */
   isDecided(id: KeyId, effect: Effect): boolean {
     return (effect === "claims" || this.#isListed(id)) && !this.#isLocal(id);
   }
@@ -164,10 +164,10 @@ export class ExclusiveCommands {
   }
 
   /**
-   * Resolves when this node and the deciders of these keys have each other's current changes, or a
-   * decider is silent. Undefined if there is nothing to wait for.
+   * Resolves when this node and the owners of these keys have each other's current changes, or an
+   * owner is silent. Undefined if there is nothing to wait for.
    */
-  syncWithDeciders(ids: readonly KeyId[]): Promise<unknown> | undefined {
+  syncWithOwners(ids: readonly KeyId[]): Promise<unknown> | undefined {
     if (ids.length > AT_ONCE_MAX) return this.#syncInParts(ids);
     const { decisions } = this.#mesh.records;
     const asked = ids.flatMap((id) => {
@@ -182,19 +182,19 @@ export class ExclusiveCommands {
 
   async #syncInParts(ids: readonly KeyId[]): Promise<void> {
     for (let at = 0; at < ids.length; at += AT_ONCE_MAX) {
-      await this.syncWithDeciders(ids.slice(at, at + AT_ONCE_MAX));
+      await this.syncWithOwners(ids.slice(at, at + AT_ONCE_MAX));
     }
   }
 
   /**
-   * Runs a write away from the deciders of these keys. The deciders first get everything that the
+   * Runs a write away from the owners of these keys. The owners first get everything that the
    * client has written on any node, and the reply waits until they have this write too. DEL releases
-   * a lock in this way, so that a logout does not fail if a decider is down (P3).
+   * a lock in this way, so that a logout does not fail if a key owner is down (P3).
    */
   syncedWith<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
     if (ids.length === 0) return run();
     const announce = (done: Done<R>): Done<R> => {
-      const told = this.syncWithDeciders(ids);
+      const told = this.syncWithOwners(ids);
       if (!told) return done;
       return {
         kind: "deferred",
@@ -205,10 +205,11 @@ export class ExclusiveCommands {
       const outcome = run();
       return outcome instanceof Promise ? outcome.then(announce) : announce(outcome);
     };
-    return this.syncWithDeciders(ids)?.then(write) ?? write();
+    return this.syncWithOwners(ids)?.then(write) ?? write();
   }
 
   #keyOf(id: KeyId): SessionId {
+    // All versions must hash the same text, or they would choose different owners.
     return this.#mesh.records.nameOf(`decider\0${id}`);
   }
 

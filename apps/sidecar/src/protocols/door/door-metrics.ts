@@ -45,12 +45,17 @@ export function registerDoorMetrics(registry: Registry, server: SocketDoor, name
   });
 }
 
-interface Shown {
+interface MetricsTarget {
   readonly registry: Registry;
   readonly prefix: string;
 }
 
-function gauge({ registry, prefix }: Shown, name: string, help: string, read: () => number): void {
+function gauge(
+  { registry, prefix }: MetricsTarget,
+  name: string,
+  help: string,
+  read: () => number,
+): void {
   new Gauge({
     name: `${prefix}_${name}`,
     help,
@@ -62,7 +67,7 @@ function gauge({ registry, prefix }: Shown, name: string, help: string, read: ()
 }
 
 function counter(
-  { registry, prefix }: Shown,
+  { registry, prefix }: MetricsTarget,
   name: string,
   help: string,
   read: () => number,

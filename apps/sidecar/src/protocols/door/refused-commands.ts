@@ -6,7 +6,7 @@ import type { Mesh, Millis } from "session-mesh";
 import { type Finding, finding } from "session-mesh/internal";
 
 /** How long a refusal remains a problem. */
-const STANDING_MS: Millis = 300_000;
+const ACTIVE_MS: Millis = 300_000;
 
 /** Clients choose the names. Further and malformed ones count as `OTHER`. */
 const NAMES_MAX = 64;
@@ -41,7 +41,7 @@ export class RefusedCommands {
   /** Totals since the start, by name. */
   readonly counts: Map<string, number> = new Map();
   readonly #mesh: Mesh;
-  readonly #standing = new Map<string, { readonly found: Finding; untilMs: Millis }>();
+  readonly #active = new Map<string, { readonly found: Finding; untilMs: Millis }>();
 
   constructor(mesh: Mesh) {
     this.#mesh = mesh;
@@ -53,18 +53,18 @@ export class RefusedCommands {
     const hasSpace = this.counts.has(given) || this.counts.size < NAMES_MAX;
     const name = hasSpace && NAME.test(given) ? given : OTHER;
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
-    const known = this.#standing.get(name);
+    const known = this.#active.get(name);
     const found = known?.found ?? this.#findingOf({ ...refused, name });
-    this.#standing.set(name, { found, untilMs: performance.now() + STANDING_MS });
+    this.#active.set(name, { found, untilMs: performance.now() + ACTIVE_MS });
     if (!known) this.#mesh.problems.review();
   }
 
   #findings(): Finding[] {
     const nowMs = performance.now();
-    for (const [name, { untilMs }] of this.#standing) {
-      if (untilMs <= nowMs) this.#standing.delete(name);
+    for (const [name, { untilMs }] of this.#active) {
+      if (untilMs <= nowMs) this.#active.delete(name);
     }
-    return [...this.#standing.values()].map(({ found }) => found);
+    return [...this.#active.values()].map(({ found }) => found);
   }
 
   #findingOf({ name, client, reason }: RefusedCommand): Finding {

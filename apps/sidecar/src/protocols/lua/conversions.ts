@@ -24,7 +24,7 @@ const TAG = {
 } as const;
 
 /** Text has one character for each byte. */
-type Content = Uint8Array | string;
+type BytesOrText = Uint8Array | string;
 
 /** Writes into a fixed buffer. What does not fit is counted, but not written. */
 class Writer {
@@ -39,7 +39,7 @@ class Writer {
     if (this.#fits(4)) this.#space.writeUInt32LE(count, this.length - 4);
   }
 
-  content(content: Content): void {
+  content(content: BytesOrText): void {
     this.count(content.length);
     const at = this.length;
     if (!this.#fits(content.length)) return;
@@ -95,7 +95,7 @@ class Writer {
   }
 }
 
-class Reader {
+class ValueReader {
   readonly #bytes: Buffer;
   #at = 0;
 
@@ -163,7 +163,11 @@ function plainReply(tag: number | undefined, content: Buffer): Reply {
 }
 
 /** Writes the number of keys, and then all strings. Returns the length, also if that did not fit. */
-export function writeInput(space: Buffer, keyCount: number, strings: readonly Content[]): Bytes {
+export function writeInput(
+  space: Buffer,
+  keyCount: number,
+  strings: readonly BytesOrText[],
+): Bytes {
   const writer = new Writer(space);
   writer.count(keyCount);
   writer.count(strings.length);
@@ -179,12 +183,12 @@ export function writeReply(space: Buffer, reply: Reply, protocol: Protocol): Byt
 }
 
 export function readCall(message: Buffer): Buffer[] {
-  const reader = new Reader(message);
+  const reader = new ValueReader(message);
   return Array.from({ length: reader.count() }, () => reader.content());
 }
 
 export function readValue(message: Buffer): Reply {
-  return new Reader(message).reply();
+  return new ValueReader(message).reply();
 }
 
 /** The reply for what the prelude returned. */

@@ -30,9 +30,9 @@ const PROGRAMS = ["./lua-worker.js", `../../../${BUILT}`, `../../${BUILT}`];
 const WRITES_STAY = "what it has written stays";
 
 /** Runs a command for a script. */
-export type Call = (args: Buffer[]) => Steps<Reply>;
+export type ScriptCall = (args: Buffer[]) => Steps<Reply>;
 
-export interface Input {
+export interface LuaInput {
   readonly keys: readonly Buffer[];
   readonly args: readonly Buffer[];
 }
@@ -66,7 +66,7 @@ export class Interpreter {
    * Without `input`, the script is only compiled, and the reply is its SHA-1. The caller ensures that
    * no other script is running.
    */
-  *run({ sha, body }: Script, input: Input | undefined, call: Call): Steps<Reply> {
+  *run({ sha, body }: Script, input: LuaInput | undefined, call: ScriptCall): Steps<Reply> {
     let isReusable = false;
     this.#isRunning = true;
     this.#isKilled = false;

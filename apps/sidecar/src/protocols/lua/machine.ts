@@ -53,21 +53,21 @@ declare const WebAssembly: {
 };
 
 /** Runs a command. Both its arguments and its reply are encoded. */
-type Call = (args: Buffer, protocol: Protocol) => Buffer;
+type EncodedCall = (args: Buffer, protocol: Protocol) => Buffer;
 
 export class Machine {
-  readonly #call: Call;
+  readonly #call: EncodedCall;
   #wasm!: Exports;
   #memory!: Buffer;
   #guard!: Buffer;
   #image: (readonly [at: Address, bytes: Buffer])[] = [];
   #protocol: Protocol = 2;
 
-  private constructor(call: Call) {
+  private constructor(call: EncodedCall) {
     this.#call = call;
   }
 
-  static async start(call: Call): Promise<Machine> {
+  static async start(call: EncodedCall): Promise<Machine> {
     const machine = new Machine(call);
     await machine.#instantiate();
     machine.#prepare();

@@ -5,7 +5,7 @@
  */
 import type { Effect } from "../../keyspace/exclusive/exclusive-commands.js";
 import { type Input, NOTHING } from "./input.js";
-import type { Item, Mode } from "./item.js";
+import type { Item, StoreMode } from "./item.js";
 import {
   KEY_BYTES_MAX,
   type Request,
@@ -138,7 +138,7 @@ function retrieval({ isTouch = false, withKey = false, withValue = true }): Deco
   };
 }
 
-function storage(mode: Mode): Decoder {
+function storage(mode: StoreMode): Decoder {
   const isJoin = mode === "append" || mode === "prepend";
   return (packet) => {
     const { header, extras, value, cas } = packet;

@@ -1,7 +1,7 @@
 /** The bytes that a client has sent. Its readers are generators that yield while they need more. */
 
 /** Yields until enough bytes have arrived. */
-export type Reading<T> = Generator<undefined, T>;
+export type Parsing<T> = Generator<undefined, T>;
 
 export const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -35,7 +35,7 @@ export class Input {
   }
 
   /** Waits for the next command, and returns its first byte without consuming it. */
-  *begin(): Reading<number> {
+  *begin(): Parsing<number> {
     this.isUnfinished = false;
     this.#lineBytes = 0;
     while (this.length === 0) yield;
@@ -43,13 +43,13 @@ export class Input {
     return this.#buffer.readUInt8(this.#start);
   }
 
-  *bytes(count: number): Reading<Buffer> {
+  *bytes(count: number): Parsing<Buffer> {
     while (this.length < count) yield;
     return this.#take(count);
   }
 
   /** Discards bytes as they arrive. */
-  *skip(count: number): Reading<void> {
+  *skip(count: number): Parsing<void> {
     for (let left = count; ; yield) {
       left -= this.#take(Math.min(left, this.length)).length;
       if (left === 0) return;
@@ -57,7 +57,7 @@ export class Input {
   }
 
   /** A line without its end, one character for each byte. Undefined if it is too long. */
-  *line(bytesMax: number): Reading<string | undefined> {
+  *line(bytesMax: number): Parsing<string | undefined> {
     for (let searched = 0; ; yield) {
       const at = this.#buffer.subarray(this.#start, this.#end).indexOf(0x0a, searched);
       searched = this.length;

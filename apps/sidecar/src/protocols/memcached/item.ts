@@ -28,7 +28,7 @@ const ZERO = Buffer.from("0");
 
 export const TOO_LARGE = "object too large for cache";
 
-export type Mode = "set" | "add" | "replace" | "append" | "prepend";
+export type StoreMode = "set" | "add" | "replace" | "append" | "prepend";
 
 export type Status = "done" | "notStored" | "exists" | "notFound";
 
@@ -164,7 +164,7 @@ export class Item {
     return cas === undefined || cas === this.cas ? "done" : "exists";
   }
 
-  store(mode: Mode, write: Write, cas?: bigint): Status {
+  store(mode: StoreMode, write: Write, cas?: bigint): Status {
     const status = this.compare(cas);
     if (mode === "append" || mode === "prepend") {
       if (status !== "done") return status === "exists" ? status : "notStored";

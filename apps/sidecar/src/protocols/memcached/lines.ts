@@ -1,6 +1,6 @@
 /** The syntax that text and meta commands share: numbers, data blocks and error lines. */
 import { RefusedWrite } from "../../keyspace/key.js";
-import type { Input, Reading } from "./input.js";
+import type { Input, Parsing } from "./input.js";
 import { type Item, TOO_LARGE, unsignedOf } from "./item.js";
 import { type Answer, KEY_BYTES_MAX, type Request } from "./request.js";
 
@@ -65,7 +65,7 @@ export function* readBlock(
   input: Input,
   lengthText: string | undefined,
   bytesMax: number,
-): Reading<Buffer | Request> {
+): Parsing<Buffer | Request> {
   const length = uint32Of(lengthText);
   if (length === undefined) return BAD_FORMAT;
   if (length > bytesMax) {

@@ -1,7 +1,7 @@
 /** memcached's meta commands: a key, then flags that are a letter and possibly a token. */
 import type { Effect } from "../../keyspace/exclusive/exclusive-commands.js";
-import { type Input, NOTHING, type Reading } from "./input.js";
-import { type Item, type Mode, type Status, unsignedOf } from "./item.js";
+import { type Input, NOTHING, type Parsing } from "./input.js";
+import { type Item, type StoreMode, type Status, unsignedOf } from "./item.js";
 import {
   BAD_FORMAT,
   clientError,
@@ -32,7 +32,7 @@ const NUMBERS: Record<string, (token: string) => number | bigint | undefined> = 
 };
 
 const CODES: Record<Status, string> = { done: "HD", notStored: "NS", exists: "EX", notFound: "NF" };
-const MODES = new Map<string, Mode>([
+const MODES = new Map<string, StoreMode>([
   ["S", "set"],
   ["E", "add"],
   ["R", "replace"],
@@ -57,7 +57,7 @@ const PROPERTIES: Record<string, (item: Item) => number | bigint> = {
 };
 
 /** Tokens by letter, in the client's order. The token of `k` is the key as it is returned. */
-type Flags = Map<string, string>;
+type MetaFlags = Map<string, string>;
 
 /** Decodes one meta command, and reads its data block if it has one. */
 export function* metaRequest(
@@ -65,7 +65,7 @@ export function* metaRequest(
   [key, ...words]: string[],
   input: Input,
   valueBytesMax: number,
-): Reading<Request> {
+): Parsing<Request> {
   if (name === "mn") return { kind: "answer", answer: "MN\r\n" };
   if (key === undefined) return BAD_FORMAT;
   const length = name === "ms" ? words.shift() : undefined;
@@ -103,8 +103,8 @@ export function* metaRequest(
 }
 
 /** The flags, or what is wrong with them. */
-function parseFlags(words: readonly string[]): Flags | string {
-  const flags: Flags = new Map();
+function parseFlags(words: readonly string[]): MetaFlags | string {
+  const flags: MetaFlags = new Map();
   for (const word of words) {
     const letter = word.charAt(0);
     const token = word.slice(1);
@@ -119,7 +119,7 @@ function parseFlags(words: readonly string[]): Flags | string {
 }
 
 /** The flags of a reply: the opaque token, the key, and those of `letters` that were asked for. */
-function returned(flags: Flags, letters = "", item?: Item): string {
+function returned(flags: MetaFlags, letters = "", item?: Item): string {
   let text = "";
   for (const [letter, token] of flags) {
     if (letter === "O" || letter === "k") text += ` ${letter}${token}`;
@@ -128,7 +128,7 @@ function returned(flags: Flags, letters = "", item?: Item): string {
   return text;
 }
 
-function statusLine(status: Status, flags: Flags, tail = returned(flags)): string {
+function statusLine(status: Status, flags: MetaFlags, tail = returned(flags)): string {
   return status === "done" && flags.has("q") ? "" : `${CODES[status]}${tail}\r\n`;
 }
 
@@ -137,7 +137,7 @@ function hit(tail: string, value: Buffer | undefined): Answer {
 }
 
 /** Creates a missing item if the client asked for that with `N`. */
-function vivify(item: Item, flags: Flags, value: Buffer): boolean {
+function vivify(item: Item, flags: MetaFlags, value: Buffer): boolean {
   const exptime = exptimeOf(flags.get("N"));
   if (item.exists || exptime === undefined) return false;
   const newCas = unsignedOf(flags.get("E"));
@@ -145,7 +145,7 @@ function vivify(item: Item, flags: Flags, value: Buffer): boolean {
   return true;
 }
 
-function get(item: Item, flags: Flags): Answer {
+function get(item: Item, flags: MetaFlags): Answer {
   const isNew = vivify(item, flags, NOTHING);
   if (!item.exists) {
     if (flags.has("v")) item.noteMiss();
@@ -163,7 +163,7 @@ function get(item: Item, flags: Flags): Answer {
   });
 }
 
-function set(item: Item, flags: Flags, mode: Mode, value: Buffer): Answer {
+function set(item: Item, flags: MetaFlags, mode: StoreMode, value: Buffer): Answer {
   const cas = unsignedOf(flags.get("C"));
   const write = { value, flags: uint32Of(flags.get("F")) ?? 0, newCas: unsignedOf(flags.get("E")) };
   const isJoin = mode === "append" || mode === "prepend";
@@ -179,7 +179,7 @@ function set(item: Item, flags: Flags, mode: Mode, value: Buffer): Answer {
   return statusLine(status, flags, returned(flags, "cs", status === "done" ? item : undefined));
 }
 
-function remove(item: Item, flags: Flags): Answer {
+function remove(item: Item, flags: MetaFlags): Answer {
   const cas = unsignedOf(flags.get("C"));
   const isStale = flags.has("I");
   const isEmptied = flags.has("x");
@@ -197,7 +197,7 @@ function remove(item: Item, flags: Flags): Answer {
   return statusLine(status, flags);
 }
 
-function count(item: Item, flags: Flags, sign: bigint): Answer {
+function count(item: Item, flags: MetaFlags, sign: bigint): Answer {
   let result: bigint | undefined = unsignedOf(flags.get("J")) ?? 0n;
   const isNew = vivify(item, flags, Buffer.from(String(result)));
   if (!isNew) {

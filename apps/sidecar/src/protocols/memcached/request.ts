@@ -13,21 +13,21 @@ export type Answer = Buffer | string;
 export type Statistics = [name: string, value: string | number][];
 
 /** Encodes a failure of the sidecar, such as a limit that was reached. */
-export type Refusal = (reason: string) => Answer;
+export type FailureEncoder = (reason: string) => Answer;
 
 export type Request =
   | {
       kind: "item";
       key: Buffer;
       run(item: Item): Answer;
-      refuse: Refusal;
+      refuse: FailureEncoder;
       /**
        * The original request, for forwarding. Without it, the request never runs at its key's
-       * decider.
+       * owner.
        */
       sent: { readonly effect: Effect; bytes(): readonly Buffer[] } | undefined;
     }
-  | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
+  | { kind: "flush"; exptime: number; answer: Answer; refuse: FailureEncoder }
   | { kind: "stats"; group: string; run(statistics: Statistics | undefined): Answer }
   /** After `quit` and `garbage`, the connection closes. */
   | {
@@ -39,7 +39,7 @@ export type Request =
       refused?: { name: string; reason?: string };
     };
 
-/** Attaches a request's effect and its original bytes, so that it can be forwarded to a decider. */
+/** Attaches a request's effect and its original bytes, so that it can go to a key owner. */
 export function sentAs(request: Request, effect: Effect, bytes: () => readonly Buffer[]): Request {
   if (request.kind === "item") request.sent = { effect, bytes };
   return request;

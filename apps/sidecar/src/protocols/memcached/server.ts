@@ -16,7 +16,7 @@ import { Input } from "./input.js";
 import { Item, msUntil, type Usage } from "./item.js";
 import {
   type Answer,
-  type Refusal,
+  type FailureEncoder,
   type Request,
   type Requests,
   type Statistics,
@@ -313,7 +313,7 @@ class MemcachedConnection {
   }
 
   /** Releases a reply once the keyspace has its result, or replaces it with the refusal. */
-  #take(outcome: Outcome, slot: Slot, refuse: Refusal): void {
+  #take(outcome: Outcome, slot: Slot, refuse: FailureEncoder): void {
     const takeLater = (pending: Promise<Reply | Deferred>): Promise<void> =>
       pending
         .catch((failure: unknown) => this.#broken(failure))

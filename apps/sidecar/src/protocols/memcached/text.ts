@@ -1,7 +1,7 @@
 /** memcached's text protocol. */
 import type { Effect } from "../../keyspace/exclusive/exclusive-commands.js";
-import type { Input, Reading } from "./input.js";
-import { type Item, type Mode, type Status, unsignedOf } from "./item.js";
+import type { Input, Parsing } from "./input.js";
+import { type Item, type StoreMode, type Status, unsignedOf } from "./item.js";
 import {
   BAD_FORMAT,
   clientError,
@@ -61,7 +61,7 @@ export function* textRequests(input: Input, valueBytesMax: number): Requests {
     else {
       const isQuiet = args.at(-1) === "noreply" && (name !== "delete" || args.length > 1);
       const request = /^(set|add|replace|append|prepend|cas)$/.test(name)
-        ? yield* storage(name as Mode | "cas", args, input, valueBytesMax)
+        ? yield* storage(name as StoreMode | "cas", args, input, valueBytesMax)
         : sentAs(lineRequest(name, args, isQuiet), effectOf(name, args), () =>
             commandBytes([name, ...args]),
           );
@@ -123,11 +123,11 @@ function* retrievals(line: string): Requests {
 }
 
 function* storage(
-  name: Mode | "cas",
+  name: StoreMode | "cas",
   args: string[],
   input: Input,
   valueBytesMax: number,
-): Reading<Request> {
+): Parsing<Request> {
   const isCas = name === "cas";
   const needed = isCas ? 5 : 4;
   if (args.length < needed || args.length > needed + 1) return UNKNOWN;

@@ -15,9 +15,9 @@ export function isAdmitted(settings: RedisSettings, user: Buffer, password: Buff
 }
 
 function isSame(expected: string, given: Buffer): boolean {
-  return timingSafeEqual(digestOf(Buffer.from(expected, "utf8")), digestOf(given));
+  return timingSafeEqual(passwordDigestOf(Buffer.from(expected, "utf8")), passwordDigestOf(given));
 }
 
-function digestOf(bytes: Buffer): Buffer {
+function passwordDigestOf(bytes: Buffer): Buffer {
   return createHash("sha256").update(bytes).digest();
 }

@@ -1,5 +1,5 @@
 /**
- * How a Redis command or a transaction passes to the decider of a key, and runs there.
+ * How a Redis command or a transaction passes to the owner of a key, and runs there.
  *
  *   parts = origin as JSON ‖ the arguments of the command, or of all commands of the transaction
  */
@@ -14,7 +14,7 @@ import { ReplyEncoder } from "./reply-encoder.js";
 import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
 
 type Args = readonly Buffer[];
-type Run = (caller: Caller, args: Args, origin: Origin) => Outcome;
+type CommandRunner = (caller: Caller, args: Args, origin: ClientSettings) => Outcome;
 
 /** A command of one client. `run` runs it on this node. */
 export interface Call {
@@ -42,14 +42,14 @@ interface Door {
   callOf(caller: Caller, args: Args): Call | Reply;
 }
 
-/** The key whose decider runs a command, and what the command does to it. */
+/** The key whose owner runs a command, and what the command does to it. */
 export interface Target {
   readonly id: KeyId;
   readonly effect: Effect;
 }
 
-/** What the decider needs of the client's connection. */
-export interface Origin {
+/** What the owner needs of the client's connection. */
+export interface ClientSettings {
   readonly db: number;
   readonly protocol: Protocol;
   /** For the log. */
@@ -61,7 +61,7 @@ export interface Origin {
 
 const encoder = new ReplyEncoder();
 
-/** Runs a command on a decider. */
+/** Runs a command on a key owner. */
 export function forward(connection: Caller, { id, effect }: Target, call: Call): Outcome {
   const { door, keyspace } = connection;
   const script = scriptOf(call, door);
@@ -86,7 +86,7 @@ interface Passed {
   runHere(): Outcome;
 }
 
-/** Runs a transaction on a decider, or here if it is too large to pass on. */
+/** Runs a transaction on a key owner, or here if it is too large to pass on. */
 export function forwardTransaction(
   connection: Caller,
   { id, effect }: Target,
@@ -118,8 +118,16 @@ export function forwardTransaction(
   });
 }
 
-function headOf({ db, protocol, description, door }: Caller, more?: Partial<Origin>): Buffer {
-  const origin: Origin = { db, protocol, client: `${description} of ${door.node}`, ...more };
+function headOf(
+  { db, protocol, description, door }: Caller,
+  more?: Partial<ClientSettings>,
+): Buffer {
+  const origin: ClientSettings = {
+    db,
+    protocol,
+    client: `${description} of ${door.node}`,
+    ...more,
+  };
   return Buffer.from(JSON.stringify(origin));
 }
 
@@ -130,7 +138,7 @@ function scriptOf(call: Call, { scripts }: Door): Script | Reply | undefined {
   return name.includes("sha") ? scripts.find(source) : parseScript(source);
 }
 
-/** Sends a script's text instead of its hash, because the decider may never have seen it. */
+/** Sends a script's text instead of its hash, because the owner may never have seen it. */
 function withScript({ command, args }: Call, script: Script | undefined): Args {
   if (!script) return args;
   const name = Buffer.from(command.name.replace("sha", ""));
@@ -143,15 +151,19 @@ export function decideCommand(caller: Caller, args: Args): Outcome {
 }
 
 /** Runs what another sidecar has passed to this one. */
-export function decide(door: Door, parts: Buffer[], run: Run): Promise<Decided> {
+export function decide(door: Door, parts: Buffer[], run: CommandRunner): Promise<Decided> {
   return runForwarded(door, parts, run).catch((failure: unknown) => {
     door.onFailure(failure, "a forwarded command");
     return error(`ERR internal error, see the log of session-mesh on ${door.node}`) as Decided;
   });
 }
 
-async function runForwarded(door: Door, [head, ...args]: Buffer[], run: Run): Promise<Decided> {
-  const origin = JSON.parse(String(head)) as Origin;
+async function runForwarded(
+  door: Door,
+  [head, ...args]: Buffer[],
+  run: CommandRunner,
+): Promise<Decided> {
+  const origin = JSON.parse(String(head)) as ClientSettings;
   const { db, protocol, client } = origin;
   const { keyspace } = door;
   const clientId = keyspace.newForwardedClientId();

@@ -8,7 +8,7 @@ const PART_BYTES = 64 * 1024;
 /** The least that an item of a list takes when it is encoded. */
 const ITEM_BYTES = 4;
 
-interface Place {
+interface ReplySlot {
   reply: Reply | undefined;
   bytes: number;
   readonly protocol: Protocol;
@@ -30,7 +30,7 @@ export interface ReplyQueueOptions {
 /** Keeps a place for each reply, and passes the ready replies at its front to the encoder. */
 export class ReplyQueue {
   readonly #options: ReplyQueueOptions;
-  #places: Place[] = [];
+  #places: ReplySlot[] = [];
   #first = 0;
   #bytes = 0;
   /** The rest of the first reply, if a part of it is encoded. */
@@ -115,19 +115,19 @@ export class ReplyQueue {
     return false;
   }
 
-  #reserve(protocol: Protocol, commandName: string): Place {
-    const place: Place = { reply: undefined, bytes: 0, protocol, commandName };
+  #reserve(protocol: Protocol, commandName: string): ReplySlot {
+    const place: ReplySlot = { reply: undefined, bytes: 0, protocol, commandName };
     this.#places.push(place);
     return place;
   }
 
-  #takeEffect(result: Reply | Deferred, place: Place): void {
+  #takeEffect(result: Reply | Deferred, place: ReplySlot): void {
     if (result.kind === "deferred") this.#await(result, place);
     else this.#settle(result, place);
     this.#options.onEffect();
   }
 
-  #await({ reply }: Deferred, place: Place): void {
+  #await({ reply }: Deferred, place: ReplySlot): void {
     const settle = (settled: Reply): void => {
       this.#settle(settled, place);
       this.#options.onReady();
@@ -135,7 +135,7 @@ export class ReplyQueue {
     reply.then(settle, (failure) => settle(this.#options.onFailure(failure, place.commandName)));
   }
 
-  #settle(reply: Reply, place: Place): void {
+  #settle(reply: Reply, place: ReplySlot): void {
     if (reply.kind === "error") this.#options.onError(reply, place.commandName);
     place.reply = reply;
     place.bytes = bytesOf(reply);

@@ -1,15 +1,15 @@
-/** Which Redis commands and transactions run at the decider of a key, and of which key. */
+/** Which Redis commands and transactions run at the owner of a key, and of which key. */
 import { AT_ONCE_MAX, type Effect, settled } from "../../keyspace/exclusive/exclusive-commands.js";
 import { type KeyId, keyIdOf } from "../../keyspace/key.js";
 import { keyIdsOf } from "./command-keys.js";
 import { type Call, type Caller, forward, type Target } from "./forwarding.js";
 import { integer, type Outcome, type Reply } from "../reply.js";
 
-/** How a command involves deciders. At least one of the lists has a key. */
+/** How a command involves key owners. At least one of the lists has a key. */
 export interface Route {
-  /** The keys on which it has to run at the decider. */
+  /** The keys on which it has to run at the owner. */
   readonly ids: readonly KeyId[];
-  /** The keys that it uses away from their deciders, and that are listed or may be locks. */
+  /** The keys that it uses away from their owners, and that are listed or may be locks. */
   readonly synced: readonly KeyId[];
   readonly effect: Effect;
 }
@@ -86,14 +86,14 @@ export function routeOf(
   const released = named.filter((id) => keyspace.exclusive.mayRelease(id, effect));
   if (ids.length + released.length === 0) return undefined;
   if (named.length === 1 || isSplit(command, effect)) return { ids, synced: released, effect };
-  // A write that includes local keys stays here, because the decider has other local keys.
+  // A write that includes local keys stays here, because the owner has other local keys.
   const passed = named.some((id) => keyspace.isLocal(id)) ? [] : ids.slice(0, 1);
   return { ids: passed, synced: [...ids.slice(passed.length), ...released], effect };
 }
 
 /**
- * Whether each key of a command is handled with its own decider. Any other command with several keys
- * runs whole at the decider of its first listed key.
+ * Whether each key of a command is handled with its own owner. Any other command with several keys
+ * runs whole at the owner of its first listed key.
  */
 function isSplit(command: Call["command"], effect: Effect): boolean {
   return command.lastKey < 0 && (effect === "deletes" || effect === "reads");
@@ -112,7 +112,7 @@ function runDecided(connection: Caller, call: Call, { ids, effect }: Route): Out
   if (!isSplit(command, effect) || args.length === 2)
     return forward(connection, { id, effect }, call);
   if (effect === "deletes") return deleteEach(connection, call, new Set(ids));
-  return connection.keyspace.exclusive.syncWithDeciders(ids)?.then(runHere) ?? runHere();
+  return connection.keyspace.exclusive.syncWithOwners(ids)?.then(runHere) ?? runHere();
 }
 
 /** The undecided keys are deleted first, since a lock among the decided ones may guard them. */
@@ -142,7 +142,7 @@ function countIn(reply: Reply): number {
   return reply.kind === "integer" ? Number(reply.value) : 0;
 }
 
-interface Content {
+interface TransactionContent {
   readonly calls: readonly Call[];
   /** All keys, each once. The watched ones come first. */
   readonly ids: readonly KeyId[];
@@ -150,7 +150,10 @@ interface Content {
 }
 
 /** Undefined for a transaction that runs here. */
-export function routeOfTransaction(connection: Caller, content: Content): Target | undefined {
+export function routeOfTransaction(
+  connection: Caller,
+  content: TransactionContent,
+): Target | undefined {
   const { door, keyspace } = connection;
   const { calls, ids } = content;
   if (ids.length > 1) door.noteNotExclusive("a transaction with several keys", connection);
@@ -163,7 +166,10 @@ export function routeOfTransaction(connection: Caller, content: Content): Target
   return undefined;
 }
 
-function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Target | undefined {
+function targetOf(
+  { keyspace }: Caller,
+  { calls, ids, watched }: TransactionContent,
+): Target | undefined {
   const { exclusive } = keyspace;
   const effects = calls.map(({ command, args }) => effectOf(command, args));
   const firstRead = calls.findIndex(
@@ -180,7 +186,11 @@ function targetOf({ keyspace }: Caller, { calls, ids, watched }: Content): Targe
 }
 
 /** A transaction's keys that are listed or may be locks that it releases, apart from its target. */
-export function syncedBy({ keyspace }: Caller, { calls, ids }: Content, target?: Target): KeyId[] {
+export function syncedBy(
+  { keyspace }: Caller,
+  { calls, ids }: TransactionContent,
+  target?: Target,
+): KeyId[] {
   const { exclusive } = keyspace;
   const mayDelete = calls.some(({ command, args }) => {
     const effect = effectOf(command, args);

@@ -3,7 +3,7 @@
  * for the acknowledgements of its writes.
  */
 import { keyIdOf } from "../../keyspace/key.js";
-import type { Input } from "../lua/interpreter.js";
+import type { LuaInput } from "../lua/interpreter.js";
 import { MESSAGE_BYTES_MAX } from "../lua/mailbox.js";
 import { isSyntaxError, type Script } from "../lua/script-cache.js";
 import { inSlices, type Steps, takeOver } from "../../runtime/slices.js";
@@ -26,14 +26,14 @@ const TOO_MANY_KEYS = refusal(
 );
 
 /** The parts of a connection that a script's commands use. A forwarded command has only these. */
-type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
+type ScriptCaller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
 
-export interface ScriptInput extends Input {
+export interface ScriptInput extends LuaInput {
   readonly isReadOnly: boolean;
 }
 
 export class ScriptRun {
-  readonly #connection: Caller;
+  readonly #connection: ScriptCaller;
   readonly #script: Script;
   readonly #input: ScriptInput | undefined;
   /** Acknowledgements are cumulative, so the last write stands for all. */
@@ -41,7 +41,7 @@ export class ScriptRun {
   #reservedBytes = 0;
 
   /** Without `input`, the script is only compiled. */
-  constructor(connection: Caller, script: Script, input?: ScriptInput) {
+  constructor(connection: ScriptCaller, script: Script, input?: ScriptInput) {
     this.#connection = connection;
     this.#script = script;
     this.#input = input;

@@ -2,7 +2,7 @@
  * The transaction of one connection: the keys it watches, and the commands queued since MULTI.
  *
  * EXEC fetches and reserves all their keys, and then runs the commands in isolation. An exclusive
- * transaction does so at a decider, which compares the watched keys with their states at WATCH.
+ * transaction does so at a key owner, which compares the watched keys with their states at WATCH.
  */
 import { type KeyId, keyIdOf } from "../../keyspace/key.js";
 import { sharedStateOf, Watch } from "../../keyspace/watches.js";
@@ -12,7 +12,7 @@ import {
   type Call,
   type Caller,
   forwardTransaction,
-  type Origin,
+  type ClientSettings,
   type Target,
 } from "./forwarding.js";
 import {
@@ -42,13 +42,13 @@ const REPLY_DROPPED = refusal(
     "read less at a time, or raise it",
 );
 
-type Connection = Caller & { transaction?: Transaction | undefined };
+type TransactionCaller = Caller & { transaction?: Transaction | undefined };
 
 /** Runs a transaction that another sidecar has passed to this one. */
 export function decideTransaction(
   caller: Caller,
   words: readonly Buffer[],
-  { watched = [], lengths = [] }: Origin,
+  { watched = [], lengths = [] }: ClientSettings,
 ): Outcome {
   const transaction = new Transaction(caller, new Map(watched));
   transaction.isOpen = true;
@@ -67,7 +67,7 @@ export class Transaction {
   isOpen = false;
   heldBytes = 0;
   readonly queued: Call[] = [];
-  readonly #connection: Connection;
+  readonly #connection: TransactionCaller;
   readonly #watch = new Watch();
   /** The keys that are watched or named by a queued command. */
   readonly #ids: Set<KeyId>;
@@ -78,7 +78,7 @@ export class Transaction {
   #isAborted = false;
   #hasEnded = false;
 
-  constructor(connection: Connection, expected: ReadonlyMap<KeyId, string> = new Map()) {
+  constructor(connection: TransactionCaller, expected: ReadonlyMap<KeyId, string> = new Map()) {
     this.#connection = connection;
     this.#expected = expected;
     this.#ids = new Set(expected.keys());
@@ -94,12 +94,12 @@ export class Transaction {
       this.#isAborted = true;
       return refused;
     }
-    // A write that was answered before WATCH must not make EXEC fail at the decider.
+    // A write that was answered before WATCH must not make EXEC fail at the owner.
     const effect = this.#ids.size === 1 ? "claims" : "reads";
     const decided = added.filter((id) => keyspace.exclusive.isDecided(id, effect));
     const start = (): Outcome =>
       keyspace.exclusively(this.#connection, added, this.#watchAll(added));
-    return keyspace.exclusive.syncWithDeciders(decided)?.then(start) ?? start();
+    return keyspace.exclusive.syncWithOwners(decided)?.then(start) ?? start();
   }
 
   *#watchAll(ids: readonly KeyId[]): Steps<Reply> {
@@ -159,7 +159,7 @@ export class Transaction {
   }
 
   /**
-   * Also checks the local watches, which notice writes that the decider cannot see, such as a SET
+   * Also checks the local watches, which notice writes that the owner cannot see, such as a SET
    * of the same bytes.
    */
   #hasChanged(id: KeyId): boolean {

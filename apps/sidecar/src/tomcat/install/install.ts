@@ -30,7 +30,7 @@ import { adviceFor } from "./review.js";
 import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
 import { findUnit } from "./units.js";
 
-interface Flags {
+interface InstallFlags {
   readonly restart?: boolean;
   readonly user?: string;
   /** Runs while the Tomcat that is about to be restarted still serves. */
@@ -74,7 +74,10 @@ function filesOf(base: string) {
 }
 
 /** Returns its CATALINA_BASE. */
-export async function installTomcat(directory: string | undefined, flags: Flags): Promise<string> {
+export async function installTomcat(
+  directory: string | undefined,
+  flags: InstallFlags,
+): Promise<string> {
   requireRoot("tomcat install");
   const { redis } = readMachineConfig();
   const base = findBase(directory);
@@ -139,7 +142,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
 /** Returns its CATALINA_BASE. */
 export async function uninstallTomcat(
   directory: string | undefined,
-  flags: Flags,
+  flags: InstallFlags,
 ): Promise<string> {
   requireRoot("tomcat uninstall");
   const base = findBase(directory);
@@ -205,7 +208,7 @@ export function stoppedNote(base: string): string | undefined {
   return `Tomcat is stopped, and this command has not started it. Start it ${how}.`;
 }
 
-async function whileStopped(base: string, flags: Flags, edit: () => void): Promise<void> {
+async function whileStopped(base: string, flags: InstallFlags, edit: () => void): Promise<void> {
   const running = runningIn(base);
   const [first] = running;
   if (!first) return edit();

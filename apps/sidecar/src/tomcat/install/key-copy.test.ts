@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { keysIn } from "../../machine/tomcat-keys.js";
-import { digestOf, mayOverwrite } from "./key-copy.js";
+import { digestOfLines, mayOverwrite } from "./key-copy.js";
 
 /** Each letter is a key. The steps of a replacement are a, ab, ba and b. */
 const keysOf = (letters: string): string[] => letters.split("");
@@ -29,7 +29,7 @@ test.each<{ source: string; copy: string; agreed?: string; former?: string; is: 
   { source: "b", copy: "a", former: "a", is: "written" },
 ])("a copy of the key file: %j", ({ source, copy, agreed, former, is }) => {
   const files = { source: keysOf(source), copy: keysOf(copy) };
-  const evidence = { ...files, agreed: agreed && digestOf(keysOf(agreed)), former };
+  const evidence = { ...files, agreed: agreed && digestOfLines(keysOf(agreed)), former };
   expect(mayOverwrite(evidence) ? "written" : "kept").toBe(is);
 });
 

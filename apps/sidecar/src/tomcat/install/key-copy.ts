@@ -15,7 +15,7 @@ import { entriesOf } from "./overrides.js";
 
 export const keyFileOfTomcat = (base: string): string => join(base, "conf/session-mesh-key");
 
-export const digestOf = (lines: readonly string[]): string =>
+export const digestOfLines = (lines: readonly string[]): string =>
   createHash("sha256").update(lines.join("\n")).digest("hex");
 
 /** What tells in which of two files a key was replaced. The first key of a file signs. */
@@ -30,8 +30,8 @@ interface Evidence {
 
 /** Whether the source is known to undo no change that was made in the copy. */
 export function mayOverwrite({ source, copy, agreed, former }: Evidence): boolean {
-  if (copy.length === 0 || digestOf(copy) === digestOf(source)) return true;
-  if (agreed !== undefined) return digestOf(copy) === agreed;
+  if (copy.length === 0 || digestOfLines(copy) === digestOfLines(source)) return true;
+  if (agreed !== undefined) return digestOfLines(copy) === agreed;
   if (former === undefined) return false;
   // A replacement adds a key, lets it sign, and removes the former one.
   const stepsIn = (keys: readonly string[]): number =>
@@ -41,7 +41,7 @@ export function mayOverwrite({ source, copy, agreed, former }: Evidence): boolea
   return hasNoOwnKey && stepsIn(source) > stepsIn(copy);
 }
 
-const digestFileOf = (copy: string): string => join(KEY_COPIES_FOLDER, digestOf([copy]));
+const digestFileOf = (copy: string): string => join(KEY_COPIES_FOLDER, digestOfLines([copy]));
 
 /** Whether this copy may hold a replacement that the machine's file lacks. */
 export function hasOwnKeys(copy: string): boolean {
@@ -103,7 +103,7 @@ export class KeyCopy {
     if (this.#isKept) return;
     changes.write(this.#file, this.#content, access);
     const digestFile = digestFileOf(this.#file);
-    const digest = digestOf(this.used.keys);
+    const digest = digestOfLines(this.used.keys);
     if (hasContent(digestFile, digest)) return;
     mkdirSync(dirname(digestFile), { recursive: true, mode: 0o700 });
     writeWhole(digestFile, digest, { uid: 0, gid: 0, mode: 0o600 });

@@ -13,20 +13,20 @@ const SCRIPT_SECONDS = 5;
 const show = (unit: string, property: string): string =>
   query("systemctl", "show", `--property=${property}`, "--value", "--", unit) ?? "";
 
-interface Defined {
+interface DefinedUnit {
   readonly unit: string;
   readonly base: string;
   readonly home: string;
 }
 
-let defined: readonly Defined[] | undefined;
+let defined: readonly DefinedUnit[] | undefined;
 
 /** The Tomcats that units define, whether or not they run. systemd may take seconds to list them. */
-export function definedTomcats(): readonly Defined[] {
+export function definedTomcats(): readonly DefinedUnit[] {
   return hasSystemd() ? (defined ??= askSystemd()) : [];
 }
 
-function askSystemd(): Defined[] {
+function askSystemd(): DefinedUnit[] {
   // The first list has the instances of templates, and the second the units that are disabled.
   const names = ["list-units", "list-unit-files"].flatMap((verb) => {
     const list = query("systemctl", verb, "--all", "--plain", "--type=service") ?? "";

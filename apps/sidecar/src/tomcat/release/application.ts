@@ -43,7 +43,7 @@ export interface Application {
 }
 
 /** A Host. */
-type Place = Pick<
+type TomcatHost = Pick<
   TomcatFacts,
   "host" | "prefix" | "appBase" | "xmlBase" | "autoDeploy" | "connectors"
 > & {
@@ -52,7 +52,7 @@ type Place = Pick<
   readonly workBase?: string | undefined;
 };
 
-const isDefault = ({ prefix }: Place): boolean => prefix === "" || prefix.endsWith("@");
+const isDefault = ({ prefix }: TomcatHost): boolean => prefix === "" || prefix.endsWith("@");
 
 /**
  * `named` is [HOST]/PATH[##VERSION]. Without it, the WAR must have the name of an application that
@@ -142,7 +142,7 @@ export function isRootsChoice(app: Application, which: "war" | "appBase"): boole
 const spelled = (reported: string, read: string | undefined): string =>
   read !== undefined && realOf(read) === realOf(reported) ? read : resolve(reported);
 
-function placesOf(tomcat: RunningTomcat): Place[] {
+function placesOf(tomcat: RunningTomcat): TomcatHost[] {
   const places = new Map(placesInFiles(tomcat).map((place) => [place.prefix, place]));
   for (const facts of tomcat.facts) {
     const read = places.get(facts.prefix);
@@ -159,7 +159,7 @@ function placesOf(tomcat: RunningTomcat): Place[] {
   return [...places.values()];
 }
 
-function placesInFiles(tomcat: RunningTomcat): Place[] {
+function placesInFiles(tomcat: RunningTomcat): TomcatHost[] {
   const server = readXml(tomcat, join(tomcat.base, "conf/server.xml"));
   const offset = Number(server?.attributes["portOffset"]) || 0;
   return (server ? descendants(server, "Service") : []).flatMap((service, index) =>
@@ -195,7 +195,7 @@ function connectorsIn(service: Element, offset: number): string[] {
     });
 }
 
-function describe(tomcat: RunningTomcat, place: Place, fileName: string): Application {
+function describe(tomcat: RunningTomcat, place: TomcatHost, fileName: string): Application {
   const { host, prefix, appBase, element } = place;
   const [stem = "", version = ""] = fileName.split(/(##.*)/);
   const path = stem === "ROOT" ? "/" : `/${stem.replaceAll("#", "/")}`;

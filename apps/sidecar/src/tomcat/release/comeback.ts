@@ -1,6 +1,6 @@
 /** Waits, after `install` or `uninstall` has restarted Tomcat, for what served before. */
 import { setupError } from "../../host/setup-error.js";
-import { type Answer, isError, judgePage, type Page, works } from "./page.js";
+import { type PageAnswer, isError, judgePage, type Page, works } from "./page.js";
 import type { AppStatus } from "./probe.js";
 import { LAUNCH_MS } from "./rollout.js";
 
@@ -13,7 +13,7 @@ export interface AppObservation {
   readonly isMapped: boolean;
   /** Its front page. */
   readonly path: string;
-  readonly answer?: Answer | undefined;
+  readonly answer?: PageAnswer | undefined;
 }
 
 /** A Tomcat that has been started again, and the time that passes for it. */
@@ -34,7 +34,7 @@ export interface Restarted {
 }
 
 /** `late` can still turn into any of the others. */
-type Outcome =
+type ComebackOutcome =
   | { readonly kind: "serves" | "unknown" }
   | { readonly kind: "late" | "failed"; readonly reason: string };
 
@@ -45,7 +45,7 @@ function outcomeOf(
   before: AppObservation,
   now: AppObservation | undefined,
   keepsRoute: boolean,
-): Outcome {
+): ComebackOutcome {
   if (!now) return { kind: "late", reason: "Tomcat does not have it" };
   const { state, status, reason } = now.appStatus;
   const late = { kind: "late", reason } as const;
@@ -90,7 +90,7 @@ export async function awaitComeback(
     if (now) ranAtMs = tomcat.nowMs();
     const isOver = tomcat.nowMs() > Math.min(untilMs, ranAtMs + LAUNCH_MS);
     for (const [name, earlier] of awaited) {
-      const outcome: Outcome = now
+      const outcome: ComebackOutcome = now
         ? outcomeOf(earlier, now.get(name), tomcat.keepsRoute)
         : { kind: "late", reason: "Tomcat has ended" };
       if (outcome.kind === "late" && !isOver) continue;

@@ -23,9 +23,9 @@ import type { Trial } from "./trial.js";
 import { awaitTurn, isLast, type Turn, turnOf } from "./turn.js";
 import { readWar, type War } from "./war.js";
 
-type Flags = CheckFlags & RolloutFlags;
+type DeployFlags = CheckFlags & RolloutFlags;
 
-export async function deployVerb(file: string, flags: Flags): Promise<void> {
+export async function deployVerb(file: string, flags: DeployFlags): Promise<void> {
   const { signal } = catchInterrupts();
   const war = readWar(file);
   const app = findApplication(
@@ -96,7 +96,7 @@ function lock(base: string): void {
 async function requireTurn(
   app: Application,
   page: Page,
-  flags: Flags,
+  flags: DeployFlags,
   signal: AbortSignal,
 ): Promise<void> {
   const effect = {
@@ -114,7 +114,11 @@ async function requireTurn(
   if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
 }
 
-async function choosePage(app: Application, { state }: AppStatus, flags: Flags): Promise<Page> {
+async function choosePage(
+  app: Application,
+  { state }: AppStatus,
+  flags: DeployFlags,
+): Promise<Page> {
   const path = pathOfPage(app.path, flags.path);
   const hasOtherVersion = app.current !== undefined && app.current !== app.war;
   // Otherwise the root application would answer.
@@ -127,7 +131,7 @@ async function servesItsWar(
   app: Application,
   war: KeptFile,
   appStatus: AppStatus,
-  flags: Flags,
+  flags: DeployFlags,
 ): Promise<boolean> {
   if (appStatus.findings?.includes("other-files")) return false;
   const { before, isNamed } = await choosePage(app, appStatus, flags);
@@ -138,7 +142,7 @@ async function servesItsWar(
 async function tryCheck(
   app: Application,
   war: War,
-  flags: Flags,
+  flags: DeployFlags,
   signal: AbortSignal,
 ): Promise<Trial | undefined> {
   try {
@@ -165,7 +169,7 @@ function keepPrevious({ current }: Application, war: KeptFile): string | undefin
   }
 }
 
-function sayWayBack(app: Application, previous: string | undefined, flags: Flags): void {
+function sayWayBack(app: Application, previous: string | undefined, flags: DeployFlags): void {
   if (!previous || !/\.war(\.previous)?$/i.test(previous) || !existsSync(previous)) return;
   const host = app.name === app.path && !/^[^/]+\//.test(flags.app ?? "") ? "" : app.host;
   const words = [previous, "--app", host + app.path + app.version];

@@ -14,7 +14,7 @@ import {
 import { basename, dirname, join } from "node:path";
 import { zipSync } from "fflate";
 import type { Step } from "./deploy-file.js";
-import type { Answer } from "./page.js";
+import type { PageAnswer } from "./page.js";
 import type { Finding, AppStatus } from "./probe.js";
 import type { Tomcat } from "./rollout.js";
 import { unpackAll } from "./war.js";
@@ -102,7 +102,7 @@ export class ModelTomcat implements Tomcat {
   }
 
   /** `503 for 60` answers 503 for a minute. */
-  async page(): Promise<Answer> {
+  async page(): Promise<PageAnswer> {
     const [, status = 200, seconds = Infinity] =
       /^(\d+)(?: for (\d+))?/.exec(this.release ?? "") ?? [];
     const ageMs = this.#nowMs - this.#startedAtMs;

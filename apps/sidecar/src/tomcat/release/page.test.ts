@@ -1,12 +1,16 @@
 import { expect, test } from "vitest";
-import { type Answer, judgePage, pathOfPage, visit } from "./page.js";
+import { type PageAnswer, judgePage, pathOfPage, visit } from "./page.js";
 
-type Given = number | Answer;
+type Given = number | PageAnswer;
 
 const HTTPS = { status: 302, wantsHttps: true };
 const SILENT = { status: undefined };
-const via = (status: number): Answer => ({ status: 302, target: { path: "/shop/home", status } });
-const answerOf = (given: Given): Answer => (typeof given === "number" ? { status: given } : given);
+const via = (status: number): PageAnswer => ({
+  status: 302,
+  target: { path: "/shop/home", status },
+});
+const answerOf = (given: Given): PageAnswer =>
+  typeof given === "number" ? { status: given } : given;
 
 test.each<[before: Given | undefined, now: Given, front: string, named: string]>([
   [200, 200, "works", "works"],
@@ -56,7 +60,7 @@ test.each([
 
 const SECURE = "https://site:8443/shop/";
 
-test.each<[string, Record<string, number | string>, Answer]>([
+test.each<[string, Record<string, number | string>, PageAnswer]>([
   ["https, for a RemoteIpValve", { "a /shop/": SECURE, "a site/shop/": 500 }, { status: 500 }],
   [
     "https, for a secure Connector",

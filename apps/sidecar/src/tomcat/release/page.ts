@@ -6,7 +6,7 @@ const REDIRECTS_MAX = 5;
 export const OLD_PAGE_MS = 30_000;
 
 /** What a visitor gets. */
-export interface Answer {
+export interface PageAnswer {
   /** Undefined if there was no answer in time. */
   readonly status: number | undefined;
   /** Each way of asking was sent on to the same page under https, which proves nothing. */
@@ -21,7 +21,7 @@ export interface Page {
   /** It was named with `--path`. */
   readonly isNamed: boolean;
   /** Undefined if no release served. */
-  readonly before: Answer | undefined;
+  readonly before: PageAnswer | undefined;
 }
 
 /** `unproven`: the page does not work, but that is not known to be the release's fault. */
@@ -47,13 +47,17 @@ export const isError = (status: number | undefined): boolean =>
   status === undefined || status >= 500;
 
 /** Whether the answer shows a working page. */
-export const works = (answer: Answer | undefined): boolean =>
+export const works = (answer: PageAnswer | undefined): boolean =>
   answer !== undefined && !answer.wantsHttps && isAnswer(answer.status);
 
 const textOf = (path: string, status: number | undefined): string =>
   status === undefined ? `${path} does not answer` : `${path} answers ${status}`;
 
-export function judgePage({ path, isNamed, before }: Page, now: Answer, isForced = false): Verdict {
+export function judgePage(
+  { path, isNamed, before }: Page,
+  now: PageAnswer,
+  isForced = false,
+): Verdict {
   const { status, target } = now;
   if (now.wantsHttps) {
     const kind = isNamed && !isForced ? "fails" : "unproven";
@@ -94,11 +98,11 @@ interface Visited {
 }
 
 /** Asks as a visitor behind the proxy would. No redirect leads it away from the application. */
-export async function visit(app: Visited, page: string, get: Get): Promise<Answer> {
+export async function visit(app: Visited, page: string, get: Get): Promise<PageAnswer> {
   const root = pathOfPage(app.path);
   const untried = [...app.connectors];
   let way: Way = { connector: untried[0] ?? "" };
-  let first: Answer | undefined;
+  let first: PageAnswer | undefined;
   for (let path = page, redirects = 0; ;) {
     const { status, location = "" } = await get(way, path);
     const answer = first ? { ...first, target: { path, status } } : { status };

@@ -4,7 +4,7 @@ import { get as getHttps } from "node:https";
 import { text } from "node:stream/consumers";
 import { setupError } from "../../host/setup-error.js";
 import type { Application } from "./application.js";
-import { type Answer, visit } from "./page.js";
+import { type PageAnswer, visit } from "./page.js";
 import { stampOf } from "./war.js";
 
 const ROUTE = "/META-INF/session-mesh/ready";
@@ -69,7 +69,7 @@ export async function addsSlash(app: Application): Promise<boolean> {
   );
 }
 
-export function askPage(app: Application, page: string, timeoutMs: number): Promise<Answer> {
+export function askPage(app: Application, page: string, timeoutMs: number): Promise<PageAnswer> {
   const cookies = new Map<string, string>();
   return visit(app, page.replace(/[^!-~]+/g, encodeURI), async ({ connector, site }, path) => {
     const headers = {

@@ -6,13 +6,13 @@ import type { AppStatus } from "./probe.js";
 import type { RolloutFlags } from "./rollout.js";
 import type { Trial } from "./trial.js";
 
-type Flags = Pick<RolloutFlags, "restart" | "force">;
+type RefusalFlags = Pick<RolloutFlags, "restart" | "force">;
 
 /** What `--force` does not override, because the release could not be seen to serve. */
 export function refuseImpossible(
   app: Pick<Application, "name" | "isWatched" | "hasLaterVersion">,
   { state, status, reason, findings }: AppStatus,
-  { restart }: Flags,
+  { restart }: RefusalFlags,
 ): void {
   // A Tomcat in which no application has started may have no route yet.
   if (state === "unknown" && status !== 404) {
@@ -36,7 +36,7 @@ export interface Risks {
   readonly trial: Pick<Trial, "affected"> | undefined;
 }
 
-export function refuseRisky({ page, trial }: Risks, { force }: Flags): void {
+export function refuseRisky({ page, trial }: Risks, { force }: RefusalFlags): void {
   if (force) return;
   if (!trial) throw setupError("SM_RELEASE_REFUSED", { reason: "it could not be checked" });
   if (trial.affected > 0)

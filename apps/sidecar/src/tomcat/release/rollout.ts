@@ -1,7 +1,7 @@
 /** Replaces a WAR, waits until the new release serves, and puts the old one back if it does not. */
 import { setupError } from "../../host/setup-error.js";
 import type { Step } from "./deploy-file.js";
-import { type Answer, judgePage, type Page, type Verdict, works } from "./page.js";
+import { type PageAnswer, judgePage, type Page, type Verdict, works } from "./page.js";
 import type { AppStatus } from "./probe.js";
 import type { ReleaseFiles } from "./release-files.js";
 
@@ -36,7 +36,7 @@ export interface RolloutFlags {
 /** All that a rollout needs of Tomcat, and the time that passes for it. */
 export interface Tomcat {
   appStatus(): Promise<AppStatus>;
-  page(path: string, timeoutMs: number): Promise<Answer>;
+  page(path: string, timeoutMs: number): Promise<PageAnswer>;
   /** Until the command ends, health checks fail for each start but the one with this mark. */
   withhold(mark: string | undefined): void;
   /** After that, lets them pass during the replacement. False if Tomcat cannot be told. */

@@ -28,7 +28,7 @@ export interface Spread {
 }
 
 /** What a deploy means for the users of this Tomcat. */
-export interface Effect {
+export interface DeployEffect {
   /** Health checks arrive, and fail for the whole Tomcat while any application is replaced. */
   readonly hasChecks: boolean;
   readonly restarts: boolean;
@@ -41,7 +41,7 @@ export type Turn =
   | { readonly kind: "go" | "last"; readonly unchecked?: readonly string[] }
   | { readonly kind: "wait"; readonly busy: readonly string[] };
 
-export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: Effect): Turn {
+export function turnOf(spread: Spread, { hasChecks, restarts, isBroken }: DeployEffect): Turn {
   const { name, here, rows } = spread;
   if (isBroken) return { kind: "go" };
   const others = othersIn(spread);

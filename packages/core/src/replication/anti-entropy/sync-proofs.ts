@@ -1,9 +1,9 @@
 /**
  * Since when this node is in sync with each peer: what the audits on the current link have proved.
  *
- * A complete audit proves that each side has all that the other had when the audit began. Readiness,
- * draining, stale reads and the horizon all ask here, and differ only in the moment that they need.
- * A new link starts without proof, because the peer may have come back empty.
+ * A complete audit proves that each side has all that the other had when the audit began. The
+ * bootstrap, the drain, reads and the collection of tombstones all ask here, and differ only in the
+ * moment that they need. A new link starts without proof: the peer may have come back empty.
  */
 import type { Context } from "../../context.js";
 import type { Millis, NodeId } from "../../ids.js";

@@ -422,7 +422,7 @@ export function leafOf(payload: unknown, step: Step): Leaf {
 }
 
 function contentLeaf(payload: unknown): Leaf {
-  const scalar = scalarOf(payload);
+  const scalar = scalarInPayload(payload);
   if (scalar !== undefined) return { kind: "scalar", value: scalar };
   if (!Array.isArray(payload)) return UNKNOWN;
   switch (payload[0]) {
@@ -431,7 +431,7 @@ function contentLeaf(payload: unknown): Leaf {
     case LIST:
       return LIST_MARKER;
     case ATOMIC:
-      return isWhole(payload[1], 0) ? { kind: "atomic", whole: payload[1] } : UNKNOWN;
+      return isAtomicPart(payload[1], 0) ? { kind: "atomic", whole: payload[1] } : UNKNOWN;
     default:
       return UNKNOWN;
   }
@@ -452,7 +452,7 @@ const isTotal = (value: unknown): value is number =>
   typeof value === "number" && value >= 0 && value <= Number.MAX_VALUE;
 
 /** Decodes a scalar. Returns undefined for any other payload. */
-function scalarOf(payload: unknown): Scalar | undefined {
+function scalarInPayload(payload: unknown): Scalar | undefined {
   switch (typeof payload) {
     case "string":
     case "boolean":
@@ -476,26 +476,26 @@ function textOf(bytes: unknown): string | undefined {
   return text;
 }
 
-function isWhole(part: unknown, depth: number): boolean {
-  if (scalarOf(part) !== undefined) return true;
+function isAtomicPart(part: unknown, depth: number): boolean {
+  if (scalarInPayload(part) !== undefined) return true;
   if (!Array.isArray(part) || depth > STEPS_MAX) return false;
-  if (part[0] === LIST) return part.every((item, i) => i === 0 || isWhole(item, depth + 1));
+  if (part[0] === LIST) return part.every((item, i) => i === 0 || isAtomicPart(item, depth + 1));
   if (part[0] !== OBJECT || part.length % 2 === 0) return false;
   return part.every((item, i) => {
     if (i === 0) return true;
-    return i % 2 === 1 ? typeof scalarOf(item) === "string" : isWhole(item, depth + 1);
+    return i % 2 === 1 ? typeof scalarInPayload(item) === "string" : isAtomicPart(item, depth + 1);
   });
 }
 
 /** Decodes the body of an atomic value into fresh plain data. */
 export function wholeValue(part: unknown): JsonValue {
-  const scalar = scalarOf(part);
+  const scalar = scalarInPayload(part);
   if (scalar !== undefined) return scalar instanceof Uint8Array ? scalar.slice() : scalar;
   const [kind, ...parts] = part as unknown[];
   if (kind === LIST) return parts.map(wholeValue);
   const object = {};
   for (let i = 0; i < parts.length; i += 2) {
-    setOwn(object, scalarOf(parts[i]) as string, wholeValue(parts[i + 1]));
+    setOwn(object, scalarInPayload(parts[i]) as string, wholeValue(parts[i + 1]));
   }
   return object;
 }

@@ -23,7 +23,7 @@ export class Arrivals {
   /** When the last new revision of each author came to this node, in any session. */
   readonly #atMs = new Map<WriterId, Millis>();
   #overflowedAtMs: Millis | undefined;
-  /** The same by {@link keyOf} session and author, oldest first. */
+  /** The same by {@link pairKeyOf} session and author, oldest first. */
   readonly #pairsAtMs = new Map<number, Millis>();
   #pairsOverflowedAtMs: Millis | undefined;
 
@@ -37,7 +37,9 @@ export class Arrivals {
 
   /** False if all members have had the author's revisions of this session. */
   isSpreadingIn(session: SessionId, author: WriterId): boolean {
-    return this.#pairsOverflowedAtMs !== undefined || this.#pairsAtMs.has(keyOf(session, author));
+    return (
+      this.#pairsOverflowedAtMs !== undefined || this.#pairsAtMs.has(pairKeyOf(session, author))
+    );
   }
 
   get authors(): WriterId[] {
@@ -52,7 +54,7 @@ export class Arrivals {
       this.#pairsOverflowedAtMs = nowMs;
       return;
     }
-    const key = keyOf(session, author);
+    const key = pairKeyOf(session, author);
     this.#pairsAtMs.delete(key);
     // A whole number needs no allocation.
     this.#pairsAtMs.set(key, Math.floor(nowMs));
@@ -90,7 +92,7 @@ export class Arrivals {
 }
 
 /** FNV-1a. Two pairs with one key both count as spreading, which costs a cookie and nothing else. */
-function keyOf(session: SessionId, author: WriterId): number {
+function pairKeyOf(session: SessionId, author: WriterId): number {
   let hash = author ^ (author / 2 ** 32);
   for (let i = 0; i < session.length; i += 1)
     hash = Math.imul(hash ^ session.charCodeAt(i), 0x01000193);

@@ -333,7 +333,7 @@ function pairAt(cells: Uint32Array, at: number): SessionId | undefined {
 
 /** Adds or removes a pair, which is the same operation, and lists its cells in `changed`. */
 function toggle(cells: Uint32Array, pair: Uint32Array, changed?: number[]): void {
-  let random = hashOf(pair, 0x9e37_79b9);
+  let random = hashOfWords(pair, 0x9e37_79b9);
   for (let cell = 0; cell * WORDS < cells.length;) {
     const at = cell * WORDS;
     for (let i = 0; i < WORDS; i++) cells[at + i] = (cells[at + i] as number) ^ (pair[i] as number);
@@ -349,7 +349,7 @@ function toggle(cells: Uint32Array, pair: Uint32Array, changed?: number[]): void
 function encode(session: SessionId, lane: number): Uint32Array {
   wordsOfSessionId(session, PAIR);
   PAIR[5] = lane;
-  const check = hashOf(PAIR, 0x85eb_ca6b);
+  const check = hashOfWords(PAIR, 0x85eb_ca6b);
   for (let i = 0; i < 4; i++) {
     PAIR[i] = (PAIR[i] as number) | (((check >>> (i * 2)) & 3) << 30);
   }
@@ -357,7 +357,7 @@ function encode(session: SessionId, lane: number): Uint32Array {
   return PAIR;
 }
 
-function hashOf(words: Uint32Array, seed: number): number {
+function hashOfWords(words: Uint32Array, seed: number): number {
   let hash = seed;
   for (let i = 0; i < WORDS; i++) hash = scramble(hash ^ (words[i] as number)) + i;
   return scramble(hash);

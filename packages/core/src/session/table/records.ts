@@ -185,7 +185,7 @@ export class RecordMap {
 
   #sessionAt(address: Address): SessionId {
     const { bytes, fromInclusive } = this.#slab.viewOf(address);
-    return nameIn(bytes, fromInclusive);
+    return sessionIdAt(bytes, fromInclusive);
   }
 
   #recordAt(address: Address): RecordView {
@@ -251,12 +251,12 @@ export function isPlaceholder({ fromInclusive, toExclusive }: RecordView): boole
 
 /** The id under which a record is stored. */
 export function sessionOf({ bytes, fromInclusive }: RecordView): SessionId {
-  return nameIn(bytes, fromInclusive - SESSION_ID_LENGTH);
+  return sessionIdAt(bytes, fromInclusive - SESSION_ID_LENGTH);
 }
 
 const CODES: number[] = [];
 
-function nameIn(bytes: Uint8Array, at: number): SessionId {
+function sessionIdAt(bytes: Uint8Array, at: number): SessionId {
   for (let i = 0; i < SESSION_ID_LENGTH; i++) CODES[i] = bytes[at + i] as number;
   return String.fromCharCode.apply(undefined, CODES) as SessionId;
 }

@@ -5,7 +5,7 @@ import { GROUPS } from "./table.js";
 
 const COLUMNS = 88;
 
-export type Entry = readonly [term: string, description: string];
+export type HelpEntry = readonly [term: string, description: string];
 
 /** Lists commands by task. */
 export function overview(commands: readonly Command[], hasSidecar: boolean): string[] {
@@ -66,9 +66,9 @@ export function exitsOf({ exits }: Command): string {
 }
 
 /** The arguments and flags of a command. */
-export function entriesOf(command: Command): Entry[] {
+export function entriesOf(command: Command): HelpEntry[] {
   return [
-    ...command.arguments.map((each): Entry => [nameOf(each), each.help]),
+    ...command.arguments.map((each): HelpEntry => [nameOf(each), each.help]),
     ...command.flags.filter(({ isHidden }) => !isHidden).map(entryOf),
   ];
 }
@@ -77,7 +77,7 @@ function nameOf({ key, choices }: Command["arguments"][number]): string {
   return choices?.join("|") ?? key.toUpperCase();
 }
 
-function entryOf({ name, alias, value, bare, help, isList, default: usual }: Flag): Entry {
+function entryOf({ name, alias, value, bare, help, isList, default: usual }: Flag): HelpEntry {
   const isShort = alias?.length === 2;
   const term = [isShort && `${alias},`, name, bare === undefined ? value : `[${value}]`];
   const facts = [
@@ -89,7 +89,7 @@ function entryOf({ name, alias, value, bare, help, isList, default: usual }: Fla
   return [term.filter(Boolean).join(" "), facts.filter(Boolean).join("; ")];
 }
 
-function entryLines([term, description]: Entry, width: number): string[] {
+function entryLines([term, description]: HelpEntry, width: number): string[] {
   return wrap(`  ${term.padEnd(width)}  `, description);
 }
 

@@ -13,7 +13,7 @@ import { readValue, secondsOf } from "./flags.js";
 const NAME = /^-{0,2}[a-z][a-z._-]{0,39}$/i;
 const TYPING_ERRORS_MAX = 2;
 
-export interface Lookup {
+export interface CommandLookup {
   /** One command, or all whose names begin with the words that were understood. */
   readonly candidates: readonly Command[];
   readonly command: Command | undefined;
@@ -23,7 +23,7 @@ export interface Lookup {
   readonly isHelp: boolean;
 }
 
-export function findCommand(commands: readonly Command[], args: readonly string[]): Lookup {
+export function findCommand(commands: readonly Command[], args: readonly string[]): CommandLookup {
   const [words, rest] = [[] as string[], [...args]];
   let candidates = commands;
   let command: Command | undefined;
@@ -43,7 +43,11 @@ export function findCommand(commands: readonly Command[], args: readonly string[
   return { candidates, command, words, rest, isHelp };
 }
 
-export function unknownCommand({ candidates, words, rest: [word = ""] }: Lookup): CommandError {
+export function unknownCommand({
+  candidates,
+  words,
+  rest: [word = ""],
+}: CommandLookup): CommandError {
   const names = candidates.map(({ name }) => name.split(" ")[words.length] ?? "");
   const nested = candidates.find(({ name }) => name.endsWith(` ${word}`));
   const reason = unknown("command", word, nested?.name ?? nearest(word, names));

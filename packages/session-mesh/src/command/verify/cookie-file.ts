@@ -1,7 +1,7 @@
 /** A logged-in user's cookies, as a `Cookie` header or as the file that `curl -c` writes. */
 import { readFile } from "node:fs/promises";
 import { usageError } from "../output.js";
-import type { Cookie } from "./cookie-jar.js";
+import type { Cookie } from "./browser-cookies.js";
 
 /** People also paste a `Set-Cookie` header. */
 const ATTRIBUTE = /^(path|domain|expires|max-age|samesite|secure|httponly|partitioned)(=|$)/i;

@@ -3,7 +3,7 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";
-import type { CookieJar } from "./cookie-jar.js";
+import type { BrowserCookies } from "./browser-cookies.js";
 
 /** Between any two requests, of all users together. */
 const PAUSE_MS: Millis = 100;
@@ -26,7 +26,7 @@ const HEADERS = {
   "user-agent": "session-mesh-verify",
 };
 
-interface Answer {
+interface SiteAnswer {
   /** 0 if no whole response came. */
   readonly status: number;
   readonly body?: Buffer;
@@ -36,7 +36,7 @@ interface Answer {
 }
 
 /** Where a visit has ended, after its redirects. */
-export interface Page extends Answer {
+export interface Page extends SiteAnswer {
   readonly url: URL;
   readonly hasNewSession: boolean;
 }
@@ -54,7 +54,7 @@ export class Site {
   }
 
   /** Undefined if the visit was abandoned. */
-  async visit(jar: CookieJar): Promise<Page | undefined> {
+  async visit(jar: BrowserCookies): Promise<Page | undefined> {
     let { url } = this;
     let hasNewSession = false;
     for (let redirects = 0; ; redirects++) {
@@ -80,7 +80,7 @@ export class Site {
 }
 
 /** Each request has its own connection. Browsers repeat one that a kept connection drops. */
-async function get(url: URL, cookie: string, abandon: AbortSignal): Promise<Answer> {
+async function get(url: URL, cookie: string, abandon: AbortSignal): Promise<SiteAnswer> {
   const timeout = AbortSignal.timeout(ANSWER_MS);
   const options = {
     agent: false,

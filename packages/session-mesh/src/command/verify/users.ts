@@ -1,5 +1,5 @@
 /** What a page means to the user who asked for it. */
-import type { CookieJar } from "./cookie-jar.js";
+import type { BrowserCookies } from "./browser-cookies.js";
 import type { Page } from "./site.js";
 
 const NO_TEXT = "without the expected text";
@@ -12,7 +12,7 @@ export interface Harm {
 }
 
 export interface User {
-  readonly jar: CookieJar;
+  readonly jar: BrowserCookies;
   /** What would show that this user's session is lost. */
   readonly signs: ReadonlySet<string>;
   /** `isBefore` is true until the deploy may begin. */
@@ -21,14 +21,14 @@ export interface User {
 
 /** A user who is not logged in. The session is lost when the site hands out another id. */
 export class Visitor implements User {
-  readonly jar: CookieJar;
+  readonly jar: BrowserCookies;
   readonly signs: Set<string> = new Set();
   readonly #text: string | undefined;
   readonly #usualPaths = new Set<string>();
   readonly #mayGetLoginForm: boolean;
   #hasPassingIds = false;
 
-  constructor(jar: CookieJar, text: string | undefined, mayGetLoginForm: boolean) {
+  constructor(jar: BrowserCookies, text: string | undefined, mayGetLoginForm: boolean) {
     this.jar = jar;
     this.#text = text;
     this.#mayGetLoginForm = mayGetLoginForm;
@@ -65,13 +65,13 @@ export class Visitor implements User {
 
 /** The session is lost when the page lacks a text that only this user is shown. */
 export class LoggedInUser implements User {
-  readonly jar: CookieJar;
+  readonly jar: BrowserCookies;
   readonly signs: ReadonlySet<string> = new Set(["the logged-in user's text"]);
   readonly #text: string;
   readonly #loggedOutStatus: number;
   #isLost = false;
 
-  constructor(jar: CookieJar, text: string, loggedOutStatus: number) {
+  constructor(jar: BrowserCookies, text: string, loggedOutStatus: number) {
     this.jar = jar;
     this.#text = text;
     this.#loggedOutStatus = loggedOutStatus;

@@ -6,7 +6,7 @@ import type { Millis } from "@session-mesh/core";
 import { duration } from "../../messages/finding.js";
 import { counted, type Outcome, printable, usageError } from "../output.js";
 import { readCookieFile } from "./cookie-file.js";
-import { type Cookie, CookieJar } from "./cookie-jar.js";
+import { type Cookie, BrowserCookies } from "./browser-cookies.js";
 import { type Ending, Report, timeOf } from "./report.js";
 import { Site } from "./site.js";
 import { contains, LoggedInUser, type User, Visitor } from "./users.js";
@@ -112,7 +112,7 @@ class Run {
   /** One visit without the login shows whether the text proves it, and whether others get a page. */
   async #chooseUsers(login: Cookie[] | undefined): Promise<User[]> {
     const { expect, sessionCookie } = this.#options;
-    const jarOf = (cookies: Cookie[]): CookieJar => new CookieJar(cookies, sessionCookie);
+    const jarOf = (cookies: Cookie[]): BrowserCookies => new BrowserCookies(cookies, sessionCookie);
     const visitors = (length: number, text?: string): User[] =>
       Array.from({ length }, () => new Visitor(jarOf([]), text, this.report.isLoginTested));
     if (!login || !expect) return visitors(USERS, expect);

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { CookieJar } from "./cookie-jar.js";
+import { BrowserCookies } from "./browser-cookies.js";
 import { Report } from "./report.js";
 import { type Page, Site } from "./site.js";
 import { LoggedInUser, Visitor } from "./users.js";
 
 const url = new URL("http://shop.test/");
-const jar = new CookieJar([{ name: "sid", value: "1" }], undefined);
+const jar = new BrowserCookies([{ name: "sid", value: "1" }], undefined);
 const body = Buffer.from("Please log in");
 const GOOD: Page = { url, status: 200, body: Buffer.from("Hello Zoë"), hasNewSession: false };
 

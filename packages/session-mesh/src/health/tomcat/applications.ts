@@ -58,7 +58,7 @@ export interface Application {
   readonly unreadableAttributes: readonly AttributeCount[];
 }
 
-interface Entry {
+interface ApplicationEntry {
   readonly application: Application;
   facts?: TomcatFacts | undefined;
   /** These two come with the facts, and outlast them. */
@@ -73,7 +73,7 @@ interface Entry {
 
 /** The latest report of each application. */
 export class Applications {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, ApplicationEntry>();
 
   /**
    * `instance` tells apart the servers and parallel versions that run an application on this
@@ -155,17 +155,17 @@ export class Applications {
     });
   }
 
-  #remembered(): Entry[] {
+  #remembered(): ApplicationEntry[] {
     return [...this.#entries.values()].filter((entry) => silenceOf(entry) < FORGOTTEN_MS);
   }
 
-  #tomcatOf({ base }: Entry): Pick<Application, "tomcat"> {
+  #tomcatOf({ base }: ApplicationEntry): Pick<Application, "tomcat"> {
     const bases = [...new Set(this.#remembered().flatMap((entry) => entry.base ?? []))];
     return base && bases.length > 1 ? { tomcat: bounded(shortName(base, bases)) } : {};
   }
 
   /** Of the versions that serve in one Tomcat. It compares them as text, so 9 comes after 10. */
-  #newestBeside(entry: Entry): Entry {
+  #newestBeside(entry: ApplicationEntry): ApplicationEntry {
     const versions = [...this.#entries.values()].filter(
       (each) =>
         each.application.name === entry.application.name &&
@@ -174,13 +174,13 @@ export class Applications {
         silenceOf(each) < SILENCE_MS,
     );
     if (!versions.includes(entry)) return entry;
-    const nameOf = ({ facts }: Entry): string => facts?.fileName ?? "";
+    const nameOf = ({ facts }: ApplicationEntry): string => facts?.fileName ?? "";
     return versions.reduce((a, b) => (nameOf(b) > nameOf(a) ? b : a), entry);
   }
 }
 
 /** Whether an instance that has ended ran in another Tomcat beside this one, and is expected back. */
-function isSibling(ended: Entry, running: Entry): boolean {
+function isSibling(ended: ApplicationEntry, running: ApplicationEntry): boolean {
   if (!ended.base || !running.base || ended.base === running.base) return false;
   const isUndeployed = ended.application.isRemoved && silenceOf(ended) >= REMOVED_MS;
   return isLasting(ended.base) && running.firstHeardAtMs <= ended.heardAtMs && !isUndeployed;
@@ -203,7 +203,7 @@ export function fitted(applications: readonly Application[], lengthMax: number):
   return list;
 }
 
-function silenceOf({ heardAtMs }: Entry): Millis {
+function silenceOf({ heardAtMs }: ApplicationEntry): Millis {
   return performance.now() - heardAtMs;
 }
 

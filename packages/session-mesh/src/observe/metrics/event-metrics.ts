@@ -7,7 +7,7 @@
 import type { Event, EventBody, Law, Millis } from "@session-mesh/core";
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 
-type Handlers = {
+type EventHandlers = {
   readonly [Type in EventBody["type"]]?: (event: Extract<Event, { type: Type }>) => void;
 };
 
@@ -37,7 +37,7 @@ export function createEventMetrics(registry: Registry, node: string): (event: Ev
       },
     }),
   );
-  const handlers: Handlers = {
+  const handlers: EventHandlers = {
     ...commitHandlers(registry),
     ...repairHandlers(registry),
     ...joinHandlers(registry),
@@ -53,7 +53,7 @@ export function createEventMetrics(registry: Registry, node: string): (event: Ev
   };
 }
 
-function commitHandlers(registry: Registry): Handlers {
+function commitHandlers(registry: Registry): EventHandlers {
   const deltaBytes = counter(registry, "delta_bytes_total", "Bytes of deltas that this node made");
   const operations = counter(registry, "operations_total", "Operations in this node's commits");
   const lag = new Histogram({
@@ -86,7 +86,7 @@ function commitHandlers(registry: Registry): Handlers {
   };
 }
 
-function repairHandlers(registry: Registry): Handlers {
+function repairHandlers(registry: Registry): EventHandlers {
   const audits = labelled(registry, "audits_total", {
     help: "Comparisons of fingerprints with a peer, by outcome",
     label: "outcome",
@@ -132,7 +132,7 @@ function repairHandlers(registry: Registry): Handlers {
   };
 }
 
-function joinHandlers(registry: Registry): Handlers {
+function joinHandlers(registry: Registry): EventHandlers {
   const joins = labelled(registry, "joins_total", {
     help: "Initial transfers of sessions to this node, by outcome",
     label: "outcome",
@@ -170,7 +170,7 @@ function joinHandlers(registry: Registry): Handlers {
   };
 }
 
-function readerHandlers(registry: Registry): Handlers {
+function readerHandlers(registry: Registry): EventHandlers {
   const waits = labelled(registry, "token_waits_total", {
     help: "Requests that waited for what their user had seen on another node, by the outcome",
     label: "outcome",
@@ -197,7 +197,7 @@ function readerHandlers(registry: Registry): Handlers {
   };
 }
 
-function memberHandlers(registry: Registry): Handlers {
+function memberHandlers(registry: Registry): EventHandlers {
   const changes = labelled(registry, "member_changes_total", {
     help: "State changes of members, by new state",
     label: "to",
@@ -223,7 +223,7 @@ function memberHandlers(registry: Registry): Handlers {
   };
 }
 
-function lifetimeHandlers(registry: Registry, node: string): Handlers {
+function lifetimeHandlers(registry: Registry, node: string): EventHandlers {
   const destroyed = labelled(registry, "sessions_destroyed_total", {
     help: "Sessions destroyed, by origin: this node or another",
     label: "origin",
@@ -258,7 +258,7 @@ function lifetimeHandlers(registry: Registry, node: string): Handlers {
   };
 }
 
-function storageHandlers(registry: Registry): Handlers {
+function storageHandlers(registry: Registry): EventHandlers {
   const records = counter(registry, "stored_records_total", "Sessions written to the disk");
   const bytes = counter(registry, "stored_bytes_total", "Their bytes");
   const time = seconds(registry, "store_seconds", "How long the disk took for a batch");

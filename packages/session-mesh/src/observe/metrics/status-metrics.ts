@@ -61,9 +61,9 @@ function problemGauges(registry: Registry, mesh: Mesh): Setter {
     labels: ["id"],
   });
   return () => {
-    const standing = mesh.problems.list();
+    const active = mesh.problems.list();
     for (const id of PROBLEM_IDS) {
-      problems.set({ id }, standing.filter((problem) => problem.id === id).length);
+      problems.set({ id }, active.filter((problem) => problem.id === id).length);
     }
   };
 }

@@ -1,4 +1,4 @@
-/** P15 for a transaction whose decider fails after it has run it. */
+/** P15 for a transaction whose key owner fails after it has run it. */
 import { expect, test, vi } from "vitest";
 import { decide } from "../../../apps/sidecar/src/protocols/resp/forwarding.js";
 import { decideTransaction } from "../../../apps/sidecar/src/protocols/resp/transaction.js";
@@ -11,11 +11,11 @@ const fail = (): never => {
 };
 
 /** Increments 20 new keys in transactions. Returns how many failed, and how many of those were logged. */
-async function expectEachToRunOnce(breakDecider: (door: FrontDoor) => void) {
+async function expectEachToRunOnce(breakOwner: (door: FrontDoor) => void) {
   const [here, there] = await openPatientDoors();
   whenOver(() => Promise.all([here.close(), there.close()]));
   await untilJoined(here.mesh, there.mesh);
-  breakDecider(there);
+  breakOwner(there);
   const client = await RespConnection.open(here);
   whenOver(() => client.close());
   let failed = 0;
@@ -32,7 +32,7 @@ async function expectEachToRunOnce(breakDecider: (door: FrontDoor) => void) {
   return { failed, logged: there.failures.length };
 }
 
-test("P15: a transaction is not run again here when its decider answers with an internal error", async () => {
+test("P15: a transaction is not run again here when its key owner answers with an internal error", async () => {
   await expectEachToRunOnce(({ keyspace, server }) => {
     keyspace.exclusive.serve("redis transaction", (parts) =>
       decide(server, parts, decideTransaction).then(fail),
@@ -40,7 +40,7 @@ test("P15: a transaction is not run again here when its decider answers with an 
   });
 });
 
-test("a decider logs a failure that follows the transaction", async () => {
+test("a key owner logs a failure that follows the transaction", async () => {
   const { failed, logged } = await expectEachToRunOnce(({ keyspace }) => {
     vi.spyOn(keyspace, "left").mockImplementation(fail);
   });

@@ -1,10 +1,10 @@
-/** An exclusive command is answered even if the sidecars cannot agree on its decider. */
+/** An exclusive command is answered even if the sidecars cannot agree on its key owner. */
 import { expect, test, vi } from "vitest";
 import { openDoorOf } from "../../kit/front-door.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 
-test("a command that finds no decider in time gets TRYAGAIN, and never runs", async () => {
+test("a command that finds no key owner in time gets TRYAGAIN, and never runs", async () => {
   // The silent peer stays in reach, but does not confirm that the door's node decides.
   const cluster = await startCluster({ mesh: { limits: { suspectFloorMs: 600_000 } } });
   const mesh = cluster.nodes[0]!;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CookieJar } from "./cookie-jar.js";
+import { BrowserCookies } from "./browser-cookies.js";
 
 const PAGE = new URL("http://shop.test/shop/cart");
 const ID = "0123456789abcdef";
@@ -19,13 +19,13 @@ test.each([
   ["ROUTEID=1|session-route=1", "ROUTEID=2|session-route=2", false],
   ["session=eyJ1|session.sig=1", "session=eyJ2|session.sig=2", false],
 ])("after %s, %s loses the session: %s", (first, second, isLost) => {
-  const jar = new CookieJar([], undefined);
+  const jar = new BrowserCookies([], undefined);
   expect(jar.keep(PAGE, first.split("|"))).toBe(false);
   expect(jar.keep(PAGE, second.split("|"))).toBe(isLost);
 });
 
 test("a cookie of any name is the session's if it is named", () => {
-  const jar = new CookieJar([{ name: "shop", value: "1" }], "shop");
+  const jar = new BrowserCookies([{ name: "shop", value: "1" }], "shop");
   expect(jar.keep(PAGE, ["shop=%32; Path=/"])).toBe(true);
   expect(jar.headerFor(PAGE)).toBe("shop=%32");
 });

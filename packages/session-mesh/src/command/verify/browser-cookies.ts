@@ -29,7 +29,7 @@ export interface Cookie {
   readonly endMs?: Millis;
 }
 
-export class CookieJar {
+export class BrowserCookies {
   #cookies: readonly Cookie[];
   readonly #sessionName: string | undefined;
 
