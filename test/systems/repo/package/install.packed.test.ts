@@ -48,7 +48,12 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "session-mesh-package-"));
   file = await npmPackage("library", folder);
   const commit = (await run("git", ["rev-parse", "HEAD"], { cwd: ROOT })).stdout.trim();
-  url = `git+file://${ROOT.replace(/\/$/, "")}#${commit}`;
+  // Yarn 1 pulls, which fails if the checkout is on no branch, as for a tag.
+  const origin = join(folder, "session-mesh.git");
+  await run("git", ["clone", "--quiet", "--bare", ROOT, origin]);
+  await run("git", ["update-ref", "refs/heads/main", commit], { cwd: origin });
+  await run("git", ["symbolic-ref", "HEAD", "refs/heads/main"], { cwd: origin });
+  url = `git+file://${origin}#${commit}`;
 }, 15 * MINUTES);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }), 5 * MINUTES);
