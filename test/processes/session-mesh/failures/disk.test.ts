@@ -164,7 +164,7 @@ test("a node in development starts and serves when any one call fails", async ()
 });
 
 test("a node serves when any one call for its control socket or its probe of descriptors fails", async () => {
-  const problems = await failEachCall(/control-socket|ailments/, async () => {
+  const problems = await failEachCall(/control-socket|process-monitor/, async () => {
     vi.stubEnv("SESSION_MESH_CONTROL_DIR", newFolder());
     const before = process.listeners("exit");
     const mesh = await createMesh();
