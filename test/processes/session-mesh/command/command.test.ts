@@ -69,7 +69,7 @@ test("the command finds and ends sessions, and drains any node but the last", as
   expect(await run("drain --node b")).toMatch(/^0 b may stop now/);
   expect(await run("drain --node a")).toMatch(/^1 Do not stop a/);
   expect([a.readiness().ready, b.readiness().ready]).toEqual([true, false]);
-}, 60_000);
+});
 
 test("the command ends a sidecar's key, and reports its wrong clock and then its death", async () => {
   const a = await start("a");
@@ -101,7 +101,7 @@ test("the command ends a sidecar's key, and reports its wrong clock and then its
     a.status().members.find(({ node }) => node === name)?.lagMs;
   expect(lagOf("c")).toBeGreaterThan(500);
   expect(lagOf("b")).toBe(0);
-}, 60_000);
+});
 
 test("an admin token lets the command report a full disk and a near limit, but not drain", async () => {
   const memory = createMemoryStorage();
@@ -122,7 +122,7 @@ test("an admin token lets the command report a full disk and a near limit, but n
     .toMatch(/^1 a cannot write.*ENOSPC.*90 % of sessionsMax/s);
   const headers = { authorization: `Bearer ${SHARED.secret}` };
   expect((await fetch(`${url}/drain`, { method: "POST", headers })).status).toBe(405);
-}, 60_000);
+});
 
 test("doctor tests both directions without joining, and status names a wrong idKey", async () => {
   const a = await start("a");
@@ -139,7 +139,7 @@ test("doctor tests both directions without joining, and status names a wrong idK
   expect(a.status().members).toHaveLength(1);
   await start("b", other);
   await expect.poll(() => run("status"), PATIENT).toMatch(/^1 .*same `idKey`/);
-}, 60_000);
+});
 
 test("the control socket is removed with its node, and is not created in a folder open to others", async () => {
   const a = await start("a");
