@@ -1,5 +1,5 @@
 /** What a connection says of itself: the same bytes as a real Redis 7.0 answers, command by command. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startRedis, type RedisServer } from "../../bench/redis.js";
 import { type FrontDoor, openDoor } from "../../kit/front-door.js";
 import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
@@ -142,6 +142,9 @@ describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
   });
 
   test.each(Object.entries(SCRIPTS))("%s", async (_name, script) => {
+    // A slice that ends within a script sends the replies so far, which a refused browser never gets.
+    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
     const sent = script.map((line) => (typeof line === "string" ? line : frame(...line))).join("");
     const [theirs, ours] = await Promise.all(
       [redisPort, door.port].map((port) => talk(port, sent)),
