@@ -1,12 +1,10 @@
 /** P15: the next holder of a lock sees what the last one wrote, whichever link stalls. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { until } from "../../kit/until.js";
 import { StallingDoors } from "./stalling-doors.js";
 
 /** With this many locks, each node decides some. */
 const KEY_COUNT = 12;
-const STALL_MS = 120;
 const RELEASE = "if(redis.call('get',KEYS[1])==ARGV[1])then\treturn(redis.call('del',KEYS[1]))end";
 const WRITE = "return(redis.call('set',KEYS[1],ARGV[1]))";
 
@@ -60,7 +58,7 @@ const WAYS: readonly Way[] = [
 ];
 
 /** Passes locks from a to b while a link stalls, and returns what b is told and reads. */
-async function handOver(machines: StallingDoors, way: Way, link: string, stallMs?: number) {
+async function handOver(machines: StallingDoors, way: Way, link: string) {
   const { take = "SET lock# holder NX", write = "SET data# new", release } = way;
   const pairs = await Promise.all(
     Array.from({ length: KEY_COUNT }, async (_, n) => {
@@ -71,8 +69,7 @@ async function handOver(machines: StallingDoors, way: Way, link: string, stallMs
       return { holder, next };
     }),
   );
-  machines.stall(link);
-  const healed = stallMs === undefined ? undefined : sleep(stallMs).then(() => machines.heal());
+  const healed = machines.stallBriefly(link);
   const results = pairs.map(async ({ holder, next }) => {
     await holder(write, ...release);
     return { isWon: Boolean(await next(take)), data: await next("GET data#") };
@@ -89,7 +86,7 @@ describe("while one link stalls", () => {
 
   test.each(WAYS)("a lock released by $name is free at once, and brings its data", async (way) => {
     for (const link of ["ab", "ac", "ba", "bc", "ca", "cb"]) {
-      const results = await handOver(machines, way, link, STALL_MS);
+      const results = await handOver(machines, way, link);
       expect(results, link).toEqual(results.map(() => ({ isWon: true, data: "new" })));
     }
   });
@@ -107,8 +104,7 @@ describe("while one link stalls", () => {
     for (const [holder, next] of await rivalsFor("polled")) {
       await holder("SET data# old", "SET lock# holder NX");
       await expect.poll(() => next("GET data#"), { timeout: 20_000 }).toBe("old");
-      machines.stall("cb");
-      const healed = sleep(STALL_MS).then(() => machines.heal());
+      const healed = machines.stallBriefly("cb");
       const released = holder(`EVAL ${WRITE} 1 data# new`, "DEL lock#");
       await until("the lock is free", () => next("SET lock# next NX"));
       const [data] = await Promise.all([next("GET data#"), released, healed]);
@@ -116,16 +112,28 @@ describe("while one link stalls", () => {
     }
   });
 
+  test("a release is answered only when the lock's owner has it", async () => {
+    const rivals = await rivalsFor("released");
+    for (const [holder] of rivals) await holder("SET lock# holder NX");
+    // A release first asks the owner. The link to the owner stalls just when that answer arrives.
+    const healed = machines.stallBriefly("ba").then(() => machines.stallBriefly("ab"));
+    const taken = rivals.map(async ([holder, next]) => {
+      await holder("DEL lock#");
+      return next("SET lock# next NX");
+    });
+    await healed;
+    expect(await Promise.all(taken)).toEqual(rivals.map(() => "OK"));
+  });
+
   test("of two transactions that watch one key, one runs", async () => {
     const rivals = await rivalsFor("watched");
     for (const send of rivals.flat()) await send("WATCH count#");
-    machines.stall("ba");
+    const healed = machines.stallBriefly("ba");
     const winners = rivals.map(async (pair) => {
       const replies = await Promise.all(pair.map((send) => send("MULTI", "INCR count#", "EXEC")));
       return replies.filter(Array.isArray).length;
     });
-    await sleep(STALL_MS);
-    machines.heal();
+    await healed;
     expect(await Promise.all(winners)).toEqual(rivals.map(() => 1));
   });
 

@@ -1,4 +1,5 @@
 /** Redis ports of three nodes in this process, with a link that can stall in one direction. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { createMemoryNetwork, createMesh, type Transport } from "session-mesh";
 import { onTestFinished } from "vitest";
 import { type FrontDoor, openDoorOf } from "../../kit/front-door.js";
@@ -9,6 +10,9 @@ import { encodeCommand, valueOf } from "../../kit/resp-frame.js";
 type Dial = Parameters<Transport["dial"]>[1];
 type Listener = ReturnType<Dial["opened"]>;
 type Send = (...lines: string[]) => Promise<unknown>;
+
+/** Counted in turns of the event loop, so that a busy machine gets as far as an idle one. */
+const BRIEF_STALL_TURNS = 120;
 
 export class StallingDoors {
   readonly doors: FrontDoor[] = [];
@@ -35,6 +39,13 @@ export class StallingDoors {
   /** `ab` holds back what a sends to b. */
   stall(link: string): void {
     this.#stalled = link;
+  }
+
+  /** Stalls until whatever does not wait for the link is done, and then heals. */
+  async stallBriefly(link: string): Promise<void> {
+    this.stall(link);
+    for (let turn = 0; turn < BRIEF_STALL_TURNS; turn++) await sleep(1);
+    this.heal();
   }
 
   heal(): void {
