@@ -26,7 +26,11 @@ test("a bundled app with storage says what to leave out of the bundle", async ()
   expect(app.stderr).toContain("Leave the packages session-mesh and lmdb out of the bundle");
 });
 
-test("an app that is bundled as a module stores its sessions, with lmdb beside it", async () => {
+test.each([
+  ["as it is", {}],
+  ["minified, with its names kept", { minify: true, keepNames: true }],
+  ["with helpers for newer syntax", { supported: { "object-rest-spread": false } }],
+])("an app that is bundled as a module %s stores its sessions", async (_, options) => {
   const folder = tempFolder();
   const outfile = join(folder, "app.mjs");
   const contents = `import { createMesh } from "session-mesh";
@@ -37,12 +41,15 @@ test("an app that is bundled as a module stores its sessions, with lmdb beside i
     session.value.cart = "tea";
     await session.commit();
     await first.close();
+    // Another process reads the store for this.
+    await createLmdbStorage({ dataDir: "data" }).check();
     const second = await start();
     console.log(second.records.heldCount);
     await second.close();`;
   await build({
     stdin: { contents, resolveDir: join(ROOT, "test") },
     outfile,
+    ...options,
     plugins: [PACKED_VERSION],
     bundle: true,
     platform: "node",

@@ -24,6 +24,7 @@ const ENTRIES = new Set([
   "packages/session-mesh/src/command/bin.ts",
   "packages/session-mesh/src/command/run.ts",
   "packages/session-mesh/src/internal.ts",
+  "packages/session-mesh/src/storage/lmdb-programs.ts",
   "apps/demo/src/main.ts",
   "apps/visualizer/src/simulation/worker.ts",
   "apps/visualizer/src/room/worker.ts",

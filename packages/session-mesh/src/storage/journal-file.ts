@@ -1,4 +1,4 @@
-/** Writes the file of a journal, in the thread of lmdb-writer.ts. Core knows what the bytes mean. */
+/** Writes the file of a journal, in the thread of lmdb-programs.ts. Core knows what the bytes mean. */
 import type * as Fs from "node:fs";
 
 /** The name of the journal in a data directory. */
@@ -21,7 +21,7 @@ interface JournalDescriptor {
   size: number;
 }
 
-/** Refers to nothing outside itself: its text is part of the thread's program. */
+/** A change here needs `npm run disk-programs`. */
 export function journalFile(fs: typeof Fs, path: string, directory: string): JournalFile {
   // Writing over zeros flushes no metadata, and shows where a torn write ends.
   const GROWTH_BYTES = 256 * 1_024;

@@ -6,10 +6,7 @@
  * handler, and then corrupts the heap.
  */
 import type { StorageBatch } from "@session-mesh/core";
-import type * as Lmdb from "lmdb";
-import type * as Fs from "node:fs";
-import type * as Threads from "node:worker_threads";
-import { type JournalFile, journalFile } from "./journal-file.js";
+import { PROGRAMS_TEXT } from "./lmdb-programs-text.js";
 
 /** The name of the store in a data directory. */
 export const STORE_NAME = "sessions.mdb";
@@ -47,7 +44,8 @@ export interface PackedBatch {
 /** Something to write; each is answered once, in order. */
 export type Request = Writing | { readonly close: true };
 
-interface Writing {
+/** A request that writes. */
+export interface Writing {
   readonly batch?: PackedBatch | undefined;
   readonly journal?: StorageBatch["journal"] | undefined;
   readonly manifest?: Uint8Array | undefined;
@@ -81,97 +79,12 @@ export function writerProgram(lmdbPath: string): string {
   const names = JSON.stringify({ ...TABLES, manifest: MANIFEST_KEY });
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
   const modules = `{ ...require("node:worker_threads"), fs: require("node:fs") }`;
-  // Some compilers wrap functions in a naming helper, which a function's source text does not
-  // include.
-  return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names}, ${journalFile});`;
+  return `${PROGRAMS_TEXT}programs.serve(${lmdb}, ${modules}, ${names});`;
 }
 
 /** Builds the text of a program that exits with 0 if the whole store can be read. */
 export function readerProgram(lmdbPath: string, path: StorePath): string {
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
   const names = JSON.stringify(Object.values(TABLES));
-  return `const __name = (f) => f; (${readAll})(${lmdb}, ${JSON.stringify(path)}, ${names});`;
-}
-
-/** Like {@link serve}, it refers to nothing outside itself, because its text is the program. */
-function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): void {
-  const root = lmdb.open({ ...path, readOnly: true });
-  for (const name of names) {
-    const table = root.openDB<Uint8Array, string>({ name, encoding: "binary" });
-    let leftCount = (table.getStats() as { entryCount: number }).entryCount;
-    for (const { value } of table.getRange()) {
-      Uint8Array.from(value);
-      leftCount -= 1;
-    }
-    // At some damaged pages, LMDB stops iterating without an error.
-    if (leftCount > 0) process.exitCode = 1;
-  }
-}
-
-/** Refers to nothing outside itself: its text is the program. */
-function serve(
-  lmdb: typeof Lmdb,
-  { parentPort, workerData, fs }: typeof Threads & { readonly fs: typeof Fs },
-  names: { readonly sessions: string; readonly meta: string; readonly manifest: string },
-  openJournal: (fs: typeof Fs, path: string, directory: string) => JournalFile,
-): void {
-  const { store, dev, ino, directory, journalPath } = workerData as OpenFile;
-  const root = lmdb.open(store);
-  const sessions = root.openDB<Uint8Array, string>({ name: names.sessions, encoding: "binary" });
-  const meta = root.openDB<Uint8Array, string>({ name: names.meta, encoding: "binary" });
-  const file = openJournal(fs, journalPath, directory);
-  const transact = (batch: PackedBatch | undefined, manifest: Uint8Array | undefined): void => {
-    if (!batch && !manifest) return;
-    root.transactionSync(() => {
-      if (manifest) meta.putSync(names.manifest, manifest);
-      if (!batch) return;
-      let at = 0;
-      for (const [i, session] of batch.sessions.entries()) {
-        const length = batch.lengths[i] ?? 0;
-        sessions.putSync(session, batch.bytes.subarray(at, at + length));
-        at += length;
-      }
-      for (const session of batch.removals) sessions.removeSync(session);
-    });
-  };
-  const write = ({ batch, journal, manifest }: Writing): void => {
-    if (typeof journal === "object") {
-      // While records cannot be written, the journal must not grow either.
-      transact(batch, undefined);
-      file.write(journal.bytes, journal.at, manifest !== undefined);
-      transact(undefined, manifest);
-    } else {
-      transact(batch, manifest);
-      if (journal === "end") file.remove();
-    }
-    // Writes to a deleted file succeed, but no restart would find them.
-    const found = fs.statSync(store.path, { throwIfNoEntry: false });
-    if (found?.ino !== ino || found.dev !== dev) {
-      throw new Error("its file was deleted or unmounted; restart this node");
-    }
-    if (typeof journal === "object" && !file.isInPlace()) {
-      throw new Error("its journal was deleted");
-    }
-  };
-  // This thread makes few objects, so V8 would collect its buffers late. Node 20 lacks `transfer`.
-  const free = (bytes: Uint8Array): void =>
-    void (bytes.buffer as { transfer?(length: number): unknown }).transfer?.(0);
-  parentPort?.on("message", (request: Request) => {
-    let problem: string | undefined;
-    try {
-      if ("close" in request) {
-        parentPort.close();
-        void root.close();
-        file.close();
-      } else {
-        write(request);
-      }
-    } catch (error) {
-      problem = error instanceof Error ? error.message : String(error);
-    }
-    if ("close" in request) return;
-    parentPort.postMessage({ problem } satisfies WriterAnswer);
-    if (request.batch) free(request.batch.bytes);
-    if (typeof request.journal === "object") free(request.journal.bytes);
-  });
+  return `${PROGRAMS_TEXT}programs.readAll(${lmdb}, ${JSON.stringify(path)}, ${names});`;
 }

@@ -116,7 +116,7 @@ const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
   },
   {
     module: /^lmdb$/,
-    owner: /^packages\/session-mesh\/src\/storage\/lmdb(-writer)?\.ts$/,
+    owner: /^packages\/session-mesh\/src\/storage\/lmdb(-programs)?\.ts$/,
     said: "session-mesh/lmdb",
   },
   {
@@ -231,7 +231,8 @@ export function budgets(files: readonly Source[]): Findings {
         ? [`${path}:${index + 1}: ${line.length} columns, over ${COLUMNS_MAX}`]
         : [],
     );
-    return [...wide, ...(isTest(path) ? [] : longFunctions({ path, text }))];
+    const isCompiled = path.endsWith("/lmdb-programs-text.ts");
+    return [...wide, ...(isTest(path) || isCompiled ? [] : longFunctions({ path, text }))];
   });
 }
 
