@@ -52,6 +52,31 @@ describe("a test cluster", () => {
     expect(opened(c, id).value).toEqual({ n: 1 });
   });
 
+  test("settles after a crash and a deploy, although the nodes hold different expired copies", async () => {
+    const cluster = await startCluster({ mesh: { idleMs: 600_000 } });
+    const [a, b] = cluster.nodes;
+    const ids: string[] = [];
+    const shop = async (minutes: number): Promise<void> => {
+      for (let n = 0; n < minutes; n++) {
+        ids.push(await stored(a, { n }));
+        await cluster.clock.advance(60_000);
+      }
+    };
+    const listening = (node: Mesh): Mesh => (node.sessions.onExpire(() => {}), node);
+    [a, b].forEach(listening);
+    await shop(12);
+    await cluster.crash(b);
+    const c = listening(await cluster.add());
+    await cluster.settle();
+    await shop(8);
+    await a.close();
+    const d = listening(await cluster.add());
+    const beganMs = cluster.clock.now();
+    await cluster.settle();
+    expect(cluster.clock.now() - beganMs).toBeLessThan(30_000);
+    expect(ids.slice(-8).flatMap((id) => statusesOf([c, d], id))).toEqual(Array(16).fill("found"));
+  });
+
   test.each(["cut", "stall"] as const)("warns of a %s that has an empty side", async (call) => {
     const cluster = await startCluster({ nodes: 3 });
     const [a, b, c] = cluster.nodes;

@@ -167,6 +167,8 @@ export class Session {
    * yet.
    */
   #isIncomingDestroyed = false;
+  /** No member had a live session under the incoming id, so the handler was shown no data. */
+  #isIncomingUnseen = false;
   #isStale = false;
   /** Revisions that the user has seen and no member has. */
   #lost: VersionVector = [];
@@ -277,6 +279,7 @@ export class Session {
         return this.#beginNew(isRetired ? "retired" : "new");
       }
       default:
+        this.#isIncomingUnseen = true;
         return this.#beginNew();
     }
   }
@@ -760,8 +763,10 @@ export class Session {
     // Peers acknowledge in order, so the last acknowledgement covers the earlier ones.
     let ended = Promise.resolve(NO_ACKS);
     const pending = (this.#pending ??= new PendingWrites());
+    const sessions = this.#adapter.mesh.sessions.exact;
     for (const id of ids) {
-      ended = pending.add(this.#adapter.mesh.sessions.exact.destroy(id, { regenerated }));
+      const isUnseen = this.#isIncomingUnseen && id === this.#incoming?.id;
+      ended = pending.add(sessions[isUnseen ? "destroyUnseen" : "destroy"](id, { regenerated }));
       ended.catch((error: unknown) => (pending.logoutError = error));
     }
     this.#baseline.isDestroyed = true;

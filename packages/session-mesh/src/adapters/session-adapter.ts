@@ -67,7 +67,9 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   readonly acks?: number | "all";
   /**
    * What the client gets if too few peers acknowledge. "serve" sends the normal response. "fail"
-   * sends a 503, although the write may still take effect. @default "serve"
+   * sends a 503, although the write may still take effect. With "fail" and a number in `acks`, a
+   * cluster of two servers refuses writes during each deploy. With `acks: "all"`, a lone survivor
+   * accepts them. @default "serve"
    */
   readonly onDegraded?: "serve" | "fail";
   /**

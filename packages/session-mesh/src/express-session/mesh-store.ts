@@ -615,12 +615,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (ids.length < given.length) this.#warnOnce("destroy", logLine("SM_STORE_DESTROY_NO_ID", {}));
     const sids = ids.filter((id) => nameInHandle(id) === undefined);
     const ended = sids.flatMap((sid) => this.#generated.endedWith(sid));
+    const named = new Set(sids);
     const endings = ended.map((sid) => {
       this.#seen.delete(sid);
       const rawId = this.#rawIdOf(sid);
       if (rawId === undefined) return undefined;
       this.#supersede(rawId, { data: undefined, maxAge: null });
-      return this.#sessions.destroy(rawId);
+      // Any other id is the `cameWith` of a generated session. In a migration, the old store may
+      // have shown its data.
+      const isUnseen = !named.has(sid) && !this.#migration;
+      return isUnseen ? this.#sessions.destroyUnseen(rawId) : this.#sessions.destroy(rawId);
     });
     const names = ids.flatMap((id) => nameInHandle(id) ?? []);
     for (const name of names) {

@@ -61,6 +61,13 @@ export class ExpiryListeners {
     };
   }
 
+  /** Reports a session that is about to be destroyed, if it has expired. */
+  beforeDestroy(name: SessionId): void {
+    const expiry = this.#context.runtime.run((replica) => replica.takeExpiryOf(name));
+    // A listener must find the session destroyed, and must not run inside the caller's logout.
+    if (expiry) queueMicrotask(() => this.#callAll(expiry));
+  }
+
   #schedule(): void {
     this.#context.runtime.clock.after(0, () => this.#callSome());
   }
@@ -72,9 +79,13 @@ export class ExpiryListeners {
       let expiry: Expiry | undefined;
       runtime.feed((replica) => void (expiry = replica.takeExpiry()));
       if (!expiry) return;
-      for (const subscription of this.#subscriptions) void this.#call(subscription, expiry);
+      this.#callAll(expiry);
     } while (runtime.clock.elapsedMs() < untilMs);
     this.#schedule();
+  }
+
+  #callAll(expiry: Expiry): void {
+    for (const subscription of this.#subscriptions) void this.#call(subscription, expiry);
   }
 
   async #call(subscription: Subscription, expiry: Expiry): Promise<void> {

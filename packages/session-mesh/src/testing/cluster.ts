@@ -156,7 +156,8 @@ export class TestCluster {
 
   /**
    * Resolves when the nodes that reach each other hold the same sessions and regard all others as
-   * down. It advances the clock by the few seconds that they need for that.
+   * down. It advances the clock by the few seconds that they need for that. Expired sessions do not
+   * count, because each node drops them in its own time.
    */
   async settle(): Promise<void> {
     await this.#network.delivered();
@@ -202,7 +203,14 @@ export class TestCluster {
 
   /** What has yet to happen before the cluster has settled. */
   #obstacle(): string | undefined {
-    const all = [...this.#running].map((mesh) => ({ address: mesh.address, ...mesh.status() }));
+    const nowMs = this.#clock.now();
+    const all = [...this.#running].map((mesh) => ({
+      ...mesh.health(),
+      address: mesh.address,
+      fingerprint: mesh.sessions.context.runtime.run((replica) =>
+        replica.liveFingerprint(nowMs - mesh.limits.clockMarginMs),
+      ),
+    }));
     for (const { node, address, members, filling, fingerprint } of all) {
       const side = all.filter((other) => this.#network.reaches(address, other.address));
       for (const peer of side.filter((other) => other.node !== node)) {

@@ -129,6 +129,12 @@ export class Retention {
     return !this.#membership.view.everyExpected((member) => roster.isTrusted(member));
   }
 
+  /** Whether every node that may still serve a session is answering. */
+  get isEveryoneInReach(): boolean {
+    const { view, links } = this.#membership;
+    return !this.#mayLeaverServe && view.everyExpected((member) => links.isResponsive(member));
+  }
+
   /** The peer's process ended, and its data with it. */
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);

@@ -9,7 +9,7 @@
 import { assert } from "../../errors.js";
 import type { Millis, SessionId } from "../../ids.js";
 import type { View } from "../document/view.js";
-import { expiresAtMs } from "../life/expiry.js";
+import { expiresAtMs, lifetimeAt } from "../life/expiry.js";
 import { CUTOFF, KEY_NAME } from "../life/field-names.js";
 import { hasGenerations } from "../life/generations.js";
 import { Session } from "./session.js";
@@ -50,9 +50,7 @@ export class ExpiryQueue {
 
   /** Queues a session that no member can revive. Returns false if there is nothing to report. */
   add(summary: SessionSummary): boolean {
-    if (expiresAtMs(summary) <= (this.#reported.get(summary.session) ?? -1)) return false;
-    const named = this.#table.get(summary.session)?.named;
-    if (!named || named.has(CUTOFF) || named.has(KEY_NAME) || hasGenerations(named)) return false;
+    if (!this.#isDue(summary.session, expiresAtMs(summary))) return false;
     if (this.#queue.push(summary) === 1) this.#onDue();
     return true;
   }
@@ -61,17 +59,17 @@ export class ExpiryQueue {
   take(): Expiry | undefined {
     for (let summary = this.#queue.pop(); summary; summary = this.#queue.pop()) {
       const { session } = summary;
-      if (this.#table.get(session)?.changedAtMs !== summary.changedAtMs) continue;
-      const item = this.#table.toItem(session);
-      assert(item?.kind === "state", "a session in the table has no copy", session);
-      // Opening the table's own object would push a live session out of the hot ones.
-      const copy = new Session(session, item.envelope, this.#table.digester);
-      copy.applyState(item);
-      const expiredAtMs = expiresAtMs(copy);
-      this.#remember(session, expiredAtMs);
-      return { session, createdAtMs: copy.createdAtMs, expiredAtMs, root: copy.shown };
+      if (this.#table.get(session)?.changedAtMs === summary.changedAtMs)
+        return this.#report(session);
     }
     return undefined;
+  }
+
+  /** Takes a session ahead of the sweep, if it has expired and has not been reported. */
+  takeEarly(id: SessionId, nowMs: Millis): Expiry | undefined {
+    const session = this.#table.get(id);
+    if (!session || lifetimeAt(session, nowMs) === "live") return undefined;
+    return this.#isDue(id, expiresAtMs(session)) ? this.#report(id) : undefined;
   }
 
   /** Whether the table still holds a session whose end has been reported. */
@@ -79,6 +77,23 @@ export class ExpiryQueue {
     const endMs = this.#reported.get(id);
     const session = endMs === undefined ? undefined : this.#table.get(id);
     return session !== undefined && expiresAtMs(session) <= (endMs as Millis);
+  }
+
+  #isDue(id: SessionId, endMs: Millis): boolean {
+    if (endMs <= (this.#reported.get(id) ?? -1)) return false;
+    const named = this.#table.get(id)?.named;
+    return !!named && !named.has(CUTOFF) && !named.has(KEY_NAME) && !hasGenerations(named);
+  }
+
+  #report(session: SessionId): Expiry {
+    const item = this.#table.toItem(session);
+    assert(item?.kind === "state", "a session in the table has no copy", session);
+    // Opening the table's own object would push a live session out of the hot ones.
+    const copy = new Session(session, item.envelope, this.#table.digester);
+    copy.applyState(item);
+    const expiredAtMs = expiresAtMs(copy);
+    this.#remember(session, expiredAtMs);
+    return { session, createdAtMs: copy.createdAtMs, expiredAtMs, root: copy.shown };
   }
 
   #remember(session: SessionId, endMs: Millis): void {
