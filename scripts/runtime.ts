@@ -58,9 +58,9 @@ export function checkRuntime(given: string, givenLicence: string | undefined): R
     throw new Missing(`${given} does not run as Node on this machine. ${REMEDY}`);
   const path = realpathSync(execPath);
   const [major = 0, minor = 0] = version.split(".").map(Number);
-  if (major < 20 || (major === 20 && minor < 19)) {
+  if (!(major > 22 || (major === 22 && minor >= 3) || (major === 20 && minor >= 19))) {
     throw new Missing(
-      `${given} is Node ${version}, and the sidecar needs 20.19 or later. ${REMEDY}`,
+      `${given} is Node ${version}, and the sidecar needs 20.19 to 20.x, or 22.3 or later. ${REMEDY}`,
     );
   }
   // The native part of lmdb is the one that was installed for this machine.

@@ -36,7 +36,6 @@ const STEPS = {
 
 /** Installs what the named packages need. Without names, it installs everything. */
 function install(...packages) {
-  node("scripts/check-node.js");
   const filters = packages.flatMap((name) => ["--filter", name]);
   pnpm("install", "--frozen-lockfile", "--loglevel=error", ...filters);
 }
@@ -56,6 +55,7 @@ function node(...words) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+node("scripts/check-node.js");
 for (const name of process.argv.slice(2)) {
   if (!Object.hasOwn(STEPS, name)) {
     throw new Error(`There is no step "${name}". Use one of: ${Object.keys(STEPS).join(", ")}.`);

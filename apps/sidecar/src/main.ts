@@ -1,5 +1,5 @@
 #!/usr/bin/env node
 /** The binary `session-mesh`. An old Node cannot parse the rest, so that is loaded after a check. */
-import { refusesOldNode } from "session-mesh/node-version";
+import { refusesNodeForSidecar } from "session-mesh/node-version";
 
-if (!refusesOldNode()) void import("./cli/cli.js");
+if (!refusesNodeForSidecar()) void import("./cli/cli.js");

@@ -2,7 +2,7 @@
 export const OPTION_ERRORS = {
   SM_NODE_TOO_OLD: {
     code: "option",
-    problem: "session-mesh needs Node 20.19 or later, and this is Node {version}.",
+    problem: "session-mesh needs Node 20.19 to 20.x, or 22 or later, and this is Node {version}.",
     remedy: "Install a newer Node.",
   },
   SM_INVALID_OPTION: {
