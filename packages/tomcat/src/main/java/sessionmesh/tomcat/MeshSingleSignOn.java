@@ -131,8 +131,11 @@ public final class MeshSingleSignOn extends SingleSignOn {
       containerLog.error(Problem.SM_TOMCAT_SSO_MANAGER.message());
       return;
     }
-    SignOn signOn = store.create(getContainer(), id, user, authType);
-    if (reads.get() != null) reads.get().signOns.put(id, signOn);
+    writeForRequest(
+        () -> {
+          SignOn signOn = store.create(getContainer(), id, user, authType);
+          if (reads.get() != null) reads.get().signOns.put(id, signOn);
+        });
   }
 
   @Override
@@ -140,7 +143,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
       String id, Principal user, String authType, String name, String password) {
     SingleSignOnEntry entry = cache.get(id);
     if (entry == null || entry.getCanReauthenticate()) return false;
-    read(id).setUser(user, authType);
+    writeForRequest(() -> read(id).setUser(user, authType));
     return true;
   }
 
@@ -152,7 +155,8 @@ public final class MeshSingleSignOn extends SingleSignOn {
     if (isNew && !(session instanceof MeshSession))
       session.addSessionListener(getSessionListener(id));
     session.setNote(SignOn.NOTE, id);
-    signOn.join(session instanceof MeshSession ? ((MeshSession) session).ofCaller() : session);
+    Session own = session instanceof MeshSession ? ((MeshSession) session).ofCaller() : session;
+    writeForRequest(() -> signOn.join(own));
     return true;
   }
 
@@ -175,6 +179,13 @@ public final class MeshSingleSignOn extends SingleSignOn {
   /** A sign-on drops the sessions that it finds ended. */
   @Override
   protected void removeSession(String id, Session session) {}
+
+  /** A login waits for its sign-on as it does for its save. */
+  private static void writeForRequest(Runnable write) {
+    Session own = Exchange.current() == null ? null : Exchange.current().ownSession();
+    if (own instanceof MeshSession) ((MeshSession) own).writeForRequest(write);
+    else write.run();
+  }
 
   private static void end(Session session) {
     if (session instanceof MeshSession) ((MeshSession) session).logOut(true);

@@ -8,14 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.function.Consumer;
 
 /** A port that forwards to another on loopback. Without a target, it closes every connection. */
 public final class Link {
+  /** Hears of the bytes in both directions, as text. They wait until it returns. */
+  public interface Hook {
+    void accept(String chunk) throws Exception;
+  }
+
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new ArrayList<>();
   private int target;
-  private volatile Consumer<String> beforeChunk = chunk -> {};
+  private volatile Hook beforeChunk = chunk -> {};
 
   public Link() throws IOException {
     Cleanup.whenOver(this::cut);
@@ -38,6 +42,10 @@ public final class Link {
 
   public synchronized void leadTo(int port) {
     target = port;
+  }
+
+  public void beforeChunk(Hook hook) {
+    beforeChunk = hook;
   }
 
   /** What contains this text waits at the gate. */
@@ -66,7 +74,7 @@ public final class Link {
     }
   }
 
-  private void copy(Socket from, Socket to) throws IOException {
+  private void copy(Socket from, Socket to) throws Exception {
     try (from;
         to) {
       to.setTcpNoDelay(true);

@@ -6,6 +6,7 @@ import static sessionmesh.kit.Patience.until;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -269,6 +270,15 @@ public final class Server {
     Task<Browser.Page> page = Task.call(() -> serve(user, path, code));
     gate.awaitArrival();
     return page;
+  }
+
+  /** How many requests of all Tomcats wait for the lock of a session. */
+  public static long waitingCount() {
+    return Thread.getAllStackTraces().values().stream()
+        .map(Arrays::toString)
+        .filter(each -> each.contains("Carriers.waitUntil") && each.contains("QueuedMonitor.take"))
+        .filter(each -> each.contains("EntryValve"))
+        .count();
   }
 
   /** Begins a request that runs until the gate is opened. */

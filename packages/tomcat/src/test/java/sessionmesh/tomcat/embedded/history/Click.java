@@ -52,6 +52,15 @@ final class Click {
   String cameWith;
   boolean hasOldId;
   boolean isOver;
+
+  /** Only of a request that was delayed: whether it found a session. */
+  Boolean hasSession;
+
+  boolean isDelayed;
+
+  /** Whether it got a copy from before a login on its own Tomcat. */
+  boolean hasCopy;
+
   HttpSession session;
 
   private final BlockingQueue<String> actions = new LinkedBlockingQueue<>();
@@ -69,6 +78,16 @@ final class Click {
   }
 
   Map<String, String> send(String path, Browser user) throws IOException {
+    open(path, user);
+    Map<String, String> result = nextResult();
+    boolean isPassword = path.endsWith("_check");
+    boolean isRefused = isPassword && result.containsValue("408");
+    if (isRefused && !hasOldId) logouts.put(place, false);
+    if ((isPassword && !isRefused) || result.containsValue("/login")) changes.add(place);
+    return result;
+  }
+
+  void open(String path, Browser user) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), machine.port());
     OPEN.put(socket.getLocalPort(), this);
     boolean isPassword = path.endsWith("_check");
@@ -81,11 +100,10 @@ final class Click {
         .getOutputStream()
         .write((line + head + user.cookieHeader() + "\r\n\r\n").getBytes(ISO_8859_1));
     Machine.THREADS.submit(() -> results.add(Map.of("status", receive(socket))));
-    Map<String, String> result = nextResult();
-    boolean isRefused = isPassword && result.containsValue("408");
-    if (isRefused && !hasOldId) logouts.put(place, false);
-    if ((isPassword && !isRefused) || result.containsValue("/login")) changes.add(place);
-    return result;
+  }
+
+  boolean hasResult() {
+    return !results.isEmpty();
   }
 
   /** Tomcat closes the connection when it has done with the request. */
@@ -124,16 +142,17 @@ final class Click {
     return next(actions);
   }
 
-  /** Whether the two ran at the same time, on two Tomcats. */
+  /** Whether the two ran at the same time, on two Tomcats or as if. */
   boolean crosses(Click other) {
-    return !machine.equals(other.machine) && overlaps(other);
+    boolean isApart = !machine.equals(other.machine) || hasCopy || other.hasCopy;
+    return isApart && !equals(other) && overlaps(other);
   }
 
   boolean overlaps(Click other) {
     return firstPlace <= other.place && other.firstPlace <= place;
   }
 
-  private Map<String, String> nextResult() {
+  Map<String, String> nextResult() {
     Map<String, String> result = next(results);
     isOver = result.containsKey("status");
     return result;

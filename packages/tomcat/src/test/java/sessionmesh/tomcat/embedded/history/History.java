@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   2:B/secure   request 2 goes to Tomcat B, with the cookies of that moment, and waits there
+ *   2:B/~3       the same, but it arrives only while the next request waits for its third write
  *   2:set.x      its servlet does one thing (see Shop), until 2:end
  *   2:drop       the browser will ignore its response, as after a second click
  *   A:watch      a round of A's watcher. A:reload reloads the application, A:restart the sidecar
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 record History(List<Step> steps) {
   /** Request 0 marks its session with this attribute, which no other request writes. */
   static final String MARK = "mark";
+
+  /** Three writes change the id, and the next one saves the login. */
+  private static final int SAVE_WRITE = 4;
 
   private static final String START = "0:A/ 0:set.mark 0:set.x 0:add.cart 0:bind.seat 0:end";
   private static final String USUAL =
@@ -34,6 +38,15 @@ record History(List<Step> steps) {
 
     boolean sends() {
       return action.contains("/");
+    }
+
+    /** The write at which it arrives; 0 if it arrives at once. */
+    int delay() {
+      return action.contains("~") ? Integer.parseInt(action.split("~")[1]) : 0;
+    }
+
+    boolean changesId() {
+      return action.matches("signIn|login|changeId|.*/secure|.*_check");
     }
 
     /** The names, of those that "look" shows, that it may change. */
@@ -85,6 +98,45 @@ record History(List<Step> steps) {
       line.add(request + ":" + action);
     }
     return parse(String.join(" ", line));
+  }
+
+  /** The same history, with further requests that arrive while a login waits for the mesh. */
+  static History drawWithDelays(long seed) {
+    SplittableRandom random = new SplittableRandom(~seed);
+    List<Step> steps = new ArrayList<>(draw(seed).steps);
+    // Last to first, so that no place moves before its turn.
+    for (int at = steps.size() - 1; at >= 0; at--) {
+      Step login = steps.get(at);
+      if (!login.changesId() || random.nextInt(3) == 0) continue;
+      int write = Math.min(random.nextInt(1, 6), SAVE_WRITE);
+      int after = write == SAVE_WRITE ? gather(steps, at) : at + 1;
+      String actor = Integer.toString(100 + at);
+      for (int left = random.nextInt(1, 5); left >= 0; left--) {
+        after = random.nextInt(after, Math.min(after + 3, steps.size()) + 1);
+        String action = left == 0 ? "end" : drawAction(random);
+        steps.add(after++, new Step(actor, action));
+        if ("end".equals(action)) break;
+      }
+      String own = tomcatOf(login.actor, steps);
+      String tomcat = random.nextBoolean() ? own : oneOf("A B", random);
+      steps.add(at, new Step(actor, tomcat + "/~" + write));
+    }
+    return new History(steps);
+  }
+
+  /** Lets the request of this step run to its end at once. Returns the place after that. */
+  private static int gather(List<Step> steps, int at) {
+    List<Step> later = steps.subList(at, steps.size());
+    String actor = later.get(0).actor;
+    List<Step> own = later.stream().filter(each -> each.actor.equals(actor)).toList();
+    later.removeAll(own);
+    later.addAll(0, own);
+    return at + own.size();
+  }
+
+  private static String tomcatOf(String actor, List<Step> steps) {
+    Step first = steps.stream().filter(each -> each.actor.equals(actor)).findFirst().orElseThrow();
+    return first.action.substring(0, 1);
   }
 
   private static String drawAction(SplittableRandom random) {

@@ -18,6 +18,7 @@ import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.tomcat.util.descriptor.web.ErrorPage;
+import sessionmesh.kit.Link;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.embedded.Server;
 
@@ -35,12 +36,16 @@ final class Machine {
   /** The ids that its listeners have heard a session give up. */
   final Set<String> oldIds = ConcurrentHashMap.newKeySet();
 
+  /** Its way to the sidecar. Null if that is direct, as leases need it. */
+  final Link link;
+
   private final Server server;
   private final StandardContext context;
   private Sidecar sidecar;
 
   /** Without a sidecar, it has Tomcat's own Manager. `route` may be null. */
-  Machine(Server server, Sidecar sidecar, String route) throws Exception {
+  Machine(Server server, Sidecar sidecar, Link link, String route) throws Exception {
+    this.link = link;
     this.server = server;
     this.sidecar = sidecar;
     server.tomcat.getEngine().setJvmRoute(route);

@@ -1,0 +1,37 @@
+package sessionmesh.tomcat.internal.session;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/** The old ids of the logins that wait for the mesh: one entry for each waiting thread. */
+final class OldIds {
+  /** Both clicks of a double click can wait at once. */
+  private final ConcurrentMap<String, List<OldId>> byId = new ConcurrentHashMap<>();
+
+  List<OldId> get(String id) {
+    return byId.getOrDefault(id, Collections.emptyList());
+  }
+
+  void add(OldId old) {
+    byId.compute(
+        old.id,
+        (id, others) -> {
+          List<OldId> all = others == null ? new ArrayList<>() : new ArrayList<>(others);
+          all.add(old);
+          return all;
+        });
+  }
+
+  void remove(OldId old) {
+    byId.computeIfPresent(
+        old.id,
+        (id, all) -> {
+          List<OldId> others = new ArrayList<>(all);
+          others.remove(old);
+          return others.isEmpty() ? null : others;
+        });
+  }
+}
