@@ -3,13 +3,13 @@ package sessionmesh.tomcat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.catalina.Context;
 import org.apache.catalina.Session;
+import sessionmesh.tomcat.internal.login.SignOns;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.session.Routes;
 import sessionmesh.tomcat.internal.sidecar.UserCommands;
@@ -21,19 +21,24 @@ final class ClusterUsers implements MeshUsers {
   private final Function<String, Session> sessions;
   private final Supplier<UnaryOperator<String>> currentIds;
   private final BiConsumer<String, List<String>> onLoggedOut;
-  private final BooleanSupplier hasSignOn;
+  private final SignOns signOns;
+
+  /** Gives null if the application has no single sign-on. */
+  private final Supplier<MeshSingleSignOn> valve;
 
   ClusterUsers(
       UserIndex index,
       Function<String, Session> sessions,
       Supplier<UnaryOperator<String>> currentIds,
       BiConsumer<String, List<String>> onLoggedOut,
-      BooleanSupplier hasSignOn) {
+      Supplier<MeshSingleSignOn> valve,
+      SignOns signOns) {
     this.index = index;
     this.sessions = sessions;
     this.currentIds = currentIds;
     this.onLoggedOut = onLoggedOut;
-    this.hasSignOn = hasSignOn;
+    this.valve = valve;
+    this.signOns = signOns;
   }
 
   /** By reflection, because ServletContext is in `javax` or in `jakarta`. */
@@ -61,15 +66,19 @@ final class ClusterUsers implements MeshUsers {
   public Logout logOut(String user) {
     List<String> ids = index.knownIdsOf(user);
     int ended = 0;
-    // A single sign-on would log the user in again. Only a logout through Tomcat ends it at once.
-    if (hasSignOn.getAsBoolean()) {
+    boolean areSignOnsOver = true;
+    MeshSingleSignOn signOn = valve.get();
+    if (signOn != null) {
+      // These may have joined sign-ons of 0.14 or of another name, which the index lacks.
       for (String id : ids) {
         if (expire(id)) ended++;
       }
+      areSignOnsOver = signOn.logOut(user, signOns);
+      if (!areSignOnsOver) index.onUnconfirmed();
     }
     UserCommands.Revoked rest = index.logOut(user);
     onLoggedOut.accept(user, ids);
-    return new Logout(ended + rest.ended, rest.isConfirmed);
+    return new Logout(ended + rest.ended, areSignOnsOver && rest.isConfirmed);
   }
 
   @Override

@@ -138,7 +138,8 @@ public final class MeshManager extends ManagerOptions {
             this::peek,
             store::currentIds,
             store::onLoggedOut,
-            () -> MeshSingleSignOn.above(getContext()) != null);
+            () -> MeshSingleSignOn.above(getContext()),
+            signOns);
     users.offerTo(getContext());
     new Adoption(store).run();
     watcher = new SessionWatcher(store, cluster);

@@ -24,6 +24,7 @@ import sessionmesh.tomcat.internal.login.SignOns;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.request.Exchange;
 import sessionmesh.tomcat.internal.session.MeshSession;
+import sessionmesh.tomcat.internal.users.SignOnIndex;
 
 /**
  * Tomcat's SingleSignOn with its entries in the mesh: one login and one logout for the applications
@@ -73,6 +74,14 @@ public final class MeshSingleSignOn extends SingleSignOn {
       }
     }
     return null;
+  }
+
+  /** Ends a user's sign-ons so far. Returns whether all machines have confirmed that. */
+  boolean logOut(String user, SignOns store) {
+    SignOnIndex index = store.index(getContainer());
+    // The sessions of those in reach end now, and the others at their next request.
+    for (String id : index.idsOf(user)) read(id, store).logOut(null);
+    return index.logOut(user);
   }
 
   @Override

@@ -21,7 +21,10 @@ public interface MeshUsers {
   /** The user's live sessions. Listing them does not renew them. */
   Sessions sessionsOf(String user);
 
-  /** Ends every login of the user so far, including those that no list here shows. */
+  /**
+   * Ends every login of the user so far, including those that no list here shows. With {@link
+   * MeshSingleSignOn}, it also ends the user's sign-ons, and their sessions in other applications.
+   */
   Logout logOut(String user);
 
   /** Ends one session. Returns whether it was found. */

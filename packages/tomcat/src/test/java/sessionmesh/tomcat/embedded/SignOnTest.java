@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.servlet.http.HttpSession;
 import org.apache.catalina.core.StandardContext;
@@ -28,6 +29,7 @@ import sessionmesh.kit.Sidecar;
 import sessionmesh.kit.Task;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.MeshSingleSignOn;
+import sessionmesh.tomcat.MeshUsers;
 
 /** Whom a single sign-on lets in, for how long, and what its logout ends. */
 @ExtendWith(Cleanup.class)
@@ -193,6 +195,80 @@ class SignOnTest {
                 .toString()
                 .startsWith("[unknown"));
     assertEquals("ada", near.who(holderOf(ada)));
+  }
+
+  private static MeshUsers usersOfShop(Server server) {
+    return (MeshUsers)
+        server.context("/shop").getServletContext().getAttribute(MeshUsers.ATTRIBUTE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logOutEndsASignOnThatOnlyOtherApplicationsHaveJoined(boolean isSealed) throws Exception {
+    Path key = Files.writeString(Cleanup.directory().resolve("key"), "the key of this year");
+    Consumer<MeshManager> options =
+        manager -> {
+          manager.setKeyFile(key.toString());
+          manager.setSealed(isSealed);
+        };
+    Server one = start(options);
+    Server two = start(options);
+    Browser ada = one.logIn("ada");
+    Browser bob = one.logIn("bob");
+    assertEquals("ada", join(one, ada, "/plain"));
+
+    MeshUsers.Logout logout = usersOfShop(two).logOut("ada");
+    assertEquals("0 true", logout.ended() + " " + logout.isConfirmed());
+    untilEquals(true, () -> one.ended.contains(ada.id()));
+    for (String each : List.of("/shop", "/plain", "")) {
+      assertEquals("log in, please", ada.copy().get(one.url(each + "/secure")).toString(), each);
+    }
+    assertEquals("bob", join(two, bob, "/shop"));
+    assertEquals("ada", join(two, one.logIn("ada"), "/shop"));
+  }
+
+  @Test
+  void logOutSparesTheSignOnsOfAnotherValve() throws Exception {
+    Server own = start();
+    Server other = site.prepare(manager -> {});
+    other.tomcat.getEngine().getPipeline().addValve(new MeshSingleSignOn());
+    other.add("");
+    Browser ada = other.start().logIn("ada");
+    usersOfShop(own).logOut("ada");
+    assertEquals("ada", other.who(holderOf(ada)));
+  }
+
+  @Test
+  void logOutEndsASignOnFromBeyondACutWhenThatHeals() throws Exception {
+    Pair pair = new Pair();
+    Server near = start(manager -> manager.setPort(pair.near.port));
+    Server far = start(manager -> manager.setPort(pair.far.port));
+    pair.cut();
+    Browser ada = far.logIn("ada");
+    assertFalse(usersOfShop(near).logOut("ada").isConfirmed());
+    pair.heal();
+    untilEquals("nobody", () -> far.who(ada.copy()));
+    assertEquals("log in, please", ada.get(near.url("/shop/secure")).toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void logOutIsNotConfirmedIfOneOfItsRevocationsIsNot(int unconfirmed) throws Exception {
+    Pair pair = new Pair();
+    Link link = Link.to(pair.near.port);
+    Server server = start(manager -> manager.setPort(link.port()));
+    AtomicInteger count = new AtomicInteger();
+    link.beforeChunk(
+        chunk -> {
+          if (!chunk.contains("MESH.REVOKE")) return;
+          if (count.incrementAndGet() == unconfirmed) pair.cut();
+          else pair.heal();
+        });
+    assertFalse(usersOfShop(server).logOut("ada").isConfirmed());
+    assertEquals(2, count.get());
+    link.beforeChunk(chunk -> {});
+    pair.heal();
+    assertTrue(usersOfShop(server).logOut("ada").isConfirmed());
   }
 
   @Test

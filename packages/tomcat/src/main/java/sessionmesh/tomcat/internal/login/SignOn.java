@@ -5,6 +5,7 @@ import java.security.Principal;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.catalina.Session;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Outcomes;
@@ -15,7 +16,9 @@ import sessionmesh.tomcat.internal.sidecar.Loaded;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.sidecar.Saved;
+import sessionmesh.tomcat.internal.users.SignOnIndex;
 import sessionmesh.tomcat.internal.value.Digest;
+import sessionmesh.tomcat.internal.value.OpenFields;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
@@ -94,11 +97,12 @@ public final class SignOn {
     Change change = changeOfUser(principal, authType);
     // With this field, a full sidecar takes it from its reserve, like the session after a login.
     change.set.put(Renames.FORMER_IDS, bytesOf(""));
-    save(MeshClient.Mode.CREATE, change);
+    save(MeshClient.Mode.CREATE, () -> indexed(change));
   }
 
   public void setUser(Principal principal, String authType) {
-    save(MeshClient.Mode.UPDATE, changeOfUser(principal, authType));
+    Change change = changeOfUser(principal, authType);
+    save(MeshClient.Mode.UPDATE, () -> indexed(change));
   }
 
   /** Lists a session, and lets the sign-on be idle for as long as that session may be. */
@@ -119,7 +123,7 @@ public final class SignOn {
     if (isLonger) idleMs = sessionIdleMs;
     Change change = new Change();
     change.set.put(field, value);
-    save(MeshClient.Mode.UPDATE, change);
+    save(MeshClient.Mode.UPDATE, () -> change);
   }
 
   /** Also drops the sessions that it finds ended. */
@@ -135,7 +139,7 @@ public final class SignOn {
     }
     if (!isLive || change.isEmpty()) return isLive;
     fields.keySet().removeAll(change.removed);
-    save(MeshClient.Mode.UPDATE, change);
+    save(MeshClient.Mode.UPDATE, () -> change);
     return isFound();
   }
 
@@ -163,14 +167,21 @@ public final class SignOn {
     return change;
   }
 
-  private void save(MeshClient.Mode mode, Change change) {
+  /** Lets a logout of its user find it. This asks the sidecar. */
+  private Change indexed(Change change) {
+    String user = login.principal == null ? null : login.principal.getName();
+    new SignOnIndex(client).addTo(change, fields.get(OpenFields.USER), user);
+    return change;
+  }
+
+  private void save(MeshClient.Mode mode, Supplier<Change> change) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = idleMs;
-    options.change = change;
     // Without a version cookie, the reply waits for all machines, and the next request finds it on
     // any.
     options.versionCookies = null;
     try {
+      options.change = change.get();
       Saved.Status result = client.save(id, mode, options).status;
       if (result == Saved.Status.GONE) status = Loaded.Status.DESTROYED;
       else status = result == Saved.Status.ABSENT ? Loaded.Status.ABSENT : Loaded.Status.FOUND;

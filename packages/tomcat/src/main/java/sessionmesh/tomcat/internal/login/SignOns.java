@@ -6,6 +6,7 @@ import org.apache.catalina.Context;
 import sessionmesh.tomcat.internal.container.Application;
 import sessionmesh.tomcat.internal.report.Outcomes;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
+import sessionmesh.tomcat.internal.users.SignOnIndex;
 
 /** Reaches single sign-ons through the connections of one application, and by its rules. */
 public final class SignOns {
@@ -35,9 +36,15 @@ public final class SignOns {
     return signOn;
   }
 
+  public SignOnIndex index(Container scope) {
+    return new SignOnIndex(clientOf(scope));
+  }
+
   private SignOn signOn(Container scope, String id) {
-    String name = Application.nameOf(scope);
-    return new SignOn(
-        id, client.under(keyPrefix + "-sso:" + name + ":"), logins.forSignOn(name), outcomes);
+    return new SignOn(id, clientOf(scope), logins.forSignOn(Application.nameOf(scope)), outcomes);
+  }
+
+  private MeshClient clientOf(Container scope) {
+    return client.under(keyPrefix + "-sso:" + Application.nameOf(scope) + ":");
   }
 }

@@ -63,6 +63,11 @@ public final class UserIndex {
     return reported(commands.revoke(nameOf(user)));
   }
 
+  /** Warns that a machine has not confirmed another part of a logout. */
+  public void onUnconfirmed() {
+    report(false, Problem.SM_TOMCAT_USER_LOGOUT);
+  }
+
   /** Ends the logins that {@link Identity#aliasOf} names. */
   public UserCommands.Revoked logOutAlias(String alias) {
     return reported(commands.revoke(nameOfAlias(alias), ALIAS_KEPT_MS));
@@ -101,7 +106,7 @@ public final class UserIndex {
     return nameOf(application + "\nalias", alias);
   }
 
-  private static String nameOf(String scope, String user) {
+  static String nameOf(String scope, String user) {
     if (user == null || user.isEmpty()) {
       throw new IllegalArgumentException(Problem.SM_TOMCAT_USER_EMPTY.message());
     }
