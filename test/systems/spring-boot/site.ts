@@ -46,6 +46,11 @@ export class Site {
     return new Site(await startPatientSidecars(2, { redis }), jvm, PASSWORD);
   }
 
+  /** With sidecars that the caller has started. `close` stops them. */
+  static beside(sidecars: readonly Sidecar[], password: string): Site {
+    return new Site(sidecars, QUICK_JVM, password);
+  }
+
   /** With sidecars that `links` can cut off from each other. They have no password. */
   static async openLinked(links: LinkedSidecars): Promise<Site> {
     const patient = { ackDeadlineMs: 10_000, limits: { redialDelayMsMax: 200 } };

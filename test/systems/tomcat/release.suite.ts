@@ -6,6 +6,7 @@ import { accessor } from "./accessor.suite.js";
 import { attributes } from "./attributes.suite.js";
 import { type Cluster, startTomcats } from "./cluster.js";
 import { failures } from "./failures.suite.js";
+import { oldId } from "./old-id.suite.js";
 import { responses } from "./responses.suite.js";
 import { sessions } from "./sessions.suite.js";
 import { missingFor, type Release } from "./tomcats.js";
@@ -31,6 +32,7 @@ export function describeTomcat(release: Release): void {
     sessions(started);
     attributes(started);
     if (release === "11") accessor(started);
+    if (release === "11" || IS_EXHAUSTIVE) oldId(started);
     // These start a Tomcat each, so only `.ci/run tomcat` repeats them on the other releases.
     if (release === "10" || IS_EXHAUSTIVE) failures(started);
   });

@@ -14,7 +14,7 @@ export const PROPERTIES = {
   "session-mesh.drain-ms": 0,
 };
 
-const withoutStarter = (pom: string): string =>
+export const withoutStarter = (pom: string): string =>
   pom.replace(/<dependency>\s*<groupId>example\.sessionmesh[^]*?<\/dependency>/, "");
 
 export async function startServers(builder: Builder, site: Site, boot: string): Promise<Servers> {
