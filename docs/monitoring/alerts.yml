@@ -118,6 +118,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.id }}"
           runbook: "docs/guides/MONITORING.md#{{ $labels.id }}"
+      - alert: SessionMeshCopiesDiffer
+        expr: increase(session_mesh_copies_differing_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found a session whose copies differ"
+          runbook: docs/guides/MONITORING.md#copies-differ
       - alert: SessionMeshNodeTooOld
         expr: session_mesh_alive unless max without (id) (session_mesh_problems)
         for: 30m

@@ -8,6 +8,7 @@ import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { largeKeysBench } from "./large-keys.bench.js";
 import { loginBench } from "./login.bench.js";
+import { lostLoginsBench } from "./lost-logins.bench.js";
 import { memoryPeakBench } from "./memory-peak.bench.js";
 import { memorySiteBench } from "./memory-site.bench.js";
 import { memoryBench } from "./memory.bench.js";
@@ -17,6 +18,7 @@ import { type RedisServer, startRedis } from "./redis.js";
 import { printResults, type Result } from "./result.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
+import { scrubBench } from "./scrub.bench.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
@@ -28,6 +30,7 @@ type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
   tomcat: () => tomcatBench(crowd(), true),
+  "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),
   nodes: () => nodesBench(sized(500)),
@@ -49,6 +52,7 @@ const benches: Record<string, Part> = {
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
   expiry: () => expiryBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
+  scrub: async () => scrubBench(scale.sessions),
   scale: () => scaleBench(scale, ROOT),
 };
 

@@ -22,6 +22,7 @@ export type Timer =
   | { readonly kind: "tick" }
   | { readonly kind: "audit" }
   | { readonly kind: "repair"; readonly peer: NodeId }
+  | { readonly kind: "scrub" }
   | { readonly kind: "collect" }
   | { readonly kind: "ack-deadline" }
   | { readonly kind: "push-flush"; readonly peer: NodeId }

@@ -48,25 +48,43 @@ test("a process keeps its writer id for a reused id while no member is given up"
 });
 
 // These tests record faults. When one fails because the nodes agree, remove its limit from the docs.
-describe("known limits: equal digests hide different values", () => {
+describe("known limits: equal digests hide different values, and a node reports it", () => {
+  function planted(options: Parameters<typeof scenario>[0]): Scenario {
+    const mesh = scenario(options);
+    mesh.cluster.isDifferencePlanted = true;
+    return mesh;
+  }
+
   function expectHidden(mesh: Scenario, values: unknown[]): void {
     const fingerprints = mesh.cluster.names.map((node) => mesh.status(node).fingerprint);
     expect(new Set(fingerprints).size).toBe(1);
     expect(valuesOn(mesh)).toEqual(values);
+    const findings = mesh.events.filter(({ event }) => event.type === "copies-differ");
+    expect(findings[0]?.event).toMatchObject({ session: sessionIdOf("s"), isDamaged: false });
   }
 
-  test("an old snapshot returns with a session whose id its writer has used again", () => {
-    const mesh = scenario({ nodes: 2, limits, disks: {} });
+  function restoreOldSnapshot(mesh: Scenario): Scenario {
     mesh.write("n1", "s", { first: 1 }, "1d").settle().run("2s");
     const snapshot = mesh.cluster.diskOf("n2")!.image();
     mesh.idle("n1", "s", "5s").run("60s").expect("n1", "s", "absent");
     mesh.write("n1", "s", { second: 1 }, "10m").settle();
     mesh.crash("n2").cluster.diskOf("n2")!.replace(snapshot);
-    expectHidden(mesh.restart("n2").run("30s"), [{ second: 1 }, { first: 1 }]);
+    return mesh.restart("n2").run("30s");
+  }
+
+  test("a finding fails a run that has not planted it", () => {
+    expect(() => restoreOldSnapshot(scenario({ nodes: 2, limits, disks: {} }))).toThrow(
+      /copies differ/,
+    );
+  });
+
+  test("an old snapshot returns with a session whose id its writer has used again", () => {
+    const mesh = restoreOldSnapshot(planted({ nodes: 2, limits, disks: {} }));
+    expectHidden(mesh, [{ second: 1 }, { first: 1 }]);
   });
 
   test("stamps from the future are lowered on one side of a partition first", () => {
-    const mesh = scenario({ nodes: 3, limits }).write("n1", "s", { a: 1 }, "20d").settle();
+    const mesh = planted({ nodes: 3, limits }).write("n1", "s", { a: 1 }, "20d").settle();
     for (const node of mesh.cluster.names) mesh.clock(node, "2d");
     mesh.run("20s").increment("n1", "s", "views").write("n1", "s", { a: 2 }).settle();
     mesh.partition(["n1", "n2"], ["n3"]).run("10s");
@@ -82,7 +100,7 @@ describe("known limits: equal digests hide different values", () => {
 
   test("a late move revives a list element with a counter, after its removal was forgotten", () => {
     const forgetful = { ...limits, deletedNamesMax: 1, changeLogEntriesMax: 2 };
-    const mesh = scenario({ nodes: 2, limits: forgetful });
+    const mesh = planted({ nodes: 2, limits: forgetful });
     const cartOf = (value: JsonObject) => value["cart"] as Record<string, number>[];
     const draft = mesh.write("n1", "s", { cart: [{ id: 1 }, { id: 2 }], b: 1 }).draft("n1", "s");
     mesh.commit(draft, (value) => {

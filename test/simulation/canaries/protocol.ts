@@ -18,6 +18,19 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "hasty-scrubber",
+    says: "copies are compared although their digests differ",
+    checkers: ["copies differ"],
+    seedsMax: 40,
+    edits: [
+      {
+        file: `${CORE}/replication/anti-entropy/scrubber.ts`,
+        find: " || !isSame(own.digest, entry)",
+        replace: "",
+      },
+    ],
+  },
+  {
     name: "early-ack",
     says: "a change is confirmed though it could not be applied",
     checkers: ["P1", "M8", "P8"],

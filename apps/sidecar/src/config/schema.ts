@@ -289,7 +289,11 @@ const keys = object({
   onDegraded: z
     .enum(["ok", "fail"], 'must be "ok" or "fail"')
     .default("ok")
-    .meta(notes("reply if fewer nodes confirmed in time; the write is kept in both cases")),
+    .meta(
+      notes(
+        'reply if fewer nodes confirmed in time; the write is kept in both cases. With "fail" and a number in `acks` or `sessionAcks`, two servers refuse writes during each deploy. With "all", a lone survivor accepts them',
+      ),
+    ),
   merge: z
     .array(
       object({

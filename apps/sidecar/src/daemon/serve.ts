@@ -21,7 +21,7 @@ import { watchCrashes } from "./crashes.js";
 import type { DoorAddress, SocketDoor } from "../protocols/door/door.js";
 import { Keyspace } from "../keyspace/keyspace.js";
 import { LOGIN_PATH, nameOfUser } from "../keyspace/logins.js";
-import { searchSessions, sessionsOfId } from "../keyspace/session-search.js";
+import { followKey, searchSessions, sessionsOfId } from "../keyspace/session-search.js";
 import { isSameAddress, knownPeersOf, machinesFileOf } from "./known-peers.js";
 import { MemcachedServer } from "../protocols/memcached/server.js";
 import { hotLimitsOf } from "./memory.js";
@@ -105,6 +105,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   mesh.problems.addSource(() => keyspace.problems());
   mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
   mesh.inspector.search = (ids) => searchSessions(keyspace, ids);
+  mesh.inspector.behind = (name) => followKey(keyspace, name);
   mesh.inspector.userOf = nameOfUser;
   const onFailure = failureLogger(mesh, log);
   const doors: SocketDoor[] = [];

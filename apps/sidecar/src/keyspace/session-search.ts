@@ -29,6 +29,15 @@ export function sessionsOfId(keyspace: Keyspace, id: string): Session[] {
   );
 }
 
+/** The result names the session that holds the same key at that time, if the key lives. */
+export function followKey(keyspace: Keyspace, session: Session): () => Session | undefined {
+  const id = keyspace.keyIn(session);
+  return () => {
+    const key = id === undefined ? undefined : keyspace.key(id);
+    return key instanceof MeshKey && key.isLive ? key.session : undefined;
+  };
+}
+
 /** A database, then `PREFIX:APPLICATION:ID`, and perhaps a dot and the name of a Tomcat. */
 const TOMCAT_KEY = /^.[^:]+:.+?:([^:.]{16,})(\..*)?$/s;
 

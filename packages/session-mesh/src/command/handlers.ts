@@ -10,7 +10,7 @@ import type { CommandName, Given, Handlers, SidecarCommand } from "./line/comman
 import { localNode, type Target } from "./node-client.js";
 import { type Outcome, usageError } from "./output.js";
 import { type Examiner, findDoctorTarget } from "./doctor-target.js";
-import { census, logOut, lookUp, readQuery } from "./sessions.js";
+import { census, logOut, lookUp, queryOfId, readQuery } from "./sessions.js";
 import { awaitWell, localStatus, status } from "./status.js";
 import { verify } from "./verify/verify.js";
 
@@ -24,7 +24,9 @@ export function libraryHandlers(examiner?: Examiner): Handlers<LibraryCommand, P
       verify(url, command, { ...flags, afterMs: millisOf(after) }),
     sessions: showSessions,
     logout: async (given) => {
-      const query = await queryOf(given, true);
+      const { id, user, app } = given;
+      const hasUser = (user ?? app) !== undefined;
+      const query = id === undefined ? await queryOf(given, true) : queryOfId(id, hasUser);
       return logOut(await localNode(given.node, false), query);
     },
     backup: async ({ node, file }) => backUp(await localNode(node, false), file),
@@ -60,7 +62,7 @@ function remoteNode(address: string | undefined): Target | undefined {
 }
 
 async function queryOf(
-  { user, app }: Given<"logout">,
+  { user, app }: Pick<Given<"logout">, "user" | "app">,
   isRequired: boolean,
 ): ReturnType<typeof readQuery> {
   if (app !== undefined && !(app && user)) throw usageError("SM_CLI_APPLICATION", {});

@@ -1,5 +1,6 @@
 /** `session-mesh sessions` and `session-mesh logout`. */
 import type { OutgoingHttpHeaders } from "node:http";
+import { isSessionId } from "@session-mesh/core";
 import type { Census } from "../health/census.js";
 import type { Lookup } from "../health/inspector.js";
 import { duration } from "../messages/finding.js";
@@ -33,6 +34,12 @@ export async function readQuery(
     throw usageError("SM_CLI_COOKIE", { limit: COOKIE_BYTES_MAX });
   }
   return cookie === "" ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
+}
+
+/** Names a session as log lines do. */
+export function queryOfId(id: string, hasUser: boolean): OutgoingHttpHeaders {
+  if (hasUser || !isSessionId(id)) throw usageError("SM_CLI_ID", {});
+  return { "x-session-name": id };
 }
 
 /** Reports the number, ages and size of a node's sessions. */

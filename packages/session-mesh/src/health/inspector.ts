@@ -80,6 +80,14 @@ export class Inspector {
     [...this.prefixes].map((prefix) => this.#mesh.records.nameOf(prefix + id));
   /** Further sessions of these ids, where a front door has to search for them. */
   search: ((ids: readonly string[]) => SessionId[] | Promise<SessionId[]>) | undefined;
+  /**
+   * Call it before a session is ended. The result names the live session that takes its place
+   * afterwards, as a sidecar's key of an earlier period can.
+   */
+  behind =
+    (_name: SessionId): (() => SessionId | undefined) =>
+    () =>
+      undefined;
   /** The user as sessions name it. The sidecar, which knows applications, replaces this. */
   userOf = (user: string, application?: string): string => {
     if (application === undefined) return user;

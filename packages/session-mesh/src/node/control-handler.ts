@@ -1,7 +1,7 @@
 /** What a node does for its control socket: the admin's reads, and the verbs that change it. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import { pipeline } from "node:stream";
-import type { SessionId } from "@session-mesh/core";
+import { isSessionId, type SessionId } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import type { Mesh } from "../node/mesh.js";
 import { queryOf, type SessionQuery } from "../health/session-query.js";
@@ -43,8 +43,11 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return inspector.census();
     case "GET /lookup":
       return inspector.lookup(queryOf(request), inspector.isRevealing);
-    case "POST /logout":
-      return logOut(mesh, queryOf(request));
+    case "POST /logout": {
+      const name = request.headers["x-session-name"];
+      if (!isSessionId(name)) return logOut(mesh, queryOf(request));
+      return { ended: await endByName(mesh, name), unconfirmed: await unconfirmedMembers(mesh) };
+    }
     case "GET /backup":
       return mesh.backups.write();
     case "POST /restore":
@@ -106,6 +109,18 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
     }
   }
   return ended.size;
+}
+
+async function endByName({ inspector, records, users }: Mesh, name: SessionId): Promise<number> {
+  if (records.get(name, "envelope").status === "absent") await records.pull(name);
+  // The record of a user's logout must stay, and is no session.
+  if (records.get(name, "envelope").status !== "held" || users?.isHolder(name)) return 0;
+  const uncovered = inspector.behind(name);
+  let next: SessionId | undefined = name;
+  for (let round = 0; next && round < INSTANCES_MAX; round++, next = uncovered()) {
+    records.destroy(next);
+  }
+  return 1;
 }
 
 /** An answer closes the connection, and a client that is still sending would not read it. */

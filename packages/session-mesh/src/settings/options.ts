@@ -426,6 +426,7 @@ export function limitProblem(limit: string, amount: unknown): string | undefined
     "pushDelayMs",
     "persistDelayMs",
     "listRemovalsMax",
+    "scrubBytesPerSecondMax",
     "rollbackVersionsMax",
     "rollbackWindowMs",
   ].includes(limit);

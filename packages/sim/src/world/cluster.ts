@@ -108,6 +108,8 @@ interface Machine {
 export class Cluster {
   /** The excuses that were used for late waits on its nodes. */
   readonly excuses: Excuses = new Excuses();
+  /** A script sets this when it makes copies differ under equal digests. */
+  isDifferencePlanted = false;
   readonly #simulator: Simulator;
   readonly #network: Network;
   readonly #options: ClusterOptions;
@@ -383,6 +385,10 @@ export class Cluster {
     trace.note(nowMs, run.machine, event.type, () => eventLine(event));
     this.#simulator.tell({ type: "event", node: run.machine, event });
     for (const listener of this.#listeners) listener(run, event);
+    if (event.type === "copies-differ" && !this.isDifferencePlanted) {
+      const detail = `${run.machine} finds ${event.session} different on ${event.peer}`;
+      this.#simulator.fail("copies differ", detail);
+    }
   }
 }
 

@@ -80,6 +80,12 @@ describe.skipIf(skipped)(`promtool${skipped}`, { timeout: 60_000 }, () => {
     expect(alertsFiredBy(series)).toEqual([alertOf(id)]);
   });
 
+  test("fires when a node finds copies that differ, and not for an old finding", () => {
+    const found = (values: string) => ({ ...healthy, session_mesh_copies_differing_total: values });
+    expect(alertsFiredBy(found("0+0x20 1+0x10"))).toEqual(["SessionMeshCopiesDiffer"]);
+    expect(alertsFiredBy(found("3+0x31"))).toEqual([]);
+  });
+
   test("fires when nodes do not answer, vanish or are too old, and not when all is well", () => {
     expect(alertsFiredBy(healthy)).toEqual([]);
     expect(alertsFiredBy({ [up]: 0 })).toEqual([

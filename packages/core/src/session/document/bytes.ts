@@ -275,7 +275,7 @@ export class RecordReader {
     for (let factor = 128; ; factor *= 128) {
       const byte = this.#bytes[this.#at++] as number;
       value += (byte & 0x7f) * factor;
-      if (byte < 0x80) break;
+      if (byte < 0x80 || this.#at > this.#toExclusive) break;
     }
     assert(this.#at <= this.#toExclusive, "a record ends early");
     return value;

@@ -78,6 +78,8 @@ const RECORD_DOCUMENT_BYTES_MAX = 8_192;
 const COLD_ADDED_BYTES = 1_024;
 /** A hot document is measured again when its updates exceed both this and its last size. */
 const HOT_ADDED_BYTES = 4_096;
+/** Its flags, the lengths of its key, one character of that, and its value. */
+const PACKED_ENTRY_BYTES_MIN = 5;
 const NO_WRITER = 0 as WriterId;
 
 /** The fields of a session that one owner may assign. */
@@ -197,6 +199,14 @@ export class Session extends SessionDocument {
     return (
       RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.#measuredBytes + this.#addedBytes
     );
+  }
+
+  /** An upper bound of the entries in its document, which is known without opening it. */
+  get entryCountMax(): number {
+    let written = 0;
+    for (let at = 1; at < this.stateVector.length; at += 2)
+      written += this.stateVector[at] as number;
+    return Math.min(written, (this.#measuredBytes + this.#addedBytes) / PACKED_ENTRY_BYTES_MIN);
   }
 
   /** Whether the document has changed since it was measured, so that `takenBytes` may be too high. */
@@ -403,6 +413,16 @@ export class Session extends SessionDocument {
     const update = this.#packed?.toUpdate() ?? this.open().encode();
     const { id, envelope, hlcMax } = this;
     return { kind: "state", session: id, envelope, hlcMax, update };
+  }
+
+  /** Like `toState`, but a packed session stays exactly as it is. */
+  peekState(): StateItem {
+    if (this.isHot) return this.toState();
+    const twin = new Session(this.id, this.envelope, this.#digester);
+    twin.stateVector = this.stateVector;
+    twin.documentHlcMax = this.documentHlcMax;
+    twin.#packed = this.#packed;
+    return twin.toState();
   }
 
   /** A whole copy in parts. Each claims only the revisions of writers that are complete with it. */

@@ -28,6 +28,7 @@ export const FLAGS = {
   expect: { value: "TEXT" },
   force: {},
   fromToken: {},
+  id: { value: "ID" },
   json: {},
   memory: { value: "SIZE" },
   node: { value: "NAME" },

@@ -254,6 +254,7 @@ export const TABLE = {
     flags: {
       user: "all sessions of this user",
       app: "with --user: only in this application of Tomcat",
+      id: "the session or key that a log line names",
       node: "one of several nodes on this machine",
       json: "print the result as JSON",
     },

@@ -24,6 +24,10 @@ export const COMMAND_ERRORS = {
     problem: "No session was named.",
     remedy: "Give a cookie or a session id on standard input, or pass `--user`.",
   },
+  SM_CLI_ID: {
+    problem: "`--id` takes the 22 characters by which a log line names a session, and no `--user`.",
+    remedy: "Copy them from the line, or give a cookie on standard input instead.",
+  },
   SM_CLI_APPLICATION: {
     problem: "`--app` needs a name and `--user`, and works only on a sidecar.",
     remedy: "Pass the name of Tomcat's application together with `--user`, or leave the flag out.",

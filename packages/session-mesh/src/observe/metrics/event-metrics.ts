@@ -99,6 +99,11 @@ function repairHandlers(registry: Registry): EventHandlers {
     label: "direction",
     values: ["sent", "received"],
   });
+  const differing = counter(
+    registry,
+    "copies_differing_total",
+    "Times that a copy was found damaged, or to differ from a peer's with the same digest",
+  );
   const catchUps = labelled(registry, "catch_ups_total", {
     help: "Peers that had missed changes, by catch-up method",
     label: "rung",
@@ -116,6 +121,7 @@ function repairHandlers(registry: Registry): EventHandlers {
     values: LAWS,
   });
   return {
+    "copies-differ": () => differing.inc(),
     "audit-finished": (event) => {
       audits.inc({ outcome: event.outcome });
       auditTime.observe(toSeconds(event.tookMs));
