@@ -17,6 +17,7 @@ async function deploy(variables: object, ...words: string[]): Promise<string> {
     scp: 'cp "$1" "${2%:}/" 2>/dev/null',
     ssh: 'cd "$1" && host=$1 sh -c "$2"',
     "session-mesh": `printf '%s|' "$host" "$@" "$(cat "$3")"; [ "$host" != refuses ]`,
+    sudo: 'printf "sudo %s " "$1"; shift; exec "$@"',
     sleep: 'echo "pause $1"',
   });
   const env = { PATH, ...variables };
@@ -36,16 +37,27 @@ test("hands the WAR's name and each flag on as it is", async () => {
   );
 });
 
+test("runs the command through sudo, and hands on a wait unless a flag names one", async () => {
+  const variables = { hosts: "a", sudo: "yes", wait: "300" };
+  const start = "0 sudo -n a|tomcat|deploy|./shop.war|--wait";
+  expect(await deploy(variables, "target/shop.war")).toBe(`${start}|300|release|pause 6\n`);
+  expect(await deploy(variables, "target/shop.war", "--wait", "9m")).toBe(
+    `${start}|9m|release|pause 6\n`,
+  );
+});
+
 test.each([
   ["a refuses b", /^1 a\|.*\nrefuses\|.*release\|Stopped.*failed on refuses\.\n.* is on: a\n$/],
   ["a off b", /^1 a\|.*\nStopped.*not copied to off\..*\n.* is on: a\n$/],
-  ["off a", /^1 Stopped.*not copied to off\..*\n$/],
+  ["off a", /^1 Stopped.*not copied to off\..*can interrupt its users\.\n$/],
 ])("with the hosts %s, it stops, and says which have the release", async (hosts, expected) => {
   expect(await deploy({ hosts }, "target/shop.war")).toMatch(expected);
 });
 
 test.each([
   [{}, ["target/shop.war"], "hosts is not set"],
+  [{ hosts: "a", wait: "5m" }, ["target/shop.war"], 'wait is "5m"'],
+  [{ hosts: "a", sudo: "maybe" }, ["target/shop.war"], 'sudo is "maybe"'],
   [{ hosts: "a" }, [], "no WAR is named"],
   [{ hosts: "a" }, ["--force", "target/shop.war"], "--force is no file"],
   [{ hosts: "a", pause: "soon" }, ["target/shop.war"], 'pause is "soon"'],

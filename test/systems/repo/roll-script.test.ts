@@ -1,8 +1,11 @@
 /** deploy/roll.sh behind proxies that answer in different ways. */
-import { writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort, listen, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { writeTools } from "./shipped-scripts.js";
@@ -28,14 +31,15 @@ async function hostThat(manner: string): Promise<string> {
 }
 
 /** Returns the exit code, the calls of `ssh` and the pauses, and the message. Hosts are a, b and c. */
-async function roll(site: string, variables: object = {}, words = ["restart", "it"]) {
+async function roll(site: string, variables: object = {}, words = ["restart", "it"], tools = {}) {
   const hosts = await Promise.all(site.split(" ").map(hostThat));
   const folder = tempFolder();
   const PATH = writeTools(folder, {
-    ssh: 'echo "$1: $2;"; [ "$2" != fail ]',
+    ssh: '[ "$1" = -G ] || echo "$1: $2;"; [ "$2" != fail ]',
     sleep: '[ "$1" = 1 ] || echo "pause $1;"',
     // The last option holds.
     curl: `exec /usr/bin/curl "$@" ${site.includes("hangs") ? "-m 3" : ""}`,
+    ...tools,
   });
   writeFileSync(join(folder, ".curlrc"), "fail");
   const env = { PATH, HOME: folder, hosts: hosts.join(" "), ...variables };
@@ -44,17 +48,22 @@ async function roll(site: string, variables: object = {}, words = ["restart", "i
   return hosts.reduce((all, host, index) => all.replaceAll(host, "abc"[index]!), text);
 }
 
-const ONE = "0 a: restart it; pause 6;";
-const BOTH = `${ONE} b: restart it; pause 6;`;
+const alone = (host: string): string =>
+  `Only ${host} is in hosts. If it is the last host that serves, its users are interrupted.`;
+const BOTH = "0 a: restart it; pause 6; b: restart it; pause 6;";
 
 test.each([
   ["200 200", BOTH],
   ["204 200", BOTH],
-  ["200", ONE],
-  ["503>200", ONE],
   ["503>502>503>200 200", BOTH],
 ])("with hosts that answer %s, it runs the command on each", async (site, expected) => {
   expect(await roll(site)).toBe(expected);
+});
+
+test.each(["200", "503>200"])("with one host that answers %s, it warns, and runs", async (site) => {
+  const output = await roll(site);
+  expect(output).toContain(alone("a"));
+  expect(output.replace(alone("a"), "")).toMatch(/^0 +a: restart it; pause 6; *$/);
 });
 
 test.each([
@@ -77,7 +86,7 @@ test.each([
 });
 
 test.each([
-  ["200>503 200", /^1 a: restart it; Stopped, because a does not serve after.*503\.$/],
+  ["200>503 200", /^1 a: restart it; Stopped, because a does not serve after.*503\. Raise wait/],
   ["200>404 200", /^1 a: restart it; Stopped, because \S+ answers 404/],
   ["200>200>503 200", /^1 a: restart it; pause 6; Stopped, because only b serves/],
 ])("with hosts that answer %s, it leaves the second alone", async (site, expected) => {
@@ -85,7 +94,9 @@ test.each([
 });
 
 test("stops at a command that fails", async () => {
-  expect(await roll("200 200", {}, ["fail"])).toMatch(/^1 a: fail; Stopped.*failed on a\./);
+  expect(await roll("200 200", {}, ["fail"])).toMatch(
+    /^1 a: fail; Stopped.*failed on a\..*off out of hosts.*its users are interrupted/,
+  );
 });
 
 test("names the site, and uses no proxy", async () => {
@@ -97,13 +108,124 @@ test("names the site, and uses no proxy", async () => {
 
 test("takes a page with its port, a pause, and a host with its user", async () => {
   const page = `:${(await hostThat("200")).split(":")[1]}/shop/?a=[1]&b=*`;
-  expect(await roll("off", { hosts: "root@127.0.0.1 ", page, pause: "12" })).toBe(
-    "0 root@127.0.0.1: restart it; pause 12;",
+  expect(await roll("off", { hosts: "root@127.0.0.1 ", page, pause: "12" })).toMatch(
+    /^0 .*root@127.0.0.1: restart it; pause 12;/,
   );
   expect(asked.at(-1)).toBe("/shop/?a=[1]&b=*");
 });
 
+test("waits longer than two minutes only with wait", async () => {
+  const slow = `200>${"503>".repeat(125)}200 200`;
+  expect(await roll(slow)).toMatch(/^1 a: restart it; Stopped.*Raise wait/);
+  expect(await roll(slow, { wait: "130" })).toBe(BOTH);
+});
+
+test("gives the whole command to sudo, as it is", async () => {
+  const tools = {
+    ssh: 'sh -c "$2"',
+    sudo: '[ "$1" = -n ] && shift && WHO=root exec "$@"',
+  };
+  const words = [`echo "it's $WHO" && echo "$WHO;"`];
+  expect(await roll("200 200", { sudo: "yes" }, words, tools)).toBe(
+    `0${" it's root root; pause 6;".repeat(2)}`,
+  );
+});
+
+test("passes its input on to the command", async () => {
+  const page = `:${(await hostThat("200")).split(":")[1]}/`;
+  const PATH = writeTools(tempFolder(), { ssh: "cat", sleep: ":" });
+  const script = `echo input | sh '${join(ROOT, "deploy/roll.sh")}' cat`;
+  const program = new Program("sh", ["-c", script], { env: { PATH, page, hosts: "127.0.0.1" } });
+  expect([await program.exited, program.stdout]).toEqual([0, "input\n"]);
+});
+
+test("asks the address that ssh's configuration has for a name that DNS lacks", async () => {
+  const page = `:${(await hostThat("200")).split(":")[1]}/`;
+  const config = join(tempFolder(), "config");
+  writeFileSync(config, "Host web-*\n  HostName 127.0.0.1\n");
+  const tools = {
+    ssh: `[ "$1" != -G ] || exec /usr/bin/ssh -F '${config}' "$@"; echo "$1: $2;"`,
+    // As without DNS, but no question leaves this machine.
+    curl: 'case "$*" in *127.0.0.1*) exec /usr/bin/curl "$@" ;; esac; exit 6',
+  };
+  expect(await roll("off", { hosts: "web-1 ada@web-2", page }, ["restart"], tools)).toBe(
+    "0 web-1: restart; pause 6; ada@web-2: restart; pause 6;",
+  );
+  expect(await roll("off", { hosts: "web-1 other", page }, ["restart"], tools)).toMatch(
+    /^1 Stopped, because curl fails with exit code 6 for http:..other/,
+  );
+});
+
+test("asks each host for an https page under the site's name, and checks the certificate", async () => {
+  const folder = tempFolder();
+  const [key, cert] = [join(folder, "key"), join(folder, "cert")];
+  const request = `req -x509 -newkey rsa:2048 -nodes -subj /CN=${SITE} -keyout ${key} -out ${cert}`;
+  execFileSync("openssl", request.split(" "), { stdio: "ignore" });
+  const statuses: Record<string, number> = { "127.0.0.1": 200, "127.0.0.2": 200 };
+  const port = await freePort();
+  for (const address of Object.keys(statuses)) {
+    const options = { key: readFileSync(key), cert: readFileSync(cert) };
+    const server = createTlsServer(options, ({ headers }, response) => {
+      response.writeHead(headers.host === `${SITE}:${port}` ? statuses[address]! : 404).end();
+    });
+    await once(server.listen(port, address), "listening");
+    onTestFinished(() => void server.close());
+  }
+  const untrusting = { hosts: "127.0.0.1 127.0.0.2", page: `https://${SITE}:${port}/ready` };
+  const variables = { ...untrusting, CURL_CA_BUNDLE: cert };
+  expect(await roll("off", variables)).toMatch(/^0 127.0.0.1: restart.*127.0.0.2: restart/);
+  expect(await roll("off", untrusting)).toMatch(/^1 Stopped.*does not trust the certificate/);
+  statuses["127.0.0.2"] = 503;
+  expect(await roll("off", variables)).toMatch(/^1 Stopped, because only 127.0.0.1 serves/);
+});
+
+describe("with reboots", () => {
+  /** After the command, which ends with `code`, the host is still up for two tries, and off for two. */
+  const rebooting = (code: number, newId = "$((100 + tries / 5))") => ({
+    ssh: `while [ "$1" = -o ]; do shift 2; done
+      file="$HOME/tries-$1"
+      if [ "$2" != cat ]; then echo "$1: $2;"; echo 0 >"$file"; exit ${code}; fi
+      tries=0
+      [ ! -e "$file" ] || { tries=$(($(cat "$file") + 1)); echo $tries >"$file"; }
+      case $tries in 3 | 4) exit 255 ;; esac
+      echo "Welcome, at try $tries"
+      echo 00000000-0000-0000-0000-000000000${newId}`,
+    sleep: '[ "$1" = 1 ] && echo -n . || echo "pause $1;"',
+  });
+
+  test.each([0, 255])(
+    "it waits for a new boot id after exit code %i, and for the page",
+    async (code) => {
+      expect(await roll("200>503>200 200", { reboots: "yes" }, ["reboot"], rebooting(code))).toBe(
+        "0 a: reboot; .....pause 6; b: reboot; ....pause 6;",
+      );
+    },
+  );
+
+  test("it leaves the second host alone if the first keeps its boot id", async () => {
+    const variables = { reboots: "yes", wait: "8" };
+    expect(await roll("200 200", variables, ["reboot"], rebooting(0, "100"))).toMatch(
+      /^1 a: reboot; \.{8}Stopped, because a is not back from a reboot after 8 s/,
+    );
+  });
+
+  test("it stops at a command that fails", async () => {
+    expect(await roll("200 200", { reboots: "yes" }, ["reboot"], rebooting(1))).toBe(
+      "1 a: reboot; Stopped, because the command failed on a.",
+    );
+  });
+
+  test("it runs nothing on a host that does not tell its boot id", async () => {
+    expect(await roll("200 200", { reboots: "yes" }, ["reboot"], { ssh: "exit 255" })).toMatch(
+      /^1 Stopped, because a does not tell its boot id.*its users are interrupted/,
+    );
+  });
+});
+
 test.each([
+  [{ wait: "5m" }, ["restart"], 'wait is "5m"'],
+  [{ reboots: "maybe" }, ["restart"], 'reboots is "maybe"'],
+  [{ sudo: "-u ada" }, ["restart"], 'sudo is "-u ada"'],
   [{ hosts: " " }, ["restart"], "hosts is not set"],
   [{ pause: "6s" }, ["restart"], 'pause is "6s"'],
   [{ page: "shop/" }, ["restart"], 'page is "shop/"'],
