@@ -9,6 +9,10 @@
     session_mesh_installers:
       .deb: [apt-get, install, -y, --allow-downgrades]
       .rpm: [dnf, install, -y]
+    session_mesh_simulators:
+      .deb: [apt-get, install, --simulate, -y, --allow-downgrades]
+      .rpm: [dnf, install, --assumeno]
+    session_mesh_unchanged: already the newest version|Nothing to do
   block:
     - name: Refuse another kind of file, or of pause
       ansible.builtin.fail:
@@ -25,16 +29,36 @@
         dest: "{{ session_mesh_copy }}"
         mode: "0644"
       changed_when: false
+    - name: Find out whether the package would change
+      ansible.builtin.command:
+        argv: "{{ session_mesh_simulators[session_mesh_kind] + [session_mesh_copy] }}"
+      environment: { LC_ALL: C, DEBIAN_FRONTEND: noninteractive }
+      register: session_mesh_trial
+      changed_when: false
+      failed_when: false
+    - name: Find the applications that have no other Tomcat
+      ansible.builtin.import_tasks: last-tomcat.yml
+      vars:
+        session_mesh_is_guarded: "{{ not session_mesh_allow_downtime | default(false) | bool and
+          session_mesh_trial.stdout | default('') is not search(session_mesh_unchanged) }}"
     - name: Run the package manager
+      when: session_mesh_stranded | length == 0
       ansible.builtin.command:
         argv: "{{ session_mesh_installers[session_mesh_kind] + [session_mesh_copy] }}"
       environment: { LC_ALL: C, DEBIAN_FRONTEND: noninteractive }
       register: session_mesh_install
-      changed_when: session_mesh_install.stdout is not search('already the newest version|Nothing to do')
+      changed_when: session_mesh_install.stdout is not search(session_mesh_unchanged)
       failed_when: false
     - name: Remove the copy
       ansible.builtin.file: { path: "{{ session_mesh_folder.path }}", state: absent }
       changed_when: false
+    - name: Refuse to restart the sidecar under an application's last Tomcat
+      ansible.builtin.fail:
+        msg: "Only {{ inventory_hostname }} still serves {{ session_mesh_stranded }}, and an upgrade
+          of its sidecar would fail requests. Repair another Tomcat first, or leave this host out
+          with --limit '!{{ inventory_hostname }}'. To interrupt its users, set
+          session_mesh_allow_downtime=true."
+      when: session_mesh_stranded | length > 0
     - name: Show why the package was not installed
       ansible.builtin.fail:
         msg: "{{ session_mesh_install.stderr or session_mesh_install.msg }}"

@@ -1,9 +1,10 @@
 # Joins the hosts of a play to the cluster of their group, or founds it. Import it into a play that
 # runs as root and gathers facts. See docs/guides/SIDECAR.md#ansible
 #
-#   session_mesh_group    the group with all machines of the cluster; default: tomcats
-#   session_mesh_package  a .deb or .rpm on the control machine, to install first; default: none
-#   session_mesh_pause    the seconds that the balancer needs to take a host back; default: 6
+#   session_mesh_group           the group with all machines of the cluster; default: tomcats
+#   session_mesh_package         a .deb or .rpm on the control machine, to install first; default: none
+#   session_mesh_pause           the seconds that the balancer needs to take a host back; default: 6
+#   session_mesh_allow_downtime  true, to upgrade under an application's last Tomcat; default: false
 
 - name: "Begin. These tasks need `strategy: linear`, or each host would found a cluster"
   ansible.builtin.set_fact:

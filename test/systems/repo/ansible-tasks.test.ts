@@ -19,31 +19,61 @@ const PLAY = `
   tasks: [import_tasks: sidecar.yml]
 `;
 
-/** Both hosts are configured, and their sidecars run, but never become ready. */
-async function upgrade(flags = ""): Promise<{ code: number; output: string; installed: string }> {
+/** What `status --json` prints, with the Tomcats of /shop as `NODE STATE`. Absent members are off. */
+function statusOf(node: string, members: Record<string, boolean>, ...rows: (string | object)[]) {
+  return {
+    node,
+    members: ["one", "two"].map((name) => ({
+      node: name,
+      isSelf: name === node,
+      ...(name in members && { report: { isReady: members[name] } }),
+    })),
+    applications: rows.map((row) => ({
+      name: "/shop",
+      ...(typeof row === "string" ? { node: row.split(" ")[0], state: row.split(" ")[1] } : row),
+    })),
+  };
+}
+
+interface Hosts {
+  /** The answers of each host's sidecar, one after the other. The last one stays. */
+  readonly one?: readonly object[];
+  readonly two?: readonly object[];
+  readonly isCurrent?: boolean;
+}
+
+/** Both hosts are configured, and their sidecars run. By default, they never become ready. */
+async function upgrade(flags = "", hosts: Hosts = {}) {
   const folder = tempFolder();
   cpSync(join(ROOT, "deploy/ansible"), folder, { recursive: true });
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
   const onThisMachine = (name: string): string =>
     read(name)
-      .replace("retries: 120", "retries: 1")
+      .replaceAll(/retries: \d+/g, "retries: 2")
+      .replaceAll(/delay: \d+/g, "delay: 0")
       .replace("/run/systemd/system", folder)
       .replaceAll(/\/etc\/session-mesh(\.json|\/join-token)/g, join(folder, "hosts"));
   const files = {
     "sidecar.yml": onThisMachine("sidecar.yml"),
     "package.yml": onThisMachine("package.yml"),
+    "last-tomcat.yml": onThisMachine("last-tomcat.yml"),
     "play.yml": PLAY,
     hosts: "[tomcats]\none\ntwo\n",
     "new.deb": "",
     installed: "",
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const status = { members: [{ isSelf: true, report: { isReady: false } }] };
+  for (const host of ["one", "two"] as const) {
+    const answers = hosts[host] ?? [statusOf(host, { one: false, two: false })];
+    writeFileSync(join(folder, host), answers.map((each) => `${JSON.stringify(each)}\n`).join(""));
+  }
   const env = {
     PATH: writeTools(join(folder, "tools"), {
-      "apt-get": `echo "$HOST" >>'${folder}/installed'`,
+      "apt-get": hosts.isCurrent
+        ? "echo session-mesh is already the newest version"
+        : `[ "$2" = --simulate ] || echo "$HOST" >>'${folder}/installed'`,
       systemctl: "echo LoadState=loaded; echo ActiveState=active",
-      "session-mesh": `echo '${JSON.stringify(status)}'`,
+      "session-mesh": `[ "$1" != join ] || cat >/dev/null; [ "$1" != status ] || { cd '${folder}'; head -n 1 $HOST; sed -i '1{$!d}' $HOST; }`,
     }),
     HOME: folder,
     LC_ALL: "C.UTF-8",
@@ -68,5 +98,73 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 120_000 }, () => 
 
   test("installs nothing under --check, and does not fail", async () => {
     expect(await upgrade("--check")).toMatchObject({ code: 0, installed: "" });
+  });
+
+  const READY = { one: true, two: true };
+  const other = (more: object) => ({ node: "two", state: "serving", ...more });
+  const lastIsOne = { one: [statusOf("one", READY, "one serving", "two gone")] };
+
+  test.each<[string, Record<string, boolean>, string | object]>([
+    ["is gone", READY, "two gone"],
+    ["is on a machine that is off", { one: true }, "two unknown"],
+    ["has a sidecar that is not ready", { one: true, two: false }, "two serving"],
+    ["is in a deploy", READY, other({ isDeploying: true })],
+    ["gets no more health checks", READY, other({ uncheckedMs: 60_000 })],
+  ])("refuses if the other Tomcat %s", async (_, members, row) => {
+    const one = [statusOf("one", members, "one serving", row)];
+    expect(await upgrade("", { one })).toEqual({
+      code: 2,
+      output: expect.stringMatching(
+        /Only one still serves \/shop.*--limit '!one'.*session_mesh_allow_downtime=true/,
+      ),
+      installed: "",
+    });
+  });
+
+  test("refuses although the upgrade of the first host has made it forget its stopped Tomcat", async () => {
+    const one = [statusOf("one", READY, "one gone", "two serving")];
+    const two = [statusOf("two", READY, "one unknown", "two serving")];
+    expect(await upgrade("", { one, two })).toMatchObject({
+      output: expect.stringContaining("Only two still serves"),
+      installed: "one\n",
+    });
+  });
+
+  test.each<[string, string, Hosts]>([
+    ["the variable allows it", "-e session_mesh_allow_downtime=true", lastIsOne],
+    [
+      "the site has one Tomcat",
+      "",
+      { one: [statusOf("one", READY, "one serving", "two unknown")] },
+    ],
+    ["this host serves nothing", "", { one: [statusOf("one", READY, "one failed", "two gone")] }],
+    [
+      "the other Tomcat comes back during the wait",
+      "",
+      {
+        one: ["gone", "starting", "serving"].map((it) =>
+          statusOf("one", READY, "one serving", `two ${it}`),
+        ),
+      },
+    ],
+    [
+      "this sidecar is not ready",
+      "",
+      {
+        one: [false, false, true].map((one) =>
+          statusOf("one", { one }, "one serving", "two unknown"),
+        ),
+      },
+    ],
+    ["this sidecar does not answer", "", { one: [{}, {}, statusOf("one", READY)] }],
+  ])("goes on if %s", async (_, flags, hosts) => {
+    const { code, output, installed } = await upgrade(`--limit one ${flags}`, hosts);
+    expect([code, installed], output).toEqual([0, "one\n"]);
+  });
+
+  test("goes on under the last Tomcat if the package would not change", async () => {
+    expect(await upgrade("--limit one", { ...lastIsOne, isCurrent: true })).toMatchObject({
+      code: 0,
+    });
   });
 });

@@ -103,12 +103,24 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await untilReady(one);
   });
 
+  test.skipIf(!hasHistory)("is not upgraded by Ansible under its last Tomcat", async () => {
+    const before = await startsOf(one);
+    await two.run("systemctl stop tomcat10");
+    const { code, output } = await install(newPackage());
+    await two.run("systemctl start tomcat10");
+    expect(code, output).toBe(2);
+    expect(output).toMatch(/Only 10.0.0.1 still serves \/shop.*--limit/);
+    expect(await startsOf(one)).toBe(before);
+    await untilReady(two);
+  });
+
   test("fails no request while Ansible upgrades it, and gets the scripts", async () => {
     await unnoticed(async () => {
       const { code, output } = await install(newPackage());
       expect(code, output).toBe(0);
     });
-    for (const file of ["roll.sh", "deploy.sh", "ansible/sidecar.yml", "ansible/package.yml"])
+    const tasks = readdirSync(join(ROOT, "deploy/ansible")).map((name) => `ansible/${name}`);
+    for (const file of ["roll.sh", "deploy.sh", ...tasks])
       expect(two.read(`${INSTALLED}/${file}`)).toBe(
         readFileSync(join(ROOT, "deploy", file), "utf8"),
       );

@@ -1,0 +1,62 @@
+# For package.yml. Sets session_mesh_stranded to the applications that would have no server while
+# this host's sidecar restarts. It reads only what the `status --json` of 0.14 has.
+- name: Ask the sidecar which Tomcats it knows
+  ansible.builtin.command: session-mesh status --json
+  register: session_mesh_before
+  changed_when: false
+  failed_when: false
+# A sidecar that restarts forgets a Tomcat that is down, so later hosts need this answer.
+- name: Remember them
+  ansible.builtin.set_fact:
+    session_mesh_known:
+      "{{ ((session_mesh_before.stdout | default('', true) or '{}') | from_json).applications
+      | default([]) | rejectattr('state', 'eq', 'unknown') | list }}"
+    session_mesh_stranded: ""
+
+- name: Wait for another Tomcat
+  when: session_mesh_is_guarded | bool
+  vars:
+    # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
+    # that answers and lacks the application is `unknown`, like that of a machine that is off.
+    session_mesh_alone: >-
+      {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
+      {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
+      {%- set ready = answering | selectattr('report.isReady') | map(attribute='node') | list -%}
+      {%- set rows = status.applications | default([]) if status.node | default('') in ready else [] -%}
+      {%- set earlier = session_mesh_hosts | map('extract', hostvars)
+        | selectattr('session_mesh_known', 'defined') | map(attribute='session_mesh_known')
+        | flatten -%}
+      {%- set names = [] -%}
+      {%- for own in rows if own.node == status.node and own.state == 'serving' -%}
+        {%- set known = [] -%}
+        {%- set serving = [] -%}
+        {%- for row in rows if row.name == own.name and row.node != own.node -%}
+          {%- if row.state != 'unknown' or row.node not in answering | map(attribute='node') | list
+            or earlier | selectattr('name', 'eq', row.name) | selectattr('node', 'eq', row.node) | list -%}
+            {%- set _ = known.append(row) -%}
+          {%- endif -%}
+          {%- if row.state == 'serving' and row.node in ready
+            and (row.hasDeployed | default(false) or not row.isDeploying | default(false))
+            and (row.uncheckedMs is not defined or own.uncheckedMs is defined) -%}
+            {%- set _ = serving.append(row) -%}
+          {%- endif -%}
+        {%- endfor -%}
+        {%- if known and not serving -%}{%- set _ = names.append(own.name) -%}{%- endif -%}
+      {%- endfor -%}
+      {{- names | unique | join(', ') -}}
+  block:
+    - name: Wait until another Tomcat serves each application of this host
+      ansible.builtin.command: session-mesh status --json
+      register: session_mesh_now
+      until: not session_mesh_alone
+      retries: 20
+      delay: 3
+      changed_when: false
+      failed_when: false
+    - name: Name the applications that have none
+      ansible.builtin.set_fact:
+        session_mesh_stranded: "{{ session_mesh_alone or '' }}"
+    - name: Wait until the balancer has taken the other Tomcat back
+      ansible.builtin.wait_for:
+        timeout: "{{ session_mesh_pause | default(6) }}"
+      when: session_mesh_now.attempts > 1 and session_mesh_stranded | length == 0
