@@ -1,6 +1,5 @@
 /** `tomcat deploy`: every reason to refuse a release comes first, and then the rollout. */
-import { spawnSync } from "node:child_process";
-import { existsSync, openSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { say } from "../../host/changes.js";
@@ -11,6 +10,7 @@ import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { KeptFile } from "./kept-file.js";
 import { keptNote, layoutOf } from "./layout.js";
 import { localTomcat } from "./local-tomcat.js";
+import { lock } from "./lock.js";
 import { requireRoom } from "./own-files.js";
 import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
 import { askPage, askAppStatus, type AppStatus } from "./probe.js";
@@ -70,7 +70,11 @@ export async function deployVerb(file: string, flags: DeployFlags): Promise<void
     const spread = await askSpread(app).catch(() => undefined);
     return spread !== undefined && isLast(spread);
   };
-  const plan = { app: app.name, page, flags, holdsUsers, lastStartMs, beforeChange, askIsLast };
+  // Only a stop gives the balancer the time to turn away.
+  const isShielded = stopsApp && app.facts?.checkIntervalMs !== undefined;
+  const meetsUsers = app.current !== undefined && !isShielded;
+  const known = { app: app.name, page, flags, holdsUsers, meetsUsers, lastStartMs };
+  const plan = { ...known, beforeChange, askIsLast };
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const tomcat = localTomcat(app);
@@ -83,13 +87,6 @@ export async function deployVerb(file: string, flags: DeployFlags): Promise<void
     tomcat.close();
     layout.war.unstage();
   }
-}
-
-/** The lock belongs to the open directory, so it lasts exactly as long as this process. */
-function lock(base: string): void {
-  const { status, error } = spawnSync("flock", ["-n", "0"], { stdio: [openSync(base, "r")] });
-  if (error) throw error;
-  if (status !== 0) throw setupError("SM_RELEASE_BUSY", { base });
 }
 
 /** Throws unless another Tomcat takes the users, now or after its own deploy. */

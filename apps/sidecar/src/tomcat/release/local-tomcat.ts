@@ -24,13 +24,13 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
     withhold(before) {
       const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));
       if (folder === undefined) {
-        return say(
-          `Cannot write to ${app.appBase}, so the release gets users before it is tested.`,
-        );
+        say(`Cannot write to ${app.appBase}, so the release gets users before it is tested.`);
+        return false;
       }
       orders = new DeployFile(folder, launch, ({ message }) => say(`A step failed: ${message}`));
       const context = app.path.replace(/^\/$/, "") + app.version;
       orders.write({ before: before ?? "", isNew: String(app.current === undefined), context });
+      return true;
     },
     stayReady() {
       orders?.write({ isLast: "true" });

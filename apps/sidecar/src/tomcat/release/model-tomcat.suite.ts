@@ -111,8 +111,9 @@ export class ModelTomcat implements Tomcat {
     return { status: ageMs < Number(seconds) * 1_000 ? Number(status) : 200 };
   }
 
-  withhold(mark: string | undefined): void {
+  withhold(mark: string | undefined): boolean {
     this.#withheld = { mark };
+    return true;
   }
 
   stayReady(): boolean {

@@ -57,6 +57,7 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
       app: "/shop",
       page,
       holdsUsers: true,
+      meetsUsers: false,
       lastStartMs: 0,
       beforeChange: async () => {},
       askIsLast: async () => false,
@@ -361,6 +362,20 @@ test.each([
   await deploy("throws", { rollback: false });
   expect(await deploy("404", { isResumed: true })).toMatch(output);
 });
+
+test.each<[string, string, Options, boolean]>([
+  ["500", "on the last Tomcat", { askIsLast: async () => true }, true],
+  ["500", "without health checks", { meetsUsers: true }, true],
+  ["500", "behind failing health checks", {}, false],
+  ["throws", "on the last Tomcat", { askIsLast: async () => true }, false],
+  ["new", "on the last Tomcat", { askIsLast: async () => true }, false],
+])(
+  "the release %s %s warns of unreadable sessions only if users met it and it is taken back",
+  async (name, _, options, warns) => {
+    const output = await machineWith("old").deploy(name, options);
+    expect(/sessions may now hold.*session-mesh status/.test(output), output).toBe(warns);
+  },
+);
 
 test("a release serves although Tomcat's locale cannot name an upload", async () => {
   const { tomcat, deploy } = machineWith("old");

@@ -37,8 +37,11 @@ export interface RolloutFlags {
 export interface Tomcat {
   appStatus(): Promise<AppStatus>;
   page(path: string, timeoutMs: number): Promise<PageAnswer>;
-  /** Until the command ends, health checks fail for each start but the one with this mark. */
-  withhold(mark: string | undefined): void;
+  /**
+   * Until the command ends, health checks fail for each start but the one with this mark. False if
+   * Tomcat cannot be told.
+   */
+  withhold(mark: string | undefined): boolean;
   /** After that, lets them pass during the replacement. False if Tomcat cannot be told. */
   stayReady(): boolean;
   /** Has an application that is `pausable` wait at its next such step, while `work` runs. */
@@ -59,6 +62,8 @@ export interface Plan {
   readonly flags: RolloutFlags;
   /** Whether requests will wait in this Tomcat while the release starts, for lack of health checks. */
   readonly holdsUsers: boolean;
+  /** Whether the old release's users reach the new one even while its health checks fail. */
+  readonly meetsUsers: boolean;
   readonly lastStartMs: number | undefined;
   /** Runs after the copy of the own files, and before Tomcat notices anything. It may refuse. */
   beforeChange(hasOwnFiles: boolean): Promise<void>;
@@ -87,6 +92,8 @@ export class Rollout {
   readonly #noted = new Set<string>();
   #hasWarned = false;
   #staysReady = false;
+  #isWithheld = false;
+  #hasStarted = false;
 
   constructor(tomcat: Tomcat, files: ReleaseFiles, plan: Plan, say: (line: string) => void) {
     this.#tomcat = tomcat;
@@ -124,6 +131,7 @@ export class Rollout {
     }
     const old = await this.#rollBack(before).catch(failureOf);
     this.#nameCopies();
+    this.#warnOfSessions();
     if (old?.kind === "fails") throw setupError("SM_RELEASE_DOWN", { app, reason: old.text });
     if (this.#files.lacksOwnFiles()) throw setupError("SM_RELEASE_FILES_MISSING", { app });
     throw setupError("SM_RELEASE_ROLLED_BACK", { app, reason });
@@ -152,7 +160,7 @@ export class Rollout {
     this.#files.stage();
     const { war, isResumed } = this.#files;
     if (war.isKept() && !isResumed && !page.isNamed && works(page.before)) war.noteWorking();
-    this.#tomcat.withhold(before.mark);
+    this.#isWithheld = this.#tomcat.withhold(before.mark);
     if (isLast && before.findings?.includes("can-stay-ready")) this.#stayReady();
     this.#warnIfSlow("The last start took", lastStartMs);
     return before;
@@ -254,6 +262,7 @@ export class Rollout {
     for (; ; await tomcat.sleep(POLL_MS)) {
       const { state, mark, status, reason, findings } = await tomcat.appStatus();
       let verdict = fails(reason);
+      if (isNew && state === "serving" && mark !== markBefore) this.#hasStarted = true;
       if (mark !== undefined && mark === markBefore)
         verdict = fails("Tomcat has not started the WAR");
       else if (state === "failed") return verdict;
@@ -277,6 +286,15 @@ export class Rollout {
       if (isBroken && isNew && flags.wait === undefined) return verdict;
       if (tomcat.nowMs() > untilMs) return fails(`after ${seconds} s, ${verdict.text}`);
     }
+  }
+
+  #warnOfSessions(): void {
+    const { app, meetsUsers } = this.#plan;
+    if (!this.#hasStarted || !(meetsUsers || this.#staysReady || !this.#isWithheld)) return;
+    this.#say(
+      `Users could reach the new release of ${app}, so their sessions may now hold values that the old one cannot read, such as a login. ` +
+        "`session-mesh status` names each such attribute once a user has asked for it.",
+    );
   }
 
   #warnIfSlow(subject: string, ms: number): void {
