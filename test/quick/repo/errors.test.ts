@@ -52,6 +52,8 @@ const EXEMPT = [
   "BusyException(",
   "ClassCastException(",
   "InvalidClassException(",
+  "JMException(",
+  '"its id is too long',
   '"malformed update',
   '"not an address',
   '"its file was deleted',

@@ -9,6 +9,7 @@ import { refill } from "../machine/refill.js";
 import { printApache } from "../tomcat/apache.js";
 import { grant } from "../tomcat/grant.js";
 import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
+import { keepingSessions, type KeptSessions } from "../tomcat/keep/keep-sessions.js";
 import { namesakeAdvice, refuseOtherKeys } from "../tomcat/namesakes.js";
 import { checkVerb } from "../tomcat/release/check.js";
 import { deployVerb } from "../tomcat/release/deploy.js";
@@ -26,12 +27,9 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     join: (given) => join(withPorts(given)),
     serve: (given) => serveCommand(given, log),
     "tomcat install": (given) =>
-      watchingRestart("tomcat install", given, async (beforeStop) => {
-        const flags = { ...given, beforeStop, beforeFirst: refuseOtherKeys };
-        const base = await installTomcat(given.directory, flags);
-        for (const line of await namesakeAdvice(base)) say(line);
-        return base;
-      }),
+      given.keepSessions
+        ? keepingSessions(given.wait, (kept) => install(given, kept))
+        : install(given),
     "tomcat uninstall": (given) =>
       watchingRestart("tomcat uninstall", given, (beforeStop) =>
         uninstallTomcat(given.directory, { ...given, beforeStop }),
@@ -48,6 +46,16 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     confirm: (given) => confirm(given.what, given),
     refill,
   };
+}
+
+function install(given: Given<"tomcat install">, kept?: KeptSessions): Promise<void> {
+  const progress = (): number => kept?.progress() ?? 0;
+  return watchingRestart("tomcat install", { ...given, progress }, async (beforeStop) => {
+    const flags = { ...given, beforeStop, beforeFirst: refuseOtherKeys, kept };
+    const base = await installTomcat(given.directory, flags);
+    for (const line of await namesakeAdvice(base)) say(line);
+    return base;
+  });
 }
 
 function withPorts<All extends Given<"init">>({ port, redisPort, adminPort, ...others }: All) {

@@ -86,9 +86,11 @@ export class Users {
   readonly visits: Visit[] = [];
   readonly #running = new Set<AbortController>();
   readonly #loops: Promise<void>[];
+  readonly #patienceMs: number;
   #isOver = false;
 
-  constructor(url: string) {
+  constructor(url: string, patienceMs = PATIENCE_MS) {
+    this.#patienceMs = patienceMs;
     this.#loops = Array.from({ length: USER_COUNT }, () => this.#shop(url));
   }
 
@@ -109,7 +111,7 @@ export class Users {
     let [least, most] = [0, 0];
     for (let isPost = true; !this.#isOver; isPost = !isPost) {
       const request = new AbortController();
-      const timer = setTimeout(() => request.abort(), PATIENCE_MS);
+      const timer = setTimeout(() => request.abort(), this.#patienceMs);
       this.#running.add(request);
       const post = isPost ? { method: "POST", body: new URLSearchParams({ add: "1" }) } : {};
       const startMs = performance.now();

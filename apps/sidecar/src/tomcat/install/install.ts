@@ -37,7 +37,26 @@ interface InstallFlags {
   beforeStop?(base: string): Promise<void>;
   /** Runs before a Tomcat without the Manager is changed, and may refuse its keys. */
   beforeFirst?(base: string, keyFile: KeyFile): Promise<void>;
+  readonly kept?: Keeping | undefined;
 }
+
+/** Brings the sessions of a Tomcat without the Manager through its restart. */
+export interface Keeping {
+  /** Calls `stop` once Tomcat is set to save. If either fails, Tomcat's settings are as before. */
+  saveAt<T>(stop: () => Promise<T>, stopping: Stopping): Promise<T>;
+  /** Runs while Tomcat is stopped, with the Manager installed. */
+  watch(): void;
+}
+
+/** The Tomcat that is about to stop, the jar that it will get, and Ctrl-C. */
+export interface Stopping {
+  readonly base: string;
+  readonly jar: Buffer;
+  readonly signal: AbortSignal;
+}
+
+/** Is given the function that stops Tomcat, and calls it unless it refuses. */
+type AroundStop = (stop: () => Promise<() => void>, signal: AbortSignal) => Promise<() => void>;
 
 const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Context>\n';
 
@@ -108,6 +127,10 @@ export async function installTomcat(
   const password = redis.password === undefined ? undefined : `${redis.password}\n`;
   if (after !== before) await flags.beforeFirst?.(base, key.used);
 
+  const kept = after === before ? undefined : flags.kept;
+  const around: AroundStop | undefined =
+    kept && ((stop, signal) => kept.saveAt(stop, { base, jar, signal }));
+
   const changes = new Changes();
   const edit = (): void => {
     const open = { uid: 0, gid: 0, mode: 0o644 };
@@ -123,13 +146,14 @@ export async function installTomcat(
     const access = hasContext ? accessOf(files.context) : open;
     if (hasContext) changes.write(files.backup, Buffer.from(before, "latin1"), access);
     changes.write(files.context, Buffer.from(after, "latin1"), access);
+    kept?.watch();
   };
   const isLoaded =
     key.isUpToDate() &&
     hasContent(files.jar(release), jar) &&
     (!password || hasContent(files.password, password));
   if (after === before && bound.text === server && isLoaded) edit();
-  else await whileStopped(base, flags, edit);
+  else await whileStopped(base, flags, edit, around);
   changes.sayIfNone();
 
   reviewManagers(before, files.context, wanted);
@@ -208,15 +232,22 @@ export function stoppedNote(base: string): string | undefined {
   return `Tomcat is stopped, and this command has not started it. Start it ${how}.`;
 }
 
-async function whileStopped(base: string, flags: InstallFlags, edit: () => void): Promise<void> {
+async function whileStopped(
+  base: string,
+  flags: InstallFlags,
+  edit: () => void,
+  around: AroundStop = (stop) => stop(),
+): Promise<void> {
   const running = runningIn(base);
   const [first] = running;
   if (!first) return edit();
   if (!flags.restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
   await flags.beforeStop?.(base);
   const { signal, release } = catchInterrupts();
-  signal.addEventListener("abort", () => say("Going on until Tomcat has been started again."));
-  const start = await stopTomcat(running);
+  const start = await around(() => {
+    signal.addEventListener("abort", () => say("Going on until Tomcat has been started again."));
+    return stopTomcat(running);
+  }, signal);
   say("Stopped Tomcat");
   try {
     // Check again, because Tomcat could have created links until it stopped.

@@ -95,6 +95,20 @@ export function applicationsOf(tomcat: RunningTomcat): Application[] {
   });
 }
 
+/** An application of that name on each Host. */
+export const newApplications = (tomcat: RunningTomcat, fileName: string): Application[] =>
+  placesOf(tomcat).map((place) => describe(tomcat, place, fileName));
+
+/** Whether a `<Manager>` in the global `context.xml` would be this application's. */
+export function takesGlobalManager(app: Application): boolean {
+  const [first, ...later] = contextsOf(app, app.folder ?? app.war);
+  // The global file comes first, or second after a Context in server.xml.
+  const own = app.declared ? first : later.at(-1);
+  if (own?.attributes["override"] === "true") return false;
+  const afterGlobal = app.declared ? later.slice(1) : later;
+  return !afterGlobal.some((each) => each?.children.some(({ name }) => name === "Manager"));
+}
+
 /** The `<Manager>` of the release that is deployed. */
 export const deployedManager = (app: Application): Element | undefined =>
   managerOf(app, (app.current ?? app.war).replace(/\.war$/i, ""));

@@ -28,6 +28,8 @@ export interface Restarted {
   /** Where its log is, and the errors in it since the restart. */
   readonly log: string;
   errors(): string[];
+  /** Each change of it shows that Tomcat is at work, and begins the wait anew. */
+  progress?(): number;
   say(line: string): void;
   nowMs(): number;
   sleep(ms: number): Promise<void>;
@@ -82,12 +84,15 @@ export async function awaitComeback(
   }
   if (awaited.size === 0) return;
   tomcat.say(`Waiting up to ${seconds} s for ${[...awaited.keys()].join(", ")}`);
-  const untilMs = tomcat.nowMs() + seconds * 1_000;
+  let untilMs = tomcat.nowMs() + seconds * 1_000;
+  let progress = tomcat.progress?.();
   const reasons: string[] = [];
   for (let ranAtMs = tomcat.nowMs(); awaited.size > 0;) {
     await tomcat.sleep(POLL_MS);
     const now = await tomcat.look([...awaited.keys()], untilMs - tomcat.nowMs());
     if (now) ranAtMs = tomcat.nowMs();
+    const latest = tomcat.progress?.();
+    if (latest !== progress) [progress, untilMs] = [latest, tomcat.nowMs() + seconds * 1_000];
     const isOver = tomcat.nowMs() > Math.min(untilMs, ranAtMs + LAUNCH_MS);
     for (const [name, earlier] of awaited) {
       const outcome: ComebackOutcome = now

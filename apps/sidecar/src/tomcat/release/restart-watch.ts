@@ -18,15 +18,22 @@ const REPORT_MS = 3_000;
 
 type Verb = "tomcat install" | "tomcat uninstall";
 
+interface WatchFlags {
+  readonly restart?: boolean;
+  readonly wait?: number;
+  /** Each change of it begins the wait anew. */
+  progress?(): number;
+}
+
 /** Runs the command, which returns Tomcat's CATALINA_BASE, and waits if it has restarted Tomcat. */
 export async function watchingRestart(
   verb: Verb,
-  flags: { readonly restart?: boolean; readonly wait?: number },
+  flags: WatchFlags,
   command: (beforeStop: (base: string) => Promise<void>) => Promise<string>,
 ): Promise<void> {
   let untilBack: (() => Promise<void>) | undefined;
   const base = await command(async (running) => {
-    untilBack = await watchRestart(running, verb, flags.wait);
+    untilBack = await watchRestart(running, verb, flags);
   });
   if (untilBack) return untilBack();
   const stopped = stoppedNote(base);
@@ -38,7 +45,7 @@ export async function watchingRestart(
 async function watchRestart(
   base: string,
   verb: Verb,
-  seconds: number = WAIT_SECONDS,
+  { wait: seconds = WAIT_SECONDS, progress = () => 0 }: WatchFlags,
 ): Promise<() => Promise<void>> {
   const keepsRoute = verb === "tomcat install";
   try {
@@ -67,7 +74,8 @@ async function watchRestart(
       const awaited = now && applicationsOf(now).filter((app) => names.includes(nameOf(app)));
       return awaited && byName(awaited, (app) => observe(app, timeoutMs, stoppedAtMs));
     };
-    const restarted = { look, keepsRoute, log, errors, say, sleep, nowMs: () => performance.now() };
+    const nowMs = (): number => performance.now();
+    const restarted = { look, keepsRoute, log, errors, progress, say, sleep, nowMs };
     return () => awaitComeback(restarted, before, seconds);
   } catch (error) {
     return cannotTell((error as Error).message);

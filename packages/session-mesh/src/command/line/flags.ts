@@ -30,6 +30,7 @@ export const FLAGS = {
   fromToken: {},
   id: { value: "ID" },
   json: {},
+  keepSessions: {},
   memory: { value: "SIZE" },
   node: { value: "NAME" },
   notice: { value: "DURATION" },

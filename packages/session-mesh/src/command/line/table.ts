@@ -64,6 +64,7 @@ export const TABLE = {
     },
     flags: {
       restart: "if Tomcat runs: stop it, make the changes, and start it",
+      keepSessions: "with --restart: keep the sessions of the users who are logged in now",
       wait: "how long the applications may take to serve again; default: 120 s",
       user: "the user that Tomcat runs as; default: the owner of its work directory",
     },

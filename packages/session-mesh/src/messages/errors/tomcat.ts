@@ -65,6 +65,19 @@ export const TOMCAT_ERRORS = {
     remedy:
       "Read {log}, or wait if it only starts slowly, and restart no other Tomcat until this one serves.",
   },
+  SM_SETUP_KEEP_SIDECARS: {
+    problem:
+      "Cannot keep the sessions unless all sidecars are ready ({reason}), so Tomcat was not stopped.",
+    remedy: "Run this command again when `session-mesh status` shows them all as up.",
+  },
+  SM_SETUP_KEEP_TOMCAT: {
+    problem: "Cannot make Tomcat save its sessions ({reason}), so it was not stopped.",
+    remedy: "Correct that, or leave out `--keep-sessions` and let its users log in again.",
+  },
+  SM_SETUP_KEEP_PARTLY: {
+    problem: "Tomcat has our Manager now, but not all of its sessions were adopted.",
+    remedy: "Read the reasons above before you connect the next Tomcat.",
+  },
   SM_SETUP_OTHER_TOMCAT_KEY: {
     problem:
       "The keys in {file} differ from those of {applications} on {places}, so users who move would be logged out.",

@@ -8,7 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.catalina.Context;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardSession;
@@ -19,6 +27,7 @@ import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.internal.attribute.Moment;
 import sessionmesh.tomcat.internal.report.LogText;
 import sessionmesh.tomcat.internal.report.Problem;
+import sessionmesh.tomcat.internal.session.AdoptionReport.Fate;
 import sessionmesh.tomcat.internal.sidecar.Loaded;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.value.Sealer;
@@ -30,6 +39,11 @@ public final class Adoption {
    * field keeps the whole idle time until the first request puts it back.
    */
   static final String IDLE_MS = "i";
+
+  /** Each session waits three times for the other sidecars, and users wait for all of them. */
+  private static final int AT_ONCE = 16;
+
+  private static final int TRIES_MAX = 4;
 
   private static final Log LOG = LogFactory.getLog(Adoption.class);
 
@@ -50,14 +64,18 @@ public final class Adoption {
     if (folder == null) return;
     Path file = Paths.get(folder, "SESSIONS.ser");
     if (!Files.exists(file)) return;
+    AdoptionReport report = new AdoptionReport(file);
     try {
-      int count = adoptAll(file);
+      adoptAll(file, report);
       Files.delete(file);
+      int count = report.adopted();
       LOG.info(
           "[session-mesh] adopted " + count + " sessions from " + LogText.oneLine(file.toString()));
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
       LOG.warn(Problem.SM_TOMCAT_ADOPTION.message(file, error));
+      report.fail(error.toString());
     }
+    report.end();
   }
 
   /**
@@ -68,42 +86,85 @@ public final class Adoption {
     if (text != null && text.matches("\\d{1,13}")) copy.takeIdleMs(Long.parseLong(text));
   }
 
-  private int adoptAll(Path file) throws IOException, ClassNotFoundException {
-    int count = 0;
+  private void adoptAll(Path file, AdoptionReport report)
+      throws IOException, ClassNotFoundException {
+    // Its threads inherit the application's class loader from this one.
+    ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE);
+    List<Callable<Fate>> batch = new ArrayList<>();
     try (InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
         ObjectInputStream objects =
             new CustomObjectInputStream(bytes, sessions.services.application.loader)) {
-      for (int left = (Integer) objects.readObject(); left > 0; left--) {
-        StandardSession saved = new StandardSession(context.getManager());
-        saved.readObjectData(objects);
+      int count = (Integer) objects.readObject();
+      report.begin(count);
+      for (int left = count; left > 0; left -= batch.size()) {
+        batch.clear();
         try {
-          if (adopt(saved)) count++;
-        } catch (AttributeException | IllegalStateException error) {
-          sessions.services.warnings.once(Problem.SM_TOMCAT_NOT_ADOPTED, error.getMessage());
+          while (batch.size() < Math.min(left, AT_ONCE)) {
+            StandardSession saved = new StandardSession(context.getManager());
+            saved.readObjectData(objects);
+            batch.add(() -> adopt(saved));
+          }
+        } finally {
+          // Also the sessions before one that cannot be read.
+          adoptBatch(workers, batch, report);
         }
       }
+    } finally {
+      workers.shutdown();
     }
-    return count;
   }
 
-  private boolean adopt(StandardSession saved) throws IOException {
+  private void adoptBatch(
+      ExecutorService workers, List<Callable<Fate>> batch, AdoptionReport report)
+      throws IOException {
+    Throwable fatal = null;
+    try {
+      for (Future<Fate> each : workers.invokeAll(batch)) {
+        try {
+          report.count(each.get());
+        } catch (ExecutionException failed) {
+          Throwable error = failed.getCause();
+          if (error instanceof AttributeException || error instanceof IllegalStateException) {
+            sessions.services.warnings.once(Problem.SM_TOMCAT_NOT_ADOPTED, error.getMessage());
+            report.fail(error.toString());
+          } else fatal = error;
+        }
+      }
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+      fatal = error;
+    }
+    if (fatal != null)
+      throw fatal instanceof IOException ? (IOException) fatal : new IOException(fatal);
+  }
+
+  /** Among thousands of questions, a busy sidecar answers some too late. */
+  private Loaded.Status statusOf(String id) throws IOException, InterruptedException {
+    for (int tries = 1; ; tries++) {
+      Loaded.Status status = client.read(id, false).status;
+      if (status != Loaded.Status.UNJUDGED) return status;
+      if (tries == TRIES_MAX) throw new IOException("a sidecar is out of reach");
+      TimeUnit.SECONDS.sleep(1);
+    }
+  }
+
+  private Fate adopt(StandardSession saved) throws IOException, InterruptedException {
     String id = saved.getIdInternal();
     long idleMs = saved.getMaxInactiveInterval() * 1000L;
     long leftMs = idleMs - saved.getIdleTimeInternal();
-    if ((idleMs > 0 && leftMs <= 0) || !sessions.isId(id)) return false;
-    Loaded.Status status = client.read(id, false).status;
-    if (status == Loaded.Status.UNJUDGED) throw new IOException("a sidecar is out of reach");
-    if (status != Loaded.Status.ABSENT) return false;
+    if (idleMs > 0 && leftMs <= 0) return Fate.EXPIRED;
+    if (!sessions.isId(id)) throw new IllegalStateException("its id is too long, or has a colon");
+    if (statusOf(id) != Loaded.Status.ABSENT) return Fate.KNOWN;
 
     MeshSession session = copyOf(saved);
     session.save(null, null, Moment.END);
     if (!session.isShared()) throw new IOException("the sidecar did not take a session");
-    if (idleMs <= 0 || leftMs >= idleMs) return true;
+    if (idleMs <= 0 || leftMs >= idleMs) return Fate.ADOPTED;
     MeshClient.SaveOptions shorter = new MeshClient.SaveOptions();
     shorter.idleMs = leftMs;
     shorter.change.put(IDLE_MS, Long.toString(idleMs).getBytes(StandardCharsets.UTF_8));
     client.save(id, MeshClient.Mode.UPDATE, shorter);
-    return true;
+    return Fate.ADOPTED;
   }
 
   /** Listeners hear nothing of this copy. They learn of the session as of any other in the mesh. */

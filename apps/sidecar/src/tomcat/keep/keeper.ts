@@ -1,0 +1,185 @@
+/** The command's side of the application that makes Tomcat save. The jar's `Keeper` has the lines. */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { setupError } from "../../host/setup-error.js";
+import { type Application, isRootsChoice, newApplications } from "../release/application.js";
+import { asUser, canChange, openFolder } from "../release/rights.js";
+import type { RunningTomcat } from "../release/running-tomcat.js";
+
+const PREFIX = "session-mesh-keeper-";
+const POLL_MS = 50;
+const ANSWER_MS = 30_000;
+
+export const INTERRUPTED = "the command was interrupted";
+
+/** Enough for thousands of applications. */
+const TEXT_LENGTH_MAX = 1 << 20;
+
+/** The empty constraint refuses every request. */
+const WEB_XML = `<web-app xmlns="http://xmlns.jcp.org/xml/ns/javaee" version="3.1" metadata-complete="true">
+  <absolute-ordering/>
+  <listener><listener-class>sessionmesh.tomcat.internal.release.Keeper</listener-class></listener>
+  <security-constraint>
+    <web-resource-collection>
+      <web-resource-name>all</web-resource-name><url-pattern>/*</url-pattern>
+    </web-resource-collection>
+    <auth-constraint/>
+  </security-constraint>
+</web-app>
+`;
+
+/** An application that runs. */
+export interface Listed {
+  readonly number: number;
+  /** With its Host and its version, as in `shop.example.com/shop##002`. */
+  readonly name: string;
+  /** The class of its Manager. */
+  readonly manager: string;
+  readonly sessions: number;
+  readonly workDir: string;
+}
+
+export const cannotSave = (reason: string): Error => setupError("SM_SETUP_KEEP_TOMCAT", { reason });
+
+/** One such application, from its deploy to its removal. */
+export class Keeper {
+  readonly #app: Application;
+  readonly #token = randomBytes(16).toString("hex");
+  readonly #server: Server = createServer({ allowHalfOpen: true }, (each) => this.#accept(each));
+  readonly #sockets = new Set<Socket>();
+  #appBase: string | undefined;
+  #socket: Socket | undefined;
+  #lines: () => string[] = () => [];
+  #wasOrdered = false;
+
+  constructor(tomcat: RunningTomcat) {
+    // A new name each time, because Tomcat may not yet have noticed that the last one is gone.
+    const places = newApplications(tomcat, PREFIX + randomBytes(4).toString("hex"));
+    const app = places.find(({ isWatched }) => isWatched);
+    if (!app) throw cannotSave("no Host of this Tomcat has autoDeploy");
+    this.#app = app;
+  }
+
+  /** Deploys it, and returns the other applications. */
+  async deploy(jar: Buffer, seconds: number, signal: AbortSignal): Promise<Listed[]> {
+    await once(this.#server.listen(0, "127.0.0.1"), "listening");
+    this.#place(jar, (this.#server.address() as AddressInfo).port);
+    const late = `Tomcat has not started ${join(this.#app.appBase, this.#app.fileName)} within ${seconds} s`;
+    await this.#until("listed", seconds * 1_000, late, signal);
+    return this.#lines()
+      .filter((line) => line.startsWith("application\t"))
+      .map((line, number) => {
+        const [, name = "", manager = "", sessions, workDir = ""] = fieldsOf(line);
+        return { number, name, manager, sessions: Number(sessions), workDir };
+      })
+      .filter(({ name }) => !name.includes(PREFIX));
+  }
+
+  /** Resolves when Tomcat has taken the settings. */
+  async makeSave(apps: readonly Listed[], signal: AbortSignal): Promise<void> {
+    this.#wasOrdered = true;
+    this.#socket?.write(`${apps.map(({ number }) => number).join("\t")}\n`);
+    await this.#until("saving", ANSWER_MS, "Tomcat has not taken the settings", signal);
+  }
+
+  /** Whether Tomcat has put the settings back. It also does so if this process dies. */
+  async restore(): Promise<boolean> {
+    this.#socket?.end();
+    const hasFailed = this.#lines().some((line) => line.startsWith("failed\t"));
+    if (!this.#wasOrdered || hasFailed) return true;
+    return this.#until("restored", ANSWER_MS, "no answer").then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Also removes what a command that was killed has left. */
+  remove(): void {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+    const appBase = this.#appBase;
+    if (appBase === undefined) return;
+    this.#asOwner(appBase, () => removeKeepers(appBase));
+    asUser(this.#app.tomcat.launch, () => removeKeepers(dirname(this.#app.workDir)));
+  }
+
+  #place(jar: Buffer, port: number): void {
+    const { tomcat, appBase, fileName } = this.#app;
+    const folder = openFolder(tomcat.launch, appBase, isRootsChoice(this.#app, "appBase"));
+    if (folder === undefined) throw cannotSave(`Tomcat's user cannot write to ${appBase}`);
+    this.#appBase = folder;
+    // Tomcat deploys every folder of an appBase but this and META-INF, even a half-written one.
+    const draft = join(folder, "WEB-INF", fileName);
+    const umask = process.umask(0o022);
+    this.#asOwner(folder, () => {
+      const created = mkdirSync(draft, { recursive: true }) ?? draft;
+      try {
+        for (const name of ["lib", "classes"])
+          mkdirSync(join(draft, "WEB-INF", name), { recursive: true });
+        writeFileSync(join(draft, "WEB-INF/web.xml"), WEB_XML);
+        writeFileSync(join(draft, "WEB-INF/lib/keeper.jar"), jar);
+        const secret = join(draft, "WEB-INF/classes/keeper.properties");
+        writeFileSync(secret, `port=${port}\ntoken=${this.#token}\n`, { mode: 0o400 });
+        chownSync(secret, tomcat.launch.uid, -1);
+        renameSync(draft, join(folder, fileName));
+      } finally {
+        process.umask(umask);
+        rmSync(created, { recursive: true, force: true });
+      }
+    });
+  }
+
+  /** Root works only where Tomcat's user cannot put a link in its way. */
+  #asOwner(appBase: string, work: () => void): void {
+    const user = this.#app.tomcat.launch;
+    if (canChange(user, appBase)) asUser(user, work);
+    else work();
+  }
+
+  #accept(socket: Socket): void {
+    this.#sockets.add(socket);
+    let text = "";
+    socket.on("error", () => socket.destroy()).setEncoding("utf8");
+    socket.on("data", (part: string) => {
+      text += part;
+      if (text.length > TEXT_LENGTH_MAX) socket.destroy();
+      if (this.#socket || !text.startsWith(`${this.#token}\n`)) return;
+      this.#socket = socket;
+      this.#lines = () => text.split("\n").slice(1, -1);
+    });
+  }
+
+  async #until(wanted: string, ms: number, late: string, signal?: AbortSignal): Promise<void> {
+    for (const untilMs = performance.now() + ms; ; await sleep(POLL_MS)) {
+      if (signal?.aborted) throw cannotSave(INTERRUPTED);
+      if (this.#lines().includes(wanted)) return;
+      const [word, reason = ""] = fieldsOf(this.#lines().at(-1) ?? "");
+      if (word === "failed") throw cannotSave(reason);
+      if (this.#socket?.readable === false) throw cannotSave("Tomcat is stopping, or has ended");
+      if (performance.now() > untilMs) throw cannotSave(late);
+    }
+  }
+}
+
+/** Tomcat's user can send anything. */
+export const fieldsOf = (line: string): string[] =>
+  line.split("\t").map((field) => field.replace(/\p{Cc}/gu, " "));
+
+function removeKeepers(folder: string): void {
+  if (!existsSync(folder)) return;
+  for (const name of readdirSync(folder)) {
+    if (name.startsWith(PREFIX)) rmSync(join(folder, name), { recursive: true, force: true });
+  }
+}

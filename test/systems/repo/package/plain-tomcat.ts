@@ -1,0 +1,112 @@
+/** A Tomcat without session-mesh on a test machine, run by hand under a user of its own. */
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { tempFolder, until } from "../../../kit/index.js";
+import { connectorXml, EAGER, writeBase } from "../../tomcat/catalina.js";
+import { jarsOf, type Release, TomcatFactory } from "../../tomcat/tomcats.js";
+import type { Server } from "./machines.js";
+
+export const BASE = "/srv/tomcat";
+const START_MS = 180_000;
+
+/** For so long, the sidecar still has the reports of the last Tomcat's applications. */
+const REPORTS_MS = 10_500;
+
+const JAVA = `setpriv --reuid tomcat --regid tomcat --clear-groups java -XX:TieredStopAtLevel=1
+  -XX:+UseSerialGC -Xmx512m -Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar -cp 'lib/*'
+  -Dcatalina.home=${BASE} org.apache.catalina.startup.Bootstrap start`.replaceAll("\n", "");
+
+interface Setup {
+  /** Each has the pages of `Logins`. */
+  readonly apps?: readonly string[];
+  /** Attributes of the Host, and elements of the Engine. */
+  readonly host?: string;
+  readonly inEngine?: string;
+  readonly files?: Record<string, string>;
+  /** Runs in its CATALINA_BASE before the start. */
+  readonly prepare?: string;
+}
+
+export class PlainTomcat {
+  readonly #server: Server;
+
+  constructor(server: Server) {
+    this.#server = server;
+  }
+
+  /** Replaces the machine's last one. Its instance's name keeps their sessions apart. */
+  async start(release: Release, setup: Setup = {}): Promise<void> {
+    const { apps = ["shop"], host = "", inEngine = "", files = {}, prepare = ":" } = setup;
+    const [folder, factory] = [tempFolder(), new TomcatFactory(release)];
+    const base = join(folder, "tomcat");
+    writeBase(base, {
+      "conf/server.xml": `<Server port="-1"><Service name="Catalina">${connectorXml(8080)}
+        <Engine name="Catalina" defaultHost="localhost" ${EAGER}>${inEngine}
+        <Realm className="org.apache.catalina.realm.MemoryRealm"/>
+        <Host name="localhost" appBase="webapps" ${host}/></Engine></Service></Server>`,
+      "conf/context.xml": "<Context/>",
+      "conf/catalina.properties": `sessionMeshInstance=${basename(folder)}`,
+      "conf/tomcat-users.xml":
+        '<tomcat-users><user username="ada" password="open-sesame" roles=""/></tomcat-users>',
+      ...files,
+    });
+    for (const name of ["lib", "logs", "work", "conf/Catalina/localhost"])
+      mkdirSync(join(base, name), { recursive: true });
+    for (const jar of jarsOf(release)) {
+      // As in Apache's download, where `install` reads the version from catalina.jar.
+      const name = basename(jar).replace(/^tomcat\d+-/, "");
+      cpSync(jar, join(base, "lib", name), { dereference: true });
+    }
+    for (const name of apps)
+      cpSync(factory.compiledApp("logins"), join(base, "webapps", name), { recursive: true });
+    await factory.close();
+    execFileSync("tar", ["cf", "tomcat.tar", "tomcat"], { cwd: folder });
+    this.#server.upload(join(folder, "tomcat.tar"));
+    await this.kill();
+    const isConnected = await this.#server.try(`grep -q MeshManager ${BASE}/conf/context.xml`);
+    const forgotten = sleep(isConnected.code === 0 ? REPORTS_MS : 0);
+    await this.#server.run(`rm -rf ${BASE} jar-*; tar -C /srv -xf tomcat.tar; cd ${BASE}
+      chmod -R a+rX .; touch logs/catalina.out; chown -R tomcat: logs work webapps; ${prepare}
+      setsid ${JAVA} </dev/null >>logs/catalina.out 2>&1 &`);
+    await until("Tomcat serves", () => this.log().includes("Server startup in"), START_MS);
+    await forgotten;
+  }
+
+  /** Undefined if it does not run. `install` starts a process of its own. */
+  async pid(): Promise<string | undefined> {
+    const { output } = await this.#server.try(
+      `for pid in $(pgrep -x java); do
+        [ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ] || continue
+        echo $pid; done 2>/dev/null`,
+    );
+    return /^\d+$/m.exec(output)?.[0];
+  }
+
+  async kill(): Promise<void> {
+    const pid = await this.pid();
+    if (pid) await this.#server.run(`kill -KILL ${pid}`);
+    await until("Tomcat has ended", async () => !(await this.pid()));
+  }
+
+  log(): string {
+    return this.#server.read(`${BASE}/logs/catalina.out`);
+  }
+
+  /** As the user with the cookies of that name. */
+  get(path: string, user = "ada"): Promise<string> {
+    return this.#server.run(`curl -s -b jar-${user} -c jar-${user} 'localhost:8080${path}'`);
+  }
+
+  /** Makes so many sessions. */
+  async visit(path: string, count: number): Promise<void> {
+    await this.#server.run(`curl -fs 'localhost:8080${path}?[1-${count}]' >/dev/null`);
+  }
+
+  /** The files and folders that `--keep-sessions` may have left. */
+  async leftovers(): Promise<string> {
+    const names = "-name 'session-mesh-keeper*' -o -name session-mesh-adoption -o -name '*.ser'";
+    return this.#server.run(`cd ${BASE}; find . ${names} -o -path ./webapps/WEB-INF`);
+  }
+}

@@ -1,0 +1,69 @@
+package logins;
+
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSession;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+
+/** Prints the user and the cart, after doing what the path says. */
+public class Logins extends HttpServlet {
+  static class Unreadable implements Serializable {
+    private void readObject(ObjectInputStream in) throws IOException {
+      throw new IOException("this value cannot be read");
+    }
+  }
+
+  static class Slow implements Serializable {
+    private void readObject(ObjectInputStream in) throws InterruptedException {
+      if (Thread.currentThread().getName().equals("main")) Thread.sleep(400);
+    }
+  }
+
+  @Override
+  protected void service(HttpServletRequest request, HttpServletResponse response)
+      throws IOException, ServletException {
+    switch (String.valueOf(request.getPathInfo())) {
+      case "/login" -> {
+        request.getSession().setAttribute("cart", "book");
+        request.login("ada", "open-sesame");
+      }
+      case "/fill" -> {
+        byte[] bytes = new byte[4_096];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        request.getSession().setAttribute("bytes", bytes);
+      }
+      case "/unreadable" -> request.getSession().setAttribute("odd", new Unreadable());
+      case "/slow" -> request.getSession().setAttribute("odd", new Slow());
+      case "/brief" -> request.getSession().setMaxInactiveInterval(1);
+      case "/settings" -> {
+        response.getWriter().print(settingsOf(request.getContextPath()));
+        return;
+      }
+      default -> {}
+    }
+    HttpSession session = request.getSession(false);
+    Object cart = session == null ? null : session.getAttribute("cart");
+    response.getWriter().print(request.getRemoteUser() + " " + cart);
+  }
+
+  private static String settingsOf(String path) throws ServletException {
+    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+    try {
+      ObjectName name = new ObjectName("Catalina:type=Manager,host=localhost,context=" + path);
+      return beans.getAttribute(name, "pathname")
+          + " "
+          + beans.getAttribute(name, "persistAuthentication");
+    } catch (JMException error) {
+      throw new ServletException(error);
+    }
+  }
+}
