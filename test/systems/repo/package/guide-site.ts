@@ -170,7 +170,8 @@ export class GuideSite {
       response.writeHead(code === 0 ? 200 : 500).end(output);
     });
     const tools = writeTools(join(this.folder, "tools"), {
-      ssh: `to=$1; shift; /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
+      ssh: `to=$1; shift; [ "$to" != -G ] || exit 0
+        /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
       scp: ": The machines have the files already.",
       curl: `exec ip netns exec ${this.network.hub.namespace} /usr/bin/curl "$@"`,
     });

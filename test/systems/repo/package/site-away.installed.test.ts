@@ -25,7 +25,9 @@ import {
 import type { SystemdServer } from "./machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
-const [DEPLOY = "", FORCE = ""] = blocks("TOMCAT", "Deploy a new version");
+const [DEPLOY = ""] = blocks("TOMCAT", "Deploy a new version");
+const [FORCE = ""] = blocks("TOMCAT", "While a machine is off");
+const [TAKE_BACK = ""] = blocks("TOMCAT", "Take a release back");
 const CONFIG = "/etc/session-mesh.json";
 
 const whyNot = await whyNoSite(ANSIBLE);
@@ -171,6 +173,11 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       expect(outputs).toEqual([expect.not.stringContaining("stays ready")]);
     });
     await expectWell(one);
+  });
+
+  test("takes the release back on both machines, and fails no request", async () => {
+    await unnoticed(() => site.run(TAKE_BACK));
+    await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 1'");
   });
 
   test("says so if a run finds Tomcat stopped, and starts nothing", async () => {
