@@ -79,6 +79,15 @@ interface Opening {
   readonly opened: Closer[];
 }
 
+/** Lets the operator's commands find sessions as the sidecar names them. */
+function useNamesOf(keyspace: Keyspace): void {
+  const { inspector } = keyspace.mesh;
+  inspector.namesOf = (id) => sessionsOfId(keyspace, id);
+  inspector.search = (ids) => searchSessions(keyspace, ids);
+  inspector.behind = (name) => followKey(keyspace, name);
+  inspector.userOf = nameOfUser;
+}
+
 async function openAll(config: Config, { log, opened }: Opening): Promise<ServingPlaces> {
   const origin = originOf(config);
   const peers = knownPeersOf(config, log);
@@ -103,10 +112,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   if (admin) opened.push(() => admin.close());
   const keyspace = new Keyspace(mesh, config.keys);
   mesh.problems.addSource(() => keyspace.problems());
-  mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
-  mesh.inspector.search = (ids) => searchSessions(keyspace, ids);
-  mesh.inspector.behind = (name) => followKey(keyspace, name);
-  mesh.inspector.userOf = nameOfUser;
+  useNamesOf(keyspace);
   const onFailure = failureLogger(mesh, log);
   const doors: SocketDoor[] = [];
   const open = async (name: DoorName, door: SocketDoor): Promise<string[]> => {

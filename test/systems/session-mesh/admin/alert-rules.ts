@@ -17,7 +17,10 @@ export const NAMED_ALERTS: Record<string, string> = Object.fromEntries(
 
 export const alertOf = (id: string): string => NAMED_ALERTS[id] ?? "SessionMeshProblem";
 
-/** The names of the alerts that fire when these series have kept their values for 31 minutes. A text gives the values in promtool's notation. */
+/**
+ * The names of the alerts that fire when these series have kept their values for 31 minutes. A text
+ * gives the values in promtool's notation.
+ */
 export function alertsFiredBy(series: Record<string, number | string>): string[] {
   const input_series = Object.entries(series).map(([name, value]) => ({
     series: name,
