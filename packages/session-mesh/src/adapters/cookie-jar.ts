@@ -121,7 +121,7 @@ class JarVisit extends Visit {
     return true;
   }
 
-  async afterWrite(): Promise<void> {
+  override async afterWrite(): Promise<void> {
     if (this.#isDelivered) await this.deliver();
   }
 

@@ -2,6 +2,7 @@
  * Turns what a fetch handler returned or threw into a response with the session's cookies. An app
  * may use one `Response` or `Headers` for all its users, so cookies are only added to a copy.
  */
+import type { EarlyCookie } from "./early-cookie.js";
 import { passToNextPage } from "./next-proxy.js";
 import type { SessionRequest, Visit } from "./visit.js";
 
@@ -16,6 +17,7 @@ export async function answered(
   visit: Visit,
   request: SessionRequest,
   response: Response,
+  early?: EarlyCookie,
 ): Promise<Response> {
   if (!canCarryCookies(request, response)) {
     await visit.leave();
@@ -28,10 +30,17 @@ export async function answered(
     const init = { status, headers: new Headers(headers) };
     return new Response(body as ConstructorParameters<typeof Response>[0], init);
   }
-  if (verdict.setCookies.length === 0 && !visit.isStale) return response;
+  const given = early ? response.headers.getSetCookie() : [];
+  const [kept, added] = early?.finish(given, verdict.setCookies) ?? [given, verdict.setCookies];
+  const hasCopy = kept.length < given.length;
+  if (added.length === 0 && !visit.isStale && !hasCopy) return response;
   const headers = new Headers(response.headers);
-  visit.addFields(headers, verdict.setCookies);
-  passToNextPage(request, headers, verdict.setCookies);
+  if (hasCopy) {
+    headers.delete("set-cookie");
+    for (const cookie of kept) headers.append("set-cookie", cookie);
+  }
+  visit.addFields(headers, added);
+  passToNextPage(request, headers, added);
   // A copy of a NextResponse keeps its `cookies`.
   const Copy = "cookies" in response ? (response.constructor as typeof Response) : Response;
   const { status, statusText } = response;

@@ -9,8 +9,10 @@ import { errorText } from "../messages/mesh-error.js";
 import type { MeshOrPromise } from "../node/require-mesh.js";
 import type { ResponseFields } from "./cookie-headers.js";
 import { type CookieJar, JarSessions, setIn } from "./cookie-jar.js";
+import { EarlyCookie } from "./early-cookie.js";
 import { answered, isResponse, responseFor } from "./fetch-response.js";
-import type { Session } from "./request-session.js";
+import { leavePrerender } from "./next-prerender.js";
+import { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions, type SubstituteAnswer } from "./session-adapter.js";
 import { type SessionRequest, Visit } from "./visit.js";
 
@@ -113,10 +115,15 @@ function lazily(start: () => Promise<WithSession>): WithSession {
     const made = started ?? (await start());
     return (started ??= made);
   };
-  const withSession = async (jar: CookieJar, handle: Handle): Promise<unknown> =>
-    (await get())(jar, handle);
+  const withSession = async (jar: CookieJar, handle: Handle): Promise<unknown> => {
+    if (!started) leavePrerender(jar);
+    return (await get())(jar, handle);
+  };
   return Object.assign(withSession, {
-    open: async (request: SessionRequest) => (await get()).open(request),
+    async open(request: SessionRequest) {
+      if (!started) leavePrerender(request);
+      return (await get()).open(request);
+    },
   }) as WithSession;
 }
 
@@ -126,24 +133,26 @@ async function serve(
   handle: Handle,
 ): Promise<Response> {
   const visit = await Visit.of(adapter, request, request);
+  const early = cookies && new EarlyCookie(cookies, adapter.settings.name);
+  if (early) visit.onWrite = () => early.update(Session.newCookie(visit.session));
   let response: unknown;
   try {
     response = await handle(visit.session);
     if (!isResponse(response)) throw new TypeError(errorText("SM_NO_RESPONSE", {}));
   } catch (thrown) {
     // React Router's handlers may throw their redirects.
-    if (isResponse(thrown)) throw await answered(visit, request, thrown);
+    if (isResponse(thrown)) throw await answered(visit, request, thrown, early);
     const meant = responseFor(thrown);
     if (!meant) {
       await visit.leave();
       throw thrown;
     }
-    const answer = await answered(visit, request, meant);
+    const answer = await answered(visit, request, meant, early);
     // The framework knows best how to send its redirect, as long as no cookie is lost.
     if (answer.status === meant.status && moveCookies(answer, cookies)) throw thrown;
     return answer;
   }
-  return answered(visit, request, response);
+  return answered(visit, request, response, early);
 }
 
 /**

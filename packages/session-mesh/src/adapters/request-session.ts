@@ -565,6 +565,13 @@ export class Session {
     return !session.#cookie.has(session.#cookieRead);
   }
 
+  /** @internal The Set-Cookie header of a stored session whose id the request did not bring. */
+  static newCookie(loaded: Session): string | undefined {
+    const session = loaded.#latest();
+    const isLive = session.#status === "stored" && !session.#baseline.isDestroyed;
+    return isLive && !session.#hasIncomingId ? session.#sessionCookies(true)[0] : undefined;
+  }
+
   /** @internal Whether `session` shows a stored session that this request has not ended. */
   static wasRead(session: Session): boolean {
     return session.#wasRead && !session.#ended;

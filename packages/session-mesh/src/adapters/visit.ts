@@ -36,6 +36,8 @@ export class Visit implements SessionHost {
   isStale = false;
   /** The handler's session, from `load` on. */
   session!: Session;
+  /** Hears of each `save`, `regenerate` and `destroy` of the handler. */
+  onWrite: (() => void) | undefined;
   #fields: ResponseFields | undefined;
   #isOver = false;
 
@@ -78,6 +80,10 @@ export class Visit implements SessionHost {
 
   isHeadOpen(): boolean {
     return !this.#isOver;
+  }
+
+  async afterWrite(): Promise<void> {
+    this.onWrite?.();
   }
 
   fields(): ResponseFields {
