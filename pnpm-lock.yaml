@@ -54,6 +54,9 @@ catalogs:
     '@types/compression':
       specifier: 1.8.1
       version: 1.8.1
+    '@types/connect-flash':
+      specifier: 0.0.40
+      version: 0.0.40
     '@types/cookie-signature':
       specifier: 1.1.2
       version: 1.1.2
@@ -72,6 +75,12 @@ catalogs:
     '@types/koa-compress':
       specifier: 4.0.7
       version: 4.0.7
+    '@types/passport':
+      specifier: 1.0.17
+      version: 1.0.17
+    '@types/passport-local':
+      specifier: 1.0.38
+      version: 1.0.38
     '@types/ws':
       specifier: 8.18.1
       version: 8.18.1
@@ -613,6 +622,12 @@ importers:
       '@types/compression':
         specifier: 'catalog:'
         version: 1.8.1
+      '@types/connect-flash':
+        specifier: 'catalog:'
+        version: 0.0.40
+      '@types/cookie-signature':
+        specifier: 'catalog:'
+        version: 1.1.2
       '@types/express':
         specifier: 'catalog:'
         version: 5.0.6
@@ -628,6 +643,12 @@ importers:
       '@types/koa-compress':
         specifier: 'catalog:'
         version: 4.0.7
+      '@types/passport':
+        specifier: 'catalog:'
+        version: 1.0.17
+      '@types/passport-local':
+        specifier: 'catalog:'
+        version: 1.0.38
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.1
@@ -1733,6 +1754,9 @@ packages:
   '@types/compression@1.8.1':
     resolution: {integrity: sha512-kCFuWS0ebDbmxs0AXYn6e2r2nrGAb5KwQhknjSPSPgJcGd8+HVSILlUyFhGqML2gk39HcG7D1ydW9/qpYkN00Q==}
 
+  '@types/connect-flash@0.0.40':
+    resolution: {integrity: sha512-vqGDzZ85Kyu/tKdDwXP6JCz4i2Xp3o4bYHSCXbF7XiL1HohogtGXG5pgbgypVbdO3DYqCOHIiZhp2Gh5fP2dDw==}
+
   '@types/connect@3.4.38':
     resolution: {integrity: sha512-K6uROf1LD88uDQqJCktA4yzL1YYAK6NgfsI0v/mTgyPKWsX1CnJ0XPSDhViejru1GcRkLWb8RlzFYJRqGUbaug==}
 
@@ -1789,6 +1813,15 @@ packages:
 
   '@types/node@26.6.6':
     resolution: {integrity: sha512-MzQj+8Kx3XI40OmUAE6Qoh58ZMNstNNMwn2nfd3qWsfe7nDNSqJNzes4njhz6AHwrSHOffSLwXU6yb474Q4aog==}
+
+  '@types/passport-local@1.0.38':
+    resolution: {integrity: sha512-nsrW4A963lYE7lNTv9cr5WmiUD1ibYJvWrpE13oxApFsRt77b0RdtZvKbCdNIY4v/QZ6TRQWaDDEwV1kCTmcXg==}
+
+  '@types/passport-strategy@0.2.38':
+    resolution: {integrity: sha512-GC6eMqqojOooq993Tmnmp7AUTbbQSgilyvpCYQjT+H6JfG/g6RGc7nXEniZlp0zyKJ0WUdOiZWLBZft9Yug1uA==}
+
+  '@types/passport@1.0.17':
+    resolution: {integrity: sha512-aciLyx+wDwT2t2/kJGJR2AEeBz0nJU4WuRX04Wu9Dqc5lSUtwu0WERPHYsLhF9PtseiAMPBGNUOtFjxZ56prsg==}
 
   '@types/qs@6.15.1':
     resolution: {integrity: sha512-GZHUBZR9hckSUhrxmp1nG6NwdpM9fCunJwyThLW1X3AyHgd9IlHb6VANpQQqDr2o/qQp6McZ3y/IA2rVzKzSbw==}
@@ -4452,6 +4485,10 @@ snapshots:
       '@types/express': 5.0.6
       '@types/node': 26.6.6
 
+  '@types/connect-flash@0.0.40':
+    dependencies:
+      '@types/express': 5.0.6
+
   '@types/connect@3.4.38':
     dependencies:
       '@types/node': 20.19.43
@@ -4529,6 +4566,21 @@ snapshots:
   '@types/node@26.6.6':
     dependencies:
       undici-types: 8.9.0
+
+  '@types/passport-local@1.0.38':
+    dependencies:
+      '@types/express': 5.0.6
+      '@types/passport': 1.0.17
+      '@types/passport-strategy': 0.2.38
+
+  '@types/passport-strategy@0.2.38':
+    dependencies:
+      '@types/express': 5.0.6
+      '@types/passport': 1.0.17
+
+  '@types/passport@1.0.17':
+    dependencies:
+      '@types/express': 5.0.6
 
   '@types/qs@6.15.1': {}
 

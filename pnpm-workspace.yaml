@@ -22,6 +22,7 @@ catalog:
   "@roamhq/wrtc": 0.10.0
   "@types/autocannon": 7.12.7
   "@types/compression": 1.8.1
+  "@types/connect-flash": 0.0.40
   "@types/cookie-signature": 1.1.2
   "@types/express": 5.0.6
   "@types/express-session": 1.19.0
@@ -29,6 +30,8 @@ catalog:
   "@types/koa": 3.0.3
   "@types/koa-compress": 4.0.7
   "@types/node": 20.19.43
+  "@types/passport": 1.0.17
+  "@types/passport-local": 1.0.38
   "@types/ws": 8.18.1
   autocannon: 9.0.0
   axe-core: 4.14.1

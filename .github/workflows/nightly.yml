@@ -63,7 +63,7 @@ jobs:
       - run: git config --global --add safe.directory "*"
       - run: apt-get update && apt-get install --yes --no-install-recommends chromium
       - run: npm install --global bun deno && bun --version && deno --version
-      - run: npm test -- test/systems/repo/package/examples.alone.test.ts test/systems/session-mesh/login-libraries
+      - run: npm test -- test/systems/repo/package/examples.alone.test.ts test/systems/repo/package/examples.builds.test.ts test/systems/session-mesh/login-libraries
       - if: ${{ failure() }}
         run: cat "$SESSION_MESH_GAPS_FILE"
 

@@ -1,3 +1,7 @@
 import type { NextConfig } from "next";
 
-export default { serverExternalPackages: ["session-mesh"] } satisfies NextConfig;
+export default {
+  cacheComponents: true,
+  partialPrefetching: true,
+  serverExternalPackages: ["session-mesh"],
+} satisfies NextConfig;

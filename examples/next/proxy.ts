@@ -1,7 +1,9 @@
 import { type NextRequest, NextResponse } from "next/server";
 import { withSession } from "./session";
 
-export const config = { matcher: "/" };
+export const config = {
+  matcher: [{ source: "/", missing: [{ type: "header", key: "next-router-prefetch" }] }],
+};
 
 export const proxy = (request: NextRequest) =>
   withSession(request, (session) => {

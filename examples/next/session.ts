@@ -9,4 +9,7 @@ declare module "session-mesh/fetch" {
   }
 }
 
-export const { withSession, start, readyz } = nextSession({ secret: process.env.SESSION_SECRET });
+export const { withSession, start, readyz, getMesh } = nextSession({
+  secret: process.env.SESSION_SECRET,
+  mesh: { userAttribute: "user" },
+});

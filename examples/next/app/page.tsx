@@ -1,17 +1,31 @@
-import { cookies } from "next/headers";
-import { withSession } from "../session";
-import { login } from "./actions";
+import { Suspense } from "react";
+import { login, logout, logoutEverywhere } from "./actions";
+import { withCurrentSession } from "./current-session";
 
-export default async function Home() {
-  const { user, views, campaign } = await withSession(await cookies(), (session) => {
+async function Greeting() {
+  const { user, views, campaign } = await withCurrentSession((session) => {
     session.counter("views").increment();
     return { ...session };
   });
+  return <p>{`Hello, ${user ?? "stranger"}: ${views} views, campaign ${campaign}`}</p>;
+}
+
+export default function Home() {
   return (
-    <form action={login}>
-      <p>{`Hello, ${user ?? "stranger"}: ${views} views, campaign ${campaign}`}</p>
-      <input name="user" aria-label="Name" />
-      <button>Log in</button>
-    </form>
+    <main>
+      <Suspense>
+        <Greeting />
+      </Suspense>
+      <form action={login}>
+        <input name="user" aria-label="Name" />
+        <button>Log in</button>
+      </form>
+      <form action={logout}>
+        <button>Log out</button>
+      </form>
+      <form action={logoutEverywhere}>
+        <button>Log out everywhere</button>
+      </form>
+    </main>
   );
 }

@@ -2,6 +2,7 @@
 # Builds the package and installs the packed files under each version of Node that the README names, and runs the main job,
 # storage and the sidecar there. Then it tries the edges of the ranges in docs/reference/SYSTEMS.md. The versions come from
 # conda-forge, so the lowest of a range is the lowest that it has. Without micromamba nothing is tried.
+# shellcheck disable=SC2030,SC2031 # each version changes PATH only in its own subshell
 set -eu
 cd "$(dirname "$0")/../../.."
 # The sidecar warns of variables that it does not know, such as those of `.ci/run`.

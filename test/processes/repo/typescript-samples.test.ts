@@ -31,6 +31,63 @@ function compile(modules: readonly string[]): string {
   return stdout + stderr;
 }
 
+const guides = (...names: string[]): string[] => names.map((name) => `docs/guides/${name}.md`);
+
+const OF_ANY_APP = `
+  const app: import("express").Express;
+  const mesh: import("session-mesh").Mesh;
+  const secret: string | string[];
+  const meshSession: typeof import("session-mesh/express").meshSession;`;
+
+/** What an app has around these samples: its own variables, and the types of its attributes. */
+const PASTED = [
+  {
+    kind: "meshSession",
+    pages: [
+      "README.md",
+      "packages/session-mesh/README.md",
+      "docs/reference/API.md",
+      ...guides("EXPRESS", "NODE-FRAMEWORKS", "TESTING", "MONITORING", "NETWORK"),
+    ],
+    declarations: `
+      import "session-mesh/express/types";
+      ${["express", "fastify", "koa", "hono", "fetch"]
+        .map(
+          (name) => `import "session-mesh/${name}";
+          declare module "session-mesh/${name}" { interface SessionData { views: number; cart: string[] } }`,
+        )
+        .join("\n")}
+      declare global {
+        ${OF_ANY_APP}
+        const id: string, token: string;
+        const createMesh: typeof import("session-mesh").createMesh;
+        const options: import("session-mesh").MeshOptions;
+        const wrtc: typeof import("@roamhq/wrtc");
+        const db: { query(text: string, values: unknown[]): Promise<void> };
+        namespace Express { interface User { name: string } }
+      }`,
+  },
+  {
+    kind: "express-session",
+    pages: guides("EXPRESS-SESSION", "MIGRATING"),
+    declarations: `
+      declare global {
+        ${OF_ANY_APP}
+        const session: typeof import("express-session");
+        const MeshStore: typeof import("session-mesh/express-session").MeshStore;
+        const meshFromEnv: typeof import("session-mesh").meshFromEnv;
+        const drainOnSignal: typeof import("session-mesh").drainOnSignal;
+        const req: import("express").Request;
+        const store: import("session-mesh/express-session").MeshStore;
+        const redisStore: import("express-session").Store;
+        const cookie: { maxAge: number };
+        const userId: string;
+        function userIdOf(session: object): unknown;
+      }
+      export {};`,
+  },
+];
+
 describe("TypeScript samples", () => {
   test("compile with strict", () => {
     const alone = samples.filter((sample) => fileNameOf(sample) === undefined);
@@ -42,22 +99,22 @@ describe("TypeScript samples", () => {
     ]);
   });
 
-  test.each(["A session id in a header", "Poll without keeping the session alive"])(
-    "include the recipe: %s",
-    (heading) => {
-      const [recipe] = blocksOf(sectionOf("docs/guides/EXPRESS.md", heading), "js");
-      const app = `
-        import "session-mesh/express/types";
-        import { meshSession } from "session-mesh/express";
-        declare const app: import("express").Express;
-        declare const mesh: import("session-mesh").Mesh;
-        declare const secret: string | string[];
-        declare function sign(value: string, secret: string): string;
-        declare function unsign(input: string, secret: string): string | false;`;
-      // That package has no types of its own.
-      expect(compile([app + recipe!.replace(/^import .* "cookie-signature";/m, "")])).toBe("");
-    },
-  );
+  test.each(PASTED)("include the JavaScript samples for $kind", ({ pages, declarations }) => {
+    // The sample for @fastify/session and koa-session has one line each of two different apps.
+    const pasted = pages
+      .flatMap((page) => blocksOf(readFileSync(join(ROOT, page), "utf8"), "js"))
+      .filter((sample) => !sample.includes("fastifySession"));
+    expect(pasted.length).toBeGreaterThan(5);
+    // The samples for Express' libraries add to one app.
+    const libraries = blocksOf(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
+    const modules = pasted.filter((sample) => !libraries.includes(sample));
+    if (modules.length < pasted.length) modules.push(libraries.join("\n"));
+    const errors = compile([...modules, declarations]).replaceAll(
+      /^\S*?(\d+)\.mts\((\d+).*/gm,
+      (error, index, line) => `${error}\n    ${modules[index]?.split("\n")[line - 1]}`,
+    );
+    expect(errors).toBe("");
+  });
 
   // These need their frameworks, with which test/systems/repo/package/examples.alone.test.ts builds them.
   test("that name a file are that file of an example, which compiles with strict", () => {

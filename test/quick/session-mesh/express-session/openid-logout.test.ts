@@ -172,7 +172,7 @@ test.each<[string, RequestHandler]>([
     events.once("end", () => res.end());
   });
   app.get("/", (req, res, next) => {
-    Reflect.get(req, "login").rows = "x".repeat(1_100_000);
+    Reflect.get(req as object, "login").rows = "x".repeat(1_100_000);
     return answer(req, res, next);
   });
   const origin = await cluster.serve(app);

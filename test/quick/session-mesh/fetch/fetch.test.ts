@@ -1,6 +1,13 @@
 /** Sessions of a Request or of a cookie jar, where fetch's ways differ from those of Node's servers. */
 import { RequestCookies, ResponseCookies } from "@edge-runtime/cookies";
 import {
+  createContext,
+  createStaticHandler,
+  type MiddlewareFunction,
+  redirect,
+  RouterContextProvider,
+} from "react-router";
+import {
   type CookieJar,
   meshSession,
   type MeshSessionOptions,
@@ -127,6 +134,33 @@ test.each([
   const next = await withSession(requestAfter(response), ({ user }) => Response.json(user));
   expect(await next.json()).toBe("ada");
   await expect(withSession(requestAfter(response), handle)).rejects.toBe(redirect);
+});
+
+test("a redirect that a loader of React Router throws keeps its session", async () => {
+  type Loaded = { context: RouterContextProvider };
+  const withSession = await start();
+  const sessionContext = createContext<{ user?: string }>();
+  const sessionMiddleware: MiddlewareFunction<Response> = ({ request, context }, next) =>
+    withSession(request, (session) => (context.set(sessionContext, session), next()));
+  const loader = ({ context }: Loaded): Response => {
+    const session = context.get(sessionContext);
+    if (session.user !== undefined) return Response.json(session);
+    session.user = "ada";
+    throw redirect("/");
+  };
+  const routes = [{ id: "root", path: "/", middleware: [sessionMiddleware], loader }];
+  const { queryRoute } = createStaticHandler(routes as never);
+  const serve = (request: Request): Promise<Response> =>
+    queryRoute(request, {
+      requestContext: new RouterContextProvider(),
+      // As the server of React Router does.
+      generateMiddlewareResponse: (query) =>
+        query(request).catch((thrown: Response) => thrown) as Promise<Response>,
+    }) as Promise<Response>;
+  const first = await serve(requestAfter());
+  expect(first.status).toBe(302);
+  expect(await (await serve(requestAfter(first))).json()).toEqual({ user: "ada" });
+  expect((await serve(requestAfter())).status).toBe(302);
 });
 
 test("a new session that an error drops is reported", async () => {

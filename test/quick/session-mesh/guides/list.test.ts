@@ -28,7 +28,7 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
     Koa: [1, APPS],
     Hono: [1, APPS],
     "Fetch handlers": [1, APPS],
-    "React Router and h3": [4, "quick/session-mesh/fetch/guide.test.ts"],
+    "React Router and h3": [1, "quick/session-mesh/fetch/guide.test.ts"],
     "Any other framework": [1, APPS],
   },
   MIGRATING: {

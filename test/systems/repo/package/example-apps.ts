@@ -12,10 +12,15 @@ export const run = promisify(execFile);
 export const EXAMPLES = {
   next: ["node_modules/next/dist/bin/next", "start"],
   sveltekit: ["build/index.js"],
+  "react-router": ["node_modules/@react-router/serve/bin.cjs", "build/server/index.js"],
   fastify: ["dist/server.js"],
   nestjs: ["dist/main.js"],
   hono: ["dist/server.js"],
 } as const;
+
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+/** React Router needs Node 22.22; `.ci/run node` has a later one. */
+export const canRunExamples = major * 100 + minor >= 2222;
 
 export type Example = keyof typeof EXAMPLES;
 
@@ -54,6 +59,7 @@ export async function logIn(
   const headers = { accept: "text/html", origin: example === "sveltekit" ? SITE : origin };
   const body = new URLSearchParams({ user, password: "demo" });
   if (example === "sveltekit") return browser.get(origin, { method: "POST", headers, body });
+  if (example === "react-router") return browser.get(`${origin}/?index`, { method: "POST", body });
   if (example !== "next") return browser.get(`${origin}/login`, { method: "POST", body });
   const form = new FormData();
   form.set(/\$ACTION_ID_\w+/.exec((await browser.get(origin)).text)?.[0] ?? "", "");

@@ -15,12 +15,20 @@ import { Browser, listen, Program, scratchDirectory, until } from "../../../kit/
 import { copyProject } from "../../../kit/pinned.js";
 import { PortBlock } from "../../../kit/port-block.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
-import { build, environment, type Example, EXAMPLES, install, logIn, run } from "./example-apps.js";
+import {
+  build,
+  canRunExamples,
+  environment,
+  type Example,
+  EXAMPLES,
+  install,
+  logIn,
+  run,
+} from "./example-apps.js";
 import { npmPackage } from "./packing.js";
 
 const MINUTES = 60_000;
 const NAMES = Object.keys(EXAMPLES) as Example[];
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 const scratch = scratchDirectory();
 const folderOf = (name: string): string => join(scratch.path, name);
 
@@ -236,8 +244,7 @@ async function startPm2(
   };
 }
 
-// SvelteKit needs Node 22.17; `.ci/run node` has a later one.
-describe.skipIf(major * 100 + minor < 2217)("the examples", () => {
+describe.skipIf(!canRunExamples)("the examples", () => {
   beforeAll(async () => {
     const packed = await npmPackage("library", scratch.path);
     copyProject(join(import.meta.dirname, "pm2"), folderOf("pm2"));

@@ -6,7 +6,9 @@ export const SITE = "http://127.0.0.1";
 export interface Project {
   readonly files: Readonly<Record<string, string>>;
   /** Node's arguments. */
-  readonly build?: readonly string[];
+  readonly build?: readonly string[] | undefined;
+  /** Node's arguments for the dev server, if there is one. */
+  readonly dev?: readonly string[];
   readonly main: string;
   /** The path whose answer names the user. */
   readonly me: string;
@@ -98,6 +100,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   Astro: {
     ...OWN_LOGIN,
     files: {
+      "src/pages/about.astro": "---\nexport const prerender = true;\n---\n<p>About</p>",
       "src/pages/me.js": `
         export async function GET({ session, url: { searchParams } }) {
           const user = await session.get("user");
@@ -107,12 +110,14 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
         }`,
     },
     build: ["../node_modules/.bin/astro", "build"],
+    dev: ["../node_modules/.bin/astro", "dev"],
     main: "dist/server/entry.mjs",
   },
   Nuxt: {
     ...OWN_LOGIN,
     files: {
-      "nuxt.config.js": "export default {};",
+      "nuxt.config.js": 'export default { routeRules: { "/about": { prerender: true } } };',
+      "server/routes/about.js": 'export default defineEventHandler(() => "About");',
       "server/routes/me.js": `
         export default defineEventHandler(async (event) => {
           const query = getQuery(event);
@@ -122,6 +127,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
         });`,
     },
     build: ["../node_modules/.bin/nuxt", "build"],
+    dev: ["../node_modules/.bin/nuxt", "dev"],
     main: ".output/server/index.mjs",
   },
 };

@@ -106,6 +106,26 @@ describe.skipIf(isNodeOld)("login libraries (they need Node 24)", () => {
   });
   afterAll(() => scratch.remove());
 
+  test.each(Object.entries(PROJECTS).filter(([, { dev }]) => dev))(
+    "%s finds its sidecar in .env in development",
+    async (heading, project) => {
+      const folder = join(scratch.path, `${heading}-dev`);
+      await create(folder, heading, { ...project, build: undefined });
+      const sidecar = await startSidecar({ listen: { port: 0 }, redis: { listen: "127.0.0.1:0" } });
+      whenOver(() => sidecar.stop());
+      writeFileSync(join(folder, ".env"), `REDIS_URL=redis://127.0.0.1:${sidecar.address.port}\n`);
+      const port = String(await freePort());
+      const words = [...project.dev!, "--host", "127.0.0.1", "--port", port];
+      const env = { ...ENVIRONMENT, NODE_ENV: "development" };
+      const app = new Program(process.execPath, words, { cwd: folder, env, detached: true });
+      whenOver(() => app.stop());
+      const [origin, user] = [`${SITE}:${port}`, new Browser()];
+      await app.untilAnswers(origin + project.me, 200);
+      await user.get(origin + (await project.linkFor(origin, user, "ada@shop.test")));
+      expect(await isIn(project, { origin, app, sidecar }, user)).toBe(true);
+    },
+  );
+
   test.each(Object.entries(PROJECTS))(
     "%s keeps logins and logouts through a rolling restart",
     async (heading, project) => {

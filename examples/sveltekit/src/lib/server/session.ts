@@ -1,5 +1,6 @@
 import { meshFromEnv } from "session-mesh";
 import { meshSession } from "session-mesh/fetch";
+import { SESSION_SECRET } from "$app/env/private";
 
 declare module "session-mesh/fetch" {
   interface SessionData {
@@ -10,4 +11,4 @@ declare module "session-mesh/fetch" {
 }
 
 export const getMesh = () => meshFromEnv();
-export const withSession = meshSession(getMesh, { secret: process.env.SESSION_SECRET });
+export const withSession = meshSession(getMesh, { secret: SESSION_SECRET });

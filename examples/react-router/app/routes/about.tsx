@@ -1,0 +1,3 @@
+export default function About() {
+  return <p>This page is rendered by the build, which starts no node.</p>;
+}
