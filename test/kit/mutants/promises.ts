@@ -3,6 +3,34 @@ import type { Mutant } from "./mutant.js";
 
 export const PROMISE_MUTANTS: readonly Mutant[] = [
   {
+    name: "P3: Tomcat's logout waits for one peer",
+    file: "apps/sidecar/src/keyspace/sessions.ts",
+    find: 'acks: "all", isLogout: true',
+    replace: "acks: 1, isLogout: true",
+    tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
+  },
+  {
+    name: "P3: regenerate forgets the writes that are under way",
+    file: "packages/session-mesh/src/adapters/request-session.ts",
+    find: "next.#pending = this.#pending;",
+    replace: "",
+    tests: ["test/quick/session-mesh/express/acknowledgement.test.ts"],
+  },
+  {
+    name: "P4: a heartbeat that waited during a stall sets the clock",
+    file: "packages/core/src/members/gossip.ts",
+    find: "if (this.#stalls.frameAgeMs === 0) this.#roster.heardClock(member, wallMs);",
+    replace: "this.#roster.heardClock(member, wallMs);",
+    tests: ["packages/core/src/members/membership.test.ts"],
+  },
+  {
+    name: "P10: a fetched gap is confirmed before it is stored",
+    file: "packages/core/src/replica.ts",
+    find: "this.#diskQueue.requireBeforeAck(filledGap);",
+    replace: "",
+    tests: ["packages/core/src/replication/pusher.test.ts"],
+  },
+  {
     name: "P6: a write fails by default when no peer confirms it",
     file: "packages/session-mesh/src/adapters/session-adapter.ts",
     find: 'onDegraded = "serve"',

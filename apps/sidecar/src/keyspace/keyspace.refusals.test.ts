@@ -1,5 +1,6 @@
 /** Writes that the keyspace answers with an error. */
 import { expect, test } from "vitest";
+import { PATIENT } from "../../../../test/kit/index.js";
 import { createRig } from "./model/rig.suite.js";
 
 test.each([
@@ -83,4 +84,20 @@ test.each([
   await client("SET", "key", "ada");
   if (count > 1) await rig.cut();
   expect(await client("DEL", "key")).toBe(1);
+});
+
+test("P3: Tomcat's logout waits for every peer, although its saves wait for one", async () => {
+  const rig = await createRig(3, { mesh: PATIENT });
+  const save = (id: string) => rig.client()("MESH.SAVE", id, 60_000, "create", "SET", 1, "a", "1");
+  await save("ada");
+  rig.stall(2);
+  let isAnswered = false;
+  const logout = rig
+    .client()("MESH.DESTROY", "ada")
+    .finally(() => (isAnswered = true));
+  // A peer acknowledges in order, so the first one has the logout by the end of these.
+  for (const id of ["bob", "eve"]) await save(id);
+  expect(isAnswered).toBe(false);
+  await rig.heal();
+  await logout;
 });

@@ -293,6 +293,20 @@ describe("the receiver of pushes", () => {
     expect([answer(first!), answer(third!), answer(second!)]).toEqual([[1], [], [3]]);
   });
 
+  test("P10: acknowledges a gap only when the fetched session is on disk", () => {
+    const { node, acks } = receiving({ durability: "disk" });
+    const author = new TableNode(writerOf("b"));
+    author.write(sessionId(1), (value) => (value["n"] = 0));
+    const items = [author.write(sessionId(1), (value) => (value["n"] = 1))];
+    node.hear("b", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
+    const { request, session } = node.take("b", "pull")[0]!;
+    node.hear("b", { type: "pulled", request, item: author.table.toItem(session) });
+    node.pass(2);
+    expect(acks()).toEqual([]);
+    node.replica.persisted();
+    expect(acks()).toEqual([1]);
+  });
+
   test("P3: answers a change to a destroyed session with the tombstone", () => {
     const { node, push, acks } = receiving();
     node.replica.destroy(sessionId(1));

@@ -20,6 +20,8 @@ export interface Rig {
   add(): Promise<Client>;
   /** Cuts all sidecars off from each other; resolves when they know. */
   cut(): Promise<void>;
+  /** Holds back what one sidecar sends and receives, until `heal`. */
+  stall(sidecar: number): void;
   /** Lets them meet again; resolves when they have. */
   heal(): Promise<void>;
 }
@@ -61,6 +63,7 @@ export async function createRig(
       for (const { address } of meshes) network.cut([address]);
       for (const mesh of meshes) await untilLinked(mesh);
     },
+    stall: (sidecar) => network.stall([meshes[sidecar]!.address]),
     heal: () => {
       network.heal();
       return untilLinked(...meshes);
