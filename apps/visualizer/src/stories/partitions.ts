@@ -46,8 +46,12 @@ export const CART: Story = {
       atMs: 27_000,
       says: "One cart again, with tea and honey. The changes of both sides were merged.",
     },
+    {
+      atMs: 33_000,
+      says: "On Tomcat, a cart merges like this only if each item is an attribute of its own.",
+    },
   ],
-  endsAtMs: 32_000,
+  endsAtMs: 39_000,
 };
 
 /** A logout meets a write that did not know of it (M9, P3). */

@@ -1,5 +1,6 @@
 /** One node compares its copies with those of its peers, and the live page shows the result. */
 import { expect, test, vi } from "vitest";
+import type { Health } from "../../../../apps/visualizer/src/model/health.js";
 import { Painter } from "../../../../apps/visualizer/src/model/painter.js";
 import { live } from "../../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../../apps/visualizer/src/sources/live-address.js";
@@ -27,11 +28,17 @@ test("the page sees through one node whether the copies are equal, unknown or di
   const painter = new Painter();
   const address = liveAddress({ href: `${origin}/visualizer/#live` });
   const source = live(address!, (draw) => setTimeout(draw, 20));
-  source.start(({ facts }) => painter.apply(facts));
+  let health: Pick<Health, "members"> = { members: [] };
+  source.start((batch) => {
+    painter.apply(batch.facts);
+    health = batch.live?.health ?? health;
+  });
   whenOver(() => source.stop());
-  const sentence = () => expect.poll(() => agreementOf(painter.paint()).sentence, SOON);
+  const sentence = () => expect.poll(() => agreementOf(painter.paint(), health).sentence, SOON);
   const safe = "Sessions are safe: a and b hold equal copies of 250 sessions.";
   await sentence().toBe(safe);
+  const members = health.members.map((member) => ({ ...member, status: undefined }));
+  expect(agreementOf(painter.paint(), { members }).sentence).toBe("The sessions are unknown.");
 
   network.cut([b.address]);
   await sentence().toBe("The copies on b are unknown.");

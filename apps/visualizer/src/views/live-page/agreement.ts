@@ -1,5 +1,6 @@
 /** Whether the copies of a live cluster's sessions agree, in words. */
 import type { Millis } from "@session-mesh/core";
+import type { Health } from "../../model/health.js";
 import {
   heldSessions,
   isCopyKnown,
@@ -8,17 +9,18 @@ import {
   type Picture,
 } from "../../model/picture.js";
 import { sidesOf } from "../parts/chapter.js";
-import type { LiveAnswer } from "./live-sentence.js";
+import { isAnswered, type LiveAnswer } from "./live-sentence.js";
 
 /** On a busy site some write is always on its way. A real difference outlasts a few comparisons. */
 const LASTING_MS: Millis = 3_000;
 
 /** It speaks of the sessions on the screen, and only of nodes whose copies were compared. */
-export function agreementOf(picture: Picture): LiveAnswer {
+export function agreementOf(picture: Picture, health: Pick<Health, "members">): LiveAnswer {
   const { nodes, nowMs, divergedSinceMs = nowMs } = picture;
   const unheard = [...nodes.values()].filter(isUnheard);
   const heard = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
-  if (heard.every(({ known }) => known === "none")) {
+  // The picture keeps what the nodes said last.
+  if (!isAnswered(health) || heard.every(({ known }) => known === "none")) {
     return { mood: "unknown", sentence: "The sessions are unknown." };
   }
   const held = heldSessions(picture);

@@ -28,7 +28,7 @@ export function LivePage(properties: {
   const [hasFound, setFound] = useState(false);
   if (live.demo?.end?.staysUp === false) return <Demo demo={live.demo} />;
   const { mood, sentence } = liveAnswer(live, player.picture, player.isPast);
-  const agreement = agreementOf(player.picture);
+  const agreement = agreementOf(player.picture, live.health);
   const hasLanes = live.deploys.lanes.size > 0;
   const notes = live.verdict === "none" ? [] : (live.verdict?.notes ?? []);
   const open = (session: string): void => {

@@ -24,8 +24,7 @@ export function liveAnswer(
   moment: Moment,
   isPast: boolean,
 ): LiveAnswer {
-  if (!health.members.some(({ status }) => status))
-    return { mood: "unknown", sentence: silenceText(health) };
+  if (!isAnswered(health)) return { mood: "unknown", sentence: silenceText(health) };
   if (health.sides.length > 1) return { mood: "unwell", sentence: ownSentence(health, moment) };
   if (verdict === undefined) return { mood: "unknown", sentence: "Asking the nodes …" };
   if (verdict === "none") {
@@ -49,6 +48,11 @@ export function liveAnswer(
   );
   const calm = verdict.hasWarning ? "notice" : "well";
   return { mood: verdict.isWell && !hasEnded ? calm : "unwell", sentence };
+}
+
+/** Whether any node answers the page. */
+export function isAnswered({ members }: Pick<Health, "members">): boolean {
+  return members.some(({ status }) => status);
 }
 
 function justLeft({ members }: Health, { nowMs }: Moment): Member[] {
