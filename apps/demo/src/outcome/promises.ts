@@ -53,27 +53,27 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
     {
       promise: "P1 No acknowledged write is lost",
       isKept: writesLost === 0,
-      counted: `${acknowledgedWrites} acknowledged, ${writesLost} lost`,
+      counted: `${writesLost} of ${acknowledgedWrites} acknowledged writes were lost`,
     },
     {
       promise: "P2 Concurrent requests merge",
       isKept: tally.mergeFaults === 0,
-      counted: `two tabs at a time; ${tally.mergeFaults} values duplicated, unexpected or unequal`,
+      counted: `users had two tabs at a time; ${tally.mergeFaults} values were duplicated, unexpected or unequal`,
     },
     {
       promise: "P3 A logout is final",
       isKept: resurrected === 0,
-      counted: `${logouts}, ${tally.logoutsInFlight} with a request in flight; ${resurrected} came back`,
+      counted: `${resurrected} of ${logouts} logouts were undone; ${tally.logoutsInFlight} logouts overlapped another request`,
     },
     {
-      promise: "P5 Read your writes, on any process",
+      promise: "P5 Users see what they have seen before",
       isKept: report.staleReads === 0,
-      counted: `${report.staleReads} stale reads, ${report.staleDeclared} marked as stale`,
+      counted: `${report.staleReads} pages showed old data without saying so; ${report.staleDeclared} pages said that their data may be old`,
     },
     {
-      promise: "P6 No coordinator: any process may go",
+      promise: "P6 Any node can read and write alone",
       isKept: sessionsLost === 0,
-      counted: `${sessions} sessions, ${report.kills} kill -9; ${sessionsLost} sessions lost`,
+      counted: `${sessionsLost} of ${sessions} sessions were lost; ${report.kills} processes were killed with kill -9`,
     },
     deployVerdict(report, tally),
     {
@@ -83,15 +83,15 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
         isEnoughApart(tally, size) &&
         sessionsLost + writesLost + tally.unequalAtEnd === 0,
       counted:
-        `${report.partitions} healed; ${tally.writtenOnBothSides} sessions written on both sides, ` +
-        `${tally.crossings} users crossed over; ${tally.unequalAtEnd} differ now`,
+        `${report.partitions} partitions healed; ${tally.writtenOnBothSides} sessions were written on both sides, and ` +
+        `${tally.crossings} users changed sides; ${tally.unequalAtEnd} sessions differ now`,
     },
     ...(size.hasJoins
       ? [
           {
-            promise: "P9 A joining process serves at once",
+            promise: "A server joins under load",
             isKept: report.joins > 0,
-            counted: `${report.joins} joined under load`,
+            counted: `${report.joins} servers joined while users shopped`,
           },
         ]
       : []),
@@ -106,7 +106,7 @@ function deployVerdict(report: Report, tally: Tally): Verdict {
     isKept: failedRequests === 0 && tally.badExits === 0 && deploys > 0,
     counted:
       `${deploys} deploys, ${tally.badExits} of them unclean; ${failedRequests} of ${requests} ` +
-      `requests failed, ${interrupted} interrupted by the kill -9`,
+      `requests failed, and ${interrupted} were interrupted by a kill -9`,
   };
 }
 
@@ -115,7 +115,7 @@ function volumeVerdict(tally: Tally, size: Size): Verdict {
   return {
     promise: "The load was large enough",
     isKept: isEnoughDone(tally, size),
-    counted: `at least ${writes} writes, ${logouts} logouts, ${logoutsInFlight} of them with a request in flight`,
+    counted: `a run needs ${writes} writes and ${logouts} logouts, of which ${logoutsInFlight} overlap another request`,
   };
 }
 

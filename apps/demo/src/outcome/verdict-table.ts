@@ -2,7 +2,7 @@
 import type { Verdict } from "./promises.js";
 import type { Report } from "./report.js";
 
-const PROMISE_WIDTH = 40;
+const PROMISE_WIDTH = 41;
 const COUNTED_WIDTH_MIN = 30;
 
 /** The progress, in one line. */

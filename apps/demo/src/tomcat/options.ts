@@ -9,6 +9,8 @@ export interface TomcatDemoOptions {
   readonly managers: readonly ManagerName[];
   /** The shop's new version has the classes of the old one. */
   readonly hasSameClasses: boolean;
+  /** The shop keeps its cart as one object, instead of an attribute for each item. */
+  readonly hasCartObject: boolean;
   /** The balancer keeps each session on one machine, also during the cut. */
   readonly isSticky: boolean;
   readonly users: number;
@@ -24,6 +26,7 @@ export interface TomcatDemoOptions {
 export const USAGE: string = `npm run demo:tomcat -- [options]
   --manager NAME   session manager: ${MANAGERS.join(", ")}, or all (mesh)
   --same-classes   the new version of the shop has no new classes
+  --cart-object    the cart is one object; its losses are reported, and do not fail the run
   --sticky         the balancer keeps each session on one machine
   --users N        concurrent users                   (12)
   --seconds N      minimum duration of the load       (30)
@@ -41,6 +44,7 @@ export function readOptions(args: readonly string[]): TomcatDemoOptions | undefi
   return {
     managers: managersOf(values.manager),
     hasSameClasses: values["same-classes"] === true,
+    hasCartObject: values["cart-object"] === true,
     isSticky: values.sticky === true,
     users: wholeNumber("users", values.users, { min: 1, max: USERS_MAX }),
     seconds: wholeNumber("seconds", values.seconds, { min: 1, max: SECONDS_MAX }),
@@ -57,6 +61,7 @@ function parse(args: readonly string[]) {
       options: {
         manager: { type: "string", default: "mesh" },
         "same-classes": { type: "boolean" },
+        "cart-object": { type: "boolean" },
         sticky: { type: "boolean" },
         users: { type: "string", default: "12" },
         seconds: { type: "string", default: "30" },

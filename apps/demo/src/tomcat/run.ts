@@ -40,10 +40,11 @@ export async function run(
   const terminal = new Terminal({ isHeadless, table: () => [line()], summary: line });
   const say = (text: string): void => terminal.say(text);
   terminal.print(`\n${MANAGER_TITLES[manager]}`);
-  const { hasSameClasses, isSticky } = options;
+  const { hasSameClasses, hasCartObject, isSticky } = options;
   const site = await Site.open({
     manager,
     hasSameClasses,
+    hasCartObject,
     isSticky,
     folder: join(folder, manager),
     reaper,

@@ -21,6 +21,7 @@ interface SiteOptions {
   readonly manager: ManagerName;
   /** Deploy the same version of the shop again. */
   readonly hasSameClasses: boolean;
+  readonly hasCartObject: boolean;
   readonly isSticky: boolean;
   /** The folder for all its files. It must not exist yet. */
   readonly folder: string;
@@ -160,7 +161,7 @@ async function openPlace(
   { all }: Machines,
   options: SiteOptions & { secret: string; jars: readonly string[] },
 ): Promise<Place> {
-  const { manager, folder, secret, jars, reaper } = options;
+  const { manager, folder, secret, jars, reaper, hasCartObject } = options;
   const others = all.filter(({ number }) => number !== machine.number);
   const sharedFolder = join(folder, "shared-sessions");
   await mkdir(sharedFolder, { recursive: true });
@@ -177,6 +178,7 @@ async function openPlace(
       ? meshXml(machine, secretFile)
       : ownManagerXml(manager, machine, { others, sharedFolder }),
     jars,
+    hasCartObject,
     reaper,
   });
   return { machine, tomcat, sidecar, isOut: true };

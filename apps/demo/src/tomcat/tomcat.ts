@@ -17,6 +17,7 @@ interface TomcatOptions {
   readonly manager: ManagerXml;
   /** Additional jars for its class path. */
   readonly jars: readonly string[];
+  readonly hasCartObject: boolean;
   readonly reaper: Reaper;
 }
 
@@ -86,6 +87,7 @@ export class Tomcat {
       "catalina.base": folder,
       "java.io.tmpdir": join(folder, "temp"),
       "shop.node": this.name,
+      "shop.cartObject": this.#options.hasCartObject,
     };
     const defined = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
     const bootstrap = ["org.apache.catalina.startup.Bootstrap", "start"];

@@ -13,8 +13,8 @@ import java.util.List;
  * The shop: a servlet as its users would write it, with the HttpSession that Tomcat gives it.
  *
  * <p>What two tabs or two machines may put at the same time has an attribute of its own each, as
- * anything that shares sessions by attribute asks for; so has what each Tomcat counts. Nothing here
- * knows which manager keeps the sessions. What differs between the versions is in Version.java.
+ * anything that shares sessions by attribute asks for; so has what each Tomcat counts. With
+ * `shop.cartObject`, the cart is one object instead. Nothing here knows which manager keeps the sessions. What differs between the versions is in Version.java.
  */
 public final class Shop extends HttpServlet {
   private static final long serialVersionUID = 1;
@@ -22,6 +22,8 @@ public final class Shop extends HttpServlet {
   private static final String CART = "cart:";
   private static final String LIKES = "likes:";
   private static final String VIEWS = "views:";
+  private static final String CART_OBJECT = "basket";
+  private static final boolean HAS_CART_OBJECT = Boolean.getBoolean("shop.cartObject");
   private static final String NODE = System.getProperty("shop.node", "tomcat");
 
   @Override
@@ -70,6 +72,7 @@ public final class Shop extends HttpServlet {
     HttpSession session = request.getSession(true);
     request.changeSessionId();
     for (String name : names(session, VIEWS)) session.removeAttribute(name);
+    if (HAS_CART_OBJECT) session.setAttribute(CART_OBJECT, new Cart());
     session.setAttribute("user", request.getParameter("user"));
     toAccount(response);
   }
@@ -84,11 +87,21 @@ public final class Shop extends HttpServlet {
     }
     String item = request.getParameter("item");
     switch (request.getServletPath()) {
-      case "/cart" -> session.setAttribute(CART + Version.NUMBER + ":" + item, new Item(item));
+      case "/cart" -> addToCart(session, item);
       case "/likes" -> session.setAttribute(LIKES + item, Boolean.TRUE);
       default -> session.setAttribute("note", request.getParameter("note"));
     }
     response.setStatus(204);
+  }
+
+  private static void addToCart(HttpSession session, String item) {
+    if (session.getAttribute(CART_OBJECT) instanceof Cart cart) {
+      cart.items.add(new Item(item));
+      // DeltaManager replicates only what is set.
+      session.setAttribute(CART_OBJECT, cart);
+    } else {
+      session.setAttribute(CART + Version.NUMBER + ":" + item, new Item(item));
+    }
   }
 
   private static void show(HttpSession session, HttpServletResponse response) throws IOException {
@@ -112,6 +125,9 @@ public final class Shop extends HttpServlet {
 
   private static List<String> cart(HttpSession session) {
     List<String> cart = new ArrayList<>();
+    if (session.getAttribute(CART_OBJECT) instanceof Cart whole) {
+      for (Item item : whole.items) cart.add(item.name);
+    }
     for (String name : names(session, CART)) {
       if (session.getAttribute(name) instanceof Item item) {
         cart.add(Version.label(item, name.startsWith(CART + "2:")));
