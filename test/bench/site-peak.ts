@@ -5,7 +5,8 @@ import { type Action, homeOf, type Site } from "./site.js";
 import { flatOut } from "./workload.js";
 
 const CLIENTS = 32;
-const VIEW_CLICKS_A_SECOND = 30;
+/** Of the slower site's capacity. Nearer to that, the latency is only that of a queue. */
+const VIEW_LOAD_SHARE = 1 / 3;
 const LARGE = "200 KB at each click";
 
 /** A node packs a session that has not been used for ten seconds. */
@@ -103,14 +104,21 @@ export class Peaks {
     });
   }
 
-  largeViews(durationMs: number): Promise<Result[]> {
-    return this.#inTurn(async (site) => {
-      const users = Math.ceil(this.#users / 5);
+  async largeViews(durationMs: number): Promise<Result[]> {
+    const users = Math.ceil(this.#users / 5);
+    let perSecond = Number.POSITIVE_INFINITY;
+    const capacities = await this.#inTurn(async (site) => {
       const view = clicksOf(site, users, "view");
       await flatOut(2, 3 * users, view);
-      const figures = await paced(site, view, VIEW_CLICKS_A_SECOND, durationMs);
-      return under(LARGE, [["capacity", "/s", await flatOut(8, 2 * users, view)], ...figures]);
+      const capacity = await flatOut(8, 2 * users, view);
+      perSecond = Math.min(perSecond, capacity * VIEW_LOAD_SHARE);
+      return under(LARGE, [["capacity", "/s", capacity]]);
     });
+    const atPace = await this.#inTurn(async (site) => {
+      const figures = await paced(site, clicksOf(site, users, "view"), perSecond, durationMs);
+      return under(LARGE, [["pace", "/s", perSecond], ...figures]);
+    });
+    return [...capacities, ...atPace];
   }
 
   async #inTurn(measure: (site: Site) => Promise<Figure[]>): Promise<Result[]> {

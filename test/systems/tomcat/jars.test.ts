@@ -104,9 +104,7 @@ describe("docs/reference/TOMCAT-MANAGER.md", () => {
       [...(names as string).matchAll(/`(\w+)`/g)].map(([, name]) => name as string),
     );
     const inherited = ["sessionAttributeNameFilter", "sessionAttributeValueClassNameFilter"];
-    // Still accepted, but not documented.
-    const unlisted = ["allowWebappClasses", "connectTimeoutMs", "keyPrefix", "localIdleSeconds"];
     const listed = rows.filter((name) => !inherited.includes(name));
-    expect([...listed, ...unlisted].sort()).toEqual(options.sort());
+    expect(listed.sort()).toEqual(options.sort());
   });
 });
