@@ -27,6 +27,9 @@ while (!two.mesh.readiness().ready) await new Promise((resolve) => setTimeout(re
 const first = await fetch(one.origin);
 const cookie = first.headers.getSetCookie().map((each) => each.split(";")[0]);
 const second = await fetch(two.origin, { headers: { cookie: cookie.join("; ") } });
-const required = createRequire(import.meta.url)("session-mesh");
+// Before Node 22.12, `require` loads a second copy of the library, whose Yjs warns of the first.
+const required = process.features.require_module
+  ? createRequire(import.meta.url)("session-mesh")
+  : { createMesh };
 console.log(`${await first.text()} ${await second.text()} ${typeof required.createMesh}`);
 process.exit(0);

@@ -56,6 +56,7 @@ for version in $versions; do
     cp "$OLDPWD"/test/kit/packed/*-job.mjs .
     check "main job" "1 2 function" node main-job.mjs
     check "failed saves" "69 right" node responses-job.mjs
+    check "require" "function" node --input-type=commonjs --print 'typeof require("session-mesh").createMesh'
     check "storage" "found" node storage-job.mjs
     check "sidecar" "+OK \$5 hello :1 0" node sidecar-job.mjs
     echo "Node $(node --version): built, installed, main job, storage and sidecar run"
