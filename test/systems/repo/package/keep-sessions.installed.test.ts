@@ -61,6 +61,7 @@ async function whenTaken(work: (command: Program) => unknown): Promise<string> {
     command.child.kill("SIGCONT");
     return `exit ${await command.exited}\n${command.output}`;
   } finally {
+    command.child.kill("SIGCONT");
     secondSidecar.child.kill("SIGCONT");
     await untilBothAreUp();
   }
@@ -141,6 +142,20 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     expect(before).toMatch(/^exit 0.*cannot keep the 1 session of \/shop.*PersistentManager/s);
     for (const app of ["own", "apart"]) expect(before).toContain(`/${app} keeps its own Manager`);
     expect(await tomcat.leftovers()).toBe("");
+  });
+
+  test("leaves an application alone that has our Manager in its own context file", async () => {
+    const manager = 'className="sessionmesh.tomcat.MeshManager" passwordFile="conf/password"';
+    await tomcat.start("10", {
+      apps: ["shop", "ours"],
+      files: { "conf/Catalina/localhost/ours.xml": `<Context><Manager ${manager}/></Context>` },
+      prepare: `session-mesh tomcat-jar /tmp/jars; install /tmp/jars/*10.jar lib
+        install -o tomcat /etc/session-mesh/redis-password conf/password`,
+    });
+    await tomcat.get("/shop/login");
+    expect(await run(KEEP)).toMatch(
+      /^exit 0.*\/ours has our Manager already.*Stopped Tomcat.*\/shop: adopted 1 of 1/s,
+    );
   });
 
   test("names an application under DeltaManager, and keeps the one beside it", async () => {
@@ -228,7 +243,7 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
         const output = await whenTaken(async (command) => {
           const url = `localhost:8080/$(ls ${BASE}/webapps | grep keeper)`;
           const urls = ["/", "/WEB-INF/classes/keeper.properties"].map((path) => url + path);
-          expect(await one.run(`curl -sI ${urls.join(" ")} | grep HTTP`)).toMatch(/403.*404/s);
+          expect(await one.run(`curl -sI ${urls.join(" ")} | grep HTTP`)).toMatch(/403.*403/s);
           command.child.kill("SIGINT");
         });
         expect(output).toMatch(/^exit 1.*interrupted/s);

@@ -65,7 +65,7 @@ export class PlainTomcat {
     execFileSync("tar", ["cf", "tomcat.tar", "tomcat"], { cwd: folder });
     this.#server.upload(join(folder, "tomcat.tar"));
     await this.kill();
-    const isConnected = await this.#server.try(`grep -q MeshManager ${BASE}/conf/context.xml`);
+    const isConnected = await this.#server.try(`grep -rq MeshManager ${BASE}/conf`);
     const forgotten = sleep(isConnected.code === 0 ? REPORTS_MS : 0);
     await this.#server.run(`rm -rf ${BASE} jar-*; tar -C /srv -xf tomcat.tar; cd ${BASE}
       chmod -R a+rX .; touch logs/catalina.out; chown -R tomcat: logs work webapps; ${prepare}

@@ -1,10 +1,13 @@
 /** `tomcat deploy` on a site of one Tomcat, behind the guide's HAProxy. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { Browser, runNode } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { BUILT } from "../../../kit/sidecars.js";
 import { missingProxy, startHaproxy } from "../proxies/proxies.js";
-import { PATIENCE_MS } from "./machine.js";
+import { answerOf, PATIENCE_MS } from "./machine.js";
 import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+import { classesWith } from "./wars.js";
 
 const [BACKEND = ""] = blocksOf(sectionOf("docs/guides/TOMCAT.md", "Your proxy"), "haproxy");
 
@@ -28,6 +31,24 @@ describe.skipIf(missing ?? missingProxy).each(RELEASES)(
       });
       expect(answers).toEqual([WHOLE]);
       expect(await machine.get("/shop/")).toBe("200 second");
+    });
+
+    test("says that a release which is taken back may have spoiled sessions, and how to see it", async () => {
+      const { machine, wars } = site();
+      const classes = `${classesWith([])} class Novel implements Serializable {}`;
+      const deploy = machine.run("deploy", await wars.build("empty", classes));
+      await machine.untilAnswers("/shop/", "404 empty");
+      const user = new Browser();
+      expect(await answerOf(user.fetch(`${machine.url}/shop/put?Novel`))).toBe("404 done");
+      expect(await deploy).toMatch(/^exit 1.*Users could reach.*tomcat check.*ROLLED_BACK/s);
+      expect(await machine.run("check", machine.war)).toMatch(/Novel: 1 of .* are not judged/);
+      await user.fetch(`${machine.url}/shop/has?Novel`);
+      const status = async (): Promise<string> => {
+        const program = runNode([...BUILT, "status"]);
+        await program.exited;
+        return program.output;
+      };
+      await expect.poll(status, { timeout: 60_000 }).toMatch(/cannot read these.*"Novel"/);
     });
   },
 );

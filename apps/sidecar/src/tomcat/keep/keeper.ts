@@ -14,11 +14,15 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { setupError } from "../../host/setup-error.js";
-import { type Application, isRootsChoice, newApplications } from "../release/application.js";
+import {
+  type Application,
+  isRootsChoice,
+  KEEPER_PREFIX,
+  newApplications,
+} from "../release/application.js";
 import { asUser, canChange, openFolder } from "../release/rights.js";
 import type { RunningTomcat } from "../release/running-tomcat.js";
 
-const PREFIX = "session-mesh-keeper-";
 const POLL_MS = 50;
 const ANSWER_MS = 30_000;
 
@@ -66,7 +70,7 @@ export class Keeper {
 
   constructor(tomcat: RunningTomcat) {
     // A new name each time, because Tomcat may not yet have noticed that the last one is gone.
-    const places = newApplications(tomcat, PREFIX + randomBytes(4).toString("hex"));
+    const places = newApplications(tomcat, KEEPER_PREFIX + randomBytes(4).toString("hex"));
     const app = places.find(({ isWatched }) => isWatched);
     if (!app) throw cannotSave("no Host of this Tomcat has autoDeploy");
     this.#app = app;
@@ -84,7 +88,7 @@ export class Keeper {
         const [, name = "", manager = "", sessions, workDir = ""] = fieldsOf(line);
         return { number, name, manager, sessions: Number(sessions), workDir };
       })
-      .filter(({ name }) => !name.includes(PREFIX));
+      .filter(({ name }) => !name.includes(KEEPER_PREFIX));
   }
 
   /** Resolves when Tomcat has taken the settings. */
@@ -180,6 +184,7 @@ export const fieldsOf = (line: string): string[] =>
 function removeKeepers(folder: string): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder)) {
-    if (name.startsWith(PREFIX)) rmSync(join(folder, name), { recursive: true, force: true });
+    if (name.startsWith(KEEPER_PREFIX))
+      rmSync(join(folder, name), { recursive: true, force: true });
   }
 }

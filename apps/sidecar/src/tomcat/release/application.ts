@@ -8,6 +8,9 @@ import { entriesOf } from "../install/overrides.js";
 import { descendants, type Element } from "../install/xml.js";
 import { asRootWroteIt, readXml, realOf, type RunningTomcat } from "./running-tomcat.js";
 
+/** Begins the name of the application that `install --keep-sessions` deploys for a moment. */
+export const KEEPER_PREFIX = "session-mesh-keeper-";
+
 /** One application of one Host. None of its files need exist. */
 export interface Application {
   readonly tomcat: RunningTomcat;
@@ -89,9 +92,9 @@ export function applicationsOf(tomcat: RunningTomcat): Application[] {
     const reported = tomcat.facts.flatMap((each) =>
       each.prefix === place.prefix ? each.fileName : [],
     );
-    return [...new Set([...names, ...declared, ...reported])].map((name) =>
-      describe(tomcat, place, name),
-    );
+    return [...new Set([...names, ...declared, ...reported])]
+      .filter((name) => !name.startsWith(KEEPER_PREFIX))
+      .map((name) => describe(tomcat, place, name));
   });
 }
 

@@ -293,7 +293,7 @@ export class Rollout {
     if (!this.#hasStarted || !(meetsUsers || this.#staysReady || !this.#isWithheld)) return;
     this.#say(
       `Users could reach the new release of ${app}, so their sessions may now hold values that the old one cannot read, such as a login. ` +
-        "`session-mesh status` names each such attribute once a user has asked for it.",
+        "`session-mesh tomcat check` with the old WAR lists those as not judged, and `session-mesh status` names each that a user has asked for.",
     );
   }
 

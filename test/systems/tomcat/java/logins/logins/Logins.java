@@ -43,7 +43,6 @@ public class Logins extends HttpServlet {
       }
       case "/unreadable" -> request.getSession().setAttribute("odd", new Unreadable());
       case "/slow" -> request.getSession().setAttribute("odd", new Slow());
-      case "/brief" -> request.getSession().setMaxInactiveInterval(1);
       case "/settings" -> {
         response.getWriter().print(settingsOf(request.getContextPath()));
         return;

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { outcomeOf } from "./adoption.js";
+
+test.each([
+  ["ended 1200 1200 0 0 ", true, "adopted 1,200 of 1,200 sessions."],
+  ["ended 6 3 2 1 ", true, "adopted 3 of 6 sessions. 2 had expired. The cluster knew 1 already."],
+  ["ended 6 3 1 0 why", false, "adopted 3 of 6 sessions. 1 had expired. Could not adopt 2 (why)."],
+  ["ended 0 0 0 0 why", false, "adopted 0 of 0 sessions. The adoption failed (why)."],
+  ["running 6 3 0 0 ", false, "adopted 3 of 6 sessions. The adoption has not ended."],
+  ["", false, "its new Manager has not started."],
+])("the report %j is whole: %s", (line, isWhole, text) => {
+  expect(outcomeOf("/shop", line.replaceAll(" ", "\t"), "no such file")).toEqual({
+    isWhole,
+    text: `/shop: ${text}`,
+  });
+});
