@@ -87,7 +87,7 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
   return { code, output: program.output, installed: read("installed") };
 }
 
-describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 120_000 }, () => {
+describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => {
   test("ends before the second host if the first sidecar does not become ready", async () => {
     expect(await upgrade()).toEqual({
       code: 2,

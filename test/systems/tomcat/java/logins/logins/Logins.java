@@ -17,13 +17,15 @@ import javax.management.ObjectName;
 /** Prints the user and the cart, after doing what the path says. */
 public class Logins extends HttpServlet {
   static class Unreadable implements Serializable {
-    private void readObject(ObjectInputStream in) throws IOException {
+    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+      in.defaultReadObject();
       throw new IOException("this value cannot be read");
     }
   }
 
   static class Slow implements Serializable {
-    private void readObject(ObjectInputStream in) throws InterruptedException {
+    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException, InterruptedException {
+      in.defaultReadObject();
       if (Thread.currentThread().getName().equals("main")) Thread.sleep(400);
     }
   }

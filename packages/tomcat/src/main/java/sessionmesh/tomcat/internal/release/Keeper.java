@@ -63,6 +63,8 @@ public final class Keeper {
     thread.start();
   }
 
+  // reason: the command listens on IPv4, and if it is gone, no one waits for an answer
+  @SuppressWarnings({"PMD.AvoidUsingHardCodedIP", "PMD.EmptyCatchBlock"})
   private void serve(Properties command) {
     int port = Integer.parseInt(command.getProperty("port"));
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
@@ -78,7 +80,7 @@ public final class Keeper {
         send(out, "failed", error);
       }
     } catch (IOException commandIsGone) {
-      // The settings are as they were, and no one waits for an answer.
+      // The settings are as they were.
     }
   }
 
@@ -143,8 +145,9 @@ public final class Keeper {
   private static Server findServer() throws JMException {
     MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
     for (ObjectName name : beans.queryNames(new ObjectName("*:type=Server"), null)) {
-      if (!beans.getMBeanInfo(name).getClassName().startsWith("org.apache.")) continue;
-      return (Server) beans.getAttribute(name, "managedResource");
+      if (beans.getMBeanInfo(name).getClassName().startsWith("org.apache.")) {
+        return (Server) beans.getAttribute(name, "managedResource");
+      }
     }
     throw new JMException("Tomcat has registered no MBean for its Server");
   }

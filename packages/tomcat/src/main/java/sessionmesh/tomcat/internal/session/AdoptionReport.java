@@ -75,6 +75,7 @@ final class AdoptionReport {
     if (System.nanoTime() - writtenAtNanos >= PAUSE_NANOS) write("running");
   }
 
+  @SuppressWarnings("PMD.EmptyCatchBlock") // reason: a report must not end the adoption
   private void write(String state) {
     if (out == null) return;
     writtenAtNanos = System.nanoTime();
@@ -83,10 +84,11 @@ final class AdoptionReport {
     try {
       out.write(line.add(reason).toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException diskIsFull) {
-      // The adoption goes on. The command says that it has not heard of the end.
+      // The command says that it has not heard of the end.
     }
   }
 
+  @SuppressWarnings("PMD.EmptyCatchBlock") // reason: a report must not end the adoption
   void end() {
     write("ended");
     try {
