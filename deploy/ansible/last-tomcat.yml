@@ -49,8 +49,8 @@
       ansible.builtin.command: session-mesh status --json
       register: session_mesh_now
       until: not session_mesh_alone
-      retries: 20
-      delay: 3
+      retries: 6
+      delay: 10
       changed_when: false
       failed_when: false
     - name: Name the applications that have none
