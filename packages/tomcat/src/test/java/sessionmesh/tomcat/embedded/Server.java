@@ -275,10 +275,13 @@ public final class Server {
   /** How many requests of all Tomcats wait for the lock of a session. */
   public static long waitingCount() {
     return Thread.getAllStackTraces().values().stream()
-        .map(Arrays::toString)
-        .filter(each -> each.contains("Carriers.waitUntil") && each.contains("QueuedMonitor.take"))
-        .filter(each -> each.contains("EntryValve"))
+        .filter(stack -> isIn(stack, "Carriers") && isIn(stack, "QueuedMonitor"))
+        .filter(stack -> isIn(stack, "Sessions"))
         .count();
+  }
+
+  private static boolean isIn(StackTraceElement[] stack, String type) {
+    return Arrays.stream(stack).anyMatch(each -> each.getClassName().endsWith("." + type));
   }
 
   /** Begins a request that runs until the gate is opened. */
