@@ -131,9 +131,10 @@ class Tab {
     const url = this.#urls[Math.floor(Math.random() * this.#urls.length)] + path;
     const sender = this.#browser.copy();
     await sleep(CLIENT_ROUND_TRIP_MS / 2);
-    const { status, headers, setCookies, text } = await (form
-      ? sender.post(url, form)
-      : sender.get(url));
+    const { status, headers, setCookies, text } = await sender.get(url, {
+      headers: { accept: "text/html,*/*" },
+      ...(form && { method: "POST", body: form }),
+    });
     if (status >= 500) throw new Error(`${url} answers ${status}`);
     await sleep(CLIENT_ROUND_TRIP_MS / 2);
     if (click.isDropped) return "";

@@ -14,7 +14,7 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
     file: "packages/session-mesh/src/adapters/request-session.ts",
     find: "next.#pending = this.#pending;",
     replace: "",
-    tests: ["test/quick/session-mesh/express/acknowledgement.test.ts"],
+    tests: ["packages/session-mesh/src/adapters/request-session.test.ts"],
   },
   {
     name: "P4: a heartbeat that waited during a stall sets the clock",

@@ -300,6 +300,10 @@ describe("the receiver of pushes", () => {
     const items = [author.write(sessionId(1), (value) => (value["n"] = 1))];
     node.hear("b", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
     const { request, session } = node.take("b", "pull")[0]!;
+    // The acknowledgement must not wait merely because the list of members is being written.
+    node.pass(2);
+    node.replica.persisted();
+    expect(node.replica.status().storage).toMatchObject({ waiting: 0 });
     node.hear("b", { type: "pulled", request, item: author.table.toItem(session) });
     node.pass(2);
     expect(acks()).toEqual([]);

@@ -27,7 +27,6 @@ function routes(app: Express): void {
     res.json(outcome instanceof Error ? outcome.message : outcome);
   });
   app.get("/logout", (req, res) => (void sessionOf(req).destroy(), void res.redirect("/")));
-  app.get("/renew", (req, res) => (void sessionOf(req).regenerate(), void res.send("renewed")));
   app.get("/bad", (req, res) => {
     dataOf(req).n = "overwritten";
     dataOf(req).cart = { items: [() => {}] };
@@ -85,19 +84,6 @@ test("P1: save() and the headers of a logout wait as well", async () => {
   await until("both are there", () => /302/.test(leaving.text()) && /200 OK/.test(saving.text()));
   expect(leaving.text()).toContain("Max-Age=0");
   expect((await browser.get(`${b.origin}/read`)).text).toBe("{}");
-});
-
-test("P3: a response waits for the end of an id that the handler has not awaited", async () => {
-  const { a, cluster } = await startApps({ routes, mesh: PATIENT });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/write`);
-  cluster.stall(a.mesh);
-  const renewing = rawGet(a.origin, "/renew", `sm.sid=${browser.cookies.get("sm.sid")!}`);
-  await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
-  await settle(a.origin);
-  expect(renewing.text()).toBe("");
-  await cluster.heal();
-  await until("the response is there", () => renewing.text().endsWith("renewed"));
 });
 
 test("P3: a repeated logout waits until the peers have the first", async () => {

@@ -55,6 +55,15 @@ describe.runIf(previous)("P11: the previous release", () => {
     },
   );
 
+  test("keeps its links beside a node that compares copies", () => {
+    const mesh = scenario({ nodes: 3, version: dialect! });
+    mesh.crash("n1").cluster.install("n1", undefined);
+    mesh.restart("n1").write("n1", "s", { a: 1 }).settle().run("5s");
+    mesh.events.length = 0;
+    const told = mesh.run("60s").events.map(({ event }) => event.type);
+    expect(new Set(told)).toEqual(new Set(["message-unknown", "audit-finished"]));
+  });
+
   test("shares a disk with a replaced copy with this version", () => {
     const mesh = withReplacedCopy({ disks: {}, version: dialect! });
     for (const version of [undefined, dialect, undefined]) {
