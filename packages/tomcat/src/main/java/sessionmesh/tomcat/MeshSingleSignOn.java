@@ -2,8 +2,10 @@ package sessionmesh.tomcat;
 
 import java.security.Principal;
 import java.util.AbstractMap;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.catalina.Container;
@@ -40,6 +42,12 @@ import sessionmesh.tomcat.internal.users.SignOnIndex;
 public final class MeshSingleSignOn extends SingleSignOn {
 
   private static final int ID_LENGTH_MAX = 256;
+
+  /**
+   * A user's logout ends the sessions of so many sign-ons at once, and waits for the mesh for each.
+   * The sessions of any other end at their next request.
+   */
+  private static final int CLEARED_AT_ONCE_MAX = 10;
 
   /** What one request has read. */
   private static final class Reads {
@@ -79,9 +87,14 @@ public final class MeshSingleSignOn extends SingleSignOn {
   /** Ends a user's sign-ons so far. Returns whether all machines have confirmed that. */
   boolean logOut(String user, SignOns store) {
     SignOnIndex index = store.index(getContainer());
-    // The sessions of those in reach end now, and the others at their next request.
-    for (String id : index.idsOf(user)) read(id, store).logOut(null);
-    return index.logOut(user);
+    // After the logout, a sign-on no longer lists its sessions.
+    List<SignOn> latest = new ArrayList<>();
+    for (String id : index.idsOf(user)) {
+      if (latest.size() < CLEARED_AT_ONCE_MAX) latest.add(read(id, store));
+    }
+    boolean isConfirmed = index.logOut(user);
+    for (SignOn each : latest) each.logOut(null);
+    return isConfirmed;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.embedded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,9 @@ import static sessionmesh.kit.Patience.untilEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -225,6 +229,31 @@ class SignOnTest {
     }
     assertEquals("bob", join(two, bob, "/shop"));
     assertEquals("ada", join(two, one.logIn("ada"), "/shop"));
+  }
+
+  @Test
+  void logOutOfManySignOnsWaitsForFewWrites() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server server = start(manager -> manager.setPort(link.port()));
+    List<Browser> devices = new ArrayList<>();
+    while (devices.size() < 40) devices.add(server.logIn("ada"));
+    AtomicInteger writes = new AtomicInteger();
+    link.beforeChunk(chunk -> writes.addAndGet(chunk.contains("MESH.DESTROY") ? 1 : 0));
+    assertTrue(usersOfShop(server).logOut("ada").isConfirmed());
+    assertEquals(2 * 10, writes.get());
+    for (Browser each : devices) assertEquals("nobody", server.who(each));
+  }
+
+  @Test
+  void theCommandsLogoutOfAUserEndsASignOnThatNoIndexedSessionHas() throws Exception {
+    Pair pair = new Pair();
+    Server server = start(manager -> manager.setPort(pair.near.port));
+    Browser ada = server.logIn("ada");
+    assertEquals("ada", join(server, ada, "/plain"));
+    // The command revokes this name, which stands for the user in all applications.
+    byte[] hash = MessageDigest.getInstance("SHA-256").digest("\0ada".getBytes(UTF_8));
+    pair.near.ask("MESH.REVOKE", Base64.getUrlEncoder().encodeToString(hash).substring(0, 22));
+    assertEquals("nobody", server.who(holderOf(ada)));
   }
 
   @Test

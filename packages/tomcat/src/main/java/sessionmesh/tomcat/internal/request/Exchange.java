@@ -101,6 +101,17 @@ public final class Exchange implements ActionHook {
     return PEEKING.get() != null;
   }
 
+  /**
+   * Whether Tomcat is choosing among a request's ids, or among an application's versions. That
+   * comes before any valve, so only the stack tells it. Ask rarely.
+   */
+  public static boolean isMapping() {
+    for (StackTraceElement each : new Throwable().getStackTrace()) {
+      if ("postParseRequest".equals(each.getMethodName())) return true;
+    }
+    return false;
+  }
+
   /** Throws where this Tomcat has no place for the gate. */
   public static Field hookField() throws ReflectiveOperationException {
     if (hookField != null) return hookField;

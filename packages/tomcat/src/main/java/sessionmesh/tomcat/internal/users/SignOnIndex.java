@@ -1,6 +1,6 @@
 package sessionmesh.tomcat.internal.users;
 
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
@@ -21,12 +21,14 @@ public final class SignOnIndex {
   /** Adds the entry to a change of the user. `stored` may be null. Only a new user is dated. */
   public void addTo(Change change, byte[] stored, String user) {
     if (user == null || user.isEmpty()) return;
-    List<String> names = Collections.singletonList(UserIndex.nameOf(scope, user));
+    List<String> names =
+        Arrays.asList(
+            UserIndex.nameOf(scope, user), UserIndex.nameOf(UserIndex.ALL_APPLICATIONS, user));
     if (IndexEntry.in(stored).names.equals(names)) return;
     change.put(OpenFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
   }
 
-  /** The user's sign-ons in reach. */
+  /** The user's sign-ons in reach, the latest first. */
   public List<String> idsOf(String user) {
     return commands.sessions(UserIndex.nameOf(scope, user)).ids;
   }

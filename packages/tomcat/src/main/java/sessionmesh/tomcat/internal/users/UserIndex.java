@@ -22,7 +22,7 @@ public final class UserIndex {
   private static final int NAME_LENGTH = 22;
 
   /** The scope in which `session-mesh logout --user` looks without `--application`. */
-  private static final String ALL_APPLICATIONS = "";
+  static final String ALL_APPLICATIONS = "";
 
   /** A provider reports every ordinary logout, which is too many to keep for a session's life. */
   private static final long ALIAS_KEPT_MS = TimeUnit.DAYS.toMillis(1);
