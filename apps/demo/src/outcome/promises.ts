@@ -26,6 +26,8 @@ const LEAST = { seconds: 30, users: 100, writes: 2_000, logouts: 100, logoutsInF
 /** The minimum load of 100 users during a partition. It is scaled for fewer. */
 const LEAST_APART = { users: 100, writtenOnBothSides: 20, crossings: 10 };
 
+const amount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
 /** Whether both sides of the partition had enough traffic to test the heal. */
 export function isEnoughApart(tally: Tally, { users, isSticky }: Size): boolean {
   if (isSticky === true) return true;
@@ -73,7 +75,7 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
     {
       promise: "P6 Any node can read and write alone",
       isKept: sessionsLost === 0,
-      counted: `${sessionsLost} of ${sessions} sessions were lost; ${report.kills} processes were killed with kill -9`,
+      counted: `${sessionsLost} of ${sessions} sessions were lost; kill -9 ended ${amount(report.kills, "server")}`,
     },
     deployVerdict(report, tally),
     {
@@ -83,7 +85,7 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
         isEnoughApart(tally, size) &&
         sessionsLost + writesLost + tally.unequalAtEnd === 0,
       counted:
-        `${report.partitions} partitions healed; ${tally.writtenOnBothSides} sessions were written on both sides, and ` +
+        `${amount(report.partitions, "partition")} healed; ${tally.writtenOnBothSides} sessions were written on both sides, and ` +
         `${tally.crossings} users changed sides; ${tally.unequalAtEnd} sessions differ now`,
     },
     ...(size.hasJoins
@@ -91,7 +93,7 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
           {
             promise: "A server joins under load",
             isKept: report.joins > 0,
-            counted: `${report.joins} servers joined while users shopped`,
+            counted: `${amount(report.joins, "server")} joined while users shopped`,
           },
         ]
       : []),
@@ -105,7 +107,7 @@ function deployVerdict(report: Report, tally: Tally): Verdict {
     promise: "P7 A deploy loses nothing",
     isKept: failedRequests === 0 && tally.badExits === 0 && deploys > 0,
     counted:
-      `${deploys} deploys, ${tally.badExits} of them unclean; ${failedRequests} of ${requests} ` +
+      `${amount(deploys, "deploy")}, ${tally.badExits} of them unclean; ${failedRequests} of ${requests} ` +
       `requests failed, and ${interrupted} were interrupted by a kill -9`,
   };
 }
