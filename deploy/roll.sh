@@ -94,9 +94,11 @@ require_another() {
 # Repeats a test of a host, with a second between the tries.
 await() {
   tries=0
+  start=$(date +%s)
   until "$@"; do
     tries=$((tries + 1))
-    [ $tries -le "$wait" ] || return 1
+    # The tries end the wait if the clock is set back.
+    { [ $tries -le "$wait" ] && [ $(($(date +%s) - start)) -lt "$wait" ]; } || return 1
     sleep 1
   done
 }

@@ -17,7 +17,8 @@
   when: session_mesh_is_guarded | bool
   vars:
     # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
-    # that answers and lacks the application is `unknown`, like that of a machine that is off.
+    # that answers and lacks the application is `unknown`, like that of a machine that is off. A
+    # connected Tomcat that has reported nothing may have any application.
     session_mesh_alone: >-
       {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
       {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
@@ -26,12 +27,17 @@
       {%- set earlier = session_mesh_hosts | map('extract', hostvars)
         | selectattr('session_mesh_known', 'defined') | map(attribute='session_mesh_known')
         | flatten -%}
+      {%- set heard = rows | rejectattr('state', 'eq', 'unknown') | map(attribute='node') | list -%}
+      {%- set unheard = session_mesh_connected.results | selectattr('stdout', 'defined')
+        | map(attribute='stdout') | select | map('from_json') | selectattr('node', 'defined')
+        | map(attribute='node') | reject('in', heard) | list -%}
       {%- set names = [] -%}
       {%- for own in rows if own.node == status.node and own.state == 'serving' -%}
         {%- set known = [] -%}
         {%- set serving = [] -%}
         {%- for row in rows if row.name == own.name and row.node != own.node -%}
           {%- if row.state != 'unknown' or row.node not in answering | map(attribute='node') | list
+            or row.node in unheard
             or earlier | selectattr('name', 'eq', row.name) | selectattr('node', 'eq', row.node) | list -%}
             {%- set _ = known.append(row) -%}
           {%- endif -%}
@@ -45,6 +51,16 @@
       {%- endfor -%}
       {{- names | unique | join(', ') -}}
   block:
+    - name: Find the other hosts where `tomcat install` has connected a Tomcat's unit
+      ansible.builtin.shell: ls /etc/systemd/system/*.d/10-session-mesh.conf >/dev/null &&
+        session-mesh status --json
+      delegate_to: "{{ item }}"
+      loop: "{{ session_mesh_hosts | reject('eq', inventory_hostname) | list }}"
+      ignore_unreachable: true
+      ignore_errors: true # or the play ends at a host that is off
+      register: session_mesh_connected
+      changed_when: false
+      failed_when: false
     - name: Wait until another Tomcat serves each application of this host
       ansible.builtin.command: session-mesh status --json
       register: session_mesh_now

@@ -1,5 +1,5 @@
 /** The turns of deploy/ansible, with the real Ansible, and stand-ins for the programs of two hosts. */
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { Program, tempFolder } from "../../kit/index.js";
@@ -14,7 +14,7 @@ const PLAY = `
 - hosts: tomcats
   connection: local
   gather_facts: false
-  environment: { HOST: "{{ inventory_hostname }}" }
+  environment: { HOST: "{{ item if item is defined and item is string else inventory_hostname }}" }
   vars: { session_mesh_package: new.deb, session_mesh_pause: 0 }
   tasks: [import_tasks: sidecar.yml]
 `;
@@ -40,6 +40,8 @@ interface Hosts {
   readonly one?: readonly object[];
   readonly two?: readonly object[];
   readonly isCurrent?: boolean;
+  /** The host whose Tomcat's unit has the file of `tomcat install`. */
+  readonly connected?: string;
 }
 
 /** Both hosts are configured, and their sidecars run. By default, they never become ready. */
@@ -52,6 +54,7 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
       .replaceAll(/retries: \d+/g, "retries: 2")
       .replaceAll(/delay: \d+/g, "delay: 0")
       .replace("/run/systemd/system", folder)
+      .replace("/etc/systemd/system", `${folder}/$HOST-units`)
       .replaceAll(/\/etc\/session-mesh(\.json|\/join-token)/g, join(folder, "hosts"));
   const files = {
     "sidecar.yml": onThisMachine("sidecar.yml"),
@@ -66,6 +69,11 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
   for (const host of ["one", "two"] as const) {
     const answers = hosts[host] ?? [statusOf(host, { one: false, two: false })];
     writeFileSync(join(folder, host), answers.map((each) => `${JSON.stringify(each)}\n`).join(""));
+  }
+  if (hosts.connected) {
+    const unit = join(folder, `${hosts.connected}-units/tomcat10.service.d`);
+    mkdirSync(unit, { recursive: true });
+    writeFileSync(join(unit, "10-session-mesh.conf"), "");
   }
   const env = {
     PATH: writeTools(join(folder, "tools"), {
@@ -130,7 +138,21 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
     });
   });
 
+  test("refuses if the other Tomcat has not come up since its machine's boot", async () => {
+    const one = [statusOf("one", READY, "one serving", "two unknown")];
+    expect(await upgrade("", { one, connected: "two" })).toMatchObject({
+      output: expect.stringContaining("Only one still serves"),
+      installed: "",
+    });
+  });
+
+  const mail = other({ name: "/mail" });
   test.each<[string, string, Hosts]>([
+    [
+      "the other Tomcat runs only another application",
+      "",
+      { one: [statusOf("one", READY, "one serving", "two unknown", mail)], connected: "two" },
+    ],
     ["the variable allows it", "-e session_mesh_allow_downtime=true", lastIsOne],
     [
       "the site has one Tomcat",

@@ -114,6 +114,13 @@ test("takes a page with its port, a pause, and a host with its user", async () =
   expect(asked.at(-1)).toBe("/shop/?a=[1]&b=*");
 });
 
+test("counts the time of a slow answer towards wait", async () => {
+  const curl = '/bin/sleep 1.1; exec /usr/bin/curl "$@"';
+  expect(await roll("200>503>503>503>200 200", { wait: "3" }, ["it"], { curl })).toMatch(
+    /^1 a: it; Stopped.*Raise wait/,
+  );
+});
+
 test("waits longer than two minutes only with wait", async () => {
   const slow = `200>${"503>".repeat(125)}200 200`;
   expect(await roll(slow)).toMatch(/^1 a: restart it; Stopped.*Raise wait/);

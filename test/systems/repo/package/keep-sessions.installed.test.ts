@@ -144,6 +144,26 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     expect(await tomcat.leftovers()).toBe("");
   });
 
+  test("keeps the sessions of a packed WAR whose Manager a context file puts out of use", async () => {
+    await tomcat.start("10", {
+      host: 'unpackWARs="false"',
+      files: { "conf/Catalina/localhost/shop.xml": "<Context/>" },
+      prepare: `mkdir -p webapps/shop/META-INF
+        echo '<Context><Manager/></Context>' >webapps/shop/META-INF/context.xml
+        jar cf webapps/shop.war -C webapps/shop .; rm -r webapps/shop`,
+    });
+    await tomcat.get("/shop/login");
+    expect(await run(KEEP)).toMatch(/^exit 0.*adopted 1 of 1 session\.\n$/s);
+  });
+
+  test("passes over a Host whose appBase is missing, and leaves nothing with a second Host", async () => {
+    const inEngine = '<Host name="old" appBase="none" createDirs="false"/><Host name="twin"/>';
+    await tomcat.start("10", { inEngine });
+    await tomcat.get("/shop/login");
+    expect(await run(KEEP)).toMatch(/^exit 0.*\n\/shop: adopted 1 of 1 session/s);
+    expect(await tomcat.leftovers()).toBe("");
+  });
+
   test("leaves an application alone that has our Manager in its own context file", async () => {
     const manager = 'className="sessionmesh.tomcat.MeshManager" passwordFile="conf/password"';
     await tomcat.start("10", {

@@ -7,10 +7,14 @@ test.each([
   ["ended 6 3 1 0 why", false, "adopted 3 of 6 sessions. 1 had expired. Could not adopt 2 (why)."],
   ["ended 0 0 0 0 why", false, "adopted 0 of 0 sessions. The adoption failed (why)."],
   ["running 6 3 0 0 ", false, "adopted 3 of 6 sessions. The adoption has not ended."],
-  ["", false, "its new Manager has not started."],
 ])("the report %j is whole: %s", (line, isWhole, text) => {
   expect(outcomeOf("/shop", line.replaceAll(" ", "\t"), "no such file")).toEqual({
     isWhole,
     text: `/shop: ${text}`,
   });
+});
+
+test("without a report, it tells a file that waits from one that is gone", () => {
+  expect(outcomeOf("/shop", "", process.execPath).text).toMatch(/has not started\..* stays/);
+  expect(outcomeOf("/shop", "", "no such file").text).toMatch(/is gone\..*clear its work folder/);
 });

@@ -73,8 +73,12 @@ export const amount = (count: number): string =>
 /** `line` is the last one of the report, or empty. */
 export function outcomeOf(name: string, line: string, file: string): Outcome {
   const stays = existsSync(file) ? ` ${file} stays, and Tomcat tries it at its next start.` : "";
-  if (line === "")
-    return { isWhole: false, text: `${name}: its new Manager has not started.${stays}` };
+  if (line === "") {
+    const why = stays
+      ? `its new Manager has not started.${stays}`
+      : `no adoption was reported, and ${file} is gone. Does Tomcat's start clear its work folder?`;
+    return { isWhole: false, text: `${name}: ${why}` };
+  }
   const [state, ...fields] = fieldsOf(line);
   const [saved = 0, adopted = 0, expired = 0, known = 0] = fields.map(Number);
   const reason = fields[4] ?? "";

@@ -1,4 +1,5 @@
 /** `tomcat install --keep-sessions`: Tomcat saves its sessions at its stop, and our Manager adopts them. */
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { askCluster, type ClusterReport, findLocalNodes } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
@@ -6,7 +7,7 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import type { Keeping, Stopping } from "../install/install.js";
 import { unitOf } from "../install/processes.js";
 import { findOverrides } from "../install/overrides.js";
-import { applicationsOf, takesGlobalManager } from "../release/application.js";
+import { type Application, applicationsOf, takesGlobalManager } from "../release/application.js";
 import { lock } from "../release/lock.js";
 import { LAUNCH_MS, WAIT_SECONDS } from "../release/rollout.js";
 import { findRunningTomcat, processesOf, type RunningTomcat } from "../release/running-tomcat.js";
@@ -163,9 +164,10 @@ function namesWithOwnManager(tomcat: RunningTomcat): Set<string> {
   const files = findOverrides(tomcat.base)
     .filter(({ kind }) => kind === "manager" || kind === "mesh-manager")
     .map(({ file }) => file);
-  const own = applicationsOf(tomcat).filter(
-    (app) => !takesGlobalManager(app) || (app.folder === undefined && files.includes(app.war)),
-  );
+  // Tomcat ignores a WAR's context.xml if the application has a Context elsewhere.
+  const isOwnInWar = (app: Application): boolean =>
+    !app.folder && !app.declared && !existsSync(app.contextFile) && files.includes(app.war);
+  const own = applicationsOf(tomcat).filter((app) => !takesGlobalManager(app) || isOwnInWar(app));
   return new Set(own.map(({ name, version }) => name + version));
 }
 

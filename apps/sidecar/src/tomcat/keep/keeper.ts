@@ -60,6 +60,8 @@ export const cannotSave = (reason: string): Error => setupError("SM_SETUP_KEEP_T
 /** One such application, from its deploy to its removal. */
 export class Keeper {
   readonly #app: Application;
+  /** Hosts that share its appBase deploy it too. */
+  readonly #workDirs: readonly string[];
   readonly #token = randomBytes(16).toString("hex");
   readonly #server: Server = createServer({ allowHalfOpen: true }, (each) => this.#accept(each));
   readonly #sockets = new Set<Socket>();
@@ -71,16 +73,17 @@ export class Keeper {
   constructor(tomcat: RunningTomcat) {
     // A new name each time, because Tomcat may not yet have noticed that the last one is gone.
     const places = newApplications(tomcat, KEEPER_PREFIX + randomBytes(4).toString("hex"));
-    const app = places.find(({ isWatched }) => isWatched);
-    if (!app) throw cannotSave("no Host of this Tomcat has autoDeploy");
+    const app = places.find(({ isWatched, appBase }) => isWatched && existsSync(appBase));
+    if (!app) throw cannotSave("no Host of this Tomcat has autoDeploy and an appBase");
     this.#app = app;
+    this.#workDirs = places.map(({ workDir }) => dirname(workDir));
   }
 
   /** Deploys it, and returns the other applications. */
   async deploy(jar: Buffer, seconds: number, signal: AbortSignal): Promise<Listed[]> {
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
     this.#place(jar, (this.#server.address() as AddressInfo).port);
-    const late = `Tomcat has not started ${join(this.#app.appBase, this.#app.fileName)} within ${seconds} s`;
+    const late = `Tomcat has not started ${join(this.#app.appBase, this.#app.fileName)} within ${seconds} s, perhaps because of deployIgnore`;
     await this.#until("listed", seconds * 1_000, late, signal);
     return this.#lines()
       .filter((line) => line.startsWith("application\t"))
@@ -116,7 +119,7 @@ export class Keeper {
     const appBase = this.#appBase;
     if (appBase === undefined) return;
     this.#asOwner(appBase, () => removeKeepers(appBase));
-    asUser(this.#app.tomcat.launch, () => removeKeepers(dirname(this.#app.workDir)));
+    asUser(this.#app.tomcat.launch, () => this.#workDirs.forEach(removeKeepers));
   }
 
   #place(jar: Buffer, port: number): void {

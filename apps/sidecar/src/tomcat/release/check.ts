@@ -96,7 +96,9 @@ export async function check(
     const trial = await runTrial(app.tomcat, settings, flags, { signal, onProgress });
     // The verdict says so if the sidecar could not tell.
     const spread = await askSpread(app).catch(() => undefined);
-    const local = spread?.rows.flatMap((row) => row.localAttributes ?? []);
+    const local = spread?.rows
+      .filter(({ name }) => name === spread.name)
+      .flatMap((row) => row.localAttributes ?? []);
     return {
       ...trial,
       localAttributes: local ? [...new Set(local.map(({ name }) => name))] : null,
