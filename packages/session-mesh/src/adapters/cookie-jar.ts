@@ -134,7 +134,7 @@ class JarVisit extends Visit {
   }
 }
 
-function valueIn(jar: CookieJar, name: string): string | undefined {
+export function valueIn(jar: CookieJar, name: string): string | undefined {
   const found = jar.get(name);
   return typeof found === "object" ? found.value : found;
 }

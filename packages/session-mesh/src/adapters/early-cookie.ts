@@ -6,7 +6,7 @@
  * may have changed since, and only the final save decides on the response's cookies.
  */
 import { parseSetCookie, stringifySetCookie } from "cookie";
-import { type CookieJar, setIn } from "./cookie-jar.js";
+import { type CookieJar, setIn, valueIn } from "./cookie-jar.js";
 
 export class EarlyCookie {
   readonly #jar: CookieJar;
@@ -20,12 +20,15 @@ export class EarlyCookie {
     this.#name = name;
   }
 
-  /** Puts a Set-Cookie header into the jar. Without one, it withdraws the earlier one. */
+  /**
+   * Puts a Set-Cookie header into the jar. Without one, it withdraws the earlier one, unless an inner
+   * request has replaced that.
+   */
   update(header: string | undefined): void {
     const earlier = this.#header;
     this.#header = header;
     if (header !== undefined) this.#set(header);
-    else if (earlier !== undefined)
+    else if (earlier !== undefined && this.#values.has(valueIn(this.#jar, this.#name) ?? ""))
       this.#set(stringifySetCookie({ ...parseSetCookie(earlier), value: "", maxAge: 0 }));
   }
 

@@ -82,6 +82,31 @@ test("a login in an inner request wins over the session that the outer one saved
   expect(await next.json()).toEqual({ n: 4 });
 });
 
+test("a save after a login in an inner request leaves that login's cookie in the jar", async () => {
+  const withSession = meshSession(await startNode(), { secret: SECRET });
+  const headers = new Headers();
+  const cookies = new ResponseCookies(headers);
+  const requestAfter = (lines: string[]) =>
+    new Request("http://app.example/", {
+      headers: { cookie: lines.map((line) => line.split(";")[0]).join("; ") },
+    });
+  const response = await withSession({ request: requestAfter([]), cookies }, async (outer) => {
+    await outer.save();
+    const inner = await withSession(requestAfter(headers.getSetCookie()), async (session: Shop) => {
+      await session.regenerate();
+      session.n = 5;
+      return new Response();
+    });
+    cookies.set(new ResponseCookies(inner.headers).get("sm.sid")!);
+    await outer.save();
+    return new Response("", { headers });
+  });
+  const next = await withSession(requestAfter(response.headers.getSetCookie()), (session) =>
+    Response.json({ ...session }),
+  );
+  expect(await next.json()).toEqual({ n: 5 });
+});
+
 test("a save succeeds although the jar is closed", async () => {
   const withSession = meshSession(await startNode(), { secret: SECRET });
   const set = (): never => {
