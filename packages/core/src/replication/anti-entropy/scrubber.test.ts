@@ -173,6 +173,20 @@ describe("on a healthy cluster", () => {
     expect(new Set(asked)).toEqual(new Set(Array.from({ length: 200 }, (_, n) => sessionId(n))));
   });
 
+  test("a pass covers a session of 4 KB, however often it was written", () => {
+    const nodes = cluster("ab");
+    const write = (count: number) => {
+      for (let views = 0; views < count; views++) nodes[0]!.write(1, { views });
+    };
+    nodes[0]!.write(1, { text: "x".repeat(4_000) });
+    write(1_000);
+    for (let rest = 0; rest < 4; rest++) {
+      write(37);
+      run(nodes, 2);
+      expect(run(nodes, 2 * PASS_SECONDS).length).toBeGreaterThanOrEqual(4);
+    }
+  });
+
   test("passes are auditIntervalMs apart", () => {
     expect(run(written("ab", { auditIntervalMs: 20_000 }), 60)).toHaveLength(2 * 3);
   });
