@@ -18,7 +18,8 @@
   vars:
     # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
     # that answers and lacks the application is `unknown`, like that of a machine that is off. A
-    # connected Tomcat that has reported nothing may have any application.
+    # connected Tomcat that has reported nothing may have any application, and a host that Ansible
+    # cannot reach may have such a Tomcat.
     session_mesh_alone: >-
       {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
       {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
@@ -28,9 +29,10 @@
         | selectattr('session_mesh_known', 'defined') | map(attribute='session_mesh_known')
         | flatten -%}
       {%- set heard = rows | rejectattr('state', 'eq', 'unknown') | map(attribute='node') | list -%}
-      {%- set unheard = session_mesh_connected.results | selectattr('stdout', 'defined')
-        | map(attribute='stdout') | select | map('from_json') | selectattr('node', 'defined')
-        | map(attribute='node') | reject('in', heard) | list -%}
+      {%- set asked = session_mesh_connected.results -%}
+      {%- set connected = rows if asked | rejectattr('stdout', 'defined') | list
+        else asked | map(attribute='stdout') | select | map('from_json') | selectattr('node', 'defined') -%}
+      {%- set unheard = connected | map(attribute='node') | reject('in', heard) | list -%}
       {%- set names = [] -%}
       {%- for own in rows if own.node == status.node and own.state == 'serving' -%}
         {%- set known = [] -%}

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { Program, tempFolder } from "../../kit/index.js";
+import { freePort, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { writeTools } from "./shipped-scripts.js";
 
@@ -42,6 +42,8 @@ interface Hosts {
   readonly isCurrent?: boolean;
   /** The host whose Tomcat's unit has the file of `tomcat install`. */
   readonly connected?: string;
+  /** Ansible finds no ssh server on the second host. */
+  readonly isUnreachable?: boolean;
 }
 
 /** Both hosts are configured, and their sidecars run. By default, they never become ready. */
@@ -56,12 +58,13 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
       .replace("/run/systemd/system", folder)
       .replace("/etc/systemd/system", `${folder}/$HOST-units`)
       .replaceAll(/\/etc\/session-mesh(\.json|\/join-token)/g, join(folder, "hosts"));
+  const unreachable = `ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=${await freePort()}`;
   const files = {
     "sidecar.yml": onThisMachine("sidecar.yml"),
     "package.yml": onThisMachine("package.yml"),
     "last-tomcat.yml": onThisMachine("last-tomcat.yml"),
     "play.yml": PLAY,
-    hosts: "[tomcats]\none\ntwo\n",
+    hosts: `[tomcats]\none\ntwo ${hosts.isUnreachable ? unreachable : ""}\n`,
     "new.deb": "",
     installed: "",
   };
@@ -138,13 +141,16 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
     });
   });
 
-  test("refuses if the other Tomcat has not come up since its machine's boot", async () => {
-    const one = [statusOf("one", READY, "one serving", "two unknown")];
-    expect(await upgrade("", { one, connected: "two" })).toMatchObject({
-      output: expect.stringContaining("Only one still serves"),
-      installed: "",
-    });
-  });
+  test.each([{ connected: "two" }, { isUnreachable: true }])(
+    "refuses if the other machine has reported no Tomcat since its boot: %j",
+    async (hosts) => {
+      const one = [statusOf("one", READY, "one serving", "two unknown")];
+      expect(await upgrade("--limit one", { one, ...hosts })).toMatchObject({
+        output: expect.stringContaining("Only one still serves"),
+        installed: "",
+      });
+    },
+  );
 
   const mail = other({ name: "/mail" });
   test.each<[string, string, Hosts]>([

@@ -134,7 +134,7 @@ class JarVisit extends Visit {
   }
 }
 
-export function valueIn(jar: CookieJar, name: string): string | undefined {
+function valueIn(jar: CookieJar, name: string): string | undefined {
   const found = jar.get(name);
   return typeof found === "object" ? found.value : found;
 }

@@ -6,7 +6,7 @@
  * may have changed since, and only the final save decides on the response's cookies.
  */
 import { parseSetCookie, stringifySetCookie } from "cookie";
-import { type CookieJar, setIn, valueIn } from "./cookie-jar.js";
+import { type CookieJar, setIn } from "./cookie-jar.js";
 
 export class EarlyCookie {
   readonly #jar: CookieJar;
@@ -14,6 +14,7 @@ export class EarlyCookie {
   /** What this request has put into the jar: one value for each of its ids. */
   readonly #values = new Set<string>();
   #header: string | undefined;
+  #id: string | undefined;
 
   constructor(jar: CookieJar, name: string) {
     this.#jar = jar;
@@ -21,14 +22,17 @@ export class EarlyCookie {
   }
 
   /**
-   * Puts a Set-Cookie header into the jar. Without one, it withdraws the earlier one, unless an inner
-   * request has replaced that.
+   * Puts a Set-Cookie header into the jar. Without one, it withdraws the earlier one. `id` is that of
+   * the handler's session.
    */
-  update(header: string | undefined): void {
+  update(header: string | undefined, id: string): void {
+    // Another request has ended the session. If that was an inner login, its cookie must stay.
+    if (header === undefined && id === this.#id) return;
+    this.#id = id;
     const earlier = this.#header;
     this.#header = header;
     if (header !== undefined) this.#set(header);
-    else if (earlier !== undefined && this.#values.has(valueIn(this.#jar, this.#name) ?? ""))
+    else if (earlier !== undefined)
       this.#set(stringifySetCookie({ ...parseSetCookie(earlier), value: "", maxAge: 0 }));
   }
 

@@ -134,7 +134,7 @@ async function serve(
 ): Promise<Response> {
   const visit = await Visit.of(adapter, request, request);
   const early = cookies && new EarlyCookie(cookies, adapter.settings.name);
-  if (early) visit.onWrite = () => early.update(Session.newCookie(visit.session));
+  if (early) visit.onWrite = () => early.update(Session.newCookie(visit.session), visit.session.id);
   let response: unknown;
   try {
     response = await handle(visit.session);

@@ -82,7 +82,11 @@ test("a login in an inner request wins over the session that the outer one saved
   expect(await next.json()).toEqual({ n: 4 });
 });
 
-test("a save after a login in an inner request leaves that login's cookie in the jar", async () => {
+test.each([
+  ["save", "save", { n: 5 }],
+  ["regenerate", "save", { n: 5 }],
+  ["save", "destroy", {}],
+] as const)("%s, a login in an inner request, and %s leave %j", async (first, last, expected) => {
   const withSession = meshSession(await startNode(), { secret: SECRET });
   const headers = new Headers();
   const cookies = new ResponseCookies(headers);
@@ -90,7 +94,13 @@ test("a save after a login in an inner request leaves that login's cookie in the
     new Request("http://app.example/", {
       headers: { cookie: lines.map((line) => line.split(";")[0]).join("; ") },
     });
-  const response = await withSession({ request: requestAfter([]), cookies }, async (outer) => {
+  const earlier = await withSession(requestAfter([]), async (session) => {
+    if (first === "regenerate") await session.save();
+    return new Response();
+  });
+  const request = requestAfter(earlier.headers.getSetCookie());
+  const response = await withSession({ request, cookies }, async (outer) => {
+    await outer[first]();
     await outer.save();
     const inner = await withSession(requestAfter(headers.getSetCookie()), async (session: Shop) => {
       await session.regenerate();
@@ -98,13 +108,14 @@ test("a save after a login in an inner request leaves that login's cookie in the
       return new Response();
     });
     cookies.set(new ResponseCookies(inner.headers).get("sm.sid")!);
-    await outer.save();
+    await outer[last]();
     return new Response("", { headers });
   });
-  const next = await withSession(requestAfter(response.headers.getSetCookie()), (session) =>
+  const sent = response.headers.getSetCookie().filter((line) => line.startsWith("sm.sid="));
+  const next = await withSession(requestAfter(sent.slice(-1)), (session) =>
     Response.json({ ...session }),
   );
-  expect(await next.json()).toEqual({ n: 5 });
+  expect(await next.json()).toEqual(expected);
 });
 
 test("a save succeeds although the jar is closed", async () => {

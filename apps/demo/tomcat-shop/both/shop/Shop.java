@@ -14,7 +14,8 @@ import java.util.List;
  *
  * <p>What two tabs or two machines may put at the same time has an attribute of its own each, as
  * anything that shares sessions by attribute asks for; so has what each Tomcat counts. With
- * `shop.cartObject`, the cart is one object instead. Nothing here knows which manager keeps the sessions. What differs between the versions is in Version.java.
+ * `shop.cartObject`, the cart is one object instead. Nothing here knows which manager keeps the
+ * sessions. What differs between the versions is in Version.java.
  */
 public final class Shop extends HttpServlet {
   private static final long serialVersionUID = 1;

@@ -24,7 +24,8 @@ public class Logins extends HttpServlet {
   }
 
   static class Slow implements Serializable {
-    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException, InterruptedException {
+    private void readObject(ObjectInputStream in)
+        throws IOException, ClassNotFoundException, InterruptedException {
       in.defaultReadObject();
       if (Thread.currentThread().getName().equals("main")) Thread.sleep(400);
     }
