@@ -1,11 +1,11 @@
 package sessionmesh.tomcat.embedded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sessionmesh.kit.Patience.untilEquals;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -251,7 +251,8 @@ class SignOnTest {
     Browser ada = server.logIn("ada");
     assertEquals("ada", join(server, ada, "/plain"));
     // The command revokes this name, which stands for the user in all applications.
-    byte[] hash = MessageDigest.getInstance("SHA-256").digest("\0ada".getBytes(UTF_8));
+    byte[] hash =
+        MessageDigest.getInstance("SHA-256").digest("\0ada".getBytes(StandardCharsets.UTF_8));
     pair.near.ask("MESH.REVOKE", Base64.getUrlEncoder().encodeToString(hash).substring(0, 22));
     assertEquals("nobody", server.who(holderOf(ada)));
   }
