@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +77,28 @@ public final class Serializer {
       for (Snapshot each : more) {
         if (each.isSet || isCompared(each.attribute)) all.add(fill(each, visit, moment));
       }
+    }
+  }
+
+  /** Whether a request has replaced or changed a stored value. A locked one counts as changed. */
+  public boolean hasChanged(Visit visit) {
+    for (Attribute each : content.storedOf(visit)) {
+      if ((each.isSet() || isCompared(each)) && !isAsStored(each, visit)) return true;
+    }
+    return false;
+  }
+
+  private boolean isAsStored(Attribute attribute, Visit visit) {
+    try {
+      byte[] bytes =
+          AttributeCodec.isImmutable(attribute.value)
+              ? codec.encode(attribute.value)
+              : bounded(attribute, visit, Moment.FLUSH, 0);
+      if (new Digest(bytes).matches(attribute.active)) return true;
+      byte[] signed = codec.sign(SessionContent.fieldOf(attribute.name), bytes);
+      return Arrays.equals(signed, content.bytesOf(attribute.name));
+    } catch (IOException | RuntimeException | LinkageError reportedByTheSave) {
+      return false;
     }
   }
 

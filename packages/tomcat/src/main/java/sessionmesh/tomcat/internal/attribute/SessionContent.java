@@ -399,6 +399,24 @@ public final class SessionContent {
     return new LinkedHashMap<>(stored);
   }
 
+  /** The same, without the attributes whose removal has yet to be saved. */
+  public synchronized Map<String, byte[]> allButRemoved() {
+    Map<String, byte[]> fields = all();
+    for (Attribute each : current.values()) {
+      if (each.value != null || !each.isSet()) continue;
+      fields.remove(fieldOf(each.name));
+      fields.remove(DEFAULT + each.name);
+    }
+    return fields;
+  }
+
+  /** The values that a request has got or set under the names that the mesh has. */
+  synchronized List<Attribute> storedOf(Visit visit) {
+    List<Attribute> found = new ArrayList<>(visit.used);
+    found.removeIf(each -> each.value == null || bytesOf(each.name) == null);
+    return found;
+  }
+
   /** Requests save what was set. Only the watcher keeps trying objects that are locked. */
   private List<Attribute> dueOf(boolean isAll) {
     List<Attribute> found = new ArrayList<>(due);
