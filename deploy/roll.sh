@@ -9,7 +9,8 @@
 #            readiness route
 #   site     the Host header, if the site is not the proxy's first
 #   pause    the seconds that the balancer needs to take a host back; default: 6
-#   wait     the seconds that a host may take to serve again; default: 120, or 600 with reboots
+#   wait     the seconds that a host may take to serve again; default: 120 and the time that its
+#            answers take, or 600 with reboots
 #   reboots  yes, if the command reboots the host
 #   sudo     yes, to run the command through sudo
 #
@@ -98,7 +99,8 @@ await() {
   until "$@"; do
     tries=$((tries + 1))
     # The tries end the wait if the clock is set back.
-    { [ $tries -le "$wait" ] && [ $(($(date +%s) - start)) -lt "$wait" ]; } || return 1
+    [ $tries -le "${wait:-120}" ] || return 1
+    [ -z "$wait" ] || [ $(($(date +%s) - start)) -lt "$wait" ] || return 1
     sleep 1
   done
 }
@@ -137,7 +139,7 @@ case $page in
 esac
 case $reboots in
   yes | true | 1) reboots=yes wait=${wait:-600} ;;
-  no | false | 0) wait=${wait:-120} ;;
+  no | false | 0) ;;
   *) stop "reboots is \"$reboots\". Set it to yes or no." ;;
 esac
 case $sudo in

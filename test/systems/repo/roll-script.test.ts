@@ -121,6 +121,12 @@ test("counts the time of a slow answer towards wait", async () => {
   );
 });
 
+test("without wait, it does not count that time, as in 0.14", async () => {
+  // Each look at the clock finds it 100 s later.
+  const date = 'echo >>"$HOME/looks"; echo "$(wc -l <"$HOME/looks")00"';
+  expect(await roll("200>503>503>503>200 200", {}, undefined, { date })).toBe(BOTH);
+});
+
 test("waits longer than two minutes only with wait", async () => {
   const slow = `200>${"503>".repeat(125)}200 200`;
   expect(await roll(slow)).toMatch(/^1 a: restart it; Stopped.*Raise wait/);
