@@ -39,6 +39,9 @@ async function startShop(middleware: (mesh: Mesh) => RequestHandler, mesh = {}) 
       res.end(req.session.id);
     });
     app.get("/login", (req, res) => dataOf(req).regenerate(() => res.end()));
+    app.get("/login-as-ada", (req, res) =>
+      dataOf(req).regenerate(() => res.end((dataOf(req)["user"] = "ada"))),
+    );
     app.get("/logout", (req, res) => dataOf(req).destroy(() => res.end()));
     app.get("/both", (req, res) =>
       dataOf(req).regenerate(() => dataOf(req).destroy(() => res.end())),
@@ -69,9 +72,30 @@ describe.each(Object.entries(MIDDLEWARE))("with %s", (_, middleware) => {
     await clock.advance(EXPIRED_MS);
     expect(calls).toEqual([]);
     await visit(path);
+    await clock.advance(5_000);
     expect(calls).toEqual(["n1: tea"]);
     await visit(path);
     expect(cluster.nodes[1].sessions.open(id).status).toBe("destroyed");
+    await clock.advance(LONG_AFTER_MS);
+    expect(calls).toEqual(["n1: tea"]);
+  });
+
+  test("the listener finds the session that a late login has made", async () => {
+    const { clock, a, visit } = await startShop(middleware, { userAttribute: "user" });
+    const counts: number[] = [];
+    a.sessions.onExpire(() => counts.push(a.sessions.ofUser("ada").length));
+    await clock.advance(EXPIRED_MS);
+    await visit("/login-as-ada");
+    await clock.advance(MINUTE);
+    expect(counts).toEqual([1]);
+  });
+
+  test("a node that closes right after a late logout still calls, once", async () => {
+    const { clock, a, calls, visit } = await startShop(middleware);
+    await clock.advance(EXPIRED_MS);
+    await visit("/logout");
+    await a.close();
+    expect(calls).toEqual(["n1: tea"]);
     await clock.advance(LONG_AFTER_MS);
     expect(calls).toEqual(["n1: tea"]);
   });
@@ -101,6 +125,7 @@ describe.each(Object.entries(MIDDLEWARE))("with %s", (_, middleware) => {
     await clock.advance(LONG_AFTER_MS);
     expect([calls, a.sessions.names().length]).toEqual([["n1: tea"], 1]);
     await visit("/logout");
+    await clock.advance(MINUTE);
     expect(calls).toEqual(["n1: tea"]);
   });
 

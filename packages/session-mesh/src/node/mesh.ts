@@ -416,6 +416,7 @@ export class Mesh {
   }
 
   async #close(deadlineMs: Millis): Promise<CloseOutcome> {
+    this.sessions.beforeClose();
     this.#isLeaving = true;
     this.#parts.discovery.stop();
     const outcome = await this.#drainUnlessHurried(deadlineMs);

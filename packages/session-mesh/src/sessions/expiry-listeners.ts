@@ -10,6 +10,12 @@ import type { SessionContext } from "./session-context.js";
 /** After this long, requests get a turn. */
 const SLICE_MS: Millis = 2;
 
+/**
+ * A login ends the expired session before it saves the new one. A listener that ran between the two
+ * would find that the user has no session, and could clean up what the login needs.
+ */
+const LOGIN_MS: Millis = 5_000;
+
 /** A listener that fails once usually fails for thousands of sessions. */
 const ERRORS_PER_MINUTE_MAX = 10;
 const MINUTE_MS: Millis = 60_000;
@@ -40,6 +46,8 @@ export function requireListener(listener: unknown): void {
 export class ExpiryListeners {
   readonly #context: SessionContext;
   readonly #subscriptions = new Set<Subscription>();
+  /** What requests have ended within `LOGIN_MS`. */
+  readonly #waiting = new Set<Expiry>();
 
   constructor(context: SessionContext) {
     this.#context = context;
@@ -64,8 +72,18 @@ export class ExpiryListeners {
   /** Reports a session that is about to be destroyed, if it has expired. */
   beforeDestroy(name: SessionId): void {
     const expiry = this.#context.runtime.run((replica) => replica.takeExpiryOf(name));
-    // A listener must find the session destroyed, and must not run inside the caller's logout.
-    if (expiry) queueMicrotask(() => this.#callAll(expiry));
+    if (!expiry) return;
+    this.#waiting.add(expiry);
+    this.#context.runtime.clock.after(LOGIN_MS, () => this.#callWaiting(expiry));
+  }
+
+  /** No other node would make the calls that are waiting. */
+  beforeClose(): void {
+    for (const expiry of this.#waiting) this.#callWaiting(expiry);
+  }
+
+  #callWaiting(expiry: Expiry): void {
+    if (this.#waiting.delete(expiry)) this.#callAll(expiry);
   }
 
   #schedule(): void {
