@@ -36,8 +36,7 @@ function spans(text: string): string[] {
 }
 
 test("every key stands in the reference, with its default and what it means", () => {
-  // `keys.sessionAcks` is still accepted, but not documented.
-  const isListed = (name: string) => !name.startsWith("limits.") && name !== "keys.sessionAcks";
+  const isListed = (name: string) => !name.startsWith("limits.");
   const expected = CONFIG_KEYS.filter(({ name }) => isListed(name)).map(
     ({ name, defaultValue, description }) =>
       `| \`${name}\` | ${defaultValue === undefined ? "" : `\`${JSON.stringify(defaultValue)}\``} | ${description} |`,

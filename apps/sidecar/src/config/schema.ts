@@ -285,7 +285,7 @@ const keys = object({
     ),
   sessionAcks: acks()
     .default(1)
-    .meta(notes("the same for MESH.SAVE, which needs fewer because it returns a token")),
+    .meta(notes("the same for the saves of Tomcat's sessions")),
   onDegraded: z
     .enum(["ok", "fail"], 'must be "ok" or "fail"')
     .default("ok")
