@@ -19,7 +19,7 @@
     # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
     # that answers and lacks the application is `unknown`, like that of a machine that is off. A
     # connected Tomcat that has reported nothing may have any application, and a host that Ansible
-    # cannot reach may have such a Tomcat.
+    # cannot reach may have such a Tomcat. A `bare` one has answered that it has none.
     session_mesh_alone: >-
       {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
       {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
@@ -30,9 +30,12 @@
         | flatten -%}
       {%- set heard = rows | rejectattr('state', 'eq', 'unknown') | map(attribute='node') | list -%}
       {%- set asked = session_mesh_connected.results -%}
+      {%- set told = asked | selectattr('stdout', 'defined') | selectattr('stdout') | list -%}
+      {%- set bare = told | selectattr('rc') | map(attribute='stdout') | map('from_json')
+        | selectattr('node', 'defined') | map(attribute='node') | list -%}
       {%- set connected = rows if asked | rejectattr('stdout', 'defined') | list
-        else asked | map(attribute='stdout') | select | map('from_json') | selectattr('node', 'defined') -%}
-      {%- set unheard = connected | map(attribute='node') | reject('in', heard) | list -%}
+        else told | map(attribute='stdout') | map('from_json') | selectattr('node', 'defined') -%}
+      {%- set unheard = connected | map(attribute='node') | reject('in', heard + bare) | list -%}
       {%- set names = [] -%}
       {%- for own in rows if own.node == status.node and own.state == 'serving' -%}
         {%- set known = [] -%}
@@ -54,8 +57,8 @@
       {{- names | unique | join(', ') -}}
   block:
     - name: Find the other hosts where `tomcat install` has connected a Tomcat's unit
-      ansible.builtin.shell: ls /etc/systemd/system/*.d/10-session-mesh.conf >/dev/null &&
-        session-mesh status --json
+      ansible.builtin.shell: session-mesh status --json;
+        ls /etc/systemd/system/*.d/10-session-mesh.conf >/dev/null
       delegate_to: "{{ item }}"
       loop: "{{ session_mesh_hosts | reject('eq', inventory_hostname) | list }}"
       ignore_unreachable: true

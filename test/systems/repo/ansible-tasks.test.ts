@@ -44,6 +44,8 @@ interface Hosts {
   readonly connected?: string;
   /** Ansible finds no ssh server on the second host. */
   readonly isUnreachable?: boolean;
+  /** There is a third host, without one. */
+  readonly hasThird?: boolean;
 }
 
 /** Both hosts are configured, and their sidecars run. By default, they never become ready. */
@@ -59,12 +61,13 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
       .replace("/etc/systemd/system", `${folder}/$HOST-units`)
       .replaceAll(/\/etc\/session-mesh(\.json|\/join-token)/g, join(folder, "hosts"));
   const unreachable = `ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=${await freePort()}`;
+  const third = hosts.hasThird ? `three ${unreachable}\n` : "";
   const files = {
     "sidecar.yml": onThisMachine("sidecar.yml"),
     "package.yml": onThisMachine("package.yml"),
     "last-tomcat.yml": onThisMachine("last-tomcat.yml"),
     "play.yml": PLAY,
-    hosts: `[tomcats]\none\ntwo ${hosts.isUnreachable ? unreachable : ""}\n`,
+    hosts: `[tomcats]\none\ntwo ${hosts.isUnreachable ? unreachable : ""}\n${third}`,
     "new.deb": "",
     installed: "",
   };
@@ -141,7 +144,7 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
     });
   });
 
-  test.each([{ connected: "two" }, { isUnreachable: true }])(
+  test.each([{ connected: "two" }, { connected: "two", hasThird: true }, { isUnreachable: true }])(
     "refuses if the other machine has reported no Tomcat since its boot: %j",
     async (hosts) => {
       const one = [statusOf("one", READY, "one serving", "two unknown")];
@@ -164,6 +167,11 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
       "the site has one Tomcat",
       "",
       { one: [statusOf("one", READY, "one serving", "two unknown")] },
+    ],
+    [
+      "the site has one Tomcat, and a third host is off",
+      "",
+      { one: [statusOf("one", READY, "one serving", "two unknown")], hasThird: true },
     ],
     ["this host serves nothing", "", { one: [statusOf("one", READY, "one failed", "two gone")] }],
     [
