@@ -37,6 +37,18 @@ test("a write reads the value once", async () => {
   expect(valueOf(session)).toEqual({ list: [{ at: "today" }] });
 });
 
+test.each(["idleMs", "deadlineMs"])(
+  "a commit refuses a unit in %s, and can be repeated",
+  async (name) => {
+    const session = await stored({ n: 1 });
+    session.value["n"] = 2;
+    await expect(session.commit({ [name]: "30m" })).rejects.toThrow(/must be a number of milli/);
+    expect(valueOf(session)).toEqual({ n: 1 });
+    await session.commit({ [name]: 60_000 });
+    expect(valueOf(session)).toEqual({ n: 2 });
+  },
+);
+
 describe("a new session", () => {
   test("has an unguessable id, and is not stored before its first commit", async () => {
     const ids = new Set(Array.from({ length: 1_000 }, () => mesh.sessions.create().id));

@@ -1,5 +1,6 @@
 /** A session in the hands of code outside a request. */
 import type { Millis, Staleness, Unshared, VersionVector } from "@session-mesh/core";
+import { meshError } from "../messages/mesh-error.js";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type AckResult, awaitAcks, type CommitOutcome, NO_ACKS, outcomeOf } from "./acks.js";
 import {
@@ -134,6 +135,7 @@ export class SessionHandle<Value extends object = SessionValue> {
    */
   commit(options: CommitOptions = {}): Promise<CommitOutcome> {
     try {
+      requireMillis(options);
       const committed = commit(this.#baseline, this.#value, options, "rebase");
       this.#value = committed.value;
       return outcomeOf(this.#baseline.context, committed.result, options);
@@ -180,4 +182,12 @@ export function withHandle<Value extends object>(reading: Reading): LoadResult<V
   const { status, staleness } = reading;
   const session = new SessionHandle<Value>(reading);
   return staleness ? { status, session, staleness } : { status, session };
+}
+
+/** Text such as "30m" would become NaN: a session that no peer can read, or a wait without an end. */
+function requireMillis(options: CommitOptions): void {
+  for (const option of ["idleMs", "deadlineMs"] as const) {
+    if (!Number.isNaN(Number(options[option] ?? 0))) continue;
+    throw meshError("SM_INVALID_OPTION", { option, problem: "must be a number of milliseconds" });
+  }
 }
