@@ -283,9 +283,7 @@ const keys = object({
         "how many other nodes must have a write before the reply; `all` means all that respond",
       ),
     ),
-  sessionAcks: acks()
-    .default(1)
-    .meta(notes("the same for the saves of Tomcat's sessions")),
+  sessionAcks: acks().default(1).meta(notes("the same for the saves of Tomcat's sessions")),
   onDegraded: z
     .enum(["ok", "fail"], 'must be "ok" or "fail"')
     .default("ok")
