@@ -48,16 +48,22 @@ ask() {
     *) url=$page asked="$page on $address" ;;
   esac
   # -q ignores ~/.curlrc.
-  status=$(curl -q -gs --noproxy '*' --connect-timeout 5 -m 30 ${site:+-H "Host: $site"} \
-    ${target:+--connect-to "$target"} -o /dev/null -w '%{http_code}' "$url")
+  answer=$(curl -q -gs --noproxy '*' --connect-timeout 5 -m 30 ${site:+-H "Host: $site"} \
+    ${target:+--connect-to "$target"} -o /dev/null -w '%{http_code} %{time_namelookup}' "$url")
   code=$?
+  status=${answer%% *}
+}
+
+# Whether DNS lacks the name that was asked, or was too slow to deny it.
+is_unresolved() {
+  case $code:${answer#* } in 28:*[1-9]*) return 1 ;; 6:* | 28:*) ;; *) return 1 ;; esac
 }
 
 # Succeeds if the host serves, and fails if it is down. If it cannot tell, the script ends.
 serves() {
   ask "${1##*@}"
-  # A name that DNS lacks, or is slow to deny, may be an alias of ssh's configuration.
-  if [ "$code" = 6 ] || [ "$code" = 28 ]; then
+  # Such a name may be an alias of ssh's configuration.
+  if is_unresolved; then
     name=$(ssh -G "$1" </dev/null 2>/dev/null | sed -n 's/^hostname //p')
     [ "${name:-${1##*@}}" = "${1##*@}" ] || ask "$name"
   fi

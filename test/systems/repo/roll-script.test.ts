@@ -169,6 +169,14 @@ test("asks the address that ssh's configuration has for a name that DNS lacks", 
   );
 });
 
+test("does not take the end of ssh's tunnel for a host that hangs", async () => {
+  const [first, hung, tunnel] = await Promise.all(["200", "hangs", "200"].map(hostThat));
+  const ssh = `[ "$1" != -G ] || exec echo hostname ${tunnel}; echo "$1: $2;"`;
+  expect(await roll("hangs", { hosts: `${first} ${hung}` }, ["restart"], { ssh })).toMatch(
+    /^1 Stopped, because only \S+ serves.*in time/,
+  );
+});
+
 test("asks each host for an https page under the site's name, and checks the certificate", async () => {
   const folder = tempFolder();
   const [key, cert] = [join(folder, "key"), join(folder, "cert")];
