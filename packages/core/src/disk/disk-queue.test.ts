@@ -168,6 +168,13 @@ describe("writing to storage", () => {
   });
 });
 
+test("P1: a failed end of the journal holds up no acknowledgement, because it had no change", () => {
+  const { diskQueue } = new Bench();
+  diskQueue.write({ puts: [], removals: [], journal: "end" }, [...diskQueue.takeNames()], 0);
+  diskQueue.failed("full");
+  expect(diskQueue.isDurable(diskQueue.ackPoint)).toBe(true);
+});
+
 test("P10: a point is durable exactly when all earlier urgent changes are on disk", () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("change"), name: fc.constantFrom("a", "b", "c", "d", "e", "f") }),
