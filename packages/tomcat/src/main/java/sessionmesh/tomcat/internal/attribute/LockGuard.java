@@ -119,6 +119,12 @@ final class LockGuard {
     return twin;
   }
 
+  /** A guard that takes no lock at all: it ends the encoding at an object that may take one. */
+  static Object refuseLocking(Object next) {
+    if (MAY_LOCK.get(next.getClass())) throw new CancellationException();
+    return next;
+  }
+
   /** Nobody waits for the bytes any more, so the helper takes no further lock. */
   void abandon() {
     isAbandoned = true;

@@ -80,24 +80,29 @@ public final class Serializer {
     }
   }
 
-  /** Whether a request has replaced or changed a stored value. A locked one counts as changed. */
+  /**
+   * Whether a request has replaced or changed a stored value. The request is in the middle of its
+   * work and may hold any lock, so a value that would take one counts as changed.
+   */
   public boolean hasChanged(Visit visit) {
     for (Attribute each : content.storedOf(visit)) {
-      if ((each.isSet() || isCompared(each)) && !isAsStored(each, visit)) return true;
+      if ((each.isSet() || isCompared(each)) && !isAsStored(each)) return true;
     }
     return false;
   }
 
-  private boolean isAsStored(Attribute attribute, Visit visit) {
+  private boolean isAsStored(Attribute attribute) {
+    Object value = attribute.value;
     try {
       byte[] bytes =
-          AttributeCodec.isImmutable(attribute.value)
-              ? codec.encode(attribute.value)
-              : bounded(attribute, visit, Moment.FLUSH, 0);
+          AttributeCodec.isImmutable(value)
+              ? codec.encode(value)
+              : Errands.runHere(
+                  () -> codec.snapshot(value, attribute.active, false, LockGuard::refuseLocking));
       if (new Digest(bytes).matches(attribute.active)) return true;
       byte[] signed = codec.sign(SessionContent.fieldOf(attribute.name), bytes);
       return Arrays.equals(signed, content.bytesOf(attribute.name));
-    } catch (IOException | RuntimeException | LinkageError reportedByTheSave) {
+    } catch (IOException | RuntimeException | LinkageError unknown) {
       return false;
     }
   }
