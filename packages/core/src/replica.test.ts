@@ -140,14 +140,13 @@ test("P3: a peer that asks for all sessions hears when they have been offered", 
   expect(node.take("b", "history").map(({ step }) => step)).toContain("offered");
 });
 
-test("P5: a wait for revisions asks again after a peer has not answered in time", () => {
+test("P5: a long wait for revisions ends as stale when the only peer stops answering", () => {
   const node = new TestNode().meet("b");
   const wanted = { revisions: [B, 2], deadlineMs: 60_000 };
   const outcome = node.wait((ticket) => node.replica.awaitRevisions(ticket, S, wanted));
-  expect(node.take("b", "pull")).toHaveLength(1);
-  node.pass(10_000);
-  answer(node, "b", copyAt(2));
-  expect(outcome()).toMatchObject({ status: "fresh" });
+  node.silent.add("b");
+  node.pass(20_000);
+  expect(outcome()).toMatchObject({ status: "stale", missing: [B, 2], lost: [] });
 });
 
 test("pulls that come in one frame are answered in one, and each answer is used", () => {
@@ -179,6 +178,16 @@ test("P9: a new node is caught up only after its join, and tells that from a lat
   expect(pathsOf(node)).toEqual(["join", "audit"]);
   node.lose("b");
   expect(node.replica.isCaughtUp).toBe(false);
+});
+
+test("P9: a new node is not caught up while a link has yet to say who is there", () => {
+  const node = new TestNode("a", { seeds: ["b:1"] });
+  node.open("unknown");
+  node.meet("b");
+  expect(node.replica.isCaughtUp).toBe(false);
+  node.lose("unknown");
+  node.pass(1_000);
+  expect(node.replica.isCaughtUp).toBe(true);
 });
 
 test("P3: a destroyed session has no lifetimes to look at", () => {
