@@ -35,7 +35,7 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
     file: "packages/session-mesh/src/adapters/session-adapter.ts",
     find: 'onDegraded = "serve"',
     replace: 'onDegraded = "fail"',
-    tests: ["test/quick/session-mesh/express/acknowledgement.test.ts"],
+    tests: ["packages/session-mesh/src/adapters/request-session.acknowledgement.test.ts"],
   },
   {
     name: "P12: a node with another secret is let in",

@@ -1,8 +1,8 @@
 /** Which responses carry cookies when a cache between server and user may store them. */
 import type { Express } from "express";
-import { type MeshSessionOptions, sessionOf } from "session-mesh/express";
+import { type MeshSessionOptions, sessionOf } from "./express.js";
 import { expect, test } from "vitest";
-import { Browser, dataOf, SECRET, serveApp, startApps } from "../../../kit/index.js";
+import { Browser, dataOf, SECRET, serveApp, startApps } from "../../../../test/kit/index.js";
 
 function routes(app: Express): void {
   app.use((req, res, next) => {

@@ -1,9 +1,9 @@
 /** What a response waits for, and what it says when that does not come. */
 import { connect } from "node:net";
 import express, { type Express } from "express";
-import type { Event, Mesh } from "session-mesh";
-import { meshSession, type MeshSessionOptions, sessionOf } from "session-mesh/express";
-import type { SessionFailure } from "session-mesh/express";
+import type { Event, Mesh } from "../index.js";
+import { meshSession, type MeshSessionOptions, sessionOf } from "./express.js";
+import type { SessionFailure } from "./express.js";
 import { expect, test } from "vitest";
 import {
   type App,
@@ -14,7 +14,7 @@ import {
   startApps,
   until,
   whenOver,
-} from "../../../kit/index.js";
+} from "../../../../test/kit/index.js";
 
 function routes(app: Express): void {
   app.get("/plain", (_, res) => void res.send("plain"));

@@ -2,7 +2,7 @@
  * The session's cookie: signed, rotated, marked secure where it should be, set and cleared when due.
  */
 import type { Express } from "express";
-import { sessionOf, type MeshSessionOptions } from "session-mesh/express";
+import { meshSession, type MeshSessionOptions, sessionOf } from "./express.js";
 import { expect, test } from "vitest";
 import {
   type App,
@@ -12,7 +12,7 @@ import {
   serveApp,
   startApps,
   type TestCluster,
-} from "../../../kit/index.js";
+} from "../../../../test/kit/index.js";
 
 const DAY_MS = 86_400_000;
 
@@ -289,7 +289,6 @@ test("name, path, domain, sameSite, partitioned and priority go into the cookie"
 });
 
 test("a short secret causes a warning, unless it only verifies", async () => {
-  const { meshSession } = await import("session-mesh/express");
   const { a: node } = await startApps({ nodes: 1 });
   const warnings: string[] = [];
   const listen = (warning: Error & { code?: string }): void => {
@@ -306,7 +305,6 @@ test("a short secret causes a warning, unless it only verifies", async () => {
 });
 
 test("wrong options are refused with the remedy", async () => {
-  const { meshSession } = await import("session-mesh/express");
   const { a: node } = await startApps({ nodes: 1 });
   const refuse = (options: object, message: RegExp): void => {
     const all = { secret: SECRET, ...options } as MeshSessionOptions;
