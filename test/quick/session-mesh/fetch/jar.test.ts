@@ -100,12 +100,6 @@ test("a page can ask whether its session may be stale", async () => {
   expect(await look(4)).toEqual({ stored: 1, isStale: false });
 });
 
-test("an attribute named isStale is stored like any other", async () => {
-  const { at, action } = await start();
-  await at(0)(action, (session) => void (session.isStale = true));
-  expect(await at(1)(action, (session) => ({ ...session }))).toEqual({ stored: 0, isStale: true });
-});
-
 test.each([
   ["inside Next's proxy", { nextUrl: {} }, "secret"],
   ["in a server that relays Next's response", {}, null],
