@@ -1,10 +1,11 @@
 /** P13: "log out everywhere" on nodes that read their disk, miss a machine, or are full. */
 import { createServer } from "node:net";
-import { createMemoryStorage, type Mesh, type MeshOptions, type SessionId } from "session-mesh";
+import type { Mesh, MeshOptions, SessionId } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
 import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
+import { largeDisk } from "../../kit/large-disk.js";
 import { startRedis } from "../../simulation/apps/doors/connections.js";
 
 const MINUTE_MS = 60_000;
@@ -50,27 +51,6 @@ function sidecar(mesh: Mesh) {
       const [ended, confirmed] = await call("MESH.REVOKE", user);
       return { ended, isConfirmed: confirmed === 1 };
     },
-  };
-}
-
-/** A disk that seems so large that a node reads it while it serves. */
-function largeDisk(records: Map<SessionId, Uint8Array>): NonNullable<MeshOptions["storage"]> {
-  const from = (first: string, countMax: number) =>
-    [...records.keys()]
-      .filter((name) => name >= first)
-      .sort()
-      .slice(0, countMax)
-      .map((session) => ({ session, bytes: records.get(session)! }));
-  const memory = createMemoryStorage();
-  return {
-    ...memory,
-    open: async (...how) => ({
-      ...(await memory.open(...how)),
-      sorted: { count: () => 1_000_000, from },
-      async write({ puts }) {
-        for (const { session, bytes } of puts) records.set(session, bytes.slice());
-      },
-    }),
   };
 }
 

@@ -1,9 +1,9 @@
 /** MESH.CHANGES, as a session module sees it. */
 import type { SessionId } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
-import { RecentChanges } from "../../../apps/sidecar/src/keyspace/recent-changes.js";
-import { openPatientDoors } from "../../kit/front-door.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RecentChanges } from "./recent-changes.js";
+import { openPatientDoors } from "../../../../test/kit/front-door.js";
+import { RespConnection } from "../../../../test/kit/resp-connection.js";
 
 test("names each session that a peer has changed, logged out or given another id", async () => {
   const doors = await openPatientDoors();
