@@ -81,11 +81,11 @@ public final class Serializer {
   }
 
   /**
-   * Whether a request has replaced or changed a stored value. The request is in the middle of its
+   * Whether a request has added, replaced or changed a value. The request is in the middle of its
    * work and may hold any lock, so a value that would take one counts as changed.
    */
   public boolean hasChanged(Visit visit) {
-    for (Attribute each : content.storedOf(visit)) {
+    for (Attribute each : content.valuesOf(visit)) {
       if ((each.isSet() || isCompared(each)) && !isAsStored(each)) return true;
     }
     return false;

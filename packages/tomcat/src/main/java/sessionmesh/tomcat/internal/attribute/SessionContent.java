@@ -410,10 +410,10 @@ public final class SessionContent {
     return fields;
   }
 
-  /** The values that a request has got or set under the names that the mesh has. */
-  synchronized List<Attribute> storedOf(Visit visit) {
+  /** The values that a request has got or set. */
+  synchronized List<Attribute> valuesOf(Visit visit) {
     List<Attribute> found = new ArrayList<>(visit.used);
-    found.removeIf(each -> each.value == null || bytesOf(each.name) == null);
+    found.removeIf(each -> each.value == null);
     return found;
   }
 
