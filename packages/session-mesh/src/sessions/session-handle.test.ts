@@ -37,15 +37,26 @@ test("a write reads the value once", async () => {
   expect(valueOf(session)).toEqual({ list: [{ at: "today" }] });
 });
 
-test.each(["idleMs", "deadlineMs"])(
-  "a commit refuses a unit in %s, and can be repeated",
-  async (name) => {
-    const session = await stored({ n: 1 });
-    session.value["n"] = 2;
-    await expect(session.commit({ [name]: "30m" })).rejects.toThrow(/must be a number of milli/);
-    expect(valueOf(session)).toEqual({ n: 1 });
-    await session.commit({ [name]: 60_000 });
-    expect(valueOf(session)).toEqual({ n: 2 });
+test("a commit reads a unit in idleMs, and writes nothing with any other text", async () => {
+  const session = await stored({ n: 1 });
+  session.value["n"] = 2;
+  await expect(session.commit({ idleMs: "soon" as never })).rejects.toThrow(RangeError);
+  expect(valueOf(session)).toEqual({ n: 1 });
+  await session.commit({ idleMs: "30m" as never });
+  expect([valueOf(session), again(session).idleMs]).toEqual([{ n: 2 }, 1_800_000]);
+});
+
+test.each(["1s", Number.NaN])(
+  "a commit with deadlineMs %s ends at a deadline",
+  async (deadline) => {
+    const cluster = await startCluster();
+    const [a, b] = cluster.nodes;
+    await cluster.stall(b);
+    const session = a.sessions.create();
+    let outcome: unknown;
+    void session.commit({ deadlineMs: deadline as never }).then((result) => (outcome = result));
+    await cluster.clock.advance(1_100);
+    expect(outcome).toMatchObject({ status: "committed", degraded: true });
   },
 );
 

@@ -1,6 +1,7 @@
 /** A session in the hands of code outside a request. */
 import type { Millis, Staleness, Unshared, VersionVector } from "@session-mesh/core";
-import { meshError } from "../messages/mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
+import { inNumbers } from "../values/units.js";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type AckResult, awaitAcks, type CommitOutcome, NO_ACKS, outcomeOf } from "./acks.js";
 import {
@@ -135,10 +136,10 @@ export class SessionHandle<Value extends object = SessionValue> {
    */
   commit(options: CommitOptions = {}): Promise<CommitOutcome> {
     try {
-      requireMillis(options);
-      const committed = commit(this.#baseline, this.#value, options, "rebase");
+      const checked = inMillis(options);
+      const committed = commit(this.#baseline, this.#value, checked, "rebase");
       this.#value = committed.value;
-      return outcomeOf(this.#baseline.context, committed.result, options);
+      return outcomeOf(this.#baseline.context, committed.result, checked);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -184,10 +185,12 @@ export function withHandle<Value extends object>(reading: Reading): LoadResult<V
   return staleness ? { status, session, staleness } : { status, session };
 }
 
-/** Text such as "30m" would become NaN: a session that no peer can read, or a wait without an end. */
-function requireMillis(options: CommitOptions): void {
-  for (const option of ["idleMs", "deadlineMs"] as const) {
-    if (!Number.isNaN(Number(options[option] ?? 0))) continue;
-    throw meshError("SM_INVALID_OPTION", { option, problem: "must be a number of milliseconds" });
-  }
+/** NaN would make a session that no peer can read, or a wait without an end. */
+function inMillis(given: CommitOptions): CommitOptions {
+  const isNumber = (value: unknown): boolean => !Number.isNaN(Number(value ?? 0));
+  if (isNumber(given.idleMs) && isNumber(given.deadlineMs)) return given;
+  const { deadlineMs, ...options } = inNumbers(given);
+  if (!isNumber(options.idleMs))
+    throw new RangeError(errorText("SM_SESSION_LIFETIME", { name: "idleMs" }));
+  return deadlineMs !== undefined && isNumber(deadlineMs) ? { ...options, deadlineMs } : options;
 }
