@@ -1,6 +1,6 @@
 /** A Tomcat without session-mesh on a test machine, run by hand under a user of its own. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { tempFolder, until } from "../../../kit/index.js";
@@ -57,7 +57,7 @@ export class PlainTomcat {
     for (const jar of jarsOf(release)) {
       // As in Apache's download, where `install` reads the version from catalina.jar.
       const name = basename(jar).replace(/^tomcat\d+-/, "");
-      cpSync(jar, join(base, "lib", name), { dereference: true });
+      copyFileSync(jar, join(base, "lib", name));
     }
     for (const name of apps)
       cpSync(factory.compiledApp("logins"), join(base, "webapps", name), { recursive: true });
