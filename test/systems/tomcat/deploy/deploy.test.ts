@@ -211,31 +211,6 @@ describe.skipIf(missing).each(RELEASES)(
       expect(machine.read(CONTEXT_FILE)).toBe("<Context/>");
     });
 
-    test.runIf(existsSync(APACHE))("fails no request behind Apache's health checks", async () => {
-      const { folder, machine, otherMachine, wars, war } = site();
-      const url = await startApache(folder, [machine, await otherMachine()]);
-      const answers = await answersDuring(url, async () => {
-        expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
-          rolledBack("failed to start.*no database"),
-        );
-        expect(await machine.run("deploy", await wars.build("hangs"), "--wait", "30")).toMatch(
-          rolledBack("is starting"),
-        );
-        expect(await machine.run("deploy", await wars.build("halts"))).toMatch(
-          rolledBack("Tomcat has ended"),
-        );
-        expect(await machine.run("deploy", await wars.build("errs"))).toMatch(
-          rolledBack("/shop/ answers 500"),
-        );
-        await expectFirstRelease(machine, war);
-        expect(await machine.run("deploy", await wars.build("second"), "--restart")).toMatch(
-          /^exit 0/,
-        );
-      });
-      expect(answers).toEqual([WHOLE]);
-      expect(await machine.get("/shop/")).toBe("200 second");
-    });
-
     test("deploys new applications and versions, and leaves a failed one if told to", async () => {
       const { machine, wars, war } = site();
       const throwing = await wars.build("throws");
@@ -264,6 +239,40 @@ describe.skipIf(missing).each(RELEASES)(
       expect(await machine.run("deploy", war, "--app", "/plain")).toMatch(
         /^exit 1.*SM_RELEASE_DIRECTORY/s,
       );
+    });
+  },
+);
+
+// It has a site of its own, because a Tomcat whose health checks have stopped holds up later deploys.
+describe.skipIf(missing || !existsSync(APACHE)).each(RELEASES)(
+  "tomcat deploy on two of Tomcat %s",
+  { timeout: 2 * PATIENCE_MS },
+  (release) => {
+    const site = shareSite(release);
+
+    test("fails no request behind Apache's health checks", async () => {
+      const { folder, machine, otherMachine, wars, war } = site();
+      const url = await startApache(folder, [machine, await otherMachine()]);
+      const answers = await answersDuring(url, async () => {
+        expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
+          rolledBack("failed to start.*no database"),
+        );
+        expect(await machine.run("deploy", await wars.build("hangs"), "--wait", "30")).toMatch(
+          rolledBack("is starting"),
+        );
+        expect(await machine.run("deploy", await wars.build("halts"))).toMatch(
+          rolledBack("Tomcat has ended"),
+        );
+        expect(await machine.run("deploy", await wars.build("errs"))).toMatch(
+          rolledBack("/shop/ answers 500"),
+        );
+        await expectFirstRelease(machine, war);
+        expect(await machine.run("deploy", await wars.build("second"), "--restart")).toMatch(
+          /^exit 0/,
+        );
+      });
+      expect(answers).toEqual([WHOLE]);
+      expect(await machine.get("/shop/")).toBe("200 second");
     });
   },
 );
