@@ -1,7 +1,15 @@
 /** What the replica itself decides: which components hear of an input, and in which order. */
 import { describe, expect, test } from "vitest";
 import type { Message } from "./messages.js";
-import { connect, factOf, sessionId, settle, TestNode, writerOf } from "./model/node.suite.js";
+import {
+  connect,
+  factOf,
+  sessionId,
+  settle,
+  START_MS,
+  TestNode,
+  writerOf,
+} from "./model/node.suite.js";
 import { answer, B, copyAt, S, trio } from "./model/trio.suite.js";
 import { UNASKED } from "./replication/replicated-sessions.js";
 import { TableNode } from "./session/model/table.suite.js";
@@ -138,6 +146,30 @@ test("P3: a peer that asks for all sessions hears when they have been offered", 
   node.pass(1_000);
   while (node.answerAudit("b"));
   expect(node.take("b", "history").map(({ step }) => step)).toContain("offered");
+});
+
+test.each([
+  { horizon: "has forgotten its logouts", horizonMs: START_MS + 60_000, result: "destroyed" },
+  { horizon: "remembers all logouts", horizonMs: 0, result: { n: 1 } },
+])("P3: a session that a peer once had and now lacks, if that $horizon", (row) => {
+  const node = new TestNode("a", { limits: { goneAfterMs: 60_000 } });
+  node.write(1);
+  node.pass(120_000);
+  node.open("b");
+  node.hello("b");
+  const contacts = [{ writer: writerOf("a"), atMs: START_MS + 1_000 }];
+  const { horizonMs } = row;
+  const history = { horizonMs, deletionHorizonMs: horizonMs, beganAtMs: 1, contacts, vanished: [] };
+  node.hear("b", { type: "history", history, step: "none" });
+  node.wait((ticket) => node.replica.pull(ticket, S, { thorough: true }));
+  expect(answer(node, "b")).toBe(1);
+  expect(node.read(1)).toEqual(row.result);
+});
+
+test("a whole session in a push counts as catching up", () => {
+  const node = new TestNode().meet("b");
+  node.hear("b", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items: [copyAt(1)] });
+  expect(pathsOf(node)).toEqual(["catch-up"]);
 });
 
 test("P5: a long wait for revisions ends as stale when the only peer stops answering", () => {

@@ -175,6 +175,22 @@ test("P1: a failed end of the journal holds up no acknowledgement, because it ha
   expect(diskQueue.isDurable(diskQueue.ackPoint)).toBe(true);
 });
 
+test.each([
+  { hasJournal: true, count: 2 },
+  { hasJournal: false, count: undefined },
+])(
+  "P10: keeps each change of a session only for a journal ($hasJournal)",
+  ({ hasJournal, count }) => {
+    const { diskQueue } = new TestRuntime("a", { durability: "disk", hasJournal }).components();
+    const stamp = { hlc: HLC_ZERO, writer: writerOf("a") };
+    for (const idleMs of [1, 2]) {
+      const envelope = createEnvelope({ nowMs: START_MS, idleMs, absoluteMs: 1e6, stamp });
+      diskQueue.changed(named("a"), { envelope, commit: undefined });
+    }
+    expect(diskQueue.takeChanges(named("a"))?.length).toBe(count);
+  },
+);
+
 test("P10: a point is durable exactly when all earlier urgent changes are on disk", () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("change"), name: fc.constantFrom("a", "b", "c", "d", "e", "f") }),
