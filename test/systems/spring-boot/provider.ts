@@ -20,7 +20,8 @@ export class Provider {
   readonly #codes = new Map<string, { asked: URLSearchParams; claims: Claims }>();
   readonly #server = createServer(async (request, response) => {
     const body = JSON.stringify(await this.#answer(request));
-    response.setHeader("content-type", "application/json").end(body);
+    // Java does not repeat a POST that meets an idle connection just as Node closes it.
+    response.writeHead(200, { "content-type": "application/json", connection: "close" }).end(body);
   });
   #issuer = "";
 
