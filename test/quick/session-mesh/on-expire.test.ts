@@ -140,7 +140,9 @@ test("listeners that fail or were removed do not affect the others", async () =>
   const remove = sessions.onExpire(removed);
   remove();
   for (let count = 0; count < 12; count++) await create(nodes[0], { n: 1 }, { absoluteMs: idleMs });
-  await clock.advance(DUE_MS);
+  await clock.advance(idleMs);
+  // A long advance takes long steps, which could spread the calls over more than a minute.
+  for (let ms = idleMs; ms < DUE_MS; ms += 10_000) await clock.advance(10_000);
   expect(valuesOf(calls)).toEqual(Array.from({ length: 12 }, () => ({ n: 1 })));
   expect(removed).not.toHaveBeenCalled();
   const failures = lines.filter((line) => line.includes("SM_EXPIRY_LISTENER_FAILED"));
