@@ -57,7 +57,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     name: "a release gets users before its page has passed",
     file: `${RELEASE}/rollout.ts`,
     find: "this.#tomcat.withhold(before.mark);",
-    replace: "",
+    replace: "true;",
     tests: [`${RELEASE}/rollout.test.ts`],
   },
   {
