@@ -46,6 +46,12 @@ test("a commit reads a unit in idleMs, and writes nothing with any other text", 
   expect([valueOf(session), again(session).idleMs]).toEqual([{ n: 2 }, 1_800_000]);
 });
 
+test("a commit takes an idleMs of NaN for the default", async () => {
+  const session = mesh.sessions.create({ idleMs: 60_000 });
+  await session.commit({ idleMs: Number.NaN });
+  expect(again(session).idleMs).toBe(mesh.limits.idleMs);
+});
+
 test.each(["1s", Number.NaN])(
   "a commit with deadlineMs %s ends at a deadline",
   async (deadline) => {

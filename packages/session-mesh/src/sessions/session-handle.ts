@@ -185,12 +185,13 @@ export function withHandle<Value extends object>(reading: Reading): LoadResult<V
   return staleness ? { status, session, staleness } : { status, session };
 }
 
-/** NaN would make a session that no peer can read, or a wait without an end. */
+/** With text in `idleMs`, no peer could read the session. A deadline of text or NaN would never come. */
 function inMillis(given: CommitOptions): CommitOptions {
   const isNumber = (value: unknown): boolean => !Number.isNaN(Number(value ?? 0));
   if (isNumber(given.idleMs) && isNumber(given.deadlineMs)) return given;
   const { deadlineMs, ...options } = inNumbers(given);
-  if (!isNumber(options.idleMs))
+  // NaN itself stands for the mesh's value.
+  if (typeof given.idleMs !== "number" && !isNumber(options.idleMs))
     throw new RangeError(errorText("SM_SESSION_LIFETIME", { name: "idleMs" }));
   return deadlineMs !== undefined && isNumber(deadlineMs) ? { ...options, deadlineMs } : options;
 }
