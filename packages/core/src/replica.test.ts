@@ -212,7 +212,7 @@ test("P9: a new node is caught up only after its join, and tells that from a lat
   expect(node.replica.isCaughtUp).toBe(false);
 });
 
-test("P9: a new node is not caught up while a link has yet to say who is there", () => {
+test("P9: a new node is not caught up until each open link has sent its hello", () => {
   const node = new TestNode("a", { seeds: ["b:1"] });
   node.open("unknown");
   node.meet("b");

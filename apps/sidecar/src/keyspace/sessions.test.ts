@@ -204,7 +204,7 @@ describe("P5: a write that one sidecar lacks", () => {
   });
 });
 
-test("P5: a user who has seen unlisted writes is stale only while a sidecar is missing", async () => {
+test("P5: an overflowed version cookie makes a load stale only while a sidecar is missing", async () => {
   const { cluster, a, b } = await loggedIn(2);
   // The session must outlast the time that the nodes need to notice the cut.
   await a.save({}, { ttlMs: 0 });
@@ -364,7 +364,7 @@ describe("a lease", () => {
     expect([loaded.fields, loaded.leaseMs > 0, a.endedLeases()]).toEqual([undefined, true, []]);
   });
 
-  test("P5: is refused to a user who has seen a write that this sidecar lacks", async () => {
+  test("P5: is refused if the version cookie names a write that this sidecar lacks", async () => {
     const { cluster, clock, a, b, isWaiting } = await start(2, { sessionAcks: 0 });
     await b.save({ user: "ada" }, { mode: "create", ttlMs: 0 });
     await clock.advance(250);

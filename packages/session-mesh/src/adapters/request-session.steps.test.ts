@@ -342,7 +342,7 @@ describe("the end of a session", () => {
     expect(await a.read(old)).toEqual({ n: 1 });
   });
 
-  test("P3: a logout that fails is not answered as a success, even if nobody awaits it", async () => {
+  test("P3: a failed logout gives a 500, even if the handler ignores the error", async () => {
     const { a } = await loggedIn(1);
     const request = await a.begin();
     await a.mesh.close({ drain: false });
