@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sessionmesh.kit.Patience.untilEquals;
 
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import javax.servlet.http.HttpSession;
+import javax.servlet.http.HttpSessionActivationListener;
+import javax.servlet.http.HttpSessionEvent;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -163,6 +166,34 @@ class SavingTest {
     for (Server each : List.of(one, two)) {
       untilEquals(List.of(user.id()), () -> each.ended);
       assertEquals("no session", each.get(user, "x"));
+    }
+  }
+
+  @Test
+  void aListenerMayBeSerializableOnlyWhileItIsPassive() throws Exception {
+    assertEquals(200, one.set(user, "x", new Connected()).status());
+    assertEquals("0 connected", two.get(user, "x"));
+    two.use(user, session -> ((Connected) session.getAttribute("x")).uses++);
+    assertEquals("1 connected", one.get(user, "x"));
+  }
+
+  private static final class Connected implements HttpSessionActivationListener, Serializable {
+    private Object connection = new Object();
+    private int uses;
+
+    @Override
+    public void sessionWillPassivate(HttpSessionEvent event) {
+      connection = null;
+    }
+
+    @Override
+    public void sessionDidActivate(HttpSessionEvent event) {
+      connection = new Object();
+    }
+
+    @Override
+    public String toString() {
+      return uses + (connection == null ? " passive" : " connected");
     }
   }
 

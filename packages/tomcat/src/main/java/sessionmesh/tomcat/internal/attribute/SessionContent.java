@@ -308,7 +308,8 @@ public final class SessionContent {
         boolean isValue = each.kind == Snapshot.Kind.VALUE;
         String field = fieldOf(attribute.name);
         byte[] bytes = isValue ? sign.apply(field, each.bytes) : null;
-        boolean isDefault = isValue && each.active.matches(attribute.asCreated);
+        boolean isDefault =
+            isValue && attribute.asCreated != null && attribute.asCreated.matches(each.active);
         fields.put(field, isDefault ? null : bytes);
         fields.put(DEFAULT + attribute.name, isDefault ? bytes : null);
         fields.put(LOCAL + attribute.name, each.kind == Snapshot.Kind.LOCAL ? newMark() : null);

@@ -26,6 +26,8 @@ public final class Snapshot {
 
   Kind kind = Kind.LATER;
   byte[] bytes;
+
+  /** Null for a listener that is serializable only when it is packed. */
   Digest active;
 
   /** Null unless `bytes` were made after sessionWillPassivate. */
