@@ -119,7 +119,7 @@ final class LockGuard {
     return twin;
   }
 
-  /** A guard that takes no lock at all: it ends the encoding at an object that may take one. */
+  /** A guard that ends the encoding at an object that is known to take a lock, or may do so. */
   static Object refuseLocking(Object next) {
     if (MAY_LOCK.get(next.getClass())) throw new CancellationException();
     return next;

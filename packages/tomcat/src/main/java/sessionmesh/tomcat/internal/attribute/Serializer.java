@@ -88,23 +88,31 @@ public final class Serializer {
     for (Attribute each : content.valuesOf(visit)) {
       if ((each.isSet() || isCompared(each)) && !isAsStored(each)) return true;
     }
-    return false;
+    // This comes last, because a save during the comparison makes a changed value look stored.
+    return content.hasSavedValueOf(visit);
   }
 
   private boolean isAsStored(Attribute attribute) {
     Object value = attribute.value;
     try {
-      byte[] bytes =
-          AttributeCodec.isImmutable(value)
-              ? codec.encode(value)
-              : Errands.runHere(
-                  () -> codec.snapshot(value, attribute.active, false, LockGuard::refuseLocking));
-      if (new Digest(bytes).matches(attribute.active)) return true;
-      byte[] signed = codec.sign(SessionContent.fieldOf(attribute.name), bytes);
+      if (!AttributeCodec.isImmutable(value)) return encodesAsBefore(attribute);
+      byte[] signed = codec.sign(SessionContent.fieldOf(attribute.name), codec.encode(value));
       return Arrays.equals(signed, content.bytesOf(attribute.name));
     } catch (IOException | RuntimeException | LinkageError unknown) {
       return false;
     }
+  }
+
+  /** The guard misses some locks, as that of a Calendar, so a helper does this. */
+  private boolean encodesAsBefore(Attribute attribute) {
+    Digest before = attribute.active;
+    if (before == null || !attribute.stuck.isEmpty()) return false;
+    Errand<Boolean> comparison =
+        new Errand<>(() -> codec.encodesAs(attribute.value, before, LockGuard::refuseLocking));
+    if (!errands.start(comparison)) return false;
+    if (comparison.await(0)) return comparison.result();
+    attribute.stuck.add(comparison);
+    return false;
   }
 
   /** The sidecar has refused a change. Keeps its largest value on this server, or throws. */

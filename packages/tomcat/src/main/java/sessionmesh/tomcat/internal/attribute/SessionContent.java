@@ -209,6 +209,7 @@ public final class SessionContent {
     List<Attribute> copies = new ArrayList<>();
     List<Attribute> outdated = new ArrayList<>();
     long now;
+    boolean hasSavedValue;
     synchronized (this) {
       for (Attribute each : visit.used) {
         Attribute copy = each.copy();
@@ -216,9 +217,11 @@ public final class SessionContent {
         if (current.get(each.name) != each) outdated.add(copy);
       }
       now = clock;
+      hasSavedValue = visit.hasSavedValue;
     }
     synchronized (other) {
       other.clock = Math.max(other.clock, now);
+      otherVisit.hasSavedValue = hasSavedValue;
       for (Attribute each : copies) {
         other.current.put(each.name, each);
         other.find(each.name, otherVisit, true);
@@ -332,6 +335,7 @@ public final class SessionContent {
     for (String field : draft.change.removed) stored.remove(field);
     for (Snapshot each : draft.written) {
       Attribute attribute = each.attribute;
+      if (draft.change.set.containsKey(fieldOf(attribute.name))) noteSavedValue(attribute.name);
       if (attribute.isReplaced) continue;
       settle(each);
       attribute.packed = each.packed == null ? each.active : each.packed;
@@ -339,6 +343,16 @@ public final class SessionContent {
         if (!attribute.isSet()) current.remove(attribute.name);
       } else if (current.put(attribute.name, attribute) != attribute) restored.add(attribute);
     }
+  }
+
+  private void noteSavedValue(String name) {
+    for (Visit each : visits) {
+      each.hasSavedValue |= each.used.stream().anyMatch(used -> used.name.equals(name));
+    }
+  }
+
+  synchronized boolean hasSavedValueOf(Visit visit) {
+    return visit.hasSavedValue;
   }
 
   /** Takes in what the mesh has. */

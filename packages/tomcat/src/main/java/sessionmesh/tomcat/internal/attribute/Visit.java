@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * One request's use of one session. The monitor of the session's content guards the collections.
+ * One request's use of one session. The monitor of the session's content guards what is not public.
  */
 public final class Visit {
   /** What the request got or set, and therefore saves. */
@@ -15,6 +15,9 @@ public final class Visit {
 
   /** What getAttribute gives it, whatever other Tomcats have written since. */
   final Map<String, Attribute> pinned = new HashMap<>();
+
+  /** Any request has saved a new value for an attribute that this one had got or set. */
+  boolean hasSavedValue;
 
   /** Whether Tomcat has recycled the request. */
   public final BooleanSupplier isOver;

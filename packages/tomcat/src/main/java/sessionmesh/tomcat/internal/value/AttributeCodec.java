@@ -186,6 +186,12 @@ public final class AttributeCodec {
     throw new BusyException("another thread keeps changing it", cause);
   }
 
+  /** One pass, in which `guard` says what to write for each object. */
+  public boolean encodesAs(Object value, Digest before, UnaryOperator<Object> guard)
+      throws IOException {
+    return isSame(before, stream(value, guard));
+  }
+
   /** The value cannot be encoded now, but may be later. */
   public static final class BusyException extends IOException {
     private static final long serialVersionUID = 1L;
