@@ -81,21 +81,24 @@ public final class Serializer {
   }
 
   /**
-   * Whether a request has added, replaced or changed a value. The request is in the middle of its
-   * work and may hold any lock, so a value that would take one counts as changed.
+   * Whether a running request may have added, replaced or changed a value. The requests are in the
+   * middle of their work and may hold any lock, so a value that would take one counts as changed.
    */
-  public boolean hasChanged(Visit visit) {
-    for (Attribute each : content.valuesOf(visit)) {
-      if ((each.isSet() || isCompared(each)) && !isAsStored(each)) return true;
+  public boolean hasChanges() {
+    for (Attribute each : content.valuesInUse()) {
+      if (!isAsStored(each)) return true;
     }
     // This comes last, because a save during the comparison makes a changed value look stored.
-    return content.hasSavedValueOf(visit);
+    return content.hasSavedValueInUse();
   }
 
   private boolean isAsStored(Attribute attribute) {
     Object value = attribute.value;
     try {
+      // A listener may show its state only when it is packed.
+      if (Activation.listens(value)) return false;
       if (!AttributeCodec.isImmutable(value)) return encodesAsBefore(attribute);
+      if (!attribute.isSet()) return true;
       byte[] signed = codec.sign(SessionContent.fieldOf(attribute.name), codec.encode(value));
       return Arrays.equals(signed, content.bytesOf(attribute.name));
     } catch (IOException | RuntimeException | LinkageError unknown) {

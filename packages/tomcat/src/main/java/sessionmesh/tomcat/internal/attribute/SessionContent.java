@@ -351,8 +351,8 @@ public final class SessionContent {
     }
   }
 
-  synchronized boolean hasSavedValueOf(Visit visit) {
-    return visit.hasSavedValue;
+  synchronized boolean hasSavedValueInUse() {
+    return visits.stream().anyMatch(each -> each.hasSavedValue);
   }
 
   /** Takes in what the mesh has. */
@@ -425,9 +425,10 @@ public final class SessionContent {
     return fields;
   }
 
-  /** The values that a request has got or set. */
-  synchronized List<Attribute> valuesOf(Visit visit) {
-    List<Attribute> found = new ArrayList<>(visit.used);
+  /** The values that the running requests have got or set. */
+  synchronized Set<Attribute> valuesInUse() {
+    Set<Attribute> found = new LinkedHashSet<>();
+    for (Visit each : visits) found.addAll(each.used);
     found.removeIf(each -> each.value == null);
     return found;
   }
