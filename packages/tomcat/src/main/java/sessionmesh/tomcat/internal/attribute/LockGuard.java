@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import sessionmesh.tomcat.internal.jvm.Errands;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
@@ -119,9 +120,12 @@ final class LockGuard {
     return twin;
   }
 
-  /** A guard that ends the encoding at an object that is known to take a lock, or may do so. */
+  /**
+   * A guard that ends the encoding at an object that may stay locked while its parts are written.
+   */
   static Object refuseLocking(Object next) {
-    if (MAY_LOCK.get(next.getClass())) throw new CancellationException();
+    if (MAY_LOCK.get(next.getClass()) || next instanceof BlockingQueue)
+      throw new CancellationException();
     return next;
   }
 
