@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "../config.js";
-import type { SessionId } from "../ids.js";
+import { partitionOf, type SessionId } from "../ids.js";
 import { type Item, itemBytes, type Message, type StateItem } from "../messages.js";
 import {
   connect,
@@ -455,6 +455,29 @@ describe("a pusher", () => {
     expect(itemsOf(settle([a, b], PUSH_ONLY))).toEqual([]);
     expect(isAcked(a, 1)).toBe(true);
   });
+
+  // The tombstone is in another node's log, and the peer may have forgotten it already.
+  test.each(["first write", "restored copy"])(
+    "P3: does not send the %s of a session that another node has destroyed",
+    (change) => {
+      const [a, b] = pair();
+      const c = new TestNode("c");
+      if (change === "first write") a.write(1);
+      else {
+        c.write(1);
+        for (const each of c.replica.backUp(partitionOf(sessionId(1))))
+          a.replica.restoreBackup(each);
+      }
+      connect(a, c);
+      settle([a, c]);
+      c.replica.destroy(sessionId(1));
+      settle([a, c]);
+      for (const node of [a, b]) node.pass(1_000);
+      connect(a, b);
+      settle([a, b], PUSH_ONLY);
+      expect([a.read(1), b.read(1)]).toEqual(["destroyed", "absent"]);
+    },
+  );
 
   test("sends changes when the session is larger than they are", () => {
     const [a, b] = pair();
