@@ -456,11 +456,12 @@ describe("a pusher", () => {
     expect(isAcked(a, 1)).toBe(true);
   });
 
-  // The tombstone is in another node's log, and the peer may have forgotten it already.
+  // The tombstone is in another node's log, so it does not follow the change.
   test.each(["first write", "restored copy"])(
-    "P3: does not send the %s of a session that another node has destroyed",
+    "P3: does not send the %s of a session whose logout the peer has forgotten",
     (change) => {
-      const [a, b] = pair();
+      const a = new TestNode("a");
+      const b = new TestNode("b", { limits: { tombstonesMax: 1, regenerateGraceMs: 0 } });
       const c = new TestNode("c");
       if (change === "first write") a.write(1);
       else {
@@ -472,12 +473,26 @@ describe("a pusher", () => {
       settle([a, c]);
       c.replica.destroy(sessionId(1));
       settle([a, c]);
-      for (const node of [a, b]) node.pass(1_000);
+      for (let n = 2; n < 6; n++) {
+        for (const node of [a, b]) node.pass(30_000);
+        b.write(n);
+        b.replica.destroy(sessionId(n));
+      }
       connect(a, b);
       settle([a, b], PUSH_ONLY);
       expect([a.read(1), b.read(1)]).toEqual(["destroyed", "absent"]);
     },
   );
+
+  test("sends all changes of a destroyed session while logouts are remembered, so no gap arises", () => {
+    const [a, b] = pair();
+    a.write(1, { n: 1 });
+    a.write(1, { n: 2 });
+    a.replica.destroy(sessionId(1));
+    connect(a, b);
+    settle([a, b], PUSH_ONLY);
+    expect([b.read(1), b.eventsOf("gap-found")]).toEqual(["destroyed", []]);
+  });
 
   test("sends changes when the session is larger than they are", () => {
     const [a, b] = pair();

@@ -106,9 +106,6 @@ export interface SessionSummary extends Lifetimes {
 
 const flushStateOf = (session: Session): Writable<"summedDigest" | "isDirty"> => session;
 
-const birthIn = ({ fields, commit }: DeltaItem): Envelope | undefined =>
-  commit?.rev === 1 ? envelopeOfBirth(fields) : undefined;
-
 /** The table of sessions. */
 export class SessionTable {
   readonly digester: SessionDigester;
@@ -359,9 +356,9 @@ export class SessionTable {
   }
 
   /** The session that a delta creates, or undefined if it builds on earlier ones. */
-  #bornOf(item: DeltaItem): Session | undefined {
-    const envelope = birthIn(item);
-    return envelope && new Session(item.session, envelope, this.digester);
+  #bornOf({ session: id, fields, commit }: DeltaItem): Session | undefined {
+    const envelope = commit?.rev === 1 ? envelopeOfBirth(fields) : undefined;
+    return envelope && new Session(id, envelope, this.digester);
   }
 
   /** Counts commits that were unaware of a shorter idle time as uses, allowing for clock skew. */
@@ -373,14 +370,9 @@ export class SessionTable {
 
   // Copies for peers and storage
 
-  /**
-   * False if this node's change number `seq` belongs to a session that it has dropped since, or
-   * would create a destroyed one again on a peer that has forgotten the tombstone (P3).
-   */
+  /** False if this node's change number `seq` belongs to a session that it has dropped since. */
   isCurrent(seq: number, change: Item): boolean {
-    if (change.kind === "state") return this.has(change.session);
-    if (change.kind !== "delta") return true;
-    if (this.tombstone(change.session)) return birthIn(change) === undefined;
+    if (change.kind !== "delta" || this.tombstone(change.session)) return true;
     if (!change.commit) return this.has(change.session);
     const firstSeq = this.get(change.session)?.firstSeq ?? 0;
     return firstSeq > 0 && seq >= firstSeq;
