@@ -90,6 +90,18 @@ async function setUp(): Promise<void> {
   balancer = await startBalancer(site, scratch.path);
 }
 
+/** Users are sticky, so those who begin before a health check has passed never meet that Tomcat. */
+async function untilBothGetVisitors(): Promise<void> {
+  const routes = new Set<string>();
+  await until("new visitors get both routes", async () => {
+    const { headers, body } = await fetch(`${balancer.url}/shop/cart`);
+    await body?.cancel();
+    for (const route of headers.get("set-cookie")?.match(/mesh-route=\.\w+/g) ?? [])
+      routes.add(route);
+    return routes.size === 2;
+  });
+}
+
 /** Does something while users shop, and returns their requests. */
 async function watch(name: string, action: (users: Users) => Promise<unknown>): Promise<Visit[]> {
   const users = new Users(balancer.url);
@@ -337,6 +349,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       expect(await runningVersions()).toEqual([PREVIOUS_VERSION, version].sort());
       await two.run("session-mesh tomcat install --restart");
       await untilPasses(two, "curl -fs localhost:8080/shop/cart");
+      await untilBothGetVisitors();
       const served = "grep -c 'POST /shop/cart' /var/log/tomcat10/localhost_access*";
       const before = await two.try(served);
       await watch("the previous jar", () =>
