@@ -90,7 +90,7 @@ async function setUp(): Promise<void> {
   balancer = await startBalancer(site, scratch.path);
 }
 
-/** Users are sticky, so those who begin before a health check has passed never meet that Tomcat. */
+/** Waits until Apache routes to both Tomcats. Sticky users who start earlier all stay on one. */
 async function untilBothGetVisitors(): Promise<void> {
   const routes = new Set<string>();
   await until("new visitors get both routes", async () => {
