@@ -146,12 +146,11 @@ export class GuideSite {
     this.#scratch.remove();
   }
 
-  /** Replaces the load balancer by a sticky one with this backend, and returns its URL. */
+  /** Replaces the load balancer by one with this backend, and returns its URL. */
   async balanceBy(backend: string): Promise<string> {
     await this.#balancer?.stop();
-    const sticky = backend.replaceAll(/^ +server (\w+) .*/gm, "$& cookie $1");
-    const rest = "cookie ROUTE insert indirect\ntimeout connect 5s\ntimeout server 60s\n";
-    const { url, program } = await startBalancer(this.#site!, this.folder, sticky + rest);
+    const rest = "timeout connect 5s\ntimeout server 60s\n";
+    const { url, program } = await startBalancer(this.#site!, this.folder, backend + rest);
     this.#balancer = program;
     return url;
   }

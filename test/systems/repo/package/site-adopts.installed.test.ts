@@ -34,7 +34,7 @@ async function userOfFirst(url: string): Promise<Browser> {
   for (;;) {
     const user = new Browser();
     expect((await user.get(`${url}/shop/cart?add`)).text).toBe("1");
-    if (user.cookieHeader.includes("ROUTE=one")) return user;
+    if (user.cookieHeader.includes("shop-route=one")) return user;
   }
 }
 
@@ -70,7 +70,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     await until("the balancer has taken the first machine back", async () => {
       const visitor = new Browser();
       await visitor.get(`${url}/shop/cart`);
-      return visitor.cookieHeader.includes("ROUTE=one");
+      return visitor.cookieHeader.includes("shop-route=one");
     });
     const carts = [reader, clicker].map(async (user) => (await user.get(`${url}/shop/cart`)).text);
     expect(await Promise.all(carts)).toEqual(["1", "0"]);
