@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
+import { cartsBench } from "./carts.bench.js";
 import { expiryBench } from "./expiry.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { keysBench } from "./keys.bench.js";
@@ -30,6 +31,7 @@ type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
   tomcat: () => tomcatBench(crowd(), true),
+  carts: () => cartsBench(sized(40)),
   "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),

@@ -19,6 +19,8 @@ import { buildWebapps, type Webapps } from "./webapps.js";
 /** The settings of a site. */
 interface SiteOptions {
   readonly manager: ManagerName;
+  /** In place of the demo's shop. They must answer `/readyz`. */
+  readonly webapps?: Webapps;
   /** Deploy the same version of the shop again. */
   readonly hasSameClasses: boolean;
   readonly hasCartObject: boolean;
@@ -68,7 +70,7 @@ export class Site {
     await mkdir(folder, { recursive: true });
     const machines = await openMachines(reaper);
     say(`${machines.kind}; compiling both versions of the shop`);
-    const built = await buildWebapps(join(folder, "webapps"));
+    const built = options.webapps ?? (await buildWebapps(join(folder, "webapps")));
     const webapps = options.hasSameClasses ? { ...built, v2: built.v1 } : built;
     const jars = options.manager === "mesh" ? [await tomcatJar(join(folder, "jars"))] : [];
     say("starting Tomcat and Apache on both machines, and HAProxy");

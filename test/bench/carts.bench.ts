@@ -1,0 +1,184 @@
+/**
+ * The additions to a cart object that session-mesh and DeltaManager lose on the demo's two machines.
+ * The users choose their Tomcat themselves, so that both managers get the same events and clicks.
+ */
+import { execFileSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Browser } from "session-mesh/testing";
+import { missingPackages } from "../../apps/demo/src/tomcat/debian.js";
+import { Reaper } from "../../apps/demo/src/tomcat/reaper.js";
+import type { ManagerName } from "../../apps/demo/src/tomcat/session-managers.js";
+import { Site } from "../../apps/demo/src/tomcat/site.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { whyNoNamespaces } from "../kit/namespaces.js";
+import { TomcatFactory } from "../systems/tomcat/tomcats.js";
+import { informative, type Result } from "./result.js";
+
+/** The users begin this far apart, so that their clicks do not queue. */
+const STAGGER_MS = 25;
+const SLOW_MS = 3_000;
+const THINK_MS = 1_000;
+
+/** Both managers have exchanged all that they will by then. */
+const SETTLE_MS = 2_000;
+
+class Shopper {
+  /** The Tomcat that its balancer has dropped. */
+  avoided: number | undefined;
+  /** The additions that were answered with 200. */
+  readonly added: string[] = [];
+  readonly #browser = new Browser();
+  readonly #doors: readonly string[];
+  #tomcat: number;
+  #count = 0;
+
+  constructor(
+    site: Site,
+    readonly isSticky: boolean,
+    tomcat: number,
+  ) {
+    this.#doors = site.haproxy.sideUrls;
+    this.#tomcat = tomcat;
+  }
+
+  /** Without stickiness, each request goes to the other Tomcat than the one before. */
+  async ask(path: string): Promise<string> {
+    if (!this.isSticky) this.#tomcat ^= 1;
+    if (this.#tomcat === this.avoided) this.#tomcat ^= 1;
+    const { status, text } = await this.#browser.post(this.#doors[this.#tomcat] + path);
+    if (status !== 200) throw new Error(`${path} answers ${status}`);
+    return text;
+  }
+
+  async add(work = ""): Promise<void> {
+    const item = String(++this.#count);
+    await this.ask(`/add?item=${item}&${work}`);
+    this.added.push(item);
+  }
+
+  /** The additions that the user's next page lacks. */
+  async lost(): Promise<string[]> {
+    const shown = (await this.ask("/show")).split(" ");
+    return this.added.filter((item) => !shown.includes(item));
+  }
+}
+
+type Event = (users: readonly Shopper[], site: Site) => Promise<unknown>;
+
+function each<T>(users: readonly Shopper[], act: (user: Shopper) => Promise<T>): Promise<T[]> {
+  return Promise.all(users.map((user, at) => sleep(at * STAGGER_MS).then(() => act(user))));
+}
+
+function twoClicks(gapMs: number, work = ""): Event {
+  const second = (user: Shopper) =>
+    gapMs === 0 ? user.add(work) : sleep(gapMs).then(() => user.add(work));
+  return (users) => each(users, (user) => Promise.all([user.add(work), second(user)]));
+}
+
+/** Each user adds an item just before a Tomcat leaves the balancer, and one just after. */
+function roll(slowMs: number): Event {
+  return async (users, site) => {
+    for (const [number, place] of site.places.entries()) {
+      await each(users, async (user) => {
+        const first = user.add(`after=${slowMs}`);
+        await Promise.all([sleep(THINK_MS), slowMs === 0 && first]);
+        user.avoided = number;
+        await Promise.all([first, user.add()]);
+      });
+      await place.tomcat.daemon?.end("SIGTERM");
+      await site.startTomcat(place);
+      await site.untilMet();
+      for (const user of users) user.avoided = undefined;
+    }
+  };
+}
+
+const partition: Event = async (users, site) => {
+  await site.machines.cut();
+  await each(users, async (user) => {
+    for (let click = 0; click < 4; click++) await user.add().then(() => sleep(THINK_MS));
+  });
+  await site.machines.heal();
+  await site.untilMet();
+};
+
+const EVENTS: Readonly<Record<string, Event>> = {
+  "two clicks at once": twoClicks(0),
+  "100 ms apart; add, then work 200 ms": twoClicks(100, "after=200"),
+  "100 ms apart; work 200 ms, then add": twoClicks(100, "before=200"),
+  "a roll": roll(0),
+  "a roll beside slow writers": roll(SLOW_MS),
+  "a partition": partition,
+};
+
+type Count = readonly [name: string, lost: number];
+
+async function play(site: Site, name: string, event: Event, count: number): Promise<Count[]> {
+  const users = Array.from(
+    { length: 2 * count },
+    (_, at) => new Shopper(site, at % 2 === 0, (at >> 1) % 2),
+  );
+  await each(users, (user) => user.ask("/new"));
+  await event(users, site);
+  await sleep(SETTLE_MS);
+  const counts: Count[] = [];
+  for (const isSticky of [true, false]) {
+    const group = users.filter((user) => user.isSticky === isSticky);
+    const added = group.flatMap((user) => user.added).length;
+    const lost = (await each(group, (user) => user.lost())).flat().length;
+    counts.push([`${name}, ${isSticky ? "sticky" : "not sticky"}: lost of ${added}`, lost]);
+  }
+  return counts;
+}
+
+async function measure(manager: ManagerName, war: string, users: number): Promise<Count[]> {
+  const [reaper, folder] = [new Reaper(), scratchDirectory().path];
+  reaper.folder(folder);
+  try {
+    const site = await Site.open({
+      manager,
+      webapps: { v1: war, v2: war, broken: war },
+      hasSameClasses: true,
+      hasCartObject: true,
+      isSticky: false,
+      folder,
+      reaper,
+      say: () => {},
+    });
+    await site.untilMet();
+    await play(site, "the warm-up", twoClicks(0), 2 * users);
+    const counts: Count[] = [];
+    for (const [name, event] of Object.entries(EVENTS)) {
+      counts.push(...(await play(site, name, event, users)));
+    }
+    return counts;
+  } finally {
+    await reaper.end();
+  }
+}
+
+/** There are `users` sticky users, and as many others. */
+export async function cartsBench(users: number): Promise<Result[]> {
+  const missing = (await whyNoNamespaces()) ?? missingPackages()[0]?.concat(" is missing");
+  if (missing !== undefined) {
+    console.warn(`The carts are left out: ${missing}`);
+    return [];
+  }
+  const factory = new TomcatFactory("10");
+  try {
+    const app = factory.compiledApp("carts");
+    execFileSync("jar", ["cf", `${app}.war`, "-C", app, "."]);
+    const ours = await measure("mesh", `${app}.war`, users);
+    const theirs = await measure("delta-sync", `${app}.war`, users);
+    return ours.map(([name, lost], at) =>
+      informative({
+        name,
+        unit: "additions",
+        ours: lost,
+        peer: { name: "DeltaManager", value: theirs[at]![1] },
+      }),
+    );
+  } finally {
+    await factory.close();
+  }
+}
