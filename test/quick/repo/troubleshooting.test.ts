@@ -14,6 +14,8 @@ test.each([
   "known to run on one machine only",
   "keeps these attributes local",
   "cannot read these attributes",
+  "have lost changes",
+  "changed these objects while another Tomcat wrote to their session",
   "1 node runs alone",
   "knows no cookie secret of",
   "No problem found",

@@ -271,6 +271,29 @@ test("names of attributes stay text in status and in the metrics", async () => {
   });
 });
 
+test("status names overlaps for an hour, also after a restart, and keeps its exit code", async () => {
+  const [a, b] = await twoMachines();
+  const tell = (...overlapped: string[]) => {
+    const words = overlapped.flatMap((each) => ["overlapped", each]);
+    return b.redis.call("MESH.FACTS", "/shop", "overlaps", "7", ...words);
+  };
+  for (const each of [a, b]) await each.report("/shop", "serving");
+  await tell("3600000 old", "no time");
+  expect(await a.status()).toMatch(/^0 No problem found(?![^]*changed these)/);
+  await tell("3000000 my cart", "600000 x\n");
+  const hint =
+    /^0 \/shop may have lost changes\.[^]*on b changed .*: "x\\u000a" \(10 min ago\), "my cart" \(50 min ago\)\./;
+  expect(await a.status("shop")).toMatch(hint);
+  expect((await samples(b.origin)).get('application_overlaps{application="/shop"}')).toBe(7);
+  await b.report("/shop", "gone");
+  await b.report("/shop##1.0", "serving");
+  expect(await a.status("shop")).toMatch(hint);
+  const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 600_000);
+  const names = b.inspector.applications?.list()[0]?.overlapped?.map(({ name }) => name);
+  later.mockRestore();
+  expect(names).toEqual(["x\\u000a"]);
+});
+
 test("a node that is full of long reports refuses more, and still answers its peers", async () => {
   const [a, b] = await twoMachines();
   const counts = Array.from({ length: 40 }, (_, i) => ["LOCAL", `${i}`.padEnd(500, "x"), "1"]);

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { openDoorOf } from "../../kit/front-door.js";
@@ -106,7 +107,17 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     }
   });
 
-  test("the new jar's reports raise no alarm on the old sidecar", () => {
+  test("the new jar logs an overlap with the old one, and its reports raise no alarm", async () => {
+    expect(newJar.log()).not.toContain("SM_TOMCAT_OVERLAP");
+    const user = new Browser();
+    await user.get(newJar, "add?name=l&value=a");
+    const overlap = async (): Promise<string> => {
+      const slow = user.get(newJar, "add?name=l&value=b&ms=500");
+      await sleep(200);
+      await Promise.all([slow, user.get(oldJar, "add?name=l&value=c")]);
+      return newJar.log();
+    };
+    await expect.poll(overlap, { timeout: 30_000 }).toContain("SM_TOMCAT_OVERLAP");
     expect([...refusedByOld.keys()]).not.toContain("mesh.report");
   });
 

@@ -61,7 +61,7 @@ describe.runIf(previous)("P11: the previous release", () => {
     mesh.restart("n1").write("n1", "s", { a: 1 }).settle().run("5s");
     mesh.events.length = 0;
     const told = mesh.run("60s").events.map(({ event }) => event.type);
-    expect(new Set(told)).toEqual(new Set(["message-unknown", "audit-finished"]));
+    expect(new Set(told)).toEqual(new Set(["audit-finished"]));
   });
 
   test("shares a disk with a replaced copy with this version", () => {

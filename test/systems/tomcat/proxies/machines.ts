@@ -70,9 +70,9 @@ export class Machine {
     rmSync(join(this.base, path));
   }
 
-  copyWar(release: number, name = "shop"): void {
+  copyWar(release: number, name = "shop", sources = "orders"): void {
     const [app, war] = [join(this.base, "app"), join(this.base, "app.war")];
-    cpSync(this.#factory.compiledApp("orders"), app, { recursive: true });
+    cpSync(this.#factory.compiledApp(sources), app, { recursive: true });
     const descriptor = readFileSync(join(app, "WEB-INF/web.xml"), "utf8");
     this.write("app/WEB-INF/web.xml", descriptor.replace("name>1<", `name>${release}<`));
     execFileSync("jar", ["-J-XX:TieredStopAtLevel=1", "cf", war, "-C", app, "."]);

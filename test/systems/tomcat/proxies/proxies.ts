@@ -89,19 +89,27 @@ function startBalancer(
   );
 }
 
-/** The sticky one also keeps its connections. */
-function startNginx(machines: readonly Machine[], isSticky: boolean): Promise<string> {
-  const servers = machines.map(({ ports }) => `server 127.0.0.1:${ports.http} max_fails=0;`);
+/** Resolves to its URL. `lines` go into its `http` block. */
+export function serveNginx(lines: (address: string) => string): Promise<string> {
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
     (name) => `${name}_temp_path ${name};`,
   );
-  const kept = 'proxy_http_version 1.1; proxy_set_header Connection "";';
   return serve(
     "/usr/sbin/nginx",
     (folder) => ["-p", folder, "-c", "conf", "-e", "log"],
-    (address) => `daemon off; pid pid; events {} http { access_log off; ${folders.join(" ")}
+    (address) => `daemon off; pid pid; events {}
+      http { access_log off; ${folders.join(" ")}\n${lines(address)} }`,
+  );
+}
+
+/** The sticky one also keeps its connections. */
+function startNginx(machines: readonly Machine[], isSticky: boolean): Promise<string> {
+  const servers = machines.map(({ ports }) => `server 127.0.0.1:${ports.http} max_fails=0;`);
+  const kept = 'proxy_http_version 1.1; proxy_set_header Connection "";';
+  return serveNginx(
+    (address) => `
       upstream shop { ${isSticky ? "hash $cookie_JSESSIONID; keepalive 8;" : ""} ${servers.join(" ")} }
-      server { listen ${address}; location /shop { proxy_pass http://shop; ${isSticky ? kept : ""} } } }`,
+      server { listen ${address}; location /shop { proxy_pass http://shop; ${isSticky ? kept : ""} } }`,
   );
 }
 

@@ -51,6 +51,7 @@ public final class Shop extends HttpServlet {
         return;
       case "/add":
         response.getWriter().print(add(request.getSession(), name, value));
+        pause(request);
         return;
       case "/info":
         response.getWriter().print(info(request.getSession(false)));

@@ -13,9 +13,13 @@ public final class Tally {
   private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
   public void add(String name) {
-    String key = name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
+    String key = shortened(name);
     boolean hasRoom = counts.size() < NAMES_MAX || counts.containsKey(key);
     counts.merge(hasRoom ? key : OTHERS, 1L, Long::sum);
+  }
+
+  static String shortened(String name) {
+    return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
   }
 
   public Map<String, Long> byName() {
