@@ -1,4 +1,4 @@
-/** Every TypeScript sample of the README and the manual compiles with `strict`. */
+/** The manual's TypeScript samples compile with `strict`, and its JavaScript samples without it. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,13 +11,13 @@ import { ROOT, sources } from "../../kit/sources.js";
 const samples = sources(".md").flatMap(({ text }) => blocksOf(text, "(?:tsx?|typescript)"));
 const fileNameOf = (sample: string): string | undefined => /^\/\/ (\S+)\n/.exec(sample)?.[1];
 
-/** What tsc says of these modules under `strict`, against the library's built declarations. */
-function compile(modules: readonly string[]): string {
+/** What tsc says of these modules, against the library's built declarations. */
+function compile(modules: readonly string[], { strict = true } = {}): string {
   const folder = mkdtempSync(join(ROOT, "test/samples-"));
   whenOver(() => rmSync(folder, { recursive: true }));
   for (const [index, code] of modules.entries()) writeFileSync(join(folder, `${index}.mts`), code);
   const compilerOptions = {
-    strict: true,
+    strict,
     noEmit: true,
     target: "es2023",
     module: "nodenext",
@@ -64,7 +64,7 @@ const PASTED = [
         const options: import("session-mesh").MeshOptions;
         const wrtc: typeof import("@roamhq/wrtc");
         const db: { query(text: string, values: unknown[]): Promise<void> };
-        namespace Express { interface User { name: string } }
+        namespace Express { interface User { name: unknown } }
       }`,
   },
   {
@@ -99,23 +99,6 @@ describe("TypeScript samples", () => {
     ]);
   });
 
-  test.each(PASTED)("include the JavaScript samples for $kind", ({ pages, declarations }) => {
-    // The sample for @fastify/session and koa-session has one line each of two different apps.
-    const pasted = pages
-      .flatMap((page) => blocksOf(readFileSync(join(ROOT, page), "utf8"), "js"))
-      .filter((sample) => !sample.includes("fastifySession"));
-    expect(pasted.length).toBeGreaterThan(5);
-    // The samples for Express' libraries add to one app.
-    const libraries = blocksOf(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
-    const modules = pasted.filter((sample) => !libraries.includes(sample));
-    if (modules.length < pasted.length) modules.push(libraries.join("\n"));
-    const errors = compile([...modules, declarations]).replaceAll(
-      /^\S*?(\d+)\.mts\((\d+).*/gm,
-      (error, index, line) => `${error}\n    ${modules[index]?.split("\n")[line - 1]}`,
-    );
-    expect(errors).toBe("");
-  });
-
   // These need their frameworks, with which test/systems/repo/package/examples.alone.test.ts builds them.
   test("that name a file are that file of an example, which compiles with strict", () => {
     const examples = sources(".ts", ".tsx").filter(({ path }) => path.startsWith("examples/"));
@@ -130,6 +113,49 @@ describe("TypeScript samples", () => {
       const settings = join(ROOT, "examples", file!.path.split("/")[1]!, "tsconfig.json");
       expect(JSON.parse(readFileSync(settings, "utf8")).compilerOptions.strict).toBe(true);
     }
+  });
+});
+
+/** What tsc objects to in correct JavaScript. Add to this list, and do not bend a sample to types. */
+const PLAIN_JAVASCRIPT = [
+  /type '\{\}' is (not assignable|missing).*ServerResponse/i, // the response of an upgrade
+  /'user' does not exist on type 'IncomingMessage'/, // Passport adds it
+  /type 'IncomingHttpHeaders' is not assignable/i, // `Headers` turns a list into text
+  /TS2794/, // a promise is resolved without a value
+  /TS2698/, // a value of unknown type is spread
+];
+
+/** The errors in these JavaScript samples, each with its line of code. */
+function faultsOf(modules: readonly string[]): string[] {
+  // The result of `require` would have no type.
+  const required = /^const (.*) = require\((".*")\);/gm;
+  const imported = modules.map((code) => code.replaceAll(required, "import $1 from $2;"));
+  return compile(imported, { strict: false })
+    .trim()
+    .split(/\n(?=\S)/)
+    .filter((error) => !PLAIN_JAVASCRIPT.some((pattern) => pattern.test(error)))
+    .map((error) => {
+      const [, index, line] = /(\d+)\.mts\((\d+)/.exec(error) ?? [];
+      return `${error}\n    ${modules[Number(index)]?.split("\n")[Number(line) - 1]}`;
+    });
+}
+
+describe("JavaScript samples", () => {
+  test.each(PASTED)("for $kind fit the library's declarations", ({ pages, declarations }) => {
+    // The sample for @fastify/session and koa-session has one line each of two different apps.
+    const pasted = pages
+      .flatMap((page) => blocksOf(readFileSync(join(ROOT, page), "utf8"), "js"))
+      .filter((sample) => !sample.includes("fastifySession"));
+    expect(pasted.length).toBeGreaterThan(5);
+    // The samples for Express' libraries add to one app.
+    const libraries = blocksOf(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
+    const modules = pasted.filter((sample) => !libraries.includes(sample));
+    if (modules.length < pasted.length) modules.push(libraries.join("\n"));
+    const canary = "mesh.noSuchMethod();\nmesh.close({ noSuchOption: true });";
+    expect(faultsOf([...modules, declarations, canary])).toEqual([
+      expect.stringContaining("noSuchMethod"),
+      expect.stringContaining("noSuchOption"),
+    ]);
   });
 });
 

@@ -11,7 +11,7 @@ import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import type { Loose } from "../parity/sites.js";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
-const MODULES = { cookie, "cookie-signature": cookieSignature, express };
+const MODULES = { cookie, "cookie-signature": cookieSignature };
 
 /** The JavaScript samples under a heading of a guide. */
 export const samplesOf = (guide: string, heading: string): string[] =>
