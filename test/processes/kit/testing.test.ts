@@ -18,6 +18,7 @@ import {
   statusesOf,
   stored,
 } from "../../kit/index.js";
+import { blocksOf, sectionOf } from "../../kit/manual.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -30,6 +31,23 @@ test("the guide's example passes under node:test, and its process ends", async (
   const args = ["--test-reporter=tap", "--input-type=module", "--eval", code];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     cwd: import.meta.dirname,
+  });
+  expect(stdout).toContain("# pass 1");
+});
+
+test("the guide's hook lets a suite end whose app has started a node", async () => {
+  const section = sectionOf("docs/guides/TESTING.md", "Close the node after your tests");
+  const code = `${blocksOf(section, "js")[0]}
+    import assert from "node:assert/strict";
+    import { test } from "node:test";
+    test("the app's node keeps the process alive", async () => {
+      await meshFromEnv({ userAttribute: "user" });
+      assert(process.getActiveResourcesInfo().includes("TCPServerWrap"));
+    });`;
+  const args = ["--test-reporter=tap", "--input-type=module", "--eval", code];
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    cwd: import.meta.dirname,
+    timeout: 20_000,
   });
   expect(stdout).toContain("# pass 1");
 });

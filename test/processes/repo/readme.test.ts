@@ -24,12 +24,22 @@ vi.setConfig({ maxConcurrency: 4 });
 const PAGES = [
   ["README.md", "Start with Node"],
   ["docs/guides/EXPRESS.md", "Set it up"],
+  ["docs/guides/EXPRESS-SESSION.md", "With CommonJS"],
+  ["docs/guides/EXPRESS-SESSION.md", "If your app already calls listen"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Koa"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Hono"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fetch handlers"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Any other framework"],
 ] as const;
+
+/** A sample that exports the app replaces the last line of the CommonJS one, and needs a server. */
+function programOf(page: string, heading: string): string {
+  const [block = ""] = blocksOf(sectionOf(page, heading), "js");
+  if (!block.includes("module.exports")) return block;
+  const app = programOf(page, "With CommonJS").replace(/.*\n$/, block);
+  return `${app}require("node:http").createServer(module.exports).listen(3000);`;
+}
 
 async function start(
   block: string,
@@ -41,7 +51,8 @@ async function start(
     3000: ports.web,
   };
   const code = block.replaceAll(/\b\d{4}\b/g, (port) => String(actual[port] ?? port));
-  const path = join(ROOT, "test", `readme-${ports.web}-${process.pid}.mjs`);
+  const extension = code.includes("require(") ? "cjs" : "mjs";
+  const path = join(ROOT, "test", `readme-${ports.web}-${process.pid}.${extension}`);
   writeFileSync(path, code);
   written.push(path);
   const app = new Program(process.execPath, [path], {
@@ -63,7 +74,7 @@ async function start(
 test.concurrent.for(PAGES)(
   "the code of %s (%s) runs on two ports, and users of one carry on at the other",
   async ([page, heading], { expect }) => {
-    const [block = ""] = blocksOf(sectionOf(page, heading), "js");
+    const block = programOf(page, heading);
     const ports = await PortBlock.take();
     blocks.push(ports);
     const [one, two, meshOne, meshTwo] = [ports.next(), ports.next(), ports.next(), ports.next()];

@@ -71,11 +71,15 @@ const PASTED = [
     kind: "express-session",
     pages: guides("EXPRESS-SESSION", "MIGRATING"),
     declarations: `
+      import "express-session";
+      declare module "express-session" {
+        interface SessionData { views?: number; unread?: number; user?: string; isAdmin?: boolean }
+      }
       declare global {
         ${OF_ANY_APP}
         const session: typeof import("express-session");
         const MeshStore: typeof import("session-mesh/express-session").MeshStore;
-        const meshFromEnv: typeof import("session-mesh").meshFromEnv;
+        const starting: Promise<import("session-mesh").Mesh>;
         const drainOnSignal: typeof import("session-mesh").drainOnSignal;
         const req: import("express").Request;
         const store: import("session-mesh/express-session").MeshStore;

@@ -19,8 +19,11 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
     Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
   },
   "EXPRESS-SESSION": {
-    "Change the store": [2, PARTS],
+    "Change the store": [1, PARTS],
+    "With CommonJS": [1, APPS],
+    "If your app already calls listen": [1, APPS],
     "End a user's sessions": [1, PARTS],
+    "Options of connect-redis": [2, PARTS],
     "@fastify/session and koa-session": [1, PARTS],
   },
   "NODE-FRAMEWORKS": {

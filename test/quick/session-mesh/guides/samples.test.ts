@@ -230,11 +230,11 @@ test("a polling route reads the session, and lets it expire", async () => {
   expect(await poll(stranger)).toBe("Unauthorized");
 });
 
-test.each([0, 1])(
-  "sample %i of the store listens only after its node has started",
-  async (index) => {
+test.each(["Change the store", "With CommonJS"])(
+  "the sample under %j listens only after its node has started",
+  async (heading) => {
     const genid = inline("EXPRESS-SESSION", "What changes for your app", "genid:");
-    const sample = samplesOf("EXPRESS-SESSION", "Change the store")[index]?.replace(
+    const sample = samplesOf("EXPRESS-SESSION", heading)[0]?.replace(
       "secret,",
       `secret, ${genid},`,
     );
@@ -246,9 +246,18 @@ test.each([0, 1])(
         meshFromEnv: () => starting,
         drainOnSignal: (...given: [Mesh, Loose]) => whenOver(library.drainOnSignal(...given)),
       };
-      const modules = { "session-mesh/express-session": { ...library, ...own } };
-      if (index === 1) app.use(overStore(new MeshStore(starting)));
-      const running = run(sample, { app, session, modules, ...own });
+      const modules: Loose = {
+        express: () => app,
+        "express-session": session,
+        "session-mesh/express-session": { ...library, ...own },
+      };
+      const running = run(sample, {
+        app,
+        session,
+        modules,
+        require: (name: string) => modules[name],
+        process: { env: { COOKIE_SECRET: SECRET } },
+      });
       await turn();
       expect(listen).not.toHaveBeenCalled();
       gate.open();
@@ -259,6 +268,62 @@ test.each([0, 1])(
     expect([await a(ada, buy(1)), await b(bob, buy(5)), await b(ada, buy(2))]).toEqual([1, 5, 3]);
   },
 );
+
+describe("in place of connect-redis' options", () => {
+  const [ttl, polling] = samplesOf("EXPRESS-SESSION", "Options of connect-redis");
+  const withStore = (cluster: TestCluster) =>
+    serveTwice(cluster, (app, mesh) => app.use(overStore(new MeshStore(mesh), { rolling: true })));
+
+  test("the cookie's maxAge gives each session its own idle time", async () => {
+    const cluster = await startCluster();
+    const [a, b] = await withStore(cluster);
+    const [admin, customer] = users();
+    for (const user of [admin, customer]) {
+      await a(user, set({ user: "ada", isAdmin: user === admin }));
+      await a(user, (req) => run(ttl, { req }));
+    }
+    for (const minutes of [10, 10, 20]) {
+      await cluster.clock.advance(minutes * MINUTE);
+      expect(await b(admin, isLoggedIn)).toBe(minutes < 15);
+      expect(await b(customer, isLoggedIn)).toBe(true);
+    }
+  });
+
+  test("absoluteMs ends a session that is in use", async () => {
+    const call = inline("EXPRESS-SESSION", "Options of connect-redis", "meshFromEnv(");
+    const meshFromEnv = (mesh: Loose) => startCluster({ mesh });
+    const cluster: TestCluster = await run(`return ${call};`, { meshFromEnv });
+    const [a, b] = await withStore(cluster);
+    const ada = new Browser();
+    await a(ada, set({ user: "ada" }));
+    for (const isLive of [true, false]) {
+      await a(ada, buy(1));
+      await cluster.clock.advance(70 * MINUTE);
+      expect(await b(ada, isLoggedIn)).toBe(isLive);
+    }
+  });
+
+  test("a route before express-session reads the session, and lets it expire", async () => {
+    const cluster = await startCluster();
+    const [a, b] = await serveTwice(cluster, async (app, mesh) => {
+      const store = new MeshStore(mesh, { ttl: 600 });
+      await run(polling, { app, store });
+      app.use(overStore(store));
+    });
+    const poll = async (user: Browser) => (await user.get(`${b.origin}/unread`)).text;
+    const [idle, active, stranger] = users();
+    await a(idle, set({ user: "ada", unread: 3 }));
+    await a(active, set({ user: "bob", unread: 5 }));
+    for (const expected of ["3", "3", "Unauthorized"]) {
+      await cluster.clock.advance(4 * MINUTE);
+      await a(active, attributes);
+      expect([await poll(idle), await poll(active)]).toEqual([expected, "5"]);
+    }
+    expect(await poll(stranger)).toBe("Unauthorized");
+    stranger.cookies.set("connect.sid", `s:${await a(active, (req) => req.session.id)}.wrong`);
+    expect(await poll(stranger)).toBe("Unauthorized");
+  });
+});
 
 test.each(LOGINS)(
   "revoke ends only the caller's other sessions (%s)",
