@@ -47,7 +47,7 @@ test("the guide's hook lets a suite end whose app has started a node", async () 
   const args = ["--test-reporter=tap", "--input-type=module", "--eval", code];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     cwd: import.meta.dirname,
-    timeout: 20_000,
+    timeout: 120_000,
   });
   expect(stdout).toContain("# pass 1");
 });

@@ -120,7 +120,7 @@ describe("TypeScript samples", () => {
   });
 });
 
-/** What tsc objects to in correct JavaScript. Add to this list, and do not bend a sample to types. */
+/** What tsc objects to in correct JavaScript. Extend this list rather than bend a sample. */
 const PLAIN_JAVASCRIPT = [
   /type '\{\}' is (not assignable|missing).*ServerResponse/i, // the response of an upgrade
   /'user' does not exist on type 'IncomingMessage'/, // Passport adds it
