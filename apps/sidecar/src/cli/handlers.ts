@@ -10,6 +10,7 @@ import { printApache } from "../tomcat/apache.js";
 import { grant } from "../tomcat/grant.js";
 import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
 import { keepingSessions, type KeptSessions } from "../tomcat/keep/keep-sessions.js";
+import { surveyVerb } from "../tomcat/keep/survey.js";
 import { namesakeAdvice, refuseOtherKeys } from "../tomcat/namesakes.js";
 import { checkVerb } from "../tomcat/release/check.js";
 import { deployVerb } from "../tomcat/release/deploy.js";
@@ -39,7 +40,8 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     },
     grant: ({ user }) => grant(user),
     apache: (given) => printApache(given.tomcats, given),
-    "tomcat check": (given) => checkVerb(given.war, given),
+    "tomcat check": (given) =>
+      given.war === undefined ? surveyVerb(given) : checkVerb(given.war, given),
     "tomcat deploy": (given) => deployVerb(given.war, given),
     import: (given) => copy("import", given),
     export: (given) => copy("export", given),

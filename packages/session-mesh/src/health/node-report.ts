@@ -32,6 +32,8 @@ export interface NodeReport {
   readonly problems: readonly Problem[];
   /** Writes since its start that too few nodes confirmed in time. Absent before version 0.9. */
   readonly degradedWrites?: number;
+  /** False while members may exist that it has not heard of. Absent up to version 0.15. */
+  readonly knowsMembers?: boolean;
   /** Null unless the node is a sidecar. Absent before version 0.9. */
   readonly applications?: readonly Application[] | null;
   /** One for each application whose jar is newer than 0.9. Only the control socket gives them. */
@@ -70,6 +72,7 @@ export function reportOf(
     fingerprint: status.fingerprint,
     limits: fullLimits(status, mesh.limits),
     problems,
+    knowsMembers: status.knowsMembers,
     degradedWrites: mesh.problems.degradedWrites,
     members: status.members,
     vanished: mesh.problems.vanished(),

@@ -196,16 +196,26 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     );
   });
 
-  test("says why not all were adopted, and leaves the file", async () => {
+  test("leaves a plain Tomcat 9 its sessions if the installation fails after the stop", async () => {
+    await tomcat.start("9", { prepare: "mkdir conf/context.xml.before-session-mesh" });
+    await tomcat.get("/shop/login");
+    expect(await run(KEEP)).toMatch(/^exit 1.*Started Tomcat.*has seen no adoption/s);
+    await expect.poll(() => tomcat.get("/shop/"), { timeout: MINUTES }).toBe("ada book");
+    expect(await tomcat.leftovers()).toBe("");
+  });
+
+  test("falls back on Tomcat's own file, says why not all were adopted, and leaves it", async () => {
     await tomcat.start("10");
     await tomcat.visit("/shop/login", 3);
     await tomcat.get("/shop/unreadable");
+    // Tomcat can write its own file, but we cannot add ours.
+    await one.run(`cd ${BASE}; mkdir -p ${SAVED.trim()}.values/taken`);
     const output = await run(KEEP);
-    expect(output).toMatch(/^exit 1.*\/shop serves.*SESSIONS\.ser stays.*SM_SETUP_KEEP_PARTLY/s);
+    expect(output).toMatch(/^exit 1.*SESSIONS\.ser stays.*each value apart.*SM_SETUP_KEEP_PARTLY/s);
     expect(output).toMatch(
       /adopted [0-3] of 4 sessions\. Could not adopt [1-4] \(.*cannot be read\)/,
     );
-    expect(await tomcat.leftovers()).toBe(SAVED);
+    expect(await tomcat.leftovers()).toContain(SAVED);
   });
 
   test("says so if Tomcat could not save", async () => {

@@ -1,4 +1,4 @@
-/** A Tomcat without session-mesh on a test machine, run by hand under a user of its own. */
+/** A Tomcat without session-mesh on a test machine, run under a user of its own. */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, cpSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -18,6 +18,18 @@ const JAVA = `setpriv --reuid tomcat --regid tomcat --clear-groups java -XX:Tier
   -XX:+UseSerialGC -Xmx512m -Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar -cp 'lib/*'
   -Dcatalina.home=${BASE} org.apache.catalina.startup.Bootstrap start`.replaceAll("\n", "");
 
+const asUnit = (lines: string): string => `mkdir -p bin temp; chown tomcat: temp
+cp /usr/share/tomcat10/bin/*.sh bin
+echo 'CLASSPATH="$CATALINA_HOME/lib/*" JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m"
+CATALINA_OPTS=-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar' >>bin/setenv.sh
+mv ${BASE} ${BASE}-1; ln -s ${basename(BASE)}-1 ${BASE}
+echo '[Service]
+Type=forking
+User=tomcat
+ExecStart=${BASE}/bin/startup.sh
+${lines}' >/etc/systemd/system/tomcat.service
+systemctl daemon-reload; systemctl start tomcat`;
+
 interface Setup {
   /** Each has the pages of `Logins`. */
   readonly apps?: readonly string[];
@@ -27,6 +39,8 @@ interface Setup {
   readonly files?: Record<string, string>;
   /** Runs in its CATALINA_BASE before the start. */
   readonly prepare?: string;
+  /** Lines of its systemd unit. With them, it has Apache's scripts, and BASE is a link. */
+  readonly unit?: string;
 }
 
 export class PlainTomcat {
@@ -42,7 +56,7 @@ export class PlainTomcat {
     const [folder, factory] = [tempFolder(), new TomcatFactory(release)];
     const base = join(folder, "tomcat");
     writeBase(base, {
-      "conf/server.xml": `<Server port="-1"><Service name="Catalina">${connectorXml(8080)}
+      "conf/server.xml": `<Server port="${setup.unit ? 8005 : -1}"><Service name="Catalina">${connectorXml(8080)}
         <Engine name="Catalina" defaultHost="localhost" ${EAGER}>${inEngine}
         <Realm className="org.apache.catalina.realm.MemoryRealm"/>
         <Host name="localhost" appBase="webapps" ${host}/></Engine></Service></Server>`,
@@ -65,11 +79,13 @@ export class PlainTomcat {
     execFileSync("tar", ["cf", "tomcat.tar", "tomcat"], { cwd: folder });
     this.#server.upload(join(folder, "tomcat.tar"));
     await this.kill();
+    if (setup.unit) await this.#server.try("systemctl stop tomcat");
     const isConnected = await this.#server.try(`grep -rq MeshManager ${BASE}/conf`);
     const forgotten = sleep(isConnected.code === 0 ? REPORTS_MS : 0);
-    await this.#server.run(`rm -rf ${BASE} jar-*; tar -C /srv -xf tomcat.tar; cd ${BASE}
+    await this.#server
+      .run(`rm -rf ${BASE} ${BASE}-* jar-*; tar -C /srv -xf /tmp/tomcat.tar; cd ${BASE}
       chmod -R a+rX .; touch logs/catalina.out; chown -R tomcat: logs work webapps; ${prepare}
-      setsid ${JAVA} </dev/null >>logs/catalina.out 2>&1 &`);
+      ${setup.unit ? asUnit(setup.unit) : `setsid ${JAVA} </dev/null >>logs/catalina.out 2>&1 &`}`);
     await until("Tomcat serves", () => this.log().includes("Server startup in"), START_MS);
     await forgotten;
   }
@@ -106,7 +122,7 @@ export class PlainTomcat {
 
   /** The files and folders that `--keep-sessions` may have left. */
   async leftovers(): Promise<string> {
-    const names = "-name 'session-mesh-keeper*' -o -name session-mesh-adoption -o -name '*.ser'";
+    const names = "-name 'session-mesh-keeper*' -o -name session-mesh-adoption -o -name '*.ser*'";
     return this.#server.run(`cd ${BASE}; find . ${names} -o -path ./webapps/WEB-INF`);
   }
 }

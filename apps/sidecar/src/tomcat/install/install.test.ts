@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
@@ -12,6 +20,7 @@ import { asReported } from "../../machine/tomcat-keys.js";
 import { adviceOn, reviewKeys } from "../namesakes.js";
 import { findOverrides } from "./overrides.js";
 import { reviewTomcat } from "./review.js";
+import { pathWarnings } from "./secret-paths.js";
 import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
 
 // These stand for a machine after `join` where no Tomcat runs, and for the jars.
@@ -107,6 +116,40 @@ test("own Managers and Clusters are found wherever Tomcat reads them, but not in
     "manager apps/shop.war",
     "unreadable apps/torn.war",
   ]);
+});
+
+test("an application's own Manager does not count if a Context of its Host overrides it", () => {
+  const own = "<Context><Manager/></Context>";
+  const base = tomcatWith({
+    "conf/server.xml": `<Server><Engine name="E"><Host name="other" appBase="apps"/>
+      <Host name="h"><Context path="" docBase="ROOT"/></Host></Engine></Server>`,
+    "conf/E/h/wiki.xml": "<Context/>",
+    "webapps/wiki.war": zipOf("META-INF/context.xml", own),
+    "webapps/wiki/META-INF/context.xml": own,
+    "webapps/wiki##2/META-INF/context.xml": own,
+    "webapps/ROOT/META-INF/context.xml": own,
+    "apps/wiki/META-INF/context.xml": own,
+  });
+  expect(findOverrides(base).map(({ file }) => relative(base, file))).toEqual([
+    "apps/wiki/META-INF/context.xml",
+    "webapps/wiki##2/META-INF/context.xml",
+  ]);
+});
+
+test("doctor corrects only a key's path that an update of Tomcat would break", () => {
+  const key = "conf/session-mesh-key";
+  const [base, old] = [tomcatWith({ [key]: "new" }), tomcatWith({ [key]: "old" })];
+  symlinkSync(base, join(old, "link"));
+  const warning = (keyFile: string): string =>
+    pathWarnings(base, { keyFile, password: "hunter2", port: "7" }).join();
+  for (const folder of ["", "${catalina.base}", "/var/lib/tomcat10", join(old, "link")])
+    expect(warning(join(folder, key))).toBe("");
+  expect(warning("/etc/keys/tomcat")).toBe("");
+  expect(warning(join(base, key))).toContain(`keyFile="${key}" password="(as before)" port="7"/>`);
+  expect(warning(join(base, key))).not.toContain("differs");
+  expect(warning(join(old, key))).toContain("differs");
+  rmSync(join(base, key));
+  expect(warning(join(old, key))).toContain("First copy");
 });
 
 test("install names each application that shares its name with one of another Tomcat", () => {

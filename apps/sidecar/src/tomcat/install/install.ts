@@ -27,6 +27,7 @@ import { orderWarnings, removeOrder, writeOrder } from "./order.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat, type TomcatProcess } from "./processes.js";
 import { adviceFor } from "./review.js";
+import { isSameFile, SECRET_PATHS } from "./secret-paths.js";
 import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
 import { findUnit } from "./units.js";
 
@@ -83,7 +84,7 @@ function filesOf(base: string) {
     server: resolveRootLinks(join(base, "conf/server.xml")),
     backup: `${context}.before-session-mesh`,
     key: keyFileOfTomcat(base),
-    password: join(base, "conf/session-mesh-password"),
+    password: join(base, SECRET_PATHS.passwordFile),
     jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
   };
   for (const file of [files.backup, files.key, files.password, ...TOMCATS.map(files.jar)]) {
@@ -109,8 +110,9 @@ export async function installTomcat(
   say(`Tomcat ${version} in ${base}, ${reader}`);
 
   const files = filesOf(base);
-  const passwordFile = redis.password === undefined ? {} : { passwordFile: files.password };
-  const wanted = { ...placeOf(redis), allow: "*", keyFile: files.key, ...passwordFile };
+  const passwordFile =
+    redis.password === undefined ? {} : { passwordFile: SECRET_PATHS.passwordFile };
+  const wanted = { ...placeOf(redis), allow: "*", keyFile: SECRET_PATHS.keyFile, ...passwordFile };
   const hasContext = existsSync(files.context);
   const before = hasContext ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
   const server = readServer(files.server);
@@ -156,7 +158,7 @@ export async function installTomcat(
   else await whileStopped(base, flags, edit, around);
   changes.sayIfNone();
 
-  reviewManagers(before, files.context, wanted);
+  reviewManagers(base, before, files.context, wanted);
   for (const line of [...key.warnings(), ...adviceFor(base, unit)]) say(line);
   for (const line of unit ? orderWarnings(unit) : []) say(`Warning: ${line}`);
   for (const { kind, file } of findOverrides(base)) say(`${file} ${ADVICE[kind]}`);
@@ -273,7 +275,12 @@ export function placeOf({ listen, user }: RedisConfig): Record<string, string> {
   };
 }
 
-function reviewManagers(text: string, file: string, wanted: Record<string, string>): void {
+function reviewManagers(
+  base: string,
+  text: string,
+  file: string,
+  wanted: Record<string, string>,
+): void {
   const managers = managersOf(text, file);
   const own = managers.find(isMeshManager);
   if (!own && managers.length > 0) say(`The earlier <Manager> in ${file} is now a comment.`);
@@ -286,12 +293,15 @@ function reviewManagers(text: string, file: string, wanted: Record<string, strin
   }
   const differing = Object.entries(wanted)
     .filter(([name, value]) => own && name !== "allow" && own.attributes[name] !== value)
+    .filter(
+      ([name, value]) => !(name in SECRET_PATHS && isSameFile(base, own?.attributes[name], value)),
+    )
     .map(([name, value]) => `${name}="${value}"`);
   if (differing.length === 0) return;
   say(`The MeshManager in ${file} stays as it is. It needs ${differing.join(" ")}.`);
 }
 
-function readJar(name: string): Buffer {
+export function readJar(name: string): Buffer {
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-jars-"));
   try {
     placeJars(folder);

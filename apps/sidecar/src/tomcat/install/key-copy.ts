@@ -12,8 +12,9 @@ import { decodeToken } from "../../machine/token.js";
 import { keysIn, linesOf } from "../../machine/tomcat-keys.js";
 import { findBases } from "./find.js";
 import { entriesOf } from "./overrides.js";
+import { SECRET_PATHS } from "./secret-paths.js";
 
-export const keyFileOfTomcat = (base: string): string => join(base, "conf/session-mesh-key");
+export const keyFileOfTomcat = (base: string): string => join(base, SECRET_PATHS.keyFile);
 
 export const digestOfLines = (lines: readonly string[]): string =>
   createHash("sha256").update(lines.join("\n")).digest("hex");

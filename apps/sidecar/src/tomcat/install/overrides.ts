@@ -1,6 +1,6 @@
 /** What takes precedence over the global `context.xml`: other Managers, and Tomcat's clustering. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { readEntry } from "./archive.js";
 import { isMeshManager } from "./context-xml.js";
 import { descendants, type Element, parseRoot } from "./xml.js";
@@ -35,25 +35,48 @@ export function findOverrides(base: string): Override[] {
     descendants(engine, "Host").map((host) => ({ engine, host })),
   );
   const pathOf = (path: string): string => resolve(base, path.replace("${catalina.base}", base));
-  const contextFolders = new Set([join(base, "conf/Catalina/localhost")]);
-  const appFolders = new Set(hosts.length > 0 ? [] : [join(base, "webapps")]);
-  for (const { engine, host } of hosts) {
+  const standard = {
+    contexts: join(base, "conf/Catalina/localhost"),
+    apps: join(base, "webapps"),
+    declared: [],
+  };
+  const places = hosts.map(({ engine, host }): Place => {
     const { name = "", appBase = "webapps", xmlBase } = host.attributes;
-    contextFolders.add(pathOf(xmlBase ?? join("conf", engine.attributes["name"] ?? "", name)));
-    appFolders.add(pathOf(appBase));
-  }
-  for (const file of [...contextFolders].flatMap(entriesOf)) {
+    return {
+      contexts: pathOf(
+        xmlBase ?? join("conf", engine.attributes["name"] ?? "", name.toLowerCase()),
+      ),
+      apps: pathOf(appBase),
+      declared: descendants(host, "Context").map(
+        ({ attributes: { path = "" } }) => path.slice(1).replaceAll("/", "#") || "ROOT",
+      ),
+    };
+  });
+  for (const file of new Set(
+    [standard, ...places].flatMap(({ contexts }) => entriesOf(contexts)),
+  )) {
     if (/\.xml(\.default)?$/.test(file)) inspect(file, readText);
   }
-  const declared = server ? descendants(server, "Context") : [];
-  const outside = declared.flatMap(({ attributes: { docBase } }) =>
-    docBase?.startsWith("/") ? [docBase] : [],
-  );
-  for (const app of new Set([...[...appFolders].flatMap(entriesOf), ...outside])) {
+  for (const app of new Set((places.length > 0 ? places : [standard]).flatMap(selfDescribed))) {
     if (isFolder(app)) inspect(join(app, APP_CONTEXT), readText);
     else if (/\.war$/i.test(app)) inspect(app, (war) => readEntry(war, APP_CONTEXT));
   }
   return found;
+}
+
+/** A Host's two folders, and the file names of its Contexts in `server.xml`. */
+interface Place {
+  readonly contexts: string;
+  readonly apps: string;
+  readonly declared: readonly string[];
+}
+
+/** Tomcat ignores an application's own context.xml if it has a Context elsewhere. */
+function selfDescribed({ contexts, apps, declared }: Place): string[] {
+  return entriesOf(apps).filter((app) => {
+    const name = basename(app).replace(/\.war$/i, "");
+    return !declared.includes(name) && !existsSync(join(contexts, `${name}.xml`));
+  });
 }
 
 function kindsIn(root: Element): Override["kind"][] {

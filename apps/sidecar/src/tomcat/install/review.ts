@@ -8,6 +8,7 @@ import { isMeshManager, managersOf } from "./context-xml.js";
 import { findBases } from "./find.js";
 import { lacksOrder, orderWarnings } from "./order.js";
 import { entriesOf } from "./overrides.js";
+import { pathWarnings } from "./secret-paths.js";
 import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
 import { findUnit, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
 import { entitiesIn } from "./xml.js";
@@ -100,12 +101,15 @@ export function reviewTomcat(base: string): Check[] {
       `The current jar, which \`tomcat deploy\` needs for some safeguards, is not in ${base}/lib. ${remedy}`,
     );
   }
-  const ofOrder = (unit ? orderWarnings(unit) : []).map((text): Check => ({
+  const warnings = [
+    ...(unit ? orderWarnings(unit) : []),
+    ...pathWarnings(base, optionsOf(base) ?? {}),
+  ].map((text): Check => ({
     result: "warning",
     text,
   }));
-  const isWhole = isCurrent && allUnread(base).length === 0 && ofOrder.length === 0;
-  return [...(lacks.length > 0 || isWhole ? [verdict] : []), ...ofOrder, ...advice.map(untested)];
+  const isWhole = isCurrent && allUnread(base).length === 0 && warnings.length === 0;
+  return [...(lacks.length > 0 || isWhole ? [verdict] : []), ...warnings, ...advice.map(untested)];
 }
 
 /** What `install` leaves to the administrator. */

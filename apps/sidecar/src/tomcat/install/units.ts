@@ -68,3 +68,15 @@ export function scriptSecondsOf(unit: string): number {
   );
   return call ? Number(call[1] ?? SCRIPT_SECONDS) : Infinity;
 }
+
+/** Whether the unit's stop begins with Tomcat's own script, and with no step of the administrator. */
+export function stopsByScript(unit: string): boolean {
+  const [, first = ""] = /argv\[\]=([^;]*)/.exec(show(unit, "ExecStop")) ?? [];
+  return /^(\S*\/(ba|da)?sh (-c )?)?\S*\/bin\/(shutdown\.sh|catalina\.sh stop) /.test(first);
+}
+
+/** After how many seconds of a stop Tomcat gets SIGKILL, as far as the unit shows. */
+export function killSecondsOf(unit: string): number {
+  const isForced = show(unit, "ExecStop").includes(" -force");
+  return Math.min(timeoutSecondsOf(unit), isForced ? scriptSecondsOf(unit) : Infinity);
+}

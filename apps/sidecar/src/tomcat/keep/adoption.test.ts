@@ -18,3 +18,10 @@ test("without a report, it tells a file that waits from one that is gone", () =>
   expect(outcomeOf("/shop", "", process.execPath).text).toMatch(/has not started\..* stays/);
   expect(outcomeOf("/shop", "", "no such file").text).toMatch(/is gone\..*clear its work folder/);
 });
+
+test("names the values that were left out, the most frequent first", () => {
+  const line = 'ended 9 9 0 0  packed 2 "cache" 9 "user" 1 '.replaceAll(" ", "\t");
+  const { isWhole, text } = outcomeOf("/shop", line, "no such file");
+  expect(isWhole).toBe(true);
+  expect(text).toMatch(/9 of 9.*"user" in 9 sessions.*"cache" in 2.*1 more.*log in again/s);
+});

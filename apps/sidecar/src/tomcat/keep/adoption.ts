@@ -5,7 +5,7 @@ import { asUser, type User } from "../release/rights.js";
 import { fieldsOf, type Listed } from "./keeper.js";
 
 /** More than the last whole line. */
-const TAIL_BYTES = 65_536;
+const TAIL_BYTES = 262_144;
 
 /** What became of an application's sessions. */
 export interface Outcome {
@@ -66,12 +66,37 @@ export class Adoption {
   }
 }
 
-const number = (count: number): string => count.toLocaleString("en-US");
+/** A plain Tomcat deletes only its own file. */
+export function removePacked({ workDir }: Listed, user: User): void {
+  asUser(user, () => rmSync(join(workDir, "SESSIONS.ser.values"), { force: true }));
+}
+
+export const number = (count: number): string => count.toLocaleString("en-US");
 export const amount = (count: number): string =>
   `${number(count)} ${count === 1 ? "session" : "sessions"}`;
 
 /** `line` is the last one of the report, or empty. */
 export function outcomeOf(name: string, line: string, file: string): Outcome {
+  const { isWhole, text } = countsOf(name, line, file);
+  const [source, ...pairs] = fieldsOf(line).slice(6);
+  const losses = pairs
+    .flatMap((count, at) => (at % 2 === 0 ? [{ count: Number(count), value: pairs[at + 1] }] : []))
+    .sort((a, b) => b.count - a.count)
+    .map(({ count, value }) =>
+      value ? `left out ${value} in ${amount(count)}.` : `left out ${number(count)} more values.`,
+    );
+  const warnings = [
+    ...losses,
+    ...(source === "plain"
+      ? ["Tomcat has not saved each value apart, so values may be missing. Its log may say why."]
+      : []),
+  ].map((each) => `Warning: ${name}: ${each}`);
+  if (losses.length > 0)
+    warnings.push("  Users whose login was in such a value must log in again.");
+  return { isWhole, text: [text, ...warnings].join("\n") };
+}
+
+function countsOf(name: string, line: string, file: string): Outcome {
   const stays = existsSync(file) ? ` ${file} stays, and Tomcat tries it at its next start.` : "";
   if (line === "") {
     const why = stays

@@ -7,17 +7,25 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import type { Keeping, Stopping } from "../install/install.js";
 import { unitOf } from "../install/processes.js";
 import { findOverrides } from "../install/overrides.js";
+import { killSecondsOf, stopsByScript } from "../install/units.js";
 import { type Application, applicationsOf, takesGlobalManager } from "../release/application.js";
 import { lock } from "../release/lock.js";
 import { LAUNCH_MS, WAIT_SECONDS } from "../release/rollout.js";
 import { findRunningTomcat, processesOf, type RunningTomcat } from "../release/running-tomcat.js";
 import { followLog } from "../release/tomcat-log.js";
-import { Adoption, amount } from "./adoption.js";
-import { cannotSave, INTERRUPTED, Keeper, type Listed } from "./keeper.js";
+import { Adoption, amount, removePacked } from "./adoption.js";
+import { INTERRUPTED, Keeper, type Listed, MESH_MANAGER } from "./keeper.js";
 
 const STANDARD_MANAGER = "org.apache.catalina.session.StandardManager";
-const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
 const POLL_MS = 500;
+
+/** A sidecar that has just joined knows the members after this long. */
+const MEMBERS_MS = 10_000;
+
+/** systemd's default. */
+const STOP_SECONDS = 90;
+
+const cannotSave = (reason: string): Error => setupError("SM_SETUP_KEEP_TOMCAT", { reason });
 
 /** Runs `install` with its wait for the restart, and ends by saying what became of the sessions. */
 export async function keepingSessions(
@@ -43,6 +51,7 @@ export class KeptSessions implements Keeping {
   #adoptions: readonly Adoption[] = [];
   #notes: readonly string[] = [];
   #hasStopped = false;
+  #hasConnected = false;
 
   constructor(seconds: number = WAIT_SECONDS) {
     this.#seconds = seconds;
@@ -54,10 +63,11 @@ export class KeptSessions implements Keeping {
     this.#tomcat = tomcat;
     refuseFor(await whyNoSidecars());
     let keeper: Keeper | undefined;
-    const errors = followLog(tomcat, processesOf(base).map(unitOf).find(Boolean));
+    const unit = processesOf(base).map(unitOf).find(Boolean);
+    const errors = followLog(tomcat, unit);
     try {
       try {
-        keeper = new Keeper(tomcat);
+        keeper = new Keeper(tomcat, cannotSave);
         await this.#prepare(keeper, tomcat, jar, signal);
       } catch (error) {
         if (!signal.aborted) for (const line of errors()) say(`  ${line}`);
@@ -67,6 +77,7 @@ export class KeptSessions implements Keeping {
       const lack = await whyNoSidecars();
       if (signal.aborted) throw cannotSave(INTERRUPTED);
       refuseFor(lack);
+      if (unit) await this.#saveInTime(keeper, unit);
       const stopped = await stop();
       this.#hasStopped = true;
       return stopped;
@@ -90,10 +101,33 @@ export class KeptSessions implements Keeping {
     say(`Waiting up to ${this.#seconds} s for Tomcat to take the settings that save its sessions`);
     const all = await keeper.deploy(jar, this.#seconds, signal);
     this.#saving = all.filter((app) => whyNotKept(app, own) === undefined);
-    if (this.#saving.length > 0) await keeper.makeSave(this.#saving, signal);
     this.#notes = all.flatMap((app) => whyNotKept(app, own) ?? []);
+    this.#hasConnected = all.some(({ manager }) => manager === MESH_MANAGER);
+    if (this.#saving.some(({ sessions }) => sessions > 0) && !(await mayKnowMembers(signal))) {
+      if (this.#saving.some(({ hasValues }) => hasValues))
+        throw setupError("SM_SETUP_KEEP_SIDECARS_UNKNOWN", {});
+      // Our own look at the front page may have made such a session.
+      const empty = this.#saving.map(({ name }) => `${name}: no session had anything to keep.`);
+      [this.#saving, this.#notes] = [[], [...this.#notes, ...empty]];
+    }
+    if (this.#saving.length > 0) await keeper.makeSave(this.#saving, signal);
     for (const { name, sessions } of this.#saving) say(`${name} will save ${amount(sessions)}.`);
     for (const line of this.#notes) say(line);
+  }
+
+  /** Tomcat's script waits five seconds or not at all, and with -force it then kills Tomcat. */
+  async #saveInTime(keeper: Keeper, unit: string): Promise<void> {
+    if (!this.#saving.some(({ sessions }) => sessions > 0)) return;
+    // A connected application drains only at the stop of the whole server.
+    if (stopsByScript(unit) && !this.#hasConnected) {
+      say(`Waiting up to ${this.#seconds} s for Tomcat to stop its applications and save`);
+      if (await keeper.stopApplications(this.#seconds)) return;
+    }
+    const seconds = killSecondsOf(unit);
+    if (seconds >= STOP_SECONDS) return;
+    say(
+      `Warning: ${unit} kills Tomcat after ${seconds} s, and sessions that are not saved by then are lost. Its ExecStop and TimeoutStopSec set that time.`,
+    );
   }
 
   watch(): void {
@@ -132,14 +166,17 @@ export class KeptSessions implements Keeping {
 
   /** The same after an error, which says all if it came before the stop. */
   reportFailure(): void {
-    if (this.#adoptions.length > 0) this.report();
-    else if (this.#hasStopped && this.#saving.length > 0)
-      say(`Tomcat has saved its sessions, and this command has seen no adoption. ${OUTDATED}`);
+    if (this.#adoptions.length > 0) return void this.report();
+    const user = this.#tomcat?.launch;
+    if (!user || !this.#hasStopped || this.#saving.length === 0) return;
+    for (const app of this.#saving)
+      attempt(`Cannot remove the saved values of ${app.name}`, () => removePacked(app, user));
+    say(`Tomcat has saved its sessions, and this command has seen no adoption. ${OUTDATED}`);
   }
 }
 
 const OUTDATED =
-  "If it then runs without our Manager, delete each SESSIONS.ser in its work folder.";
+  "If it then runs without our Manager, delete each SESSIONS.ser and SESSIONS.ser.values in its work folder.";
 
 function attempt(problem: string, work: () => void): void {
   try {
@@ -159,7 +196,7 @@ function whyNotKept(app: Listed, own: ReadonlySet<string>): string | undefined {
   return `Warning: cannot keep the ${amount(sessions)} of ${name}, because its Manager is ${manager}.`;
 }
 
-function namesWithOwnManager(tomcat: RunningTomcat): Set<string> {
+export function namesWithOwnManager(tomcat: RunningTomcat): Set<string> {
   // Only this search looks into a WAR that Tomcat has not unpacked.
   const files = findOverrides(tomcat.base)
     .filter(({ kind }) => kind === "manager" || kind === "mesh-manager")
@@ -177,6 +214,24 @@ function whyNoSidecars(): Promise<string | undefined> {
     (cluster) => (cluster ? whyIncomplete(cluster) : "none runs on this machine"),
     (error: Error) => error.message,
   );
+}
+
+/** A sidecar that may have members of which it has not heard calls no id unknown. */
+async function mayKnowMembers(signal: AbortSignal): Promise<boolean> {
+  for (const untilMs = performance.now() + MEMBERS_MS; ; await sleep(POLL_MS)) {
+    if (signal.aborted) throw cannotSave(INTERRUPTED);
+    const { nodes } = await findLocalNodes();
+    const own = nodes.find(({ report }) => report.applications)?.report;
+    // The last look at the sidecars refuses then.
+    if (!own) return true;
+    const isAlone = own.members.every(({ node }) => node === own.node);
+    if (own.knowsMembers === undefined && isAlone)
+      say(
+        "Warning: this older sidecar has no peer. In its first ten minutes, it then adopts no session.",
+      );
+    if (own.knowsMembers !== false) return true;
+    if (isAlone || performance.now() > untilMs) return false;
+  }
 }
 
 function refuseFor(reason: string | undefined): void {

@@ -1,4 +1,4 @@
-/** The command's side of the application that makes Tomcat save. The jar's `Keeper` has the lines. */
+/** The command's side of the application that surveys or saves sessions. See the jar's `Keeper`. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import {
@@ -13,9 +13,10 @@ import {
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { setupError } from "../../host/setup-error.js";
+import { isMeshManager } from "../install/context-xml.js";
 import {
   type Application,
+  deployedManager,
   isRootsChoice,
   KEEPER_PREFIX,
   newApplications,
@@ -25,6 +26,7 @@ import type { RunningTomcat } from "../release/running-tomcat.js";
 
 const POLL_MS = 50;
 const ANSWER_MS = 30_000;
+const CANCEL_MS = 3_000;
 
 export const INTERRUPTED = "the command was interrupted";
 
@@ -44,6 +46,12 @@ const WEB_XML = `<web-app xmlns="http://xmlns.jcp.org/xml/ns/javaee" version="3.
 </web-app>
 `;
 
+/** With our Manager, the cluster would miss this application after its removal. */
+const UNSHARED =
+  '<Context><Manager className="org.apache.catalina.session.StandardManager"/></Context>';
+
+export const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
+
 /** An application that runs. */
 export interface Listed {
   readonly number: number;
@@ -53,9 +61,9 @@ export interface Listed {
   readonly manager: string;
   readonly sessions: number;
   readonly workDir: string;
+  /** Whether a session of its StandardManager has an attribute or a login. */
+  readonly hasValues: boolean;
 }
-
-export const cannotSave = (reason: string): Error => setupError("SM_SETUP_KEEP_TOMCAT", { reason });
 
 /** One such application, from its deploy to its removal. */
 export class Keeper {
@@ -65,16 +73,19 @@ export class Keeper {
   readonly #token = randomBytes(16).toString("hex");
   readonly #server: Server = createServer({ allowHalfOpen: true }, (each) => this.#accept(each));
   readonly #sockets = new Set<Socket>();
+  readonly #refusal: (reason: string) => Error;
   #appBase: string | undefined;
   #socket: Socket | undefined;
   #lines: () => string[] = () => [];
+  #forgetLines: () => void = () => {};
   #wasOrdered = false;
 
-  constructor(tomcat: RunningTomcat) {
+  constructor(tomcat: RunningTomcat, refusal: (reason: string) => Error) {
+    this.#refusal = refusal;
     // A new name each time, because Tomcat may not yet have noticed that the last one is gone.
     const places = newApplications(tomcat, KEEPER_PREFIX + randomBytes(4).toString("hex"));
     const app = places.find(({ isWatched, appBase }) => isWatched && existsSync(appBase));
-    if (!app) throw cannotSave("no Host of this Tomcat has autoDeploy and an appBase");
+    if (!app) throw this.#refusal("no Host of this Tomcat has autoDeploy and an appBase");
     this.#app = app;
     this.#workDirs = places.map(({ workDir }) => dirname(workDir));
   }
@@ -88,16 +99,47 @@ export class Keeper {
     return this.#lines()
       .filter((line) => line.startsWith("application\t"))
       .map((line, number) => {
-        const [, name = "", manager = "", sessions, workDir = ""] = fieldsOf(line);
-        return { number, name, manager, sessions: Number(sessions), workDir };
+        const [, name = "", manager = "", sessions, workDir = "", values] = fieldsOf(line);
+        return {
+          number,
+          name,
+          manager,
+          sessions: Number(sessions),
+          workDir,
+          hasValues: values === "true",
+        };
       })
       .filter(({ name }) => !name.includes(KEEPER_PREFIX));
+  }
+
+  /** The fields of each line of the answer. */
+  async survey({ number, name }: Listed, signal: AbortSignal): Promise<string[][]> {
+    this.#forgetLines();
+    this.#socket?.write(`survey\t${number}\n`);
+    try {
+      await this.#until("surveyed", ANSWER_MS, `the survey of ${name} has not ended`, signal);
+    } catch (error) {
+      this.#socket?.write("cancel\n");
+      // Its classes must stay until it has ended.
+      await this.#until("surveyed", CANCEL_MS, "no answer").catch(() => {});
+      throw error;
+    }
+    return this.#lines().map(fieldsOf);
+  }
+
+  /** Whether they have stopped in time. There is no way back from here. */
+  stopApplications(seconds: number): Promise<boolean> {
+    this.#socket?.write("stop\n");
+    return this.#until("stopped", seconds * 1_000, "no answer").then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Resolves when Tomcat has taken the settings. */
   async makeSave(apps: readonly Listed[], signal: AbortSignal): Promise<void> {
     this.#wasOrdered = true;
-    this.#socket?.write(`${apps.map(({ number }) => number).join("\t")}\n`);
+    this.#socket?.write(`save\t${apps.map(({ number }) => number).join("\t")}\n`);
     await this.#until("saving", ANSWER_MS, "Tomcat has not taken the settings", signal);
   }
 
@@ -125,10 +167,11 @@ export class Keeper {
   #place(jar: Buffer, port: number): void {
     const { tomcat, appBase, fileName } = this.#app;
     const folder = openFolder(tomcat.launch, appBase, isRootsChoice(this.#app, "appBase"));
-    if (folder === undefined) throw cannotSave(`Tomcat's user cannot write to ${appBase}`);
+    if (folder === undefined) throw this.#refusal(`Tomcat's user cannot write to ${appBase}`);
     this.#appBase = folder;
     // Tomcat deploys every folder of an appBase but this and META-INF, even a half-written one.
     const draft = join(folder, "WEB-INF", fileName);
+    const inherited = deployedManager(this.#app);
     const umask = process.umask(0o022);
     this.#asOwner(folder, () => {
       const created = mkdirSync(draft, { recursive: true }) ?? draft;
@@ -137,6 +180,11 @@ export class Keeper {
           mkdirSync(join(draft, "WEB-INF", name), { recursive: true });
         writeFileSync(join(draft, "WEB-INF/web.xml"), WEB_XML);
         writeFileSync(join(draft, "WEB-INF/lib/keeper.jar"), jar);
+        // Only where it is needed, because a Host without deployXML refuses this file.
+        if (inherited && isMeshManager(inherited)) {
+          mkdirSync(join(draft, "META-INF"));
+          writeFileSync(join(draft, "META-INF/context.xml"), UNSHARED);
+        }
         const secret = join(draft, "WEB-INF/classes/keeper.properties");
         writeFileSync(secret, `port=${port}\ntoken=${this.#token}\n`, { mode: 0o400 });
         chownSync(secret, tomcat.launch.uid, -1);
@@ -165,17 +213,18 @@ export class Keeper {
       if (this.#socket || !text.startsWith(`${this.#token}\n`)) return;
       this.#socket = socket;
       this.#lines = () => text.split("\n").slice(1, -1);
+      this.#forgetLines = () => void (text = "\n");
     });
   }
 
   async #until(wanted: string, ms: number, late: string, signal?: AbortSignal): Promise<void> {
     for (const untilMs = performance.now() + ms; ; await sleep(POLL_MS)) {
-      if (signal?.aborted) throw cannotSave(INTERRUPTED);
+      if (signal?.aborted) throw this.#refusal(INTERRUPTED);
       if (this.#lines().includes(wanted)) return;
       const [word, reason = ""] = fieldsOf(this.#lines().at(-1) ?? "");
-      if (word === "failed") throw cannotSave(reason);
-      if (this.#socket?.readable === false) throw cannotSave("Tomcat is stopping, or has ended");
-      if (performance.now() > untilMs) throw cannotSave(late);
+      if (word === "failed") throw this.#refusal(reason);
+      if (this.#socket?.readable === false) throw this.#refusal("Tomcat is stopping, or has ended");
+      if (performance.now() > untilMs) throw this.#refusal(late);
     }
   }
 }

@@ -16,7 +16,7 @@ import { readWar, unpackCode, type War } from "./war.js";
 /** It finds a fault of one session in a thousand with a chance of 99%. */
 const SAMPLE_SESSIONS = 5_000;
 
-const EXIT = { passed: 0, failed: 1, unchecked: 2 };
+export const EXIT = { passed: 0, failed: 1, unchecked: 2 } as const;
 
 /** The flags that `check` and `deploy` share. */
 export interface CheckFlags extends TrialLimits {

@@ -128,15 +128,20 @@ export const TABLE = {
   },
   "tomcat check": {
     group: "release",
-    summary: "says which live sessions a release could not read",
+    summary: "says which live sessions a release or sharing would harm",
     needsSidecar: true,
-    arguments: { war: { help: "the release" } },
+    arguments: {
+      war: {
+        help: "the release. Without one, it surveys a Tomcat that is not connected yet. That runs each value's writeObject, which can change a live object",
+        isOptional: true,
+      },
+    },
     flags: {
-      app: "the application, as /PATH or HOST/PATH; default: by the WAR's name",
+      app: "the application, as /PATH or HOST/PATH; default: by the WAR's name, or all",
       tomcat: "Tomcat's directory (CATALINA_BASE); default: the only Tomcat found",
-      all: "try all sessions instead of a sample",
-      timeout: { help: "the check's time for each 1,000 sessions", default: 60 },
-      memory: { help: "the check's heap", default: 512 },
+      all: "with a WAR: try all sessions instead of a sample",
+      timeout: { help: "with a WAR: the check's time for each 1,000 sessions", default: 60 },
+      memory: { help: "with a WAR: the check's heap", default: 512 },
       json: "print the result as JSON",
     },
     example: "session-mesh tomcat check shop.war",

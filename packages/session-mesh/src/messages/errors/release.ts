@@ -44,7 +44,7 @@ export const RELEASE_ERRORS = {
       "Start it on another, let the deploy there end, or run `tomcat check` and then pass --force, which gives its users an untested release and can interrupt them.",
   },
   SM_RELEASE_BUSY: {
-    problem: "Another deploy to {base} is running.",
+    problem: "Another deploy, survey or installation is running in {base}.",
     remedy: "Wait until it has ended.",
   },
   SM_RELEASE_DIRECTORY: {

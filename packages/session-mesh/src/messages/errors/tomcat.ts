@@ -70,6 +70,12 @@ export const TOMCAT_ERRORS = {
       "Cannot keep the sessions unless all sidecars are ready ({reason}), so Tomcat was not stopped.",
     remedy: "Run this command again when `session-mesh status` shows them all as up.",
   },
+  SM_SETUP_KEEP_SIDECARS_UNKNOWN: {
+    problem:
+      "This sidecar does not know all members yet and would adopt no session, so Tomcat was not stopped.",
+    remedy:
+      "Join or start the other machines, or wait until this sidecar has run for ten minutes (`goneAfterMs`), and run this command again.",
+  },
   SM_SETUP_KEEP_TOMCAT: {
     problem: "Cannot make Tomcat save its sessions ({reason}), so it was not stopped.",
     remedy: "Correct that, or leave out `--keep-sessions` and let its users log in again.",
@@ -77,6 +83,20 @@ export const TOMCAT_ERRORS = {
   SM_SETUP_KEEP_PARTLY: {
     problem: "Tomcat has our Manager now, but not all of its sessions were adopted.",
     remedy: "Read the reasons above before you connect the next Tomcat.",
+  },
+  SM_SURVEY_FAILED: {
+    problem: "Cannot survey the sessions ({reason}).",
+    remedy: "Correct that, or connect a test machine and read `session-mesh status` there.",
+  },
+  SM_SURVEY_NO_SESSIONS: {
+    problem: "No session was surveyed.",
+    remedy:
+      "Log in to an application that is not connected and use it, or read `session-mesh status` for one that is.",
+  },
+  SM_SURVEY_CONNECTED: {
+    problem: "No session was surveyed, because the applications are connected already.",
+    remedy:
+      "Run `session-mesh status`, which names the attributes that are not shared, or name a WAR to check a release.",
   },
   SM_SETUP_OTHER_TOMCAT_KEY: {
     problem:

@@ -5,8 +5,11 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpSessionActivationListener;
+import jakarta.servlet.http.HttpSessionEvent;
 import java.io.IOException;
 import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,6 +34,36 @@ public class Logins extends HttpServlet {
     }
   }
 
+  /** Seven seconds for each save, where shutdown.sh waits five. */
+  static class SlowToWrite implements Serializable {
+    private final transient boolean isOriginal = Boolean.TRUE;
+
+    private void writeObject(ObjectOutputStream out) throws IOException, InterruptedException {
+      if (isOriginal) Thread.sleep(7_000);
+      out.defaultWriteObject();
+    }
+  }
+
+  static class Bean {}
+
+  /** It can be written only while it is passivated. */
+  static class Packing implements Serializable, HttpSessionActivationListener {
+    private Object part = new Bean();
+
+    public void sessionWillPassivate(HttpSessionEvent event) {
+      part = null;
+    }
+
+    public void sessionDidActivate(HttpSessionEvent event) {
+      part = new Bean();
+    }
+
+    @Override
+    public String toString() {
+      return part == null ? "passive" : "active";
+    }
+  }
+
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
       throws IOException, ServletException {
@@ -46,6 +79,11 @@ public class Logins extends HttpServlet {
       }
       case "/unreadable" -> request.getSession().setAttribute("odd", new Unreadable());
       case "/slow" -> request.getSession().setAttribute("odd", new Slow());
+      case "/slow-save" -> request.getSession().setAttribute("odd", new SlowToWrite());
+      case "/beans" -> request.getSession().setAttribute("cart", new Object[] {new Bean()});
+      case "/packing" -> request.getSession().setAttribute("cart", new Packing());
+      case "/huge" -> request.getSession().setAttribute("scan", new byte[9 << 20]);
+      case "/empty" -> request.getSession();
       case "/settings" -> {
         response.getWriter().print(settingsOf(request.getContextPath()));
         return;

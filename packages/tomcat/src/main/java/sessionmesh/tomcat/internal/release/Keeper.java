@@ -1,6 +1,7 @@
 package sessionmesh.tomcat.internal.release;
 
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -11,9 +12,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -26,19 +31,28 @@ import org.apache.catalina.Service;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
 import sessionmesh.tomcat.internal.container.Application;
+import sessionmesh.tomcat.internal.keep.LiveValues;
+import sessionmesh.tomcat.internal.keep.Saving;
+import sessionmesh.tomcat.internal.keep.Survey;
 import sessionmesh.tomcat.internal.report.LogText;
 
 /**
- * Makes the StandardManagers of a running Tomcat save their sessions at its stop. `tomcat install
- * --keep-sessions` deploys it as the listener of an application without pages. It connects to the
- * command, and they exchange lines of fields with tabs between them:
+ * Surveys the sessions of a running Tomcat for `tomcat check`, or makes it save them for `tomcat
+ * install --keep-sessions`. They deploy it as the listener of an application without pages. It
+ * connects to the command, and they exchange lines of fields with tabs between them:
  *
  * <pre>
  *   keeper    the token
- *   keeper    application NAME MANAGER SESSIONS WORK_FOLDER, for each one that runs
+ *   keeper    application NAME MANAGER SESSIONS WORK_FOLDER HAS_VALUES, for each one that runs
  *   keeper    listed
- *   command   the numbers of those that shall save, from 0
+ *   command   survey NUMBER, for any of them, counted from 0. A further line cancels it
+ *   keeper    found SESSIONS REASON ATTRIBUTE CLASS CULPRIT, for each finding
+ *   keeper    sizes SESSIONS TRIED MEDIAN LARGEST SUM IS_DISTRIBUTABLE HAS_MORE
+ *   keeper    surveyed
+ *   command   save NUMBER...
  *   keeper    saving
+ *   command   stop, if the applications shall stop before the process
+ *   keeper    stopped
  *   command   closes the connection, or dies
  *   keeper    restored, or stopping
  * </pre>
@@ -49,8 +63,6 @@ import sessionmesh.tomcat.internal.report.LogText;
  * creates an instance all the same.
  */
 public final class Keeper {
-  private final List<Runnable> restorers = new ArrayList<>();
-
   public Keeper() throws IOException {
     Properties command = new Properties();
     try (InputStream in = Keeper.class.getResourceAsStream("/keeper.properties")) {
@@ -76,7 +88,7 @@ public final class Keeper {
       send(out, command.getProperty("token"));
       try {
         send(out, keep(findServer(), in, out) ? "restored" : "stopping");
-      } catch (JMException | RuntimeException | LinkageError error) {
+      } catch (JMException | ReflectiveOperationException | RuntimeException | LinkageError error) {
         send(out, "failed", error);
       }
     } catch (IOException commandIsGone) {
@@ -86,35 +98,77 @@ public final class Keeper {
 
   /** Returns false if the settings stay, because Tomcat's stop has begun. */
   private boolean keep(Server server, BufferedReader in, Writer out)
-      throws IOException, JMException {
+      throws IOException, JMException, ReflectiveOperationException {
     if (!runs(server)) throw new JMException("Tomcat is starting or stopping");
     List<Manager> managers = list(server, out);
-    String numbers = in.readLine();
-    if (numbers == null) return true;
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      String[] words = line.split("\t");
+      List<Manager> named = new ArrayList<>();
+      for (int at = 1; at < words.length; at++)
+        named.add(managers.get(Integer.parseInt(words[at])));
+      if ("save".equals(words[0])) return save(server, named, in, out);
+      for (Manager each : named) survey(each, in, out);
+    }
+    return true;
+  }
+
+  private static boolean save(Server server, List<Manager> managers, BufferedReader in, Writer out)
+      throws IOException, ReflectiveOperationException {
+    // This application may stop first, and its loader then refuses even the JDK's classes.
+    URL[] jar = {Keeper.class.getProtectionDomain().getCodeSource().getLocation()};
+    URLClassLoader loader = new URLClassLoader(jar, Server.class.getClassLoader());
+    Closeable saving =
+        (Closeable)
+            loader
+                .loadClass(Saving.class.getName())
+                .getConstructor(Server.class, List.class)
+                .newInstance(server, managers);
     boolean isRestored;
     try {
-      for (String number : numbers.split("\t")) {
-        makeSave((StandardManager) managers.get(Integer.parseInt(number)));
-      }
       send(out, "saving");
-      in.readLine();
+      if ("stop".equals(in.readLine())) {
+        ((Runnable) saving).run();
+        send(out, "stopped");
+        in.readLine();
+      }
     } finally {
       isRestored = runs(server);
-      if (isRestored) restorers.forEach(Runnable::run);
+      if (isRestored) {
+        saving.close();
+        loader.close();
+      }
     }
     return isRestored;
   }
 
-  private void makeSave(StandardManager manager) {
-    String pathname = manager.getPathname();
-    boolean persistsAuthentication = manager.getPersistAuthentication();
-    restorers.add(
-        () -> {
-          manager.setPathname(pathname);
-          manager.setPersistAuthentication(persistsAuthentication);
-        });
-    manager.setPathname("SESSIONS.ser");
-    manager.setPersistAuthentication(true);
+  private static void survey(Manager manager, BufferedReader in, Writer out) throws IOException {
+    if (!Survey.isSafe()) {
+      send(out, "failed", "with sun.io.serialization.extendedDebugInfo, it could block requests");
+      return;
+    }
+    Survey survey =
+        new Survey(manager, manager.getContext().getLoader().getClassLoader(), () -> hasSpoken(in));
+    survey.run();
+    for (Map.Entry<List<String>, Integer> each : survey.findings.entrySet()) {
+      List<Object> fields = new ArrayList<>(Arrays.asList("found", each.getValue()));
+      fields.addAll(each.getKey());
+      send(out, fields.toArray());
+    }
+    int tried = survey.sizes.size();
+    long median = tried == 0 ? 0 : survey.sizes.get(tried / 2);
+    long largest = tried == 0 ? 0 : survey.sizes.get(tried - 1);
+    long sum = survey.sizes.stream().mapToLong(Long::longValue).sum();
+    boolean isStrict = manager.getContext().getDistributable();
+    send(out, "sizes", survey.sessions(), tried, median, largest, sum, isStrict, survey.hasMore);
+    send(out, "surveyed");
+  }
+
+  private static boolean hasSpoken(BufferedReader command) {
+    try {
+      return command.ready();
+    } catch (IOException isGone) {
+      return true;
+    }
   }
 
   private static List<Manager> list(Server server, Writer out) throws IOException {
@@ -128,7 +182,9 @@ public final class Keeper {
           managers.add(manager);
           String kind = manager.getClass().getName();
           int count = manager.getActiveSessions();
-          send(out, "application", nameOf(context), kind, count, context.getWorkPath());
+          boolean hasValues =
+              manager.getClass() == StandardManager.class && new LiveValues(manager).hasAny();
+          send(out, "application", nameOf(context), kind, count, context.getWorkPath(), hasValues);
         }
       }
     }

@@ -1,9 +1,6 @@
 package sessionmesh.tomcat.internal.session;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.ObjectInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.catalina.Context;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardSession;
-import org.apache.catalina.util.CustomObjectInputStream;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.internal.attribute.Moment;
+import sessionmesh.tomcat.internal.keep.SavedSession;
+import sessionmesh.tomcat.internal.keep.SavedSessions;
 import sessionmesh.tomcat.internal.report.LogText;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.session.AdoptionReport.Fate;
@@ -45,6 +43,9 @@ public final class Adoption {
 
   private static final int TRIES_MAX = 4;
 
+  /** For one session. Each costs a pass over all its values. */
+  private static final int REFUSALS_MAX = 16;
+
   private static final Log LOG = LogFactory.getLog(Adoption.class);
 
   private final Sessions sessions;
@@ -63,7 +64,15 @@ public final class Adoption {
         context instanceof StandardContext ? ((StandardContext) context).getWorkPath() : null;
     if (folder == null) return;
     Path file = Paths.get(folder, "SESSIONS.ser");
-    if (!Files.exists(file)) return;
+    if (Files.exists(file)) adoptFile(file);
+    try {
+      if (!Files.exists(file)) SavedSessions.deletePacked(file);
+    } catch (IOException error) {
+      LOG.warn(Problem.SM_TOMCAT_ADOPTION.message(file, error));
+    }
+  }
+
+  private void adoptFile(Path file) {
     AdoptionReport report = new AdoptionReport(file);
     try {
       adoptAll(file, report);
@@ -91,18 +100,16 @@ public final class Adoption {
     // Its threads inherit the application's class loader from this one.
     ExecutorService workers = Executors.newFixedThreadPool(AT_ONCE);
     List<Callable<Fate>> batch = new ArrayList<>();
-    try (InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
-        ObjectInputStream objects =
-            new CustomObjectInputStream(bytes, sessions.services.application.loader)) {
-      int count = (Integer) objects.readObject();
-      report.begin(count);
+    try (SavedSessions all =
+        new SavedSessions(file, context.getManager(), sessions.services.application.loader)) {
+      int count = all.readCount();
+      report.begin(count, all.isPacked);
       for (int left = count; left > 0; left -= batch.size()) {
         batch.clear();
         try {
           while (batch.size() < Math.min(left, AT_ONCE)) {
-            StandardSession saved = new StandardSession(context.getManager());
-            saved.readObjectData(objects);
-            batch.add(() -> adopt(saved));
+            SavedSession saved = all.next();
+            batch.add(() -> adopt(saved, report));
           }
         } finally {
           // Also the sessions before one that cannot be read.
@@ -148,7 +155,8 @@ public final class Adoption {
     }
   }
 
-  private Fate adopt(StandardSession saved) throws IOException, InterruptedException {
+  private Fate adopt(SavedSession saved, AdoptionReport report)
+      throws IOException, InterruptedException {
     String id = saved.getIdInternal();
     long idleMs = saved.getMaxInactiveInterval() * 1000L;
     long leftMs = idleMs - saved.getIdleTimeInternal();
@@ -156,15 +164,64 @@ public final class Adoption {
     if (!sessions.isId(id)) throw new IllegalStateException("its id is too long, or has a colon");
     if (statusOf(id) != Loaded.Status.ABSENT) return Fate.KNOWN;
 
-    MeshSession session = copyOf(saved);
-    session.save(null, null, Moment.END);
+    saved.activate();
+    MeshSession session = share(saved);
     if (!session.isShared()) throw new IOException("the sidecar did not take a session");
+    for (String name : Collections.list(saved.getAttributeNames())) {
+      // A local value ends with this copy.
+      boolean isLost = session.content.bytesOf(name) == null;
+      if (isLost && !session.isLocal(name, saved.getAttribute(name))) saved.leaveOut(name);
+    }
+    for (String label : saved.leftOut) {
+      report.leaveOut(label);
+      sessions.services.warnings.once(Problem.SM_TOMCAT_LEFT_OUT, label);
+    }
     if (idleMs <= 0 || leftMs >= idleMs) return Fate.ADOPTED;
     MeshClient.SaveOptions shorter = new MeshClient.SaveOptions();
     shorter.idleMs = leftMs;
     shorter.change.put(IDLE_MS, Long.toString(idleMs).getBytes(StandardCharsets.UTF_8));
     client.save(id, MeshClient.Mode.UPDATE, shorter);
     return Fate.ADOPTED;
+  }
+
+  /** Where a value that cannot be shared is an error, it costs only itself all the same. */
+  private MeshSession share(SavedSession saved) throws IOException {
+    for (int refusals = 1; ; refusals++) {
+      try {
+        MeshSession session = copyOf(saved);
+        session.save(null, null, Moment.END);
+        return session;
+      } catch (AttributeException refusal) {
+        String worst = worstOf(saved);
+        if (worst == null || refusals > REFUSALS_MAX) throw refusal;
+        saved.leaveOut(worst);
+      }
+    }
+  }
+
+  /** An attribute that cannot be encoded, or else the largest. Null if there is none. */
+  private String worstOf(SavedSession saved) {
+    String largest = null;
+    int largestBytes = 0;
+    saved.passivate();
+    try {
+      for (String name : Collections.list(saved.getAttributeNames())) {
+        int bytes = sizeOf(saved.getAttribute(name));
+        if (bytes > largestBytes) largest = name;
+        largestBytes = Math.max(largestBytes, bytes);
+      }
+    } finally {
+      saved.activate();
+    }
+    return largest;
+  }
+
+  private int sizeOf(Object value) {
+    try {
+      return sessions.services.attributes.codec.snapshot(value, null, false).length;
+    } catch (IOException | RuntimeException | LinkageError unshareable) {
+      return Integer.MAX_VALUE;
+    }
   }
 
   /** Listeners hear nothing of this copy. They learn of the session as of any other in the mesh. */
@@ -175,7 +232,6 @@ public final class Adoption {
     session.setMaxInactiveInterval(saved.getMaxInactiveInterval());
     session.setAuthType(saved.getAuthType());
     session.setPrincipal(saved.getPrincipal());
-    saved.activate();
     for (String name : Collections.list(saved.getAttributeNames())) {
       session.setAttribute(name, saved.getAttribute(name), false);
     }

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import sessionmesh.tomcat.internal.report.LogText;
@@ -16,11 +18,15 @@ import sessionmesh.tomcat.internal.report.LogText;
  * between the fields:
  *
  * <pre>
- *   running|ended  SAVED  ADOPTED  EXPIRED  KNOWN  REASON
+ *   running|ended  SAVED  ADOPTED  EXPIRED  KNOWN  REASON  packed|plain  (SESSIONS  VALUE)...
  * </pre>
+ *
+ * The pairs name the values that were left out. An empty name stands for all beyond the limit.
  */
 final class AdoptionReport {
   private static final String FILE = "session-mesh-adoption";
+  private static final int LABELS_MAX = 100;
+  private static final int LABEL_LENGTH_MAX = 400;
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** `KNOWN`: the cluster has that session already, or has ended it. */
@@ -32,6 +38,8 @@ final class AdoptionReport {
 
   private final int[] counts = new int[Fate.values().length];
   private final OutputStream out;
+  private final Map<String, Integer> leftOut = new HashMap<>();
+  private boolean isPacked = true;
   private int saved;
   private String reason = "";
   private long writtenAtNanos = System.nanoTime();
@@ -51,7 +59,8 @@ final class AdoptionReport {
     }
   }
 
-  void begin(int savedCount) {
+  void begin(int savedCount, boolean isFromPacked) {
+    isPacked = isFromPacked;
     saved = savedCount;
     write("running");
   }
@@ -67,6 +76,14 @@ final class AdoptionReport {
     showProgress();
   }
 
+  /** The adopting threads call it, once for each session that lacks this value. */
+  synchronized void leaveOut(String label) {
+    String line = LogText.oneLine(label);
+    String shown = line.substring(0, Math.min(line.length(), LABEL_LENGTH_MAX));
+    boolean fits = leftOut.size() < LABELS_MAX || leftOut.containsKey(shown);
+    leftOut.merge(fits ? shown : "", 1, Integer::sum);
+  }
+
   int adopted() {
     return counts[Fate.ADOPTED.ordinal()];
   }
@@ -76,13 +93,15 @@ final class AdoptionReport {
   }
 
   @SuppressWarnings("PMD.EmptyCatchBlock") // reason: a report must not end the adoption
-  private void write(String state) {
+  private synchronized void write(String state) {
     if (out == null) return;
     writtenAtNanos = System.nanoTime();
     StringJoiner line = new StringJoiner("\t", "", "\n").add(state).add(String.valueOf(saved));
     for (int count : counts) line.add(String.valueOf(count));
+    line.add(reason).add(isPacked ? "packed" : "plain");
+    leftOut.forEach((label, count) -> line.add(String.valueOf(count)).add(label));
     try {
-      out.write(line.add(reason).toString().getBytes(StandardCharsets.UTF_8));
+      out.write(line.toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException diskIsFull) {
       // The command says that it has not heard of the end.
     }

@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { linesOf, resultOf, summaryOf, verdictOf } from "./survey-report.js";
+
+const manager = "org.apache.catalina.ha.session.DeltaManager";
+const SHOP = { number: 0, name: "/shop", manager, sessions: 9, workDir: "", hasValues: true };
+
+test.each([
+  ["", 9, "passed", /tried 9 of 9.*each Tomcat.*shared\. Pages/s],
+  ["", 4, "passed", /tried 4 of 9.*of \/shop were not judged/s],
+  ["found 1 BUSY cart A B", 9, "passed", /Not judged: "cart".*were not judged/s],
+  ["found 1 BUSY cart A B", 0, "unchecked", /tried 0 of 9 sessions\.\n/],
+  ["found 2 UNSERIALIZABLE cart A B", 9, "failed", /"cart" \(A\) in 2 sessions: B is not.*\n.*500/],
+  ["found 2 CONSTRUCTOR  A B", 9, "failed", /computed name.*\n +Users lose/],
+  ["found 2 THROWS (principal) A B", 9, "failed", /Tomcat's login.*\n.*names and roles/],
+])("%j in %i sessions of a distributable application: %s", (found, tried, verdict, text) => {
+  const lines = [found, `sizes 9 ${tried} 1 2 3 true false`].map((line) => line.split(" "));
+  const app = resultOf(SHOP, false, lines);
+  expect(verdictOf([app])).toBe(verdict);
+  expect([...linesOf(app), summaryOf([app])].join("\n")).toMatch(text);
+});

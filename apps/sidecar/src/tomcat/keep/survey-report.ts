@@ -1,0 +1,158 @@
+/** What a survey has found, as data and in words. The jar's `TrialWrite` has the reasons. */
+import { size } from "session-mesh/internal";
+import { amount, number } from "./adoption.js";
+import { type Listed, MESH_MANAGER } from "./keeper.js";
+
+const PRINCIPAL = "(principal)";
+
+const FAULTS = new Map([
+  [
+    "unserializable",
+    "is not Serializable. Implement Serializable, or make the field that holds it transient",
+  ],
+  [
+    "constructor",
+    "cannot be read back. Give its first superclass that is not Serializable a constructor without arguments, or an Externalizable class a public one",
+  ],
+  ["throws", "throws an exception while it is written. Correct that method"],
+  ["deep", "is nested too deeply. Store its parts in a list"],
+  [
+    "large",
+    "makes the session larger than 8 MiB. Store less, or raise the sidecars' sessionBytesMax",
+  ],
+]);
+
+const DOUBTS = new Map([
+  ["busy", "is locked, is slow to write, or keeps changing"],
+  ["locks", "may take a lock within another, which could block a request"],
+  ["many", "has too many objects to try"],
+  ["listener", "cannot be shared as it is, but the value may drop it in sessionWillPassivate"],
+]);
+
+const EFFECTS = {
+  lost: "Users lose this value at each restart or deploy, and lack it on another Tomcat. If it holds their login, they are logged out.",
+  error:
+    'The application is <distributable/>, so a request that stores this value will get a 500, even if it gets a 200 today. With unserializable="skip" on our Manager, users only lose the value at a restart or on another Tomcat.',
+  login:
+    "--keep-sessions logs these users out. Later, another Tomcat gets at most their names and roles.",
+} as const;
+
+interface Finding {
+  /** Null if the name was made for one session, and may contain its data. */
+  readonly attribute: string | null;
+  readonly type: string;
+  readonly culprit: string;
+  readonly reason: string;
+  readonly sessions: number;
+}
+
+/** One application, as `--json` prints it. */
+export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> {
+  readonly hasOwnManager: boolean;
+  readonly tried: number;
+  readonly bytes: { readonly median: number; readonly largest: number; readonly total: number };
+  readonly unshareable: readonly (Finding & { readonly effect: "lost" | "error" | "login" })[];
+  readonly notJudged: readonly Finding[];
+  readonly hasMoreFindings: boolean;
+}
+
+/** Undefined for an application that can be surveyed. */
+export function whySkipped({
+  manager,
+  sessions,
+}: Pick<Listed, "manager" | "sessions">): string | undefined {
+  if (manager === MESH_MANAGER) return "is connected already. See `session-mesh status`";
+  // A stranger's getAttribute may load or renew the session.
+  if (!manager.startsWith("org.apache.catalina."))
+    return `is not judged, because its Manager is ${manager}`;
+  return sessions === 0 ? "has no session in memory, so nothing is known of it" : undefined;
+}
+
+/** `lines` is the keeper's answer, or empty. */
+export function resultOf(
+  app: Listed,
+  hasOwnManager: boolean,
+  lines: readonly string[][],
+): Surveyed {
+  const sizes = lines.find(([word]) => word === "sizes")?.slice(1) ?? [];
+  const [sessions = app.sessions, tried = 0, median = 0, largest = 0, total = 0] =
+    sizes.map(Number);
+  const [isDistributable, hasMoreFindings = false] = sizes.slice(5).map((each) => each === "true");
+  const findings = lines
+    .filter(([word]) => word === "found")
+    .map(([, count, reason = "", name, type = "", culprit = ""]): Finding => ({
+      attribute: name || null,
+      type,
+      culprit,
+      reason: reason.toLowerCase(),
+      sessions: Number(count),
+    }))
+    .sort((a, b) => b.sessions - a.sessions);
+  const effectOf = ({ attribute, reason }: Finding): keyof typeof EFFECTS => {
+    if (attribute === PRINCIPAL) return "login";
+    // A missing constructor shows only where the value is read.
+    return isDistributable && reason !== "constructor" ? "error" : "lost";
+  };
+  return {
+    name: app.name,
+    manager: app.manager,
+    hasOwnManager,
+    sessions,
+    tried,
+    bytes: { median, largest, total },
+    unshareable: findings
+      .filter(({ reason }) => FAULTS.has(reason))
+      .map((each) => ({ ...each, effect: effectOf(each) })),
+    notJudged: findings.filter(({ reason }) => !FAULTS.has(reason)),
+    hasMoreFindings,
+  };
+}
+
+export function verdictOf(all: readonly Surveyed[]): "passed" | "failed" | "unchecked" {
+  if (all.some(({ unshareable }) => unshareable.length > 0)) return "failed";
+  return all.some(({ tried }) => tried > 0) ? "passed" : "unchecked";
+}
+
+export function linesOf(app: Surveyed): string[] {
+  const { name, manager, sessions, tried, bytes } = app;
+  const skipped = whySkipped(app);
+  if (skipped) return [`${name} ${skipped}.`];
+  const least =
+    app.unshareable.length + app.notJudged.length > 0 ? ", as far as they were written" : "";
+  const sizes = ` Sizes${least}: median ${size(bytes.median)}, largest ${size(bytes.largest)}, total ${size(bytes.total)}.`;
+  const details = [
+    ...app.unshareable.flatMap((each) => [
+      `Cannot be shared: ${sentenceOf(each)}`,
+      `  ${EFFECTS[each.effect]}`,
+    ]),
+    ...app.notJudged.map((each) => `Not judged: ${sentenceOf(each)}`),
+    app.hasMoreFindings && "There are more findings. Correct these, and check again.",
+    app.hasOwnManager && "It has a <Manager> of its own, and is shared only if you remove that.",
+    manager.includes(".ha.") &&
+      "Check each Tomcat of this <Cluster>, because a bad value never reaches the others.",
+    manager.endsWith(".PersistentManager") && "Sessions that are swapped out were not seen.",
+  ];
+  return [
+    `${name}: tried ${number(tried)} of ${amount(sessions)}.${tried > 0 ? sizes : ""}`,
+    ...details.filter(Boolean).map((line) => `  ${line}`),
+  ];
+}
+
+function sentenceOf({ attribute, type, culprit, reason, sessions }: Finding): string {
+  const named = attribute === null ? "an attribute with a computed name" : `"${attribute}"`;
+  const what = attribute === PRINCIPAL ? "Tomcat's login" : named;
+  return `${what} (${type}) in ${amount(sessions)}: ${culprit} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
+}
+
+/** It claims no more than was tried. */
+export function summaryOf(all: readonly Surveyed[]): string {
+  const names = (apps: readonly Surveyed[]): string => apps.map(({ name }) => name).join(", ");
+  const failed = all.filter(({ unshareable }) => unshareable.length > 0);
+  if (failed.length > 0) return `Some values of ${names(failed)} cannot be shared.`;
+  const open = all.filter(
+    ({ manager, tried, sessions, notJudged }) =>
+      manager !== MESH_MANAGER && (tried < sessions || notJudged.length > 0),
+  );
+  const caveat = open.length > 0 ? ` Some values of ${names(open)} were not judged.` : "";
+  return `Found no value that cannot be shared.${caveat} Pages that these users have not opened may store others.`;
+}

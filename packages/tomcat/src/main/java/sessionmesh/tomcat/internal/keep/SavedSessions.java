@@ -1,0 +1,127 @@
+package sessionmesh.tomcat.internal.keep;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.io.SequenceInputStream;
+import java.io.StreamCorruptedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Principal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.apache.catalina.Manager;
+import org.apache.catalina.util.CustomObjectInputStream;
+
+/** Reads the sessions of Tomcat's last stop: from its {@link PackedFile}, or else from Tomcat's. */
+public final class SavedSessions implements Closeable {
+  /** Saving a value takes several copies of it, and Tomcat must still start. */
+  private static final long VALUE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  public final boolean isPacked;
+
+  private final DataInputStream in;
+  private final Manager manager;
+  private final ClassLoader loader;
+  private ObjectInputStream objects;
+
+  public SavedSessions(Path plain, Manager manager, ClassLoader loader) throws IOException {
+    this.manager = manager;
+    this.loader = loader;
+    isPacked = hasPacked(plain);
+    // One of an earlier stop could bring back a session that has ended since.
+    if (!isPacked) deletePacked(plain);
+    in = open(isPacked ? PackedFile.beside(plain) : plain);
+  }
+
+  public static void deletePacked(Path plain) throws IOException {
+    if (Files.isRegularFile(PackedFile.beside(plain))) Files.delete(PackedFile.beside(plain));
+  }
+
+  private static DataInputStream open(Path file) throws IOException {
+    return new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
+  }
+
+  private static boolean hasPacked(Path plain) {
+    try (DataInputStream head = open(PackedFile.beside(plain))) {
+      if (head.readInt() != PackedFile.FORMAT) return false;
+      byte[] stamp = new byte[PackedFile.STAMP_BYTES];
+      head.readFully(stamp);
+      return Arrays.equals(stamp, PackedFile.stampOf(plain));
+    } catch (IOException absentOrTorn) {
+      return false;
+    }
+  }
+
+  /** Call it once, and then {@link #next} so many times. */
+  public int readCount() throws IOException, ClassNotFoundException {
+    if (isPacked) {
+      in.readFully(new byte[Integer.BYTES + PackedFile.STAMP_BYTES]);
+      return in.readInt();
+    }
+    objects = new CustomObjectInputStream(in, loader);
+    return (Integer) objects.readObject();
+  }
+
+  public SavedSession next() throws IOException, ClassNotFoundException {
+    SavedSession session = new SavedSession(manager);
+    if (!isPacked) {
+      session.readObjectData(objects);
+      return session;
+    }
+    session.begin(readText(), in.readLong(), in.readLong());
+    session.setMaxInactiveInterval(in.readInt());
+    String authType = readText();
+    if (in.readBoolean()) {
+      String label = readText();
+      Object principal = readValue();
+      if (principal instanceof Principal) {
+        session.setPrincipal((Principal) principal);
+        session.setAuthType(authType.isEmpty() ? null : authType);
+      } else session.leftOut.add(label);
+    }
+    for (int left = in.readInt(); left > 0; left--)
+      session.put(readText(), readText(), readValue());
+    return session;
+  }
+
+  private String readText() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int left = in.readInt(); left > 0; left--) text.append(in.readChar());
+    return text.toString();
+  }
+
+  /** Null for a value that was not written, or cannot be read. */
+  @SuppressWarnings("PMD.AvoidCatchingThrowable") // reason: a readObject may throw anything
+  private Object readValue() throws IOException {
+    List<InputStream> parts = new ArrayList<>();
+    long bytes = 0;
+    int length = in.readInt();
+    for (; length > 0; length = in.readInt()) {
+      if (length > PackedFile.CHUNK_BYTES_MAX) throw new StreamCorruptedException();
+      byte[] part = new byte[length];
+      in.readFully(part);
+      bytes += length;
+      if (bytes <= VALUE_BYTES_MAX) parts.add(new ByteArrayInputStream(part));
+    }
+    if (length != PackedFile.WHOLE || bytes > VALUE_BYTES_MAX) return null;
+    try (ObjectInputStream value =
+        new CustomObjectInputStream(
+            new SequenceInputStream(Collections.enumeration(parts)), loader)) {
+      return value.readObject();
+    } catch (Throwable unreadable) {
+      return null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

@@ -1,0 +1,171 @@
+package sessionmesh.tomcat.internal.keep;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.apache.catalina.Manager;
+import org.apache.catalina.session.StandardSession;
+import sessionmesh.tomcat.internal.attribute.TrialWrite;
+import sessionmesh.tomcat.internal.attribute.TrialWrite.Reason;
+import sessionmesh.tomcat.internal.container.Activation;
+import sessionmesh.tomcat.internal.login.LoginCodec;
+import sessionmesh.tomcat.internal.value.AttributeCodec;
+
+/** Tries to write the values of one plain Manager's sessions, while users are served. */
+public final class Survey {
+  private static final int SECONDS_MAX = 10;
+  private static final int VALUE_SECONDS_MAX = 2;
+  private static final int SESSIONS_MAX = 100_000;
+  private static final int STUCK_MAX = 3;
+
+  /** For each reason, so that doubts cannot crowd out a fault. */
+  private static final int FINDINGS_MAX = 50;
+
+  /** The bytes of each session that was tried to its end, in ascending order. */
+  public final List<Long> sizes = new ArrayList<>();
+
+  /** The number of sessions by reason, attribute, its class, and the class at fault. */
+  public final Map<List<String>, Integer> findings = new LinkedHashMap<>();
+
+  /** Whether findings were left out. */
+  public boolean hasMore;
+
+  private final LiveValues live;
+  private final ExecutorService workers;
+  private final BooleanSupplier isCancelled;
+  private final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+
+  /** The name and class of each value whose thread has not returned in time. */
+  private final List<String> stuck = new ArrayList<>();
+
+  public Survey(Manager manager, ClassLoader loader, BooleanSupplier isCancelled) {
+    this.isCancelled = isCancelled;
+    live = new LiveValues(manager);
+    workers = Executors.newCachedThreadPool(work -> worker(work, loader));
+  }
+
+  /** With this property, Java calls every toString, which takes nested locks. */
+  public static boolean isSafe() {
+    return !Boolean.getBoolean("sun.io.serialization.extendedDebugInfo");
+  }
+
+  public int sessions() {
+    return live.sessions.size();
+  }
+
+  public void run() {
+    try {
+      for (StandardSession session : live.sessions) {
+        if (isOver()) break;
+        Set<List<String>> found = new HashSet<>();
+        look(session, found);
+        found.forEach(this::count);
+      }
+    } finally {
+      // No interrupt: it would close a channel that the application's writeObject uses.
+      workers.shutdown();
+    }
+    Collections.sort(sizes);
+  }
+
+  private boolean isOver() {
+    return stuck.size() >= STUCK_MAX
+        || sizes.size() >= SESSIONS_MAX
+        || System.nanoTime() - endNanos > 0
+        || isCancelled.getAsBoolean();
+  }
+
+  private void look(StandardSession session, Set<List<String>> found) {
+    Map<String, Object> values = LiveValues.of(session);
+    if (values == null) return;
+    values.computeIfAbsent(LoginCodec.SHOWN_AS, name -> session.getPrincipal());
+    long bytes = 0;
+    long shareable = 0;
+    long largestBytes = 0;
+    String largest = null;
+    for (Map.Entry<String, Object> each : values.entrySet()) {
+      if (isOver()) return;
+      String name = each.getKey();
+      Object value = each.getValue();
+      TrialWrite trial = attempt(name, value);
+      // A request may have been in the middle of a change.
+      if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
+        trial = attempt(name, value);
+      if (trial == null) {
+        found.add(finding(Reason.BUSY, name, value, value.getClass().getName()));
+      } else if (trial.reason == null) {
+        shareable += trial.bytes;
+        if (trial.bytes > largestBytes) largest = name;
+        largestBytes = Math.max(largestBytes, trial.bytes);
+      } else {
+        found.add(finding(trial.reason, name, value, trial.culprit));
+        // After a failure, the stream has the exception too.
+        if (trial.reason != Reason.UNSERIALIZABLE && trial.reason != Reason.THROWS)
+          bytes += trial.bytes;
+      }
+    }
+    sizes.add(bytes + shareable);
+    if (shareable <= TrialWrite.BYTES_MAX) return;
+    Object value = values.get(largest);
+    found.add(finding(Reason.LARGE, largest, value, value.getClass().getName()));
+  }
+
+  /** Null if it has not come to an end. */
+  private TrialWrite attempt(String name, Object value) {
+    TrialWrite trial = new TrialWrite(value);
+    if (AttributeCodec.isImmutable(value)) {
+      trial.run();
+      return trial;
+    }
+    String kind = name + " " + value.getClass().getName();
+    // An attribute that always hangs must leave a thread for the others.
+    if (Collections.frequency(stuck, kind) >= STUCK_MAX - 1) return null;
+    try {
+      return workers.submit(trial::run, trial).get(VALUE_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (TimeoutException | InterruptedException | ExecutionException unfinished) {
+      trial.abandon();
+      stuck.add(kind);
+      return null;
+    }
+  }
+
+  private List<String> finding(Reason reason, String name, Object value, String culprit) {
+    boolean mayPack =
+        reason.compareTo(Reason.BUSY) < 0
+            && Activation.listens(value)
+            && value instanceof Serializable;
+    return Arrays.asList(
+        (mayPack ? Reason.LISTENER : reason).name(),
+        live.shown(name),
+        value.getClass().getName(),
+        culprit);
+  }
+
+  private void count(List<String> finding) {
+    boolean fits =
+        findings.containsKey(finding)
+            || findings.keySet().stream().filter(each -> each.get(0).equals(finding.get(0))).count()
+                < FINDINGS_MAX;
+    if (fits) findings.merge(finding, 1, Integer::sum);
+    else hasMore = true;
+  }
+
+  private static Thread worker(Runnable work, ClassLoader loader) {
+    Thread thread = new Thread(work, "session-mesh-survey");
+    thread.setContextClassLoader(loader);
+    thread.setDaemon(true);
+    return thread;
+  }
+}

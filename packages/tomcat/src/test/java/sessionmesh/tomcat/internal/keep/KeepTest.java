@@ -1,0 +1,227 @@
+package sessionmesh.tomcat.internal.keep;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Vector;
+import java.util.concurrent.TimeUnit;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.session.StandardManager;
+import org.apache.catalina.session.StandardSession;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The survey and the second file, on the sessions of Tomcat's own Manager. */
+class KeepTest {
+  private static final ClassLoader LOADER = Thread.currentThread().getContextClassLoader();
+  private final StandardManager manager = new StandardManager();
+  private Path plain;
+
+  static class Base {
+    final int size;
+
+    Base(int size) {
+      this.size = size;
+    }
+  }
+
+  static class Child extends Base implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    Child() {
+      super(1);
+    }
+  }
+
+  static class Throwing implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      throw new IllegalStateException("a secret");
+    }
+  }
+
+  static class Tolerant implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      try {
+        out.writeObject(new Object());
+      } catch (NotSerializableException expected) {
+        out.writeObject(null);
+      }
+    }
+  }
+
+  static class Locking implements Serializable {
+    private static final long serialVersionUID = 1L;
+    final Serializable inner = new Vector<>();
+
+    private synchronized void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+    }
+  }
+
+  @BeforeEach
+  void setUp(@TempDir Path folder) {
+    StandardContext context = new StandardContext();
+    context.setName("/shop");
+    manager.setContext(context);
+    plain = folder.resolve("SESSIONS.ser");
+    manager.setPathname(plain.toString());
+  }
+
+  private StandardSession add(String name, Object value) {
+    StandardSession session =
+        (StandardSession) manager.createSession("id" + manager.getActiveSessions());
+    session.setAttribute("user", "ada");
+    session.setAttribute(name, value);
+    return session;
+  }
+
+  private static Object deep() {
+    Object[] chain = {};
+    for (int level = 0; level < 100_000; level++) chain = new Object[] {chain};
+    return chain;
+  }
+
+  private Survey survey() {
+    Survey survey = new Survey(manager, LOADER, () -> false);
+    survey.run();
+    return survey;
+  }
+
+  private String findings() {
+    Map<String, String> all = new TreeMap<>();
+    survey()
+        .findings
+        .forEach(
+            (each, count) ->
+                all.put(
+                    each.get(1),
+                    count + " " + each.get(0) + " " + each.get(3).replaceAll(".*[.$]", "")));
+    return all.toString();
+  }
+
+  private void stop() throws IOException {
+    PackedFile file = new PackedFile(plain);
+    file.write(manager);
+    Files.write(plain, new byte[] {1});
+    file.stamp();
+  }
+
+  @Test
+  void theSurveyNamesTheClassAtFault() {
+    add("a", Arrays.asList(new Base(1)));
+    add("b", Arrays.asList(new Child()));
+    add("c", Arrays.asList(new Tolerant[0], new Throwing()));
+    add("d", deep());
+    add("e", new byte[5 << 20]).setAttribute("f", new byte[4 << 20]);
+    assertEquals(
+        "{a=1 UNSERIALIZABLE Base, b=1 CONSTRUCTOR Child, c=1 THROWS Throwing, d=1 DEEP Object;, e=1 LARGE [B}",
+        findings());
+  }
+
+  @Test
+  void theSurveyPassesWhatCanBeShared() {
+    add("a", new Tolerant());
+    add("b", Collections.synchronizedMap(Collections.singletonMap(TimeUnit.DAYS, new Vector<>())));
+    add("org.apache.tomcat.websocket.server.WsHttpSessionBindingListener", new Object());
+    assertEquals("{}", findings());
+  }
+
+  @Test
+  void theSurveyDoesNotJudgeALockedValueButGoesOn() {
+    Locking held = new Locking();
+    for (int count = 0; count < 5; count++) add("a", held).setAttribute("b", new Base(1));
+    add("c", new Locking());
+    synchronized (held) {
+      assertEquals("{a=5 BUSY Locking, b=5 UNSERIALIZABLE Base, c=1 LOCKS Vector}", findings());
+    }
+  }
+
+  @Test
+  void theSurveyHidesANameThatWasMadeForOneSessionEvenInASecondRun() {
+    String ofCode = Base.class.getSimpleName() + ".KEY";
+    for (int count = 0; count < 2; count++)
+      add(ofCode, new Child()).setAttribute(String.join("@", "ada", "example.com"), new Base(1));
+    survey();
+    assertEquals("{=2 UNSERIALIZABLE Base, Base.KEY=2 CONSTRUCTOR Child}", findings());
+  }
+
+  @Test
+  void theSurveyNeitherRenewsNorEndsAnOverdueSession() {
+    StandardSession session = add("a", "tea");
+    session.setCreationTime(1);
+    assertEquals(1, survey().sizes.size());
+    assertEquals(1, session.getThisAccessedTimeInternal());
+    assertEquals(1, manager.getActiveSessions());
+  }
+
+  @Test
+  void theSurveyBoundsItsFindings() {
+    for (int count = 0; count < 60; count++) add(("bean" + count).intern(), new Object());
+    assertEquals(50, survey().findings.size());
+    assertTrue(survey().hasMore);
+  }
+
+  @Test
+  void aBadValueCostsOnlyItselfAndStaysInTheLiveSession() throws Exception {
+    for (Object bad :
+        Arrays.asList(new Base(1), Arrays.asList(new Base(1)), new Child(), new Throwing(), deep()))
+      add("cart", bad).setCreationTime(System.currentTimeMillis() - 600_000);
+    stop();
+    assertEquals(
+        "rw-------",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(PackedFile.beside(plain))));
+    try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
+      assertEquals(5, all.readCount());
+      for (StandardSession live : new LiveValues(manager).sessions) {
+        SavedSession saved = all.next();
+        assertEquals("ada", saved.getAttribute("user"));
+        assertNull(saved.getAttribute("cart"));
+        assertEquals(10, saved.getIdleTimeInternal() / 60_000);
+        String type = live.getAttribute("cart").getClass().getName();
+        assertEquals(Collections.singleton("\"cart\" (" + type + ")"), saved.leftOut);
+      }
+    }
+  }
+
+  @Test
+  void theSecondFileOfAnotherStopIsDeletedUnread() throws IOException {
+    add("cart", "tea");
+    stop();
+    Files.setLastModifiedTime(plain, FileTime.fromMillis(0));
+    assertUnused();
+    stop();
+    FileTime time = Files.getLastModifiedTime(plain);
+    Files.setLastModifiedTime(Files.write(plain, new byte[] {2}), time);
+    assertUnused();
+    // Tomcat is killed before it has saved.
+    new PackedFile(plain).write(manager);
+    assertUnused();
+  }
+
+  private void assertUnused() throws IOException {
+    try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
+      assertFalse(all.isPacked);
+      assertFalse(Files.exists(PackedFile.beside(plain)));
+    }
+  }
+}
