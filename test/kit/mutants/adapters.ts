@@ -184,4 +184,32 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     replace: "false) replica",
     tests: ["test/quick/session-mesh/users/revoke.test.ts"],
   },
+  {
+    name: "an unset session gets a version cookie",
+    file: "packages/session-mesh/src/adapters/request-session.ts",
+    find: "if (!isPublished) return { send: true, setCookies: cookies };",
+    replace: "",
+    tests: ["packages/session-mesh/src/adapters/request-session.steps.test.ts"],
+  },
+  {
+    name: "a vain wait for lack of a version cookie is not counted",
+    file: "packages/session-mesh/src/adapters/request-session.ts",
+    find: 'use === "avoided" ? this.#share()',
+    replace: "true ? this.#share()",
+    tests: ["packages/session-mesh/src/adapters/request-session.steps.test.ts"],
+  },
+  {
+    name: "a counter with a reserved name outlives a login",
+    file: "packages/session-mesh/src/adapters/request-session.ts",
+    find: " && baseline === this.#baseline",
+    replace: "",
+    tests: ["packages/session-mesh/src/adapters/request-session.steps.test.ts"],
+  },
+  {
+    name: "a late save skips an empty provisional session",
+    file: "packages/session-mesh/src/adapters/request-session.ts",
+    find: 'isLate && this.#status === "new"',
+    replace: "isLate",
+    tests: ["packages/session-mesh/src/adapters/request-session.steps.test.ts"],
+  },
 ];

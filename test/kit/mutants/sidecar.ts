@@ -247,4 +247,11 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     replace: "new Map()",
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
+  {
+    name: "a save answers for the next session of its key",
+    file: "apps/sidecar/src/keyspace/sessions.ts",
+    find: "now.session === key.session",
+    replace: "true",
+    tests: ["apps/sidecar/src/keyspace/sessions.test.ts"],
+  },
 ];

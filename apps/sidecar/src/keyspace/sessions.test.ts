@@ -186,6 +186,20 @@ describe("P5: a write that one sidecar lacks", () => {
     expect(await loading).toMatchObject({ status: "destroyed", fields: [], isStale: false });
   });
 
+  test("gets its version cookie although the key has begun another session meanwhile", async () => {
+    const lifetimeMs = 60_000;
+    const { cluster, clock, a, b } = await start(3, { lifetimeMs });
+    // The two saves fall on either side of the moment at which a key's next session begins.
+    await clock.advance(lifetimeMs - 1 - (clock.now() % lifetimeMs));
+    cluster.stall(a.mesh);
+    const saving = a.save({ user: "ada" }, { mode: "create" });
+    await clock.advance(2);
+    await b.save({ user: "bob" }, { mode: "create" });
+    cluster.stall(a.mesh, b.mesh);
+    expect((await saving).cookies).toHaveLength(1);
+    expect(fieldsOf(await a.load())).toEqual({ user: "bob" });
+  });
+
   test("is awaited by a save whose response can set no cookie", async () => {
     const { cluster, a, isWaiting } = await behind();
     const saving = a.save({ n: "1" }, { isCookieless: true });

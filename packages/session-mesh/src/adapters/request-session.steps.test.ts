@@ -1,5 +1,5 @@
 /** Requests that a test takes step by step, so that other things can happen between the steps. */
-import { beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   Browser,
   opened,
@@ -10,7 +10,10 @@ import {
 } from "../../../../test/kit/index.js";
 import { MeshStore } from "../express-session/mesh-store.js";
 import type { Event, Mesh } from "../index.js";
+import { createMeshOn } from "../node/create-mesh.js";
+import { CuttableNetwork } from "../testing/cuttable-network.js";
 import type { TestNodeOptions } from "../testing/index.js";
+import { MovableClock } from "../testing/movable-clock.js";
 import { requestCookies } from "./cookie-headers.js";
 import { type CookieJar, meshSession } from "./fetch.js";
 import { koaSessionClass } from "./koa-session.js";
@@ -184,6 +187,30 @@ describe("P5: a write that one node lacks", () => {
     expect(await isWaiting(response)).toBe(true);
     await cluster.heal();
     expect(await response).toEqual(NO_COOKIES);
+  });
+
+  test("needs no version cookie if the handler has unset its session", async () => {
+    const { user, a } = await behind();
+    const request = await a.begin({ published: () => undefined });
+    request.session.n = 1;
+    await request.session.save();
+    expect(await request.sendHead()).toEqual(NO_COOKIES);
+    expect(await a.read(user)).toEqual({ user: "ada", n: 1 });
+  });
+
+  test("is awaited when all version cookies are under way, and then counts as degraded", async () => {
+    const { clock, a, isWaiting } = await behind();
+    const requests = await Promise.all(Array.from({ length: 8 }, () => a.begin()));
+    const responses = [];
+    for (const [n, request] of requests.entries()) {
+      request.session.n = n;
+      responses.push(request.sendHead());
+      await clock.advance(1);
+    }
+    expect(await isWaiting(Promise.all(responses))).toBe(true);
+    await clock.advance(DEADLINE_MS);
+    await Promise.all(responses);
+    expect(a.events).toContainEqual(expect.objectContaining({ degraded: true }));
   });
 
   test("is marked there as missing if a server action has waited in vain", async () => {
@@ -677,6 +704,89 @@ describe("what a handler calls", () => {
     await a.serve((session) => session.counter("save").increment());
     const { session } = await a.begin();
     expect([session.counter("save").increment(), { ...session }]).toEqual([2, { user: "ada" }]);
+  });
+
+  test("a counter with a reserved name does not reach the session after a login", async () => {
+    const { a } = await loggedIn(1);
+    const request = await a.begin({ isOneObject: true });
+    const counter = request.session.counter("save");
+    await request.session.regenerate();
+    request.session.user = "bob";
+    counter.increment();
+    await request.sendHead();
+    expect((await a.begin()).session.counter("save").increment()).toBe(1);
+  });
+});
+
+describe("a save after the headers", () => {
+  test("P9: stores an empty provisional session, whose user has the cookie", async () => {
+    const { b } = await loggedInBeyondCut();
+    const request = await b.begin();
+    await request.sendHead();
+    expect((await request.session.save()).status).toBe("committed");
+  });
+});
+
+describe("the problem stale-reads, after a server action", () => {
+  type App = ReturnType<typeof appOn>;
+
+  /** For ten minutes, its nodes cannot rule out a member at the seed that never answers. */
+  async function withSpareSeed(nodes: number) {
+    const network = new CuttableNetwork();
+    const user = new Browser();
+    const names = ["a", "b"].slice(0, nodes);
+    const seeds = [...names, "spare"].map((name) => `memory://${name}`);
+    const clock = new MovableClock(() => network.delivered());
+    const add = async (node: string) => {
+      const transport = network.transport(node);
+      const mesh = await createMeshOn(clock, { node, seeds, transport, log: () => {} });
+      onTestFinished(async () => void (await mesh.close({ drain: false })));
+      await clock.advance(10_000);
+      return appOn(mesh, {}, user);
+    };
+    const apps: App[] = [];
+    for (const name of names) apps.push(await add(name));
+    return { a: apps[0]!, b: apps.at(-1)!, network, clock, add };
+  }
+
+  async function act(app: App): Promise<void> {
+    const action = await app.begin({ avoidsVersionCookies: true });
+    action.session.n = 1;
+    await action.sendHead();
+  }
+
+  const hasProblem = ({ mesh }: App) => mesh.problems.list().some(({ id }) => id === "stale-reads");
+
+  test.each([1, 2])("is not raised by a spare seed beside %i nodes", async (nodes) => {
+    const { a } = await withSpareSeed(nodes);
+    await act(a);
+    const { session, isMarkedStale } = await a.begin();
+    expect([session.n, session.isStale, isMarkedStale]).toEqual([1, true, true]);
+    expect([a.countOf("stale-served"), hasProblem(a)]).toEqual([1, false]);
+  });
+
+  test("is raised beside a spare seed if a known member is silent", async () => {
+    const { a, b, network, clock } = await withSpareSeed(2);
+    await act(a);
+    network.cut([a.mesh.address]);
+    await clock.advance(10_000);
+    expect([await b.read(), hasProblem(b)]).toEqual([{ n: 1 }, true]);
+  });
+
+  test("is raised by a lone node that has lost the session in a restart", async () => {
+    const { a, add } = await withSpareSeed(1);
+    await act(a);
+    await a.mesh.close({ drain: false });
+    const restarted = await add("a");
+    expect([await restarted.read(), hasProblem(restarted)]).toEqual([{}, true]);
+  });
+
+  test("is raised if the action's node has crashed with the write", async () => {
+    const { cluster, a, b } = await loggedIn(2);
+    await cluster.cut(a.mesh);
+    await act(a);
+    await cluster.crash(a.mesh);
+    expect([await b.read(), hasProblem(b)]).toEqual([{ user: "ada" }, true]);
   });
 });
 

@@ -261,7 +261,8 @@ export class Session {
     this.#incoming = incoming;
     if (result.staleness) {
       this.#lost = result.staleness.lost;
-      this.#adapter.mesh.note("stale-served", id);
+      const lacksSession = this.#versionCookies.hasSeenMore && result.status !== "found";
+      this.#adapter.mesh.noteStale(id, result.staleness.missing.length > 0 || lacksSession);
       this.#isStale = true;
       this.#host.markStale();
     }

@@ -337,6 +337,15 @@ describe("P12: connections from outside the cluster", () => {
     expect(status).toBe(403);
   });
 
+  test("handshakes that time out share one line of the log, and are no invalid frames", async () => {
+    const logged: string[] = [];
+    const a = await node("a", { log: (line) => void logged.push(line) });
+    const events = recordEvents(a);
+    await Promise.all([1, 2].map(() => sendAndWaitForClose(a.address, [])));
+    expect(events.map(({ type }) => type)).not.toContain("frame-rejected");
+    expect(logged.filter((line) => line.includes("SM_HANDSHAKE_TIMED_OUT"))).toHaveLength(1);
+  });
+
   test("a malformed or oversized frame before authentication is reported and closes the link", async () => {
     const a = await node("a");
     const events = recordEvents(a);

@@ -292,11 +292,21 @@ export class Mesh {
   }
 
   /**
-   * @internal For adapters: reports that a session changed after the headers were sent, may be stale (P5), or
+   * @internal For adapters: reports that a session changed after the headers were sent, or
    * may live on an unreachable node (P9).
    */
-  note(type: "changed-after-headers" | "stale-served" | "miss-incomplete", id: string): void {
+  note(type: "changed-after-headers" | "miss-incomplete", id: string): void {
     this.#emit({ type, session: this.sessions.exact.nameOf(id) }, this.nowMs());
+  }
+
+  /**
+   * @internal For adapters: reports a response that is marked as stale (P5). That is no problem if
+   * it can only lack the changes of a node that nobody has seen.
+   */
+  noteStale(id: string, isKnownToLack: boolean): void {
+    const event = { type: "stale-served", session: this.sessions.exact.nameOf(id) } as const;
+    if (isKnownToLack || !this.#requireReplica().missesOnlyUnknown) this.problems.hear(event);
+    this.#tellListeners(event, this.nowMs());
   }
 
   /** @internal For adapters: writes a line to this node's log. */
@@ -468,6 +478,7 @@ export class Mesh {
         this.#emitNow({ type: "peer-refused", address, ...refusal }),
       misbehaved: (remote, reason) =>
         this.#emitNow({ type: "frame-rejected", peer: undefined, reason: `${remote}: ${reason}` }),
+      timedOut: (remote) => this.#log.handshakeTimedOut(remote),
     };
   }
 
@@ -476,6 +487,10 @@ export class Mesh {
   #emit(body: EventBody, atMs: Millis): void {
     this.problems.hear(body);
     this.#log.hear(body);
+    this.#tellListeners(body, atMs);
+  }
+
+  #tellListeners(body: EventBody, atMs: Millis): void {
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
     const event = Object.assign(body, { atMs });

@@ -53,6 +53,7 @@ class Station {
         refused: ({ remote, code, byPeer }) =>
           void this.heard.push(`refused ${remote} ${code} ${byPeer ? "by peer" : "by us"}`),
         misbehaved: (remote, reason) => void this.heard.push(`misbehaved ${remote}: ${reason}`),
+        timedOut: (remote) => void this.heard.push(`timed out ${remote}`),
       },
     });
     opened.push(this);
@@ -248,8 +249,23 @@ describe("P12: links", () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     const { reasons } = await stranger("memory://a");
     vi.advanceTimersByTime(3_001);
-    await vi.waitFor(() => expect(reasons).toEqual(["no proof of the secret in time"]));
-    expect(a.heard).toEqual(["misbehaved memory://stranger: no proof of the secret in time"]);
+    await vi.waitFor(() => expect(reasons).toEqual(["the handshake has timed out"]));
+    expect(a.heard).toEqual(["timed out memory://stranger"]);
+  });
+
+  test("a dial that gets no answer fails at the deadline, and blames nobody", async () => {
+    const frozen = network.transport("frozen");
+    const received = vi.fn<() => void>();
+    await frozen.listen(() => (received(), { received, closed() {} }));
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    const a = new Station("a");
+    a.links.dial("memory://frozen");
+    await vi.waitFor(() => expect(received).toHaveBeenCalled());
+    vi.advanceTimersByTime(3_001);
+    expect(a.heard).toEqual([
+      "timed out memory://frozen",
+      "dial failed memory://frozen unreachable: the handshake has timed out",
+    ]);
   });
 
   test("the oldest unauthenticated connection is closed to make room for a member", async () => {

@@ -45,6 +45,8 @@ export interface LinksObserver {
   refused(refusal: Refusal): void;
   /** The remote end violated the protocol. */
   misbehaved(remote: string, reason: string): void;
+  /** A handshake did not finish in time. Either end may have been slow. */
+  timedOut?(remote: string): void;
 }
 
 /** The bounds that depend on the node's limits. */
@@ -187,12 +189,15 @@ export class Links {
       this.#observer.refused({ remote, code, byPeer, detail });
     } else if (failure.kind === "misbehaved") {
       this.#observer.misbehaved(remote, failure.detail);
+    } else if (failure.kind === "timed-out") {
+      this.#observer.timedOut?.(remote);
     }
   }
 
   #dialFailed(address: string, failure: ProvingFailure): void {
     const { kind, detail } = failure;
     if (kind === "misbehaved") this.#observer.misbehaved(address, detail);
+    if (kind === "timed-out") this.#observer.timedOut?.(address);
     if (kind !== "refused") {
       this.#observer.dialFailed(address, { code: "unreachable", detail });
       return;
@@ -214,6 +219,7 @@ type ProvingFailure =
       readonly detail: string;
     }
   | { readonly kind: "misbehaved"; readonly detail: string }
+  | { readonly kind: "timed-out"; readonly detail: string }
   | { readonly kind: "lost"; readonly detail: string };
 
 /** Runs the handshake on a new connection, then hands its frames to the listener from `proved`. */
@@ -239,7 +245,7 @@ export function proveConnection(
     observer.failed(failure);
   };
   const cancelDeadline = after(HANDSHAKE_DEADLINE_MS, () => {
-    fail({ kind: "misbehaved", detail: "no proof of the secret in time" });
+    fail({ kind: "timed-out", detail: "the handshake has timed out" });
   });
 
   const onStep = (step: HandshakeStep): void => {
