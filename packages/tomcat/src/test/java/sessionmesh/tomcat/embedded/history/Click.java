@@ -49,6 +49,15 @@ final class Click {
   /** Of its latest step. */
   int place;
 
+  /** The id in its response's cookie; null if it has none, or the browser has dropped it. */
+  String leftWith;
+
+  /** Whether Tomcat has logged a user in for it. The Manager knows of no other login here. */
+  boolean hasLoggedIn;
+
+  /** Whether Tomcat has answered its password with a 408, and ended its session. */
+  boolean isRefused;
+
   String cameWith;
   boolean hasOldId;
   boolean isOver;
@@ -81,9 +90,10 @@ final class Click {
     open(path, user);
     Map<String, String> result = nextResult();
     boolean isPassword = path.endsWith("_check");
-    boolean isRefused = isPassword && result.containsValue("408");
+    isRefused = isPassword && result.containsValue("408");
+    hasLoggedIn = isPassword && !isRefused;
     if (isRefused && !hasOldId) logouts.put(place, false);
-    if ((isPassword && !isRefused) || result.containsValue("/login")) changes.add(place);
+    if (hasLoggedIn || result.containsValue("/login")) changes.add(place);
     return result;
   }
 
