@@ -44,6 +44,7 @@ public final class Sidecar {
       Pattern.compile("\"mesh\":\"[^\"]*:(\\d+)\".*\"redis\":\\[\"[^\"]*:(\\d+)\"");
 
   private static List<Sidecar> shared;
+  private static Sidecar small;
 
   /** Where Tomcats connect. */
   public final int port;
@@ -89,6 +90,17 @@ public final class Sidecar {
       shared = List.of(first, second);
     }
     return shared.get(index);
+  }
+
+  /**
+   * One for all tests that list sessions. The jar reuses the listing of a sidecar with many keys.
+   */
+  public static synchronized Sidecar small() throws Exception {
+    if (small == null) {
+      small = forAllTests();
+      small.awaitPeers(0);
+    }
+    return small;
   }
 
   private static Sidecar forAllTests(String... flags) throws IOException {

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.catalina.LifecycleException;
+import org.apache.catalina.core.StandardContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class ManagerOptionsTest {
@@ -40,5 +43,40 @@ class ManagerOptionsTest {
       assertEquals(
           Arrays.asList("one", "two"), SecretFile.lines("keyFile", "key", folder.toFile()));
     }
+  }
+
+  @Test
+  void aSecretFileMustHoldItsSecretAndNothingElse(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("secret");
+    manager.setContext(new StandardContext());
+    manager.setKeyFile(file.toString());
+    manager.setPasswordFile(file.toString());
+    Files.writeString(file, " # a comment that is long enough\n a key of sixteen letters \n");
+    assertEquals(List.of("a key of sixteen letters"), manager.readKeys());
+    assertRefused("more than one line", manager::readPassword);
+    Files.writeString(file, "short");
+    assertEquals("short", manager.readPassword());
+    assertRefused("at least 16 characters", manager::readKeys);
+    Files.writeString(file, " \n");
+    assertRefused("is empty", manager::readPassword);
+    Files.writeString(file, "x".repeat(70_000));
+    assertRefused("is too large", manager::readKeys);
+    manager.setPassword("another");
+    assertRefused("SM_TOMCAT_PASSWORD_TWICE", manager::readPassword);
+  }
+
+  @Test
+  void anUnknownWordOrASealWithoutAKeyStopsTheStart() {
+    manager.setSealed(true);
+    assertRefused("SM_TOMCAT_SEALED_NO_KEY", manager::checkOptions);
+    manager.setUnserializable("ignore");
+    assertRefused("ignore", manager::checkOptions);
+    manager.setOnError("never");
+    assertRefused("never", manager::checkOptions);
+  }
+
+  private static void assertRefused(String text, Executable call) {
+    String message = assertThrows(LifecycleException.class, call).getMessage();
+    assertTrue(message.contains(text), message);
   }
 }

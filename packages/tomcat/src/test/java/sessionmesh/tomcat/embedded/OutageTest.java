@@ -263,4 +263,34 @@ class OutageTest {
             });
     assertEquals("null false", page.toString());
   }
+
+  @Test
+  void anEmptySessionIsMarkedAsUnknownAndItsOutageIsCounted() throws Exception {
+    Server server = startLinked("empty");
+    server.set(user, "x", 1);
+    link.cut();
+    assertEquals(
+        "true",
+        server
+            .serve(user, (request, response) -> request.getAttribute("session-mesh.unknown"))
+            .toString());
+    assertEquals(1, server.manager().getOutages());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoginOrALogoutThatMeetsAnOutageIsCounted(boolean isLogin) throws Exception {
+    Server server = startLinked("empty");
+    server.set(user, "x", 1);
+    Server.Code code =
+        (request, response) -> {
+          HttpSession session = request.getSession();
+          link.cut();
+          return assertThrows(
+              MeshUnavailableException.class,
+              isLogin ? request::changeSessionId : session::invalidate);
+        };
+    assertEquals(503, server.serve(user, code).status());
+    assertEquals(1, server.manager().getOutages());
+  }
 }

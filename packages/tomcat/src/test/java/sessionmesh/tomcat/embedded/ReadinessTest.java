@@ -12,6 +12,7 @@ import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Link;
 import sessionmesh.kit.Pair;
 import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.Readiness;
 
 /** What the readiness route tells a load balancer. */
@@ -106,5 +107,15 @@ class ReadinessTest {
     server.tomcat.stop();
     assertEquals("ready", server.start().check());
     assertEquals("1", server.get(user, "x"));
+  }
+
+  @Test
+  void answersAlthoughTheOnlyManagerHasNeverStarted() throws Exception {
+    Server server = new Site().prepare(manager -> {}).start();
+    StandardContext broken = new StandardContext();
+    broken.setPath("/shop");
+    broken.setParent(server.tomcat.getHost());
+    broken.setManager(new MeshManager());
+    assertEquals("ready", server.check());
   }
 }

@@ -11,6 +11,7 @@ import org.apache.catalina.Lifecycle;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardThreadExecutor;
 import org.apache.catalina.valves.rewrite.RewriteValve;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -191,6 +192,27 @@ class ReplaceTest {
     assertEquals(404, user.get(server.url("/shop/")).status());
     assertTrue(Patience.msSince(start) >= 5_000, "A successor has five seconds to appear");
     assertEquals("ready", server.check());
+  }
+
+  @Test
+  void eachReplacementWarnsOnceWithTheBoundOfASharedExecutor() throws Exception {
+    Logs logs = new Logs();
+    Server server = site.prepare(manager -> manager.setHoldMs(1));
+    StandardThreadExecutor shared = new StandardThreadExecutor();
+    shared.setName("shared");
+    shared.setMaxThreads(8_642);
+    server.tomcat.getService().addExecutor(shared);
+    server.tomcat.getConnector().getProtocolHandler().setExecutor(shared);
+    server.start();
+    for (String name : List.of("/shop", "/blog")) {
+      server.add(name);
+      replace(server, name);
+      Browser.Page page = user.get(server.url(name + "/"));
+      assertEquals(503, page.status());
+      assertTrue(page.header("Content-Type").startsWith("text/plain"));
+    }
+    assertEquals(
+        2, logs.with("SM_TOMCAT_HOLD").stream().filter(each -> each.contains("4321")).count());
   }
 
   /** Removes an application, and returns when its successor is held in its start. */

@@ -109,4 +109,11 @@ class SealingTest {
     }
     logs.await("needs keys of at least 16 characters");
   }
+
+  @Test
+  void aStarWithoutAKeyIsAnErrorInTheLog() throws Exception {
+    Logs logs = new Logs();
+    new Site().start(manager -> manager.setAllow("*"));
+    assertEquals(1, logs.with("SM_TOMCAT_NO_KEY").size());
+  }
 }

@@ -2,9 +2,11 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sessionmesh.kit.Patience.untilEquals;
 
+import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.servlet.http.HttpSession;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.authenticator.FormAuthenticator;
+import org.apache.catalina.connector.Request;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;
@@ -27,12 +32,14 @@ import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
 import sessionmesh.kit.Link;
+import sessionmesh.kit.Logs;
 import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.kit.Task;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.MeshSingleSignOn;
+import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.MeshUsers;
 
 /** Whom a single sign-on lets in, for how long, and what its logout ends. */
@@ -94,7 +101,7 @@ class SignOnTest {
     assertEquals(isSealed, !stored.contains(ada.id()), stored);
 
     assertEquals("ok", one.use(ada, HttpSession::invalidate).toString());
-    untilEquals(true, () -> two.ended.contains(ada.cookies.get("SHOP")));
+    Patience.untilEquals(true, () -> two.ended.contains(ada.cookies.get("SHOP")));
     assertEquals("nobody", two.who(holder));
     assertFalse(holder.cookies.containsKey(COOKIE));
     assertEquals("bob", two.who(holderOf(bob)));
@@ -166,7 +173,7 @@ class SignOnTest {
     assertEquals("ada tea", join(one, ada, "/shop") + " " + one.get(ada, "cart"));
 
     one.use(endsFirst ? dropped : ada, HttpSession::invalidate);
-    untilEquals("nobody nobody", () -> two.who(ada) + " " + two.who(dropped));
+    Patience.untilEquals("nobody nobody", () -> two.who(ada) + " " + two.who(dropped));
   }
 
   @Test
@@ -180,8 +187,8 @@ class SignOnTest {
     String joined = ada.cookies.get("SHOP");
     near.use(ada.copy(), HttpSession::invalidate);
     pair.heal();
-    untilEquals("log in, please", () -> ada.get(far.url("/shop/secure")).toString());
-    untilEquals(true, () -> far.ended.contains(joined));
+    Patience.untilEquals("log in, please", () -> ada.get(far.url("/shop/secure")).toString());
+    Patience.untilEquals(true, () -> far.ended.contains(joined));
   }
 
   @Test
@@ -223,7 +230,7 @@ class SignOnTest {
 
     MeshUsers.Logout logout = usersOfShop(two).logOut("ada");
     assertEquals("0 true", logout.ended() + " " + logout.isConfirmed());
-    untilEquals(true, () -> one.ended.contains(ada.id()));
+    Patience.untilEquals(true, () -> one.ended.contains(ada.id()));
     for (String each : List.of("/shop", "/plain", "")) {
       assertEquals("log in, please", ada.copy().get(one.url(each + "/secure")).toString(), each);
     }
@@ -277,7 +284,7 @@ class SignOnTest {
     Browser ada = far.logIn("ada");
     assertFalse(usersOfShop(near).logOut("ada").isConfirmed());
     pair.heal();
-    untilEquals("nobody", () -> far.who(ada.copy()));
+    Patience.untilEquals("nobody", () -> far.who(ada.copy()));
     assertEquals("log in, please", ada.get(near.url("/shop/secure")).toString());
   }
 
@@ -313,5 +320,82 @@ class SignOnTest {
         };
     assertEquals("ok", server.serve(ada, "/plain/", logOut).toString());
     assertEquals("nobody", server.who(ada));
+  }
+
+  @Test
+  void aSignOnWhoseUserWasAlteredLetsNobodyIn() throws Exception {
+    Path key = Files.writeString(Cleanup.directory().resolve("key"), "the key of this year");
+    Server server = start(manager -> manager.setKeyFile(key.toString()));
+    Browser ada = server.logIn("ada");
+    server.sidecar.ask("HSET", keyOfSignOn(server, ada), "p", "FORM\0bob\0user");
+    Browser holder = holderOf(ada);
+    assertEquals("nobody", server.who(holder));
+    assertFalse(holder.cookies.containsKey(COOKIE));
+  }
+
+  @Test
+  void aLoginWhoseSignOnIsLostFailsEvenIfTheApplicationSwallowsThat() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server server = start(Site.behind(link, "fail"));
+    link.beforeChunk(
+        chunk -> {
+          if (chunk.contains("MESH.SAVE") && chunk.contains("-sso:")) throw new IOException("lost");
+        });
+    Server.Code login =
+        (request, response) ->
+            assertThrows(
+                MeshUnavailableException.class, () -> request.login("ada", Server.PASSWORD));
+    assertEquals(503, server.serve(new Browser(), login).status());
+  }
+
+  @Test
+  void theValveSaysWhatItCannotWorkWith() throws Exception {
+    Logs logs = new Logs();
+    Server server = site.prepare(manager -> {});
+    server.tomcat.getHost().getPipeline().addValve(new MeshSingleSignOn());
+    server.add("").setManager(new StandardManager());
+    server.start().logIn("ada");
+    assertFalse(logs.with("SM_TOMCAT_SSO_MANAGER").isEmpty());
+
+    MeshSingleSignOn asking = new MeshSingleSignOn();
+    asking.setContainer(server.tomcat.getHost());
+    asking.setRequireReauthentication(true);
+    assertTrue(
+        assertThrows(LifecycleException.class, asking::start)
+            .getMessage()
+            .contains("SM_TOMCAT_SSO_PASSWORD"));
+  }
+
+  @Test
+  void logOutCountsTheSessionsThatItEnds() throws Exception {
+    Server server = start();
+    server.logIn("ada");
+    assertEquals(1, server.users().logOut("ada").ended());
+  }
+
+  @Test
+  void aSecondLoginUnderOneSignOnReplacesAUserWhoCameWithoutAPassword() throws Exception {
+    Server server = start();
+    Browser user = new Browser();
+    for (String login : List.of("CLIENT_CERT ada", "FORM bob", "FORM ada")) {
+      server.serve(
+          user,
+          (request, response) -> {
+            Field field = request.getClass().getDeclaredField("request");
+            field.setAccessible(true);
+            String[] words = login.split(" ");
+            request.getSession();
+            ((FormAuthenticator) server.context("").getAuthenticator())
+                .register(
+                    (Request) field.get(request),
+                    response,
+                    server.context("").getRealm().authenticate(words[1]),
+                    words[0],
+                    words[1],
+                    null);
+            return "ok";
+          });
+    }
+    assertEquals("bob", server.who(holderOf(user)));
   }
 }

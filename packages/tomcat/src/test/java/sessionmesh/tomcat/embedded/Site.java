@@ -13,6 +13,7 @@ public final class Site {
   private final String keyPrefix = UUID.randomUUID().toString();
   private final Consumer<MeshManager> options;
   private int count;
+  private boolean isSmall;
 
   Site() {
     this(manager -> {});
@@ -21,6 +22,13 @@ public final class Site {
   /** `options` are those of all its Managers. */
   public Site(Consumer<MeshManager> options) {
     this.options = options;
+  }
+
+  /** All its Tomcats use {@link Sidecar#small}. */
+  static Site small() {
+    Site site = new Site();
+    site.isSmall = true;
+    return site;
   }
 
   /** A running Tomcat with a root application. The two shared sidecars take turns. */
@@ -50,7 +58,7 @@ public final class Site {
 
   /** As `start`, but without an application, and not started. */
   public Server prepare(Consumer<MeshManager> own) throws Exception {
-    Sidecar sidecar = Sidecar.shared(count++ % 2);
+    Sidecar sidecar = isSmall ? Sidecar.small() : Sidecar.shared(count++ % 2);
     Consumer<MeshManager> patient =
         manager -> {
           manager.setPort(sidecar.port);

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.value.Digest;
@@ -92,6 +94,108 @@ class SessionContentTest {
     content.set("x", null, visit);
     receive("x", "later");
     assertTrue(save(look(visit)).isEmpty());
+  }
+
+  @Test
+  void anObjectOfOutdatedBytesIsNotTaken() {
+    receive("x", "old");
+    byte[] old = content.bytesOf("x");
+    receive("x", "new");
+    assertFalse(content.addDecoded(new Attribute("x", "old"), old));
+  }
+
+  @Test
+  void aValueThatIsReplacedDuringItsSaveDoesNotReturn() {
+    Visit visit = enter();
+    content.set("x", "first", visit);
+    SessionContent.Draft draft =
+        content.draft(look(visit), Map.of(), false, (field, bytes) -> bytes);
+    content.set("x", "second", enter());
+    content.saved(draft);
+    assertEquals("second", get("x", enter()));
+  }
+
+  @Test
+  void aValueThatIsReplacedOutsideOfRequestsIsNotSavedLater() {
+    content.set("x", "first", null);
+    save(look(null));
+    Visit visit = enter();
+    get("x", visit);
+    List<Snapshot> slow = look(visit);
+    slow.get(0).active = new Digest(bytesOf("changed"));
+    slow.get(0).bytes = bytesOf("changed");
+    content.leave(visit);
+    content.set("x", "second", null);
+    assertTrue(save(slow).isEmpty());
+  }
+
+  @Test
+  void aHandOverKeepsAnOutdatedObjectOnlyForItsRequest() {
+    Visit visit = enter();
+    receive("x", "old");
+    get("x", visit);
+    receive("x", "new");
+    SessionContent other = new SessionContent();
+    Visit own = new Visit(() -> false);
+    other.enter(own);
+    content.handOver(visit, other, own);
+    assertEquals("old", other.find("x", own, false).value);
+    assertEquals(Set.of("x"), other.names(own));
+    assertFalse(other.has("x"));
+  }
+
+  @Test
+  void aDefaultIsAnAttributeUntilItIsRemoved() {
+    content.rebase(Map.of("d:x", bytesOf("default")));
+    assertEquals(Set.of("x"), content.names(null));
+    content.set("x", null, null);
+    assertEquals(Map.of(), content.allButRemoved());
+    assertEquals(List.of(), content.attributes());
+    assertEquals(List.of("d:x"), save(look(null)).removed);
+    assertFalse(content.has("x"));
+  }
+
+  @Test
+  void aLockedValueRemovesItsDefaultAndIsDroppedIfItsSaveFails() {
+    content.rebase(Map.of("d:x", bytesOf("default")));
+    content.set("x", "locked", null);
+    List<Snapshot> snapshots = look(null);
+    snapshots.get(0).kind = Snapshot.Kind.LATER;
+    assertEquals(List.of("d:x"), save(snapshots).removed);
+    content.undoDue(true);
+    assertFalse(content.hasDue() || content.has("x"));
+  }
+
+  @Test
+  void theLastRequestWithAnUnpackedListenerLeavesItToTheWatcher() {
+    receive("x", "listener");
+    Visit first = enter();
+    Visit last = enter();
+    get("x", first);
+    content.find("x", last, true).needsPacking = true;
+    assertEquals(List.of(false, true), List.of(content.leave(first), content.leave(last)));
+    assertEquals(List.of(0, 1), List.of(look(last).size(), look(null).size()));
+  }
+
+  @Test
+  void anObjectThatAnotherThreadSetsAgainIsDueAfterItsRequest() {
+    Visit visit = enter();
+    StringBuilder text = new StringBuilder("a");
+    content.set("x", text, visit);
+    save(look(visit));
+    visit.isDone = true;
+    content.set("x", text.append('b'), null);
+    assertFalse(visit.isDone);
+    content.leave(visit);
+    assertArrayEquals(bytesOf("ab"), save(look(enter())).set.get("a:x"));
+  }
+
+  @Test
+  void aLocalValueIsTakenOnce() {
+    content.addLocal("x", "local");
+    content.set("y", "shared", null);
+    assertEquals(1, content.takeLocal().size());
+    assertEquals(Set.of("y"), content.names(null));
   }
 
   private Visit enter() {

@@ -44,7 +44,7 @@ final class Release {
         .read("id", Collections.singletonMap("a:x", bytes));
   }
 
-  private AttributeCodec codec() {
+  AttributeCodec codec() {
     return new AttributeCodec(
         new ClassAllowList("*", false), KEYS, "shop", loader, new Tolerance(true));
   }

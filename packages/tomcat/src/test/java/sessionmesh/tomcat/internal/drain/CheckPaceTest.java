@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.drain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,5 +28,13 @@ class CheckPaceTest {
       pace.note(Long.parseLong(each.replace("!", "")) * 1_000, !each.endsWith("!"));
     }
     assertEquals(expected * 1_000, pace.uncheckedMs(now * 1_000).orElse(-1_000), name);
+  }
+
+  @Test
+  void followsABalancerThatAsksMoreOftenThanBefore() {
+    CheckPace pace = new CheckPace();
+    for (long atMs = 0; atMs <= 70_000; atMs += atMs < 60_000 ? 10_000 : 1_000)
+      pace.note(atMs, true);
+    assertEquals(5_000, pace.uncheckedMs(75_000).getAsLong());
   }
 }

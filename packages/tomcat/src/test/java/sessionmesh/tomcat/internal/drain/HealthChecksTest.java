@@ -1,11 +1,21 @@
 package sessionmesh.tomcat.internal.drain;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
 
+@ExtendWith(Cleanup.class)
 class HealthChecksTest {
   private static final long NOTICE_MS = 600_000;
 
@@ -23,5 +33,36 @@ class HealthChecksTest {
     assertTrue(checks.stopNoticedAt(NOTICE_MS).hasPassed());
     checks.note("balancer", true, NOTICE_MS);
     assertFalse(checks.stopNoticedAt(NOTICE_MS).hasPassed());
+  }
+
+  @Test
+  void reportsThePaceOfAnAskerFromItsThirdCheck() throws Exception {
+    HealthChecks checks = new HealthChecks(Map.of());
+    assertEquals(List.of(), checks.facts());
+    checks.note("balancer", true, 0);
+    assertEquals(
+        List.of("checkedAgoMs"), checks.facts().stream().filter(String.class::isInstance).toList());
+    Patience.until(
+        "it knows the pace",
+        () -> {
+          checks.note("balancer", true, 0);
+          return checks.facts().containsAll(List.of("checkIntervalMs", "uncheckedMs"));
+        });
+    for (int asker = 0; asker < 64; asker++) checks.note("stranger " + asker, true, 0);
+    assertFalse(checks.facts().contains("checkIntervalMs"));
+  }
+
+  @Test
+  void warnsOnceOfChecksThatAreTooSlowForTheNotice() throws Exception {
+    Logs logs = new Logs();
+    HealthChecks checks = new HealthChecks(Map.of());
+    Callable<Integer> ask =
+        () -> {
+          Thread.sleep(50);
+          checks.note("balancer", true, 100);
+          return logs.with("SM_TOMCAT_SLOW_CHECKS").size();
+        };
+    untilEquals(1, ask);
+    assertEquals(1, ask.call());
   }
 }

@@ -2,7 +2,7 @@ package sessionmesh.tomcat.internal.jvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sessionmesh.tomcat.internal.jvm.Errands.Errand;
@@ -78,7 +79,7 @@ class ErrandsTest {
     Errand<String> errand = new Errand<>(user::get);
     errands.start(errand);
     errand.await(FOREVER_MS);
-    assertNull(errand.result());
+    Assertions.assertNull(errand.result());
   }
 
   @Test
@@ -89,6 +90,25 @@ class ErrandsTest {
     assertTrue(errand.await(FOREVER_MS));
     assertEquals(lock, errand.result());
     assertTrue(Thread.interrupted());
+  }
+
+  @Test
+  void aRequestThatOutlastsItsApplicationRunsItsErrandItself() {
+    Errands closed = new Errands("closed");
+    closed.close();
+    Errands.Errand<Thread> errand = new Errands.Errand<>(Thread::currentThread);
+    assertTrue(closed.start(errand) && errand.isDone());
+    assertSame(Thread.currentThread(), errand.result());
+    assertFalse(Errands.isInside());
+  }
+
+  @Test
+  void aHelperDoesNotKeepTheLoaderOfAnApplication() {
+    Errand<ClassLoader> errand = new Errand<>(() -> Thread.currentThread().getContextClassLoader());
+    ClassLoader outer = Loaders.use(new ClassLoader() {});
+    errands.start(errand);
+    Loaders.use(outer);
+    assertSame(Errands.class.getClassLoader(), errand.result());
   }
 
   private boolean cross(Object held, Object needed, CyclicBarrier both) throws Exception {

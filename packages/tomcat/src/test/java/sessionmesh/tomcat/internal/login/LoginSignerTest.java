@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import sessionmesh.tomcat.internal.login.LoginSigner.Verdict;
 
@@ -32,5 +33,13 @@ class LoginSignerTest {
   void aSignatureSaysNothingAboutAnotherSession() {
     assertEquals(Verdict.UNSIGNED, signer.check("there", USER, null, signature));
     assertEquals(Verdict.UNSIGNED, signer.check("here", USER, null, new byte[0]));
+  }
+
+  /** Jars of other releases check the same bytes. */
+  @Test
+  void theSignatureKeepsItsFormat() {
+    assertEquals(
+        "67d57024782f9ff10e1581a16ed0fd5b93d1d3aca3ff47dc45d55b394dedac66ec1f9cbecb4d06ce96",
+        HexFormat.of().formatHex(signature));
   }
 }

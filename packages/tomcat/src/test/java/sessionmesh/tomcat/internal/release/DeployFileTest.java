@@ -12,8 +12,13 @@ import java.util.Arrays;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardHost;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Task;
 
+@ExtendWith(Cleanup.class)
 class DeployFileTest {
   @TempDir Path webapps;
 
@@ -57,5 +62,32 @@ class DeployFileTest {
     written(60_000, "before=a", "stop=wait").detachLinksIfAbandoned("a", shop.toFile());
     assertFalse(Files.exists(link));
     assertTrue(Files.exists(outside));
+  }
+
+  @Test
+  void aHugeFileOrdersNothing() throws IOException {
+    assertTrue(written(0, "context=/shop", "#".repeat(1 << 20)).orders().isEmpty());
+  }
+
+  @Test
+  void anInterruptEndsAPauseAndIsKept() throws Exception {
+    DeployFile file = written(0, "context=/shop", "stop=wait");
+    Task<Boolean> stop =
+        Task.call(
+            () -> {
+              file.pause("/shop", "stop");
+              return Thread.interrupted();
+            });
+    stop.awaitSleep();
+    stop.interrupt();
+    assertTrue(stop.result());
+  }
+
+  @Test
+  void warnsIfItCannotLookForLinks() throws IOException {
+    Logs logs = new Logs();
+    written(60_000, "before=a", "stop=wait")
+        .detachLinksIfAbandoned("a", webapps.resolve("missing").toFile());
+    assertEquals(1, logs.with("SM_TOMCAT_DEPLOY_FILE").size());
   }
 }

@@ -10,8 +10,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Outcomes;
 import sessionmesh.tomcat.internal.value.Sealer;
@@ -38,6 +41,23 @@ class MeshClientTest {
     assertThrows(MeshUnavailableException.class, () -> logOut("*2\r\n:1\r\n$-1\r\n"));
     MeshClient broken = new MeshClient(null, "tomcat:/:", null);
     assertThrows(NullPointerException.class, () -> broken.destroy("id", false));
+  }
+
+  @Test
+  void aValueAboveTheSidecarsLimitIsNotSent() {
+    Object saved = List.of("committed", "first", "1", 0, 0, List.of("second", "2"), "", 0);
+    Commands sidecar =
+        new ScriptedSidecar(
+            words -> "CONFIG".equals(words.get(0)) ? List.of("", "2000000") : saved);
+    MeshClient client = new MeshClient(sidecar, "", ScriptedSidecar.NO_SEAL);
+    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+    options.change.put("a:x", new byte[2_000_000]);
+    assertEquals(
+        Map.of("first", "1", "second", "2"),
+        client.save("id", MeshClient.Mode.UPDATE, options).cookies);
+    options.change.put("a:x", new byte[2_000_001]);
+    assertThrows(
+        AttributeException.class, () -> client.save("id", MeshClient.Mode.UPDATE, options));
   }
 
   /** Logs out through a server that gives this reply. */

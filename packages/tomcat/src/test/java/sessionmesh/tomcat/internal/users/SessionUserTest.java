@@ -1,25 +1,35 @@
 package sessionmesh.tomcat.internal.users;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.authentication.RememberMeAuthenticationToken;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.security.web.authentication.switchuser.SwitchUserGrantedAuthority;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.SessionContent;
+import sessionmesh.tomcat.internal.attribute.Visit;
 import sessionmesh.tomcat.internal.report.Warnings;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.ScriptedSidecar;
@@ -27,6 +37,7 @@ import sessionmesh.tomcat.internal.sidecar.Sidecar;
 import sessionmesh.tomcat.internal.value.OpenFields;
 
 /** Plays the rows of session-user.csv, which explains its columns. */
+@ExtendWith(Cleanup.class)
 class SessionUserTest {
   private static final String CONTEXT = SessionContent.fieldOf(Identity.SECURITY_CONTEXT);
 
@@ -65,13 +76,66 @@ class SessionUserTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"nodeFull", "sessionFull"})
+  void warnsOfALoginThatItCannotIndex(String reason) {
+    Logs logs = new Logs();
+    decides(reason, "user ann; oldSave; load " + reason, "indexed=false");
+    assertEquals(1, logs.with("SM_TOMCAT_USER_UNLISTED").size());
+  }
+
+  @Test
+  void warnsOfAUserAttributeThatIsNoName() {
+    Logs logs = new Logs();
+    assertNull(
+        new SessionUser(index, session, content, name -> List.of(), new Warnings())
+            .identity()
+            .user);
+    assertEquals(1, logs.with("SM_TOMCAT_USER_UNKNOWN").size());
+  }
+
+  @Test
+  void aSiblingKeepsItsUserOnlyIfTheOtherSessionHasThatUser() {
+    decides("a login", "set a:x 1; login ann", "asAnn=true");
+    Map<String, byte[]> fields = new HashMap<>(stored);
+    assertFalse(user.dropUnlessIn(stored, fields));
+    assertEquals(stored, fields);
+    assertTrue(user.dropUnlessIn(Map.of(), fields));
+    assertEquals(Set.of("a:x"), fields.keySet());
+  }
+
+  @Test
+  void aLoginWhoseSaveHasFailedIsForgotten() {
+    decides("a login", "register ann", "asAnn=true");
+    user.onUndone();
+    assertFalse(user.isRegistered());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"register ann", "provider ann,sid1"})
+  void aLoginAfterARequestsLastSaveNeedsAnother(String step) {
+    Visit visit = new Visit(() -> false);
+    content.enter(visit);
+    visit.isDone = true;
+    play(step);
+    assertFalse(visit.isDone);
+  }
+
+  @Test
+  void tomcatsOwnLoginIsIndexed() {
+    session.setPrincipal(() -> "ann");
+    decides("a principal", "set p ann; save", "index=ann@2");
+  }
+
   private void play(String step) {
     String verb = step.split(" ")[0];
     String rest = step.substring(verb.length()).trim();
     String name = rest.split(" ")[0];
     switch (verb) {
-      case "user" -> pending.put(CONTEXT, rest.isEmpty() ? null : rest.getBytes(UTF_8));
-      case "set" -> pending.put(name, rest.substring(name.length() + 1).getBytes(UTF_8));
+      case "user" ->
+          pending.put(CONTEXT, rest.isEmpty() ? null : rest.getBytes(StandardCharsets.UTF_8));
+      case "set" ->
+          pending.put(name, rest.substring(name.length() + 1).getBytes(StandardCharsets.UTF_8));
       case "register" -> user.register(Logins.identityOf(name), rest.endsWith("limited"));
       case "provider" -> user.link(Logins.identityOf(name));
       case "login" ->
@@ -140,7 +204,7 @@ class SessionUserTest {
     if (whileReading != null) Arrays.stream(whileReading.split(" and ")).forEach(this::play);
     whileReading = null;
     if (bytes == null || pending.removed.contains(field)) return null;
-    String text = new String(bytes, UTF_8);
+    String text = new String(bytes, StandardCharsets.UTF_8);
     if ("unreadable".equals(text)) return null;
     return CONTEXT.equals(field) ? new SecurityContextImpl(authenticationOf(text)) : text;
   }
@@ -181,6 +245,6 @@ class SessionUserTest {
   }
 
   private String text(String field) {
-    return stored.containsKey(field) ? new String(stored.get(field), UTF_8) : null;
+    return stored.containsKey(field) ? new String(stored.get(field), StandardCharsets.UTF_8) : null;
   }
 }

@@ -1,6 +1,8 @@
 package sessionmesh.tomcat.internal.users;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
@@ -37,5 +39,25 @@ class UserIndexTest {
   void refusesALogoutWithoutAName() {
     assertThrows(IllegalArgumentException.class, () -> index.logOut(""));
     assertThrows(IllegalArgumentException.class, () -> index.logOut(null));
+  }
+
+  @Test
+  void warnsOfAnIncompleteListAndOfAnUnconfirmedSignOn() {
+    Logs logs = new Logs();
+    try (Sidecar cut = new ScriptedSidecar(words -> List.of(List.of(), false)).open(false)) {
+      assertFalse(new UserIndex(cut.client, "shop", "").sessionsOf("ann").isComplete);
+    }
+    index.onUnconfirmed();
+    assertEquals(1, logs.with("SM_TOMCAT_USER_LIST").size());
+    assertEquals(1, logs.with("SM_TOMCAT_USER_LOGOUT").size());
+  }
+
+  @Test
+  void aUserHasOneNameInThisApplicationAndOneInAll() {
+    List<String> here = index.namesOf(Logins.identityOf("ann")).user;
+    List<String> there =
+        new UserIndex(sidecar.client, "blog", "").namesOf(Logins.identityOf("ann")).user;
+    assertNotEquals(here.get(0), there.get(0));
+    assertEquals(here.get(1), there.get(1));
   }
 }

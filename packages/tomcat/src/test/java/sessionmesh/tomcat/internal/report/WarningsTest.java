@@ -1,0 +1,27 @@
+package sessionmesh.tomcat.internal.report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+
+@ExtendWith(Cleanup.class)
+class WarningsTest {
+  private final Logs logs = new Logs();
+  private final Warnings warnings = new Warnings();
+
+  @Test
+  void eachValueIsCountedAndEachReasonLoggedOnce() {
+    for (int count = 0; count < 2; count++) {
+      warnings.unreadable("cart", new ClassNotFoundException("Cart"));
+      warnings.once(Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED, "socket", "Socket", "not serializable");
+    }
+    assertEquals(Map.of("cart", 2L), warnings.unreadableNames.byName());
+    assertEquals(Map.of("socket", 2L), warnings.localNames.byName());
+    assertEquals(1, logs.with("SM_TOMCAT_UNREADABLE").size());
+    assertEquals(1, logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED").size());
+  }
+}

@@ -1,0 +1,198 @@
+package sessionmesh.tomcat.internal.sidecar;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sessionmesh.kit.Patience.MS;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Task;
+import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.report.Jar;
+import sessionmesh.tomcat.internal.report.Warnings;
+
+/** The jar's sockets, with the test in the place of the sidecar. */
+@ExtendWith(Cleanup.class)
+class ConnectionsTest {
+  private static final List<byte[]> PING = List.of("PING".getBytes(StandardCharsets.UTF_8));
+  private static final Timeouts PATIENT = new Timeouts(MS, MS, 0);
+
+  private ServerSocket server;
+  private InetSocketAddress address;
+
+  @BeforeEach
+  void listen() throws IOException {
+    server = Cleanup.whenOver(new ServerSocket(0, 5, InetAddress.getLoopbackAddress()));
+    server.setSoTimeout(MS);
+    address = (InetSocketAddress) server.getLocalSocketAddress();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "$67108865|, 67108865 bytes",
+    "*1000001|, 1000001 elements",
+    "$5|ab, ended within a reply",
+    ":1x|, not a number",
+    "$1|abc, lacks its CRLF",
+    "+LONG|, too long",
+    "HTTP, not a RESP2 reply",
+    "'', closed the connection"
+  })
+  void aBrokenReplyIsRefused(String reply, String reason) throws Exception {
+    RespConnection connection = Cleanup.whenOver(new RespConnection(address, PATIENT));
+    Task<?> call = Task.call(() -> connection.call(PING, MS, () -> 0));
+    answer(accept(), "PING", reply.replace("LONG", "x".repeat(66_000))).shutdownOutput();
+    assertFails(reason, call);
+  }
+
+  @Test
+  void aConnectionLogsInOnceAndIsKeptUntilThePoolCloses() throws Exception {
+    RespPool pool = new RespPool(address, "sesame", PATIENT);
+    Task<?> calls = Task.call(() -> Arrays.asList(pool.call(PING), pool.call(PING)));
+    Socket socket = answer(accept(), "AUTH sesame", "+OK|");
+    answer(socket, "PING", ":-12|");
+    answer(socket, "PING", "*-1|");
+    assertEquals(Arrays.asList(-12L, null), calls.result());
+    pool.close();
+    assertClosed(socket);
+
+    Task<?> late = Task.call(() -> pool.call(PING));
+    assertClosed(answer(answer(accept(), "AUTH sesame", "+OK|"), "PING", ":1|"));
+    assertEquals(1L, late.result());
+  }
+
+  @Test
+  void aWrongPasswordClosesItsConnection() throws Exception {
+    Task<?> call = Task.call(() -> new RespPool(address, "wrong", PATIENT).call(PING));
+    assertClosed(answer(accept(), "AUTH wrong", "-WRONGPASS|"));
+    assertFails("SM_TOMCAT_REFUSED", call);
+  }
+
+  @Test
+  void aConnectionThatSaysTooMuchOrNonsenseIsReplaced() throws Exception {
+    RespPool pool = new RespPool(address, "", PATIENT);
+    Cleanup.whenOver(pool::close);
+    Task<?> calls = Task.call(() -> List.of(pool.call(PING), pool.call(PING)));
+    assertClosed(answer(accept(), "PING", ":1|:9|"));
+    assertClosed(answer(accept(), "PING", "?"));
+    answer(accept(), "PING", ":2|");
+    assertEquals(List.of(1L, 2L), calls.result());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TOOLARGE, 1, SM_TOMCAT_SESSION_FULL",
+    "ERR unknown command, 1, SM_TOMCAT_OLD_SIDECAR",
+    "TOOLATE, 2, SM_TOMCAT_BUSY"
+  })
+  void eachRefusalHasItsOwnProblem(String refusal, int tries, String problem) throws Exception {
+    RespPool pool = new RespPool(address, "", PATIENT);
+    Cleanup.whenOver(pool::close);
+    Task<?> call = Task.call(() -> pool.call(PING));
+    Socket socket = accept();
+    for (int left = tries; left > 0; left--) answer(socket, "PING", "-" + refusal + "|");
+    assertFails(problem, call);
+  }
+
+  @Test
+  void theSocketForSignalsLogsInOnceAndNeverBlocks() throws Exception {
+    SignalSocket signals = new SignalSocket(address, "sesame");
+    Patience.until("it is connected", signals::connect);
+    assertTrue(signals.connect());
+    signals.send("PING");
+    Socket socket = answer(answer(accept(), "AUTH sesame", ""), "PING", "");
+    assertEquals(0, Task.call(() -> signals.read(new byte[1])).result());
+    assertThrows(IOException.class, () -> signals.send("x".repeat(16 << 20)));
+    signals.disconnect();
+    socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+  }
+
+  @Test
+  void anApplicationsStopClosesBothOfItsPools() throws Exception {
+    Sidecar sidecar = new Sidecar(address, "", PATIENT, "", ScriptedSidecar.NO_SEAL, false);
+    List<Socket> sockets = new ArrayList<>();
+    for (MeshClient each : List.of(sidecar.client, sidecar.impatient)) {
+      Task<?> ping = Task.run(each::ping);
+      sockets.add(answer(accept(), "MESH.INFO", ":1|"));
+      ping.result();
+    }
+    sidecar.close();
+    for (Socket each : sockets) assertClosed(each);
+  }
+
+  @Test
+  void aReportNamesTheLocalAndTheUnreadableAttributes() throws Exception {
+    Warnings warnings = new Warnings();
+    warnings.localNames.add("socket");
+    warnings.unreadableNames.add("cart");
+    Task<?> report =
+        Task.run(
+            () -> {
+              try (ReportClient client = new ReportClient(address, "", "/", warnings)) {
+                client.send("one", "gone", 5, "1.2", List.of());
+              }
+            });
+    assertClosed(
+        answer(
+            accept(),
+            "MESH.REPORT one / gone 5 1.2 " + Jar.VERSION + " LOCAL socket 1 UNREADABLE cart 1",
+            "+OK|"));
+    report.result();
+  }
+
+  @Test
+  void anInterruptEndsTheWaitForARestartAndIsKept() throws Exception {
+    InetSocketAddress closing = new InetSocketAddress(address.getAddress(), new Link().port());
+    RespPool pool = new RespPool(closing, "", new Timeouts(MS, MS, MS));
+    Thread.currentThread().interrupt();
+    assertThrows(MeshUnavailableException.class, () -> pool.call(PING));
+    assertTrue(Thread.interrupted());
+  }
+
+  private Socket accept() throws IOException {
+    Socket socket = Cleanup.whenOver(server.accept());
+    socket.setSoTimeout(MS);
+    return socket;
+  }
+
+  /** Expects the command, and sends the reply, in which a bar ends a line. */
+  private static Socket answer(Socket socket, String command, String reply) throws IOException {
+    byte[] expected =
+        RespConnection.encode(
+            Stream.of(command.split(" "))
+                .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                .toList());
+    Assertions.assertArrayEquals(expected, socket.getInputStream().readNBytes(expected.length));
+    socket.getOutputStream().write(reply.replace("|", "\r\n").getBytes(StandardCharsets.UTF_8));
+    return socket;
+  }
+
+  private static void assertClosed(Socket socket) throws IOException {
+    assertEquals(-1, socket.getInputStream().read());
+  }
+
+  private static void assertFails(String reason, Task<?> call) {
+    String message = assertThrows(ExecutionException.class, call::result).getMessage();
+    assertTrue(message.contains(reason), message);
+  }
+}
