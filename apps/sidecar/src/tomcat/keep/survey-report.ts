@@ -26,6 +26,7 @@ const DOUBTS = new Map([
   ["busy", "is locked, is slow to write, or keeps changing"],
   ["locks", "may take a lock within another, which could block a request"],
   ["many", "has too many objects to try"],
+  ["nested", "is nested hundreds of levels deep, and more than 1,000 cannot be shared"],
   ["listener", "cannot be shared as it is, but the value may drop it in sessionWillPassivate"],
 ]);
 

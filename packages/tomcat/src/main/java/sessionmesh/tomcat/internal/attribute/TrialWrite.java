@@ -23,6 +23,14 @@ public final class TrialWrite {
   /** The stream keeps about 20 bytes of Tomcat's heap for each. */
   private static final int OBJECTS_MAX = 500_000;
 
+  /**
+   * No server reads more levels. A stream hides its depth, and a stack trace ends at about as many
+   * frames, so a full trace only shows that a value may have them.
+   */
+  private static final int LEVELS_MAX = 1_000;
+
+  private static final int OBJECTS_PER_TRACE = 200;
+
   private static final List<String> WRITING_METHODS =
       Arrays.asList("writeObject", "writeReplace", "writeExternal");
 
@@ -44,6 +52,7 @@ public final class TrialWrite {
     BUSY,
     LOCKS,
     MANY,
+    NESTED,
     LISTENER
   }
 
@@ -111,6 +120,9 @@ public final class TrialWrite {
     objects++;
     if (isAbandoned || objects > OBJECTS_MAX) throw new CancellationException();
     Class<?> type = next.getClass();
+    boolean isDue = reason == null && objects >= LEVELS_MAX && objects % OBJECTS_PER_TRACE == 0;
+    if (isDue && Thread.currentThread().getStackTrace().length > LEVELS_MAX)
+      note(Reason.NESTED, type.getName());
     if (!(next instanceof Serializable)) {
       // The stream throws, but a writeObject may expect that.
       if (unserializable == null) unserializable = type;

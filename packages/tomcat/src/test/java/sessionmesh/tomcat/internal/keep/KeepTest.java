@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.Vector;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.session.StandardSession;
@@ -95,9 +96,9 @@ class KeepTest {
     return session;
   }
 
-  private static Object deep() {
+  private static Object deep(int levels) {
     Object[] chain = {};
-    for (int level = 0; level < 100_000; level++) chain = new Object[] {chain};
+    for (int level = 0; level < levels; level++) chain = new Object[] {chain};
     return chain;
   }
 
@@ -127,11 +128,19 @@ class KeepTest {
   }
 
   @Test
+  void theSurveyDoesNotJudgeWhatItCannotMeasure() {
+    add("a", deep(1_001));
+    add("b", IntStream.range(0, 600_000).boxed().toArray());
+    add("c", IntStream.range(0, 5_000).boxed().toArray());
+    assertEquals("{a=1 NESTED Object;, b=1 MANY Object;}", findings());
+  }
+
+  @Test
   void theSurveyNamesTheClassAtFault() {
     add("a", Arrays.asList(new Base(1)));
     add("b", Arrays.asList(new Child()));
     add("c", Arrays.asList(new Tolerant[0], new Throwing()));
-    add("d", deep());
+    add("d", deep(100_000));
     add("e", new byte[5 << 20]).setAttribute("f", new byte[4 << 20]);
     assertEquals(
         "{a=1 UNSERIALIZABLE Base, b=1 CONSTRUCTOR Child, c=1 THROWS Throwing, d=1 DEEP Object;, e=1 LARGE [B}",
@@ -184,7 +193,8 @@ class KeepTest {
   @Test
   void aBadValueCostsOnlyItselfAndStaysInTheLiveSession() throws Exception {
     for (Object bad :
-        Arrays.asList(new Base(1), Arrays.asList(new Base(1)), new Child(), new Throwing(), deep()))
+        Arrays.asList(
+            new Base(1), Arrays.asList(new Base(1)), new Child(), new Throwing(), deep(100_000)))
       add("cart", bad).setCreationTime(System.currentTimeMillis() - 600_000);
     stop();
     assertEquals(
