@@ -56,7 +56,11 @@ export function startHaproxy(backend: string): Promise<string> {
   );
 }
 
-function startJk(machines: readonly Machine[], isSticky: boolean): Promise<string> {
+function startJk(
+  machines: readonly Machine[],
+  isSticky: boolean,
+  ofMember?: string,
+): Promise<string> {
   const workers = [
     "list=lb",
     "lb.type=lb",
@@ -65,6 +69,7 @@ function startJk(machines: readonly Machine[], isSticky: boolean): Promise<strin
       `lb.balance_workers=${route}`,
       `${route}.host=127.0.0.1`,
       `${route}.port=${ports.ajp}`,
+      ...(ofMember ? [ofMember.replace("worker.NAME", route)] : []),
     ]),
   ].map((line) => `JkWorkerProperty worker.${line}`);
   return startApache(

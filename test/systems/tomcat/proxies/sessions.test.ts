@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { Browser } from "../browser.js";
 import { missingFor, type Release } from "../tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";
@@ -21,6 +22,34 @@ const countOf = async (user: Browser, { tomcat }: Machine): Promise<string> =>
   (await user.get(tomcat, CART)).text;
 
 describe.skipIf(missing)("a sticky site", { timeout: 4 * MINUTES }, () => {
+  test("lets mod_jk avoid a Tomcat without its sidecar, at the price that the guide names", async () => {
+    const [line] = blocksOf(
+      sectionOf("docs/guides/PROXIES.md", "mod_jk while a sidecar is down"),
+      "properties",
+    );
+    const machines = await prepareMachines(["9", "10"]);
+    await Promise.all(machines.map((each) => each.start()));
+    const [first, second] = machines;
+    const login = await fetch(`${first.tomcat.url}/shop/do/login`);
+    const cookie = login.headers
+      .getSetCookie()
+      .map((each) => each.split(";")[0])
+      .join("; ");
+    const post = async (page: string, order: string, setting?: string): Promise<unknown[]> => {
+      const url = `${await PROXIES.mod_jk(machines, true, setting?.trim())}/shop/do/${page}`;
+      const { status, headers } = await fetch(url, {
+        method: "POST",
+        headers: { cookie },
+        body: new URLSearchParams({ order }),
+      });
+      return [status, headers.get("user"), second.orders().filter((each) => each === order).length];
+    };
+    expect(await post("busy", "pen", line)).toEqual([503, null, 4]);
+    await first.sidecar.stop("SIGKILL");
+    expect(await post("cart", "ink")).toEqual([503, null, 0]);
+    expect(await post("cart", "book", line)).toEqual([200, "ada", 1]);
+  });
+
   test("keeps a user on one of three Tomcats after a failover, under the same id", async () => {
     const machines = await prepareMachines(["9", "10", "11"], { manager: 'rebindRoute="true"' });
     await Promise.all(machines.map((each) => each.start()));

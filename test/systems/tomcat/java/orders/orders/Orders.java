@@ -44,6 +44,7 @@ public class Orders extends HttpServlet {
       case "/enter-unserializable" -> session.setAttribute("user", new Object());
       case "/account" ->
           response.getWriter().print(session.getAttribute("user") == null ? "Log in" : "Log out");
+      case "/busy" -> response.setStatus(503);
       case "/logout" -> session.invalidate();
       case "/idle" -> session.setMaxInactiveInterval(Integer.parseInt(request.getQueryString()));
       default -> {}
