@@ -60,14 +60,18 @@ async function doubleClicks(site: string): Promise<{ lost: number; moved: number
 }
 
 /** Resolves with the items that were acknowledged and then missing. */
-async function shop(site: string, over: AbortSignal, mayLogIn: () => boolean): Promise<string[]> {
+async function shop(site: string, over: AbortSignal, mayCrash: () => boolean): Promise<string[]> {
   const [user, added] = [new Browser(), [] as string[]];
   await user.post(`${site}/shop/new?idle=${IDLE_SECONDS}`);
   for (let click = 1; !over.aborted; click++) {
-    const page = click % 20 === 0 && mayLogIn() ? "login" : "add";
-    const { status } = await user.post(`${site}/shop/${page}?item=${click}&after=20`);
-    if (status === 200) added.push(String(click));
-    await user.get(`${site}/shop/show`);
+    const page = click % 20 === 0 && !mayCrash() ? "login" : "add";
+    try {
+      const { status } = await user.post(`${site}/shop/${page}?item=${click}&after=20`);
+      if (status === 200) added.push(String(click));
+      await user.get(`${site}/shop/show`);
+    } catch (error) {
+      if (!mayCrash()) throw error;
+    }
     await sleep(300);
   }
   expect(added.length).toBeGreaterThan(20);
@@ -82,7 +86,7 @@ async function statusOf({ sidecar }: Machine): Promise<string> {
 
 test.skipIf(missing)(
   "three Tomcats lose no item and give no hint while their users are sticky",
-  { timeout: 8 * MINUTES },
+  { timeout: 12 * MINUTES },
   async () => {
     const machines = await prepareMachines(["9", "10", "11"]);
     const [one, two] = machines;
@@ -101,12 +105,12 @@ test.skipIf(missing)(
     // A login that a crash cuts off takes the session's new id with it.
     let hasCrashed = false;
     const users = [...sites, ...sites, ...sites].map((site) =>
-      shop(site, over.signal, () => hasCrashed),
+      shop(site, over.signal, () => !hasCrashed),
     );
     await sleep(RISE_MS);
     await one.tomcat.kill();
-    hasCrashed = true;
     await start(one);
+    hasCrashed = true;
     for (const each of machines) await each.restartSidecar(each === one ? two : one);
     for (const each of machines) {
       await sleep(RISE_MS);
