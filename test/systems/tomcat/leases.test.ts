@@ -5,7 +5,7 @@ import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
 import { until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
-import { Browser } from "./browser.js";
+import { Browser, type Page } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 /** With the default of 100 ms, a busy machine would rarely use a lease, or confirm a write. */
@@ -92,6 +92,30 @@ describe.skipIf(missingFor("10"))("a leased session", { timeout: 120_000 }, () =
         expect((await page).text).toBe(change === "logout" ? "no session" : "new");
       },
     );
+  });
+
+  test("P3: is not served after a logout, while a long queue waits for a frozen sidecar", async () => {
+    const user = await leasedUser();
+    const write = () => new Browser().get(here, "set?name=x&value=other");
+    const crowd = Array.from({ length: 120 }, write);
+    // Some of the crowd get their leases, and the rest stay in line.
+    await Promise.any(crowd);
+    const pages: Promise<Page>[] = [];
+    const keepReading = async (): Promise<void> => {
+      for (let count = 0; count < 20; count++) {
+        pages.push(user.copy().get(here, READ));
+        await pause(10);
+      }
+    };
+    await whileFrozen(near.pid, async () => {
+      await user.copy().get(there, "logout");
+      crowd.push(...Array.from({ length: 40 }, write));
+      await keepReading();
+    });
+    await keepReading();
+    const texts = async (all: Promise<Page>[]) => (await Promise.all(all)).map(({ text }) => text);
+    expect(new Set(await texts(pages))).toEqual(new Set(["no session"]));
+    expect(new Set(await texts(crowd))).toEqual(new Set(["ok"]));
   });
 
   test("P4: is renewed by a use that did not ask the sidecar", async () => {

@@ -13,7 +13,7 @@ import {
 import { connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
-import { type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
+import { type JAVA_21, type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
 
 export const MINUTES = 60_000;
 export const READY = "/META-INF/session-mesh/ready";
@@ -80,8 +80,8 @@ export class Machine {
     renameSync(war, join(this.base, `webapps/${name}.war`));
   }
 
-  async start(): Promise<void> {
-    this.tomcat = await this.#factory.startCatalina(this.base, this.ports.http);
+  async start(java?: typeof JAVA_21): Promise<void> {
+    this.tomcat = await this.#factory.startCatalina(this.base, this.ports.http, java);
   }
 
   stop(): Promise<void> {

@@ -66,6 +66,13 @@ final class Attribute {
     return copy;
   }
 
+  /** `stored` is what the session keeps for this object, or null. */
+  void noteStored(byte[] stored) {
+    if (stored == null) return;
+    if (active != null) active.noteStored(stored);
+    if (packed != null && packed != active) packed.noteStored(stored);
+  }
+
   /** Whether it was set or removed since it was last saved. */
   boolean isSet() {
     return setAt > savedAt;

@@ -264,7 +264,7 @@ public final class AttributeCodec {
   }
 
   private static boolean isSame(Digest before, byte[] bytes) {
-    return before != null && before.length == bytes.length && before.matches(new Digest(bytes));
+    return before != null && before.isOf(bytes);
   }
 
   private byte[] stream(Object value) throws IOException {

@@ -3,6 +3,9 @@ package sessionmesh.tomcat.internal.value;
 import java.io.IOException;
 import java.io.InvalidObjectException;
 import java.io.ObjectInputStream;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -25,6 +28,11 @@ final class StreamLimits implements InvocationHandler {
   static final String STACK = "more levels than the thread's stack holds";
 
   private static final Api API = new Api();
+
+  // Each object of a stream is checked. By reflection, that took a quarter of a JSF page.
+  private static final MethodHandle ARRAY_LENGTH = API.getterOf("arrayLength");
+  private static final MethodHandle DEPTH = API.getterOf("depth");
+  private static final MethodHandle REFERENCES = API.getterOf("references");
 
   private final Object next;
   private long elementsLeft;
@@ -58,13 +66,13 @@ final class StreamLimits implements InvocationHandler {
   }
 
   @Override
-  public Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
+  public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getDeclaringClass() == Object.class) return method.invoke(this, arguments);
     Object info = arguments[0];
-    elementsLeft -= Math.max(0, (Long) API.arrayLength.invoke(info));
+    elementsLeft -= Math.max(0, (long) ARRAY_LENGTH.invokeExact(info));
     if (elementsLeft < 0) exceeded = "arrays that are far longer than its bytes";
-    if ((Long) API.depth.invoke(info) > DEPTH_MAX) exceeded = "more than " + DEPTH_MAX + " levels";
-    if ((Long) API.references.invoke(info) > OBJECTS_MAX) {
+    if ((long) DEPTH.invokeExact(info) > DEPTH_MAX) exceeded = "more than " + DEPTH_MAX + " levels";
+    if ((long) REFERENCES.invokeExact(info) > OBJECTS_MAX) {
       exceeded = "more than " + OBJECTS_MAX + " objects";
     }
     if (exceeded != null) return API.rejected;
@@ -72,13 +80,11 @@ final class StreamLimits implements InvocationHandler {
   }
 
   private static final class Api {
-    final Method arrayLength;
-    final Method depth;
-    final Method references;
     final Object rejected;
     final Object undecided;
     private final boolean isJava8 = System.getProperty("java.specification.version").equals("1.8");
     private final Class<?> filter;
+    private final Class<?> info;
     private final Method get;
     private final Method set;
 
@@ -86,10 +92,7 @@ final class StreamLimits implements InvocationHandler {
       String name = (isJava8 ? "sun.misc" : "java.io") + ".ObjectInputFilter";
       try {
         filter = Class.forName(name);
-        Class<?> info = Class.forName(name + "$FilterInfo");
-        arrayLength = info.getMethod("arrayLength");
-        depth = info.getMethod("depth");
-        references = info.getMethod("references");
+        info = Class.forName(name + "$FilterInfo");
         Class<?> status = Class.forName(name + "$Status");
         rejected = status.getField("REJECTED").get(null);
         undecided = status.getField("UNDECIDED").get(null);
@@ -99,6 +102,16 @@ final class StreamLimits implements InvocationHandler {
             isJava8
                 ? config.getMethod("setObjectInputFilter", ObjectInputStream.class, filter)
                 : ObjectInputStream.class.getMethod("setObjectInputFilter", filter);
+      } catch (ReflectiveOperationException error) {
+        throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
+      }
+    }
+
+    MethodHandle getterOf(String name) {
+      try {
+        return MethodHandles.publicLookup()
+            .unreflect(info.getMethod(name))
+            .asType(MethodType.methodType(long.class, Object.class));
       } catch (ReflectiveOperationException error) {
         throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
       }

@@ -65,6 +65,13 @@ class CrowdTest {
   }
 
   @Test
+  void aCallIsToldOfItsTurnBeforeTheSidecarGetsIt() throws Exception {
+    AtomicInteger turns = new AtomicInteger();
+    listen(command -> ":" + turns.get());
+    assertEquals(1L, pool.send(List.of(new byte[] {'X'}), false, turns::incrementAndGet));
+  }
+
+  @Test
   void callsThatWaitForAPeerHoldNoOthersUpAndOutlastTheTimeout() throws Exception {
     CountDownLatch arrived = new CountDownLatch(THREADS);
     listen(

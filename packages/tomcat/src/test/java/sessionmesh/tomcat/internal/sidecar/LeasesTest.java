@@ -84,6 +84,22 @@ class LeasesTest {
     assertEquals(holds, holds(lease), name);
   }
 
+  @Test
+  void trustCountsFromWhenTheCommandLeavesTheQueue() {
+    Lease queued = leases.next(null, NO_COOKIES);
+    play("pass 500");
+    queued.noteAsking();
+    assertFalse(holds(lease));
+    play("pass 60");
+    queued.grant(1_000);
+    play("pass 39");
+    assertTrue(holds(lease));
+    play("pass 1");
+    assertFalse(holds(lease));
+    queued.noteAsking();
+    assertFalse(holds(lease));
+  }
+
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource(
       delimiter = '|',
