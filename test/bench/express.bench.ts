@@ -52,7 +52,7 @@ async function nodesOf(checkout: string): Promise<Settings[]> {
 
 export function expressBench(crowd: Crowd, peer: Peer): Promise<Result[]> {
   const plan = { ...crowd, writingMs: crowd.readingMs / 9 };
-  return withShops(peer, (ours, theirs) => compareSites(ours.site, theirs.site, plan));
+  return withShops(peer, (ours, theirs) => compareSites(ours.site, [theirs.site], plan));
 }
 
 const LISTS: readonly { name: string; action: Action; users: number; ratioMax?: number }[] = [

@@ -6,7 +6,7 @@ import { median } from "./result.js";
 /** Bytes to send, and the whole of a good reply. */
 export interface Request {
   readonly text: string;
-  readonly reply: RegExp;
+  readonly reply: Pick<RegExp, "test">;
 }
 
 const SILENCE_MS = 20_000;
@@ -63,7 +63,9 @@ export class Lines {
 /** One connection. */
 export class Line {
   #received = "";
-  #waiting: { reply: RegExp; resolve(text: string): void; reject(error: Error): void } | undefined;
+  #waiting:
+    | { reply: Request["reply"]; resolve(text: string): void; reject(error: Error): void }
+    | undefined;
 
   constructor(readonly socket: Socket) {
     socket.setEncoding("latin1").setTimeout(SILENCE_MS);

@@ -23,6 +23,7 @@ import { scrubBench } from "./scrub.bench.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
+import { springBench } from "./spring.bench.js";
 import { tomcatBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
 
@@ -31,6 +32,7 @@ type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
   tomcat: () => tomcatBench(crowd(), true),
+  spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
   carts: () => cartsBench(sized(40)),
   "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
@@ -101,7 +103,7 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --sessions N   the size of reads, commands, expiry, save and scale (${DEFAULT_SCALE.sessions}); the other
                  parts, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
-  --seconds N    how long tomcat and express measure pages that mostly read (${SECONDS});
+  --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
                  their other phases grow and shrink with it
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON

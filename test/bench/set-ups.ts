@@ -22,6 +22,18 @@ export const WITHOUT_STORAGE: SidecarConfig = {
 /** Each sidecar runs in a directory of its own. */
 export const AS_INIT: SidecarConfig = { ...WITHOUT_STORAGE, storage: { dataDir: "data" } };
 
+/** The last flag keeps the compilers' threads, whose time is left out. */
+export const JAVA = [
+  "-Xms768m",
+  "-Xmx768m",
+  "-Xmn128m",
+  "-XX:+UseSerialGC",
+  "-XX:-UseDynamicNumberOfCompilerThreads",
+];
+
+/** Takes back what the kit changes for tests. */
+export const DEFAULTS = { ackDeadlineMs: undefined, warmUpMs: undefined };
+
 /** A server of the Redis protocol, and the processes that it consists of. */
 export interface Store {
   readonly port: number;

@@ -64,7 +64,6 @@ export class Peaks {
   readonly #sites: readonly [ours: Site, peer: Site];
   /** All counts are multiples of this number of busy users. */
   readonly #users: number;
-  readonly #warmCapacities = new Map<Site, number>();
 
   constructor(site: Site, peer: Site, busyUsers: number) {
     this.#sites = [site, peer];
@@ -79,31 +78,35 @@ export class Peaks {
       const cold = await flatOut(CLIENTS, 5 * this.#users, write);
       // With more clients, the compilers would hardly get to run.
       await flatOut(CLIENTS / 4, 35 * this.#users, write);
-      const warm = await flatOut(CLIENTS, 10 * this.#users, write);
-      this.#warmCapacities.set(site, warm);
-      return under("capacity", [
-        ["just after a start", "/s", cold],
-        ["warm", "/s", warm],
+      return [["capacity: just after a start", "/s", cold]];
+    });
+  }
+
+  /** Two rounds of `count` users from `first` on, whose sessions must be at rest. */
+  atRest(first: number, count: number): Promise<Result[]> {
+    return this.#inTurn(async (site) => {
+      const write = clicksOf(site, count, "write", first);
+      return under(`capacity with ${first + count} sessions`, [
+        ["each user's first click after idleness", "/s", await flatOut(CLIENTS, count, write)],
+        ["their second round", "/s", await flatOut(CLIENTS, count, write)],
       ]);
     });
   }
 
-  /** One click of each of `count` users from `first` on, whose sessions must be at rest. */
-  atRest(first: number, count: number): Promise<Result[]> {
-    return this.#inTurn(async (site) => {
-      const capacity = await flatOut(CLIENTS, count, clicksOf(site, count, "write", first));
-      return [[`capacity: ${first + count} sessions at rest`, "/s", capacity]];
-    });
-  }
-
+  /** The machine's speed drifts, so the capacity is measured directly before the peak. */
   overload(durationMs: number): Promise<Result[]> {
     return this.#inTurn(async (site) => {
-      const perSecond = 2 * (this.#warmCapacities.get(site) as number);
       const write = clicksOf(site, this.#users, "write");
-      return under("twice the capacity", await paced(site, write, perSecond, durationMs));
+      await flatOut(CLIENTS, this.#users, write);
+      const capacity = await flatOut(CLIENTS, 10 * this.#users, write);
+      return [
+        ["capacity: warm", "/s", capacity],
+        ...under("twice the capacity", await paced(site, write, 2 * capacity, durationMs)),
+      ];
     });
   }
 
+  /** Call this last, because the users keep their views. */
   async largeViews(durationMs: number): Promise<Result[]> {
     const users = Math.ceil(this.#users / 5);
     let perSecond = Number.POSITIVE_INFINITY;

@@ -17,6 +17,8 @@ const AT_ONCE = 3;
 const ROUTINGS = ["sticky", "not sticky"] as const;
 type Routing = (typeof ROUTINGS)[number];
 const TURN_MS = 5_000;
+const CALM_SECONDS_MAX = 20;
+const LOGINS_PER_TURN = 50;
 
 export interface Crowd {
   readonly users: number;
@@ -27,10 +29,12 @@ export interface Crowd {
 interface Plan extends Crowd {
   /** How long all clicks write. Half of the users take part, so that two cores are not full. */
   readonly writingMs: number;
+  readonly areAllSticky?: boolean;
+  /** For each user. A framework has more code to compile than a servlet. */
+  readonly warmUpClicks?: number;
 }
 
-interface Phase {
-  readonly users: number;
+interface Phase extends Pick<Plan, "users" | "areAllSticky"> {
   readonly writeShare: number;
   readonly durationMs: number;
 }
@@ -41,11 +45,13 @@ interface Sample {
 }
 
 const routingOf = (user: number): Routing => ROUTINGS[user % 2]!;
+const newSample = (): Sample => ({ latencies: [], cpuMicros: 0 });
 const thinkMs = (): number => 5_000 + Math.random() * 55_000;
 
-function click(site: Site, user: number, writeShare: number): Promise<number> {
-  const server = routingOf(user) === "sticky" ? homeOf(user) : Math.round(Math.random());
-  const action: Action = Math.random() < writeShare ? "write" : "read";
+function click(site: Site, user: number, phase: Omit<Phase, "durationMs">): Promise<number> {
+  const isSticky = phase.areAllSticky || routingOf(user) === "sticky";
+  const server = isSticky ? homeOf(user) : Math.round(Math.random());
+  const action: Action = Math.random() < phase.writeShare ? "write" : "read";
   return site.visit(user, server, action);
 }
 
@@ -65,7 +71,7 @@ function turnsOf({ users, durationMs }: Phase): { user: number; atMs: number }[]
 
 /** Resolves with a sample for each routing. */
 async function play(site: Site, phase: Phase): Promise<Sample[]> {
-  const samples = ROUTINGS.map((): Sample => ({ latencies: [], cpuMicros: 0 }));
+  const samples = ROUTINGS.slice(0, phase.areAllSticky ? 1 : 2).map(newSample);
   for (const [turn, clicks] of turnsOf(phase).entries()) {
     const before = site.cpuMicros();
     const startMs = performance.now();
@@ -73,12 +79,12 @@ async function play(site: Site, phase: Phase): Promise<Sample[]> {
     for (const { user, atMs } of clicks) {
       const earlyMs = startMs + atMs - performance.now();
       if (earlyMs > 0) await pause(earlyMs);
-      const page = click(site, user, phase.writeShare);
+      const page = click(site, user, phase);
       // A failure is thrown at the end of the turn.
       page.catch(() => {});
       pages.push(page);
     }
-    const sample = samples[turn % 2]!;
+    const sample = samples[turn % samples.length]!;
     sample.latencies.push(...(await Promise.all(pages)));
     sample.cpuMicros += site.cpuMicros() - before;
   }
@@ -91,22 +97,30 @@ const FIGURES: readonly [name: string, unit: string, of: (sample: Sample) => num
   ["p99", "ms", ({ latencies }) => quantile(latencies, 0.99)],
 ];
 
-async function compare(site: Site, peer: Site, phase: Phase): Promise<Result[]> {
-  const [idleBeforeMs, startMs] = [idleMs(), performance.now()];
-  const [ours, peers] = await Promise.all([play(site, phase), play(peer, phase)]);
-  const idleShare = (idleMs() - idleBeforeMs) / (performance.now() - startMs);
-  const name = `${site.name}, ${phase.writeShare * 100} % writes`;
-  console.warn(`${name}: the machine was ${Math.round(100 * (1 - idleShare))} % busy`);
+/** `samples` has ours first, and then that of each peer. */
+function rowsOf(name: string, peers: readonly Site[], samples: readonly Sample[]): Result[] {
   return FIGURES.flatMap(([figure, unit, of]) =>
-    ROUTINGS.map((routing, half) =>
+    peers.map((peer, at) =>
       informative({
-        name: `${name}, ${routing}: ${figure}`,
+        name: `${name}: ${figure}`,
         unit,
-        ours: of(ours[half]!),
-        peer: { name: peer.name, value: of(peers[half]!) },
+        ours: of(samples[0]!),
+        peer: { name: peer.name, value: of(samples[at + 1]!) },
       }),
     ),
   );
+}
+
+async function compare(site: Site, peers: readonly Site[], phase: Phase): Promise<Result[]> {
+  const [idleBeforeMs, startMs] = [idleMs(), performance.now()];
+  const played = await Promise.all([site, ...peers].map((each) => play(each, phase)));
+  const idleShare = (idleMs() - idleBeforeMs) / (performance.now() - startMs);
+  const name = `${site.name}, ${phase.writeShare * 100} % writes`;
+  console.warn(`${name}: the machine was ${Math.round(100 * (1 - idleShare))} % busy`);
+  return played[0]!.flatMap((_, half) => {
+    const samples = played.map((each) => each[half]!);
+    return rowsOf(`${name}, ${ROUTINGS[half]}`, peers, samples);
+  });
 }
 
 /** For how long the average core has been idle. */
@@ -115,19 +129,55 @@ function idleMs(): number {
   return cores.reduce((sum, { times }) => sum + times.idle, 0) / cores.length;
 }
 
-/** Both sites get the same number of clicks, so that the servers compile their code. */
-async function warmUp(site: Site, { users }: Plan): Promise<void> {
+/** All sites get the same number of clicks, so that the servers compile their code. */
+async function warmUp(site: Site, plan: Plan): Promise<void> {
+  const { users, warmUpClicks = 1.5 } = plan;
+  const phase = { ...plan, writeShare: 0.2 };
   await site.logIn(users);
-  await flatOut(AT_ONCE, 1.5 * users, (at) => click(site, at % users, 0.2));
+  await flatOut(AT_ONCE, warmUpClicks * users, (at) => click(site, at % users, phase));
 }
 
-export async function compareSites(site: Site, peer: Site, plan: Plan): Promise<Result[]> {
+/** Waits until Java's compilers have caught up, because they would delay the clicks. */
+async function untilCalm(): Promise<void> {
+  for (let seconds = 0; seconds < CALM_SECONDS_MAX; seconds++) {
+    const beforeMs = idleMs();
+    await pause(1_000);
+    if (idleMs() - beforeMs > 700) return;
+  }
+}
+
+export async function compareSites(
+  site: Site,
+  peers: readonly Site[],
+  plan: Plan,
+): Promise<Result[]> {
   const { users, readingMs, writingMs } = plan;
-  const reading = { users, writeShare: 0.05, durationMs: readingMs };
-  const writing = { users: users / 2, writeShare: 1, durationMs: writingMs };
+  const reading = { ...plan, writeShare: 0.05, durationMs: readingMs };
+  const writing = { ...plan, users: users / 2, writeShare: 1, durationMs: writingMs };
   const settling = { ...reading, durationMs: 2 * TURN_MS };
   // Together, because the site whose sessions were used earlier would have to renew more of them.
-  await Promise.all([warmUp(site, plan), warmUp(peer, plan)]);
-  await Promise.all([play(site, settling), play(peer, settling)]);
-  return [...(await compare(site, peer, reading)), ...(await compare(site, peer, writing))];
+  await Promise.all([site, ...peers].map((each) => warmUp(each, plan)));
+  await untilCalm();
+  await Promise.all([site, ...peers].map((each) => play(each, settling)));
+  return [...(await compare(site, peers, reading)), ...(await compare(site, peers, writing))];
+}
+
+/** About `count` new users from `first` on log in, one at a time. The sites take turns. */
+export async function compareLogins(
+  site: Site,
+  peers: readonly Site[],
+  first: number,
+  count: number,
+): Promise<Result[]> {
+  const samples = new Map([site, ...peers].map((each) => [each, newSample()]));
+  for (let from = first; from < first + count; from += LOGINS_PER_TURN) {
+    for (const [each, sample] of samples) {
+      const before = each.cpuMicros();
+      for (let user = from; user < from + LOGINS_PER_TURN; user++) {
+        sample.latencies.push(await each.visit(user, homeOf(user), "login"));
+      }
+      sample.cpuMicros += each.cpuMicros() - before;
+    }
+  }
+  return rowsOf(`${site.name}, a login`, peers, [...samples.values()]);
 }

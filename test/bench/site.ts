@@ -3,7 +3,17 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Line } from "./lines.js";
 import { cpuMicrosOf, flatOut } from "./workload.js";
 
-const PAGE = /<p>\d[^<]*<\/p>$|<\/html>\s*$/;
+/** Whether a response has arrived whole. */
+const PAGE = {
+  test(text: string): boolean {
+    const bodyAt = text.indexOf("\r\n\r\n") + 4;
+    const length = /^content-length: (\d+)/im.exec(text.slice(0, bodyAt))?.[1];
+    return length ? text.length >= bodyAt + Number(length) : text.endsWith("\r\n0\r\n\r\n");
+  },
+};
+
+/** How often the user has written, in a page or in JSON. */
+const WRITES = /(?:<p>|"changes":)(\d+)/;
 
 const COOKIE = /^set-cookie: ([^=]+)=([^;\r]*)(?:.*max-age=(\d+))?/gim;
 
@@ -13,7 +23,16 @@ export type Action = "login" | "read" | "write" | "view" | `list/${string}/${num
 /** The server of a sticky user. */
 export const homeOf = (user: number): number => (user >> 1) % 2;
 
+/** Makes the requests of one action, and returns the last page. With a form, `ask` posts. */
+export type Browsing = (
+  ask: (path: string, form?: string) => Promise<string>,
+  action: Action,
+  notes: { token?: string },
+) => Promise<string>;
+
 export interface SiteOptions {
+  /** By default, an action is one GET of its name. */
+  readonly browse?: Browsing;
   /** To each server. */
   readonly connectionsMax?: number;
   /** A busy machine may miss a deadline. With more failures than this, the site is broken. */
@@ -25,6 +44,7 @@ export interface SiteOptions {
 interface User {
   readonly cookies: Map<string, { readonly value: string; readonly untilMs: number }>;
   writes: number;
+  token?: string;
   /** A user waits for one page before asking for the next. */
   lastPage: Promise<unknown>;
 }
@@ -88,7 +108,7 @@ export class Site {
       writes: 0,
       lastPage: Promise.resolve(),
     });
-    const page = user.lastPage.then(() => this.#get(user, server, action));
+    const page = user.lastPage.then(() => this.#act(user, server, action));
     user.lastPage = page;
     return page;
   }
@@ -108,26 +128,36 @@ export class Site {
     return count;
   }
 
-  async #get(user: User, server: number, action: Action): Promise<number> {
+  async #act(user: User, server: number, action: Action): Promise<number> {
+    const ask = (path: string, form?: string) => this.#ask(user, server, path, form);
+    const startMs = performance.now();
+    const page = await (this.options.browse?.(ask, action, user) ?? ask(`/${action}`));
+    const shown = Number(WRITES.exec(page)?.[1] ?? -Infinity);
+    if (shown < user.writes + Number(action !== "login" && action !== "read")) this.wrongCount += 1;
+    user.writes = Math.max(0, shown);
+    return performance.now() - startMs;
+  }
+
+  async #ask(user: User, server: number, path: string, form?: string): Promise<string> {
     const cookies = [...user.cookies]
       .filter(([, { untilMs }]) => untilMs > performance.now())
       .map(([name, { value }]) => `${name}=${value}`);
-    const request = `GET /${action} HTTP/1.1\r\nHost: localhost\r\nCookie: ${cookies.join("; ")}\r\n\r\n`;
-    const startMs = performance.now();
-    const page = await this.#servers[server]!.get(request);
-    const endMs = performance.now();
-    if (!page.startsWith("HTTP/1.1 200")) {
+    const head = `${path} HTTP/1.1\r\nHost: localhost\r\nCookie: ${cookies.join("; ")}\r\n`;
+    const type = "Content-Type: application/x-www-form-urlencoded";
+    const page = await this.#servers[server]!.get(
+      form === undefined
+        ? `GET ${head}\r\n`
+        : `POST ${head}${type}\r\nContent-Length: ${form.length}\r\n\r\n${form}`,
+    );
+    if (!/^HTTP\/1.1 (200|302)/.test(page)) {
       if (++this.failedCount > (this.options.failedMax ?? 200))
         throw new Error(`${this.name} answers:\n${page}`);
-      return endMs - startMs + (await this.#get(user, server, action));
+      return this.#ask(user, server, path, form);
     }
     for (const [, name = "", value = "", seconds = Infinity] of page.matchAll(COOKIE)) {
-      user.cookies.set(name, { value, untilMs: endMs + 1_000 * Number(seconds) });
+      user.cookies.set(name, { value, untilMs: performance.now() + 1_000 * Number(seconds) });
     }
-    const shown = Number(/<p>(\d+)/.exec(page)?.[1]);
-    if (shown < user.writes + Number(action !== "login" && action !== "read")) this.wrongCount += 1;
-    user.writes = shown;
-    return endMs - startMs;
+    return page;
   }
 }
 

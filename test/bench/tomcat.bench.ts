@@ -19,24 +19,12 @@ import {
 import { missingFor, TomcatFactory } from "../systems/tomcat/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
 import type { Result } from "./result.js";
-import { AS_INIT, PASSWORD, startPair } from "./set-ups.js";
+import { AS_INIT, DEFAULTS, JAVA, PASSWORD, startPair } from "./set-ups.js";
 import { reportFaults, Site, type SiteOptions } from "./site.js";
 import { Peaks, REST_MS } from "./site-peak.js";
 import { compareSites, type Crowd } from "./site-traffic.js";
 
 const TRIBES = "org.apache.catalina.tribes";
-
-/** The last flag keeps the compilers' threads, whose time is left out. */
-const JAVA = [
-  "-Xms768m",
-  "-Xmx768m",
-  "-Xmn128m",
-  "-XX:+UseSerialGC",
-  "-XX:-UseDynamicNumberOfCompilerThreads",
-];
-
-/** Takes back what the kit changes for tests. */
-const DEFAULTS = { ackDeadlineMs: undefined, warmUpMs: undefined };
 
 interface SetUp {
   readonly manager?: string;
@@ -153,12 +141,12 @@ export async function tomcatBench(
     // The second half of these sessions rests until their capacity is measured.
     await Promise.all([ours, peer].map((site) => site.logIn(2 * users)));
     const plan = { ...crowd, writingMs: readingMs / 3 };
-    if (hasTraffic) results.push(...(await compareSites(ours, peer, plan)));
+    if (hasTraffic) results.push(...(await compareSites(ours, [peer], plan)));
     else await pause(REST_MS);
     results.push(
       ...(await peaks.atRest(users, users)),
-      ...(await peaks.largeViews(readingMs / 6)),
       ...(await peaks.overload(readingMs / 18)),
+      ...(await peaks.largeViews(readingMs / 6)),
     );
     reportFaults(ours, peer);
     if (ours.failedCount > 0) process.exitCode = 1;

@@ -47,8 +47,8 @@ export class Site {
   }
 
   /** With sidecars that the caller has started. `close` stops them. */
-  static beside(sidecars: readonly Sidecar[], password: string): Site {
-    return new Site(sidecars, QUICK_JVM, password);
+  static beside(sidecars: readonly Sidecar[], password: string, jvm = QUICK_JVM): Site {
+    return new Site(sidecars, jvm, password);
   }
 
   /** With sidecars that `links` can cut off from each other. They have no password. */

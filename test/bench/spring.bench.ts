@@ -1,0 +1,73 @@
+/** A stock Spring Boot application on two servers: with the starter, with Spring Session, and plain. */
+import { randomUUID } from "node:crypto";
+import { startSidecars } from "../kit/sidecars.js";
+import { ROOT } from "../kit/sources.js";
+import { BOOT_3, Builder, starter, type Variant } from "../systems/spring-boot/build.js";
+import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
+import { Site as Machines, missing } from "../systems/spring-boot/site.js";
+import { sidecarOf } from "./builds.js";
+import type { RedisServer } from "./redis.js";
+import type { Result } from "./result.js";
+import { AS_INIT, DEFAULTS, JAVA, PASSWORD } from "./set-ups.js";
+import { type Browsing, reportFaults, Site } from "./site.js";
+import { compareLogins, compareSites, type Crowd } from "./site-traffic.js";
+
+const SPRING_SESSION = [
+  starter("data-redis"),
+  "org.springframework.session:spring-session-data-redis",
+];
+
+const tokenIn = (page: string): string => /name="_csrf"[^>]* value="([^"]+)"/.exec(page)![1]!;
+
+/** A login has three requests. Half of the reads are pages, and half are JSON. */
+const browse: Browsing = async (ask, action, notes) => {
+  if (action === "write") return ask("/api/basket", `_csrf=${notes.token}`);
+  if (action === "read") return ask(Math.random() < 0.5 ? "/basket" : "/api/basket");
+  const token = tokenIn(await ask("/login"));
+  await ask("/login", `username=${randomUUID()}&password=demo&_csrf=${token}`);
+  const page = await ask("/basket");
+  notes.token = tokenIn(page);
+  return page;
+};
+
+export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Result[]> {
+  if (missing) return [];
+  const sidecars = await startSidecars(2, { ...AS_INIT, ...DEFAULTS }, sidecarOf(ROOT));
+  const [builder, machines] = [new Builder(), Machines.beside(sidecars, PASSWORD, JAVA)];
+  const properties = {
+    "server.tomcat.max-keep-alive-requests": -1,
+    "server.tomcat.keep-alive-timeout": "1h",
+    "spring.data.redis.url": redis.url,
+    // The default, which the kit raises for tests.
+    "session-mesh.timeout-ms": 2_000,
+  };
+  const start = async (name: string, variant: Variant, stores: readonly { pid: number }[]) => {
+    const jar = await builder.build(BOOT_3, { ...variant, sources: ["bench"] });
+    const apps = await machines.startBoth(jar, () => properties);
+    const pids = [...stores, ...apps.map(({ program }) => program.child)].map(({ pid }) => pid!);
+    const ports = apps.map(({ port }) => port);
+    return new Site(name, ports, pids, { browse });
+  };
+  try {
+    const plain = { editPom: withoutStarter };
+    const ours = await start("session-mesh", {}, sidecars);
+    const peers = [
+      await start("Spring Session", { ...plain, dependencies: SPRING_SESSION }, [redis]),
+      await start("plain servers", plain, []),
+    ];
+    // Three sites of such pages share two cores.
+    const users = Math.ceil(crowd.users * 0.3);
+    const plan = { ...crowd, users, writingMs: crowd.readingMs / 3 };
+    const results = [
+      ...(await compareSites(ours, peers, { ...plan, areAllSticky: true, warmUpClicks: 6 })),
+      ...(await compareLogins(ours, peers, users, users / 10)),
+    ];
+    // Only a shared session is known to the other server.
+    for (const site of [ours, peers[0]!]) await site.visit(0, 1, "read");
+    reportFaults(ours, ...peers);
+    return results;
+  } finally {
+    await machines.close();
+    builder.close();
+  }
+}
