@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionEvent;
 import javax.servlet.http.HttpSessionListener;
 import org.apache.catalina.Session;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -213,5 +216,35 @@ class BackgroundTest {
     Thread.currentThread().interrupt();
     server.context("").stop();
     assertTrue(Thread.interrupted());
+  }
+
+  @Test
+  void aLogoutElsewhereIsHeardBeforeAnyChangeIsRead() throws Exception {
+    Link link = Link.to(Sidecar.small().port);
+    Server one = site.start(Site.behind(link, "fail"));
+    Server two = site.start();
+    Watcher watcher = new Watcher(one);
+    List<Browser> users = Stream.generate(Browser::new).limit(8).toList();
+    for (Browser each : users) one.set(each, "cart", "tea");
+    for (int round = 0; round < 3; round++) watcher.round();
+    for (Browser each : users.subList(0, 4)) two.set(each, "cart", "coffee");
+    for (Browser each : users.subList(4, 8)) two.use(each, HttpSession::invalidate);
+    Set<Integer> heard = ConcurrentHashMap.newKeySet();
+    link.beforeChunk(
+        chunk -> {
+          if (chunk.contains("coffee")) heard.add(one.ended.size());
+        });
+    watcher.runUntil(false, heard::isEmpty);
+    assertEquals(Set.of(4), heard);
+  }
+
+  @Test
+  void aCopyThatTomcatRemovesIsLoadedAgain() throws Exception {
+    Server server = site.start();
+    server.set(user, "cart", "tea");
+    Session copy = server.manager().findSession(user.id());
+    server.manager().remove(copy);
+    Assertions.assertNotSame(copy, server.manager().findSession(user.id()));
+    assertEquals("tea", server.get(user, "cart"));
   }
 }

@@ -101,4 +101,23 @@ class LateRequestsTest {
     assertEquals("tea", site.start().get(user, "cart"));
     assertEquals(List.of(id), server.live);
   }
+
+  @Test
+  void aUsersLogoutEndsTheCallersCopyAlthoughTheNewIdHasNoUser() throws Exception {
+    Server other = site.start();
+    Browser ada = server.logIn("ada");
+    Server.Code leave =
+        (request, response) -> {
+          request.logout();
+          return request.changeSessionId();
+        };
+    Server.Code late =
+        (request, response) -> {
+          request.getSession();
+          other.serve(ada.copy(), leave);
+          server.users().logOut("ada");
+          return request.getSession(false) == null;
+        };
+    assertEquals("true", server.serve(ada, late).toString());
+  }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static sessionmesh.kit.Patience.untilEquals;
 
 import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -116,6 +117,17 @@ class ReadinessTest {
     broken.setPath("/shop");
     broken.setParent(server.tomcat.getHost());
     broken.setManager(new MeshManager());
+    assertEquals("ready", server.check());
+  }
+
+  @Test
+  void forgetsTheReasonOfAStoppedApplicationThatHasAnotherManager() throws Exception {
+    Server server = new Site().start();
+    StandardContext plain = server.application("/plain");
+    plain.setManager(new StandardManager());
+    Readiness.require(server.add(plain), () -> "warming up");
+    assertEquals("503 not ready: warming up", server.check());
+    plain.stop();
     assertEquals("ready", server.check());
   }
 }
