@@ -89,6 +89,8 @@ function roll(slowMs: number): Event {
       await site.startTomcat(place);
       await site.untilMet();
       for (const user of users) user.avoided = undefined;
+      // Otherwise all users without stickiness would take their turns in step.
+      await each(users.slice(users.length / 2), (user) => user.ask("/show"));
     }
   };
 }
