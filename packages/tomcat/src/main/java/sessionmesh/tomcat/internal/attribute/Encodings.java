@@ -37,7 +37,7 @@ final class Encodings implements AutoCloseable {
 
     Attempt(Attribute attribute, List<Object> mayBeOwn) {
       this.attribute = attribute;
-      guard = new LockGuard(Encodings.this::threadsInApplication, mayBeOwn);
+      guard = new LockGuard(() -> threadsInApplication(), mayBeOwn);
       errand = guard.encoding(codec, attribute, () -> content.isUsedByOthers(attribute, visit));
     }
 
