@@ -43,6 +43,8 @@ interface Finding {
   readonly attribute: string | null;
   readonly type: string;
   readonly culprit: string;
+  /** The field that holds the culprit, as `CLASS.NAME`, if it is known. */
+  readonly field: string | null;
   readonly reason: string;
   readonly sessions: number;
 }
@@ -81,10 +83,11 @@ export function resultOf(
   const [isDistributable, hasMoreFindings = false] = sizes.slice(5).map((each) => each === "true");
   const findings = lines
     .filter(([word]) => word === "found")
-    .map(([, count, reason = "", name, type = "", culprit = ""]): Finding => ({
+    .map(([, count, reason = "", name, type = "", culprit = "", field]): Finding => ({
       attribute: name || null,
       type,
       culprit,
+      field: field || null,
       reason: reason.toLowerCase(),
       sessions: Number(count),
     }))
@@ -139,10 +142,11 @@ export function linesOf(app: Surveyed): string[] {
   ];
 }
 
-function sentenceOf({ attribute, type, culprit, reason, sessions }: Finding): string {
+function sentenceOf({ attribute, type, culprit, field, reason, sessions }: Finding): string {
   const named = attribute === null ? "an attribute with a computed name" : `"${attribute}"`;
   const what = attribute === PRINCIPAL ? "Tomcat's login" : named;
-  return `${what} (${type}) in ${amount(sessions)}: ${culprit} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
+  const place = field === null ? "" : `, in the field ${field},`;
+  return `${what} (${type}) in ${amount(sessions)}: ${culprit}${place} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
 }
 
 /** It claims no more than was tried. */

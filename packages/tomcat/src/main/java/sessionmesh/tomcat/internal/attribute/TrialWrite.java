@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
@@ -64,11 +66,16 @@ public final class TrialWrite {
   /** The name of the class that the reason is about. */
   public String culprit;
 
+  /** The field that holds what is not Serializable, as `CLASS.NAME`. Empty if none is known. */
+  public String field = "";
+
+  /** What was written so far, up to `OBJECTS_MAX`. */
+  private final List<Object> written = new ArrayList<>();
+
   private final Object value;
-  private Class<?> unserializable;
+  private Object unserializable;
   private Object lastLocking;
   private boolean hasQueue;
-  private int objects;
   private volatile boolean isAbandoned;
 
   public TrialWrite(Object value) {
@@ -89,10 +96,12 @@ public final class TrialWrite {
           error instanceof ConcurrentModificationException
               || (error instanceof RuntimeException && writer.startsWith("java.util."));
       if (bytes > BYTES_MAX) note(Reason.LARGE, type);
-      else if (objects > OBJECTS_MAX) note(Reason.MANY, type);
-      else if (unserializable != null) note(Reason.UNSERIALIZABLE, unserializable.getName());
+      else if (written.size() > OBJECTS_MAX) note(Reason.MANY, type);
+      else if (unserializable != null)
+        note(Reason.UNSERIALIZABLE, unserializable.getClass().getName());
       else note(hasChanged ? Reason.BUSY : Reason.THROWS, writer);
     }
+    if (reason == Reason.UNSERIALIZABLE) field = findField();
   }
 
   /** Makes a run that nobody waits for end at its next object. */
@@ -115,9 +124,39 @@ public final class TrialWrite {
         .orElse(otherwise);
   }
 
+  /** A framework wraps its beans and computes their names, so only this leads to the code. */
+  private String findField() {
+    for (int at = written.size() - 1; at >= 0 && !isAbandoned; at--) {
+      Object holder = written.get(at);
+      // Java warns of a look into its own classes.
+      for (Class<?> type = holder.getClass();
+          type.getClassLoader() != null && Serializable.class.isAssignableFrom(type);
+          type = type.getSuperclass()) {
+        String name = fieldOf(holder, type);
+        if (name != null) return type.getName() + "." + name;
+      }
+    }
+    return "";
+  }
+
+  private String fieldOf(Object holder, Class<?> type) {
+    try {
+      for (Field each : type.getDeclaredFields()) {
+        boolean isWritten = (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+        if (!isWritten || !each.getType().isInstance(unserializable)) continue;
+        each.setAccessible(true);
+        if (each.get(holder) == unserializable) return each.getName();
+      }
+      return null;
+    } catch (IllegalAccessException | RuntimeException | LinkageError isClosed) {
+      return null;
+    }
+  }
+
   /** Returns what to write in its place. */
   private Object inspect(Object next) {
-    objects++;
+    written.add(next);
+    int objects = written.size();
     if (isAbandoned || objects > OBJECTS_MAX) throw new CancellationException();
     Class<?> type = next.getClass();
     boolean isDue = reason == null && objects >= LEVELS_MAX && objects % OBJECTS_PER_TRACE == 0;
@@ -125,7 +164,7 @@ public final class TrialWrite {
       note(Reason.NESTED, type.getName());
     if (!(next instanceof Serializable)) {
       // The stream throws, but a writeObject may expect that.
-      if (unserializable == null) unserializable = type;
+      if (unserializable == null) unserializable = next;
       return next;
     }
     if (!HAS_CONSTRUCTOR.get(type)) note(Reason.CONSTRUCTOR, type.getName());
@@ -136,7 +175,9 @@ public final class TrialWrite {
     if (hasQueue || (lastLocking != null && Thread.holdsLock(lastLocking))) return skip(type);
     if (Twins.isWrapper(type)) {
       Object twin = Twins.of(next);
-      return twin == null ? skip(type) : twin;
+      if (twin != null) return twin;
+      // A synchronized ArrayList has replaced itself with a wrapper whose lock nobody else has.
+      return next instanceof List ? next : skip(type);
     }
     lastLocking = next;
     return next;

@@ -36,7 +36,7 @@ public final class Survey {
   /** The bytes of each session that was tried to its end, in ascending order. */
   public final List<Long> sizes = new ArrayList<>();
 
-  /** The number of sessions by reason, attribute, its class, and the class at fault. */
+  /** The number of sessions by reason, attribute, its class, the class at fault, and its field. */
   public final Map<List<String>, Integer> findings = new LinkedHashMap<>();
 
   /** Whether findings were left out. */
@@ -104,13 +104,13 @@ public final class Survey {
       if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
         trial = attempt(name, value);
       if (trial == null) {
-        found.add(finding(Reason.BUSY, name, value, value.getClass().getName()));
+        found.add(finding(Reason.BUSY, name, value, value.getClass().getName(), ""));
       } else if (trial.reason == null) {
         shareable += trial.bytes;
         if (trial.bytes > largestBytes) largest = name;
         largestBytes = Math.max(largestBytes, trial.bytes);
       } else {
-        found.add(finding(trial.reason, name, value, trial.culprit));
+        found.add(finding(trial.reason, name, value, trial.culprit, trial.field));
         // After a failure, the stream has the exception too.
         if (trial.reason != Reason.UNSERIALIZABLE && trial.reason != Reason.THROWS)
           bytes += trial.bytes;
@@ -119,7 +119,7 @@ public final class Survey {
     sizes.add(bytes + shareable);
     if (shareable <= TrialWrite.BYTES_MAX) return;
     Object value = values.get(largest);
-    found.add(finding(Reason.LARGE, largest, value, value.getClass().getName()));
+    found.add(finding(Reason.LARGE, largest, value, value.getClass().getName(), ""));
   }
 
   /** Null if it has not come to an end. */
@@ -141,7 +141,8 @@ public final class Survey {
     }
   }
 
-  private List<String> finding(Reason reason, String name, Object value, String culprit) {
+  private List<String> finding(
+      Reason reason, String name, Object value, String culprit, String field) {
     boolean mayPack =
         reason.compareTo(Reason.BUSY) < 0
             && Activation.listens(value)
@@ -150,7 +151,8 @@ public final class Survey {
         (mayPack ? Reason.LISTENER : reason).name(),
         live.shown(name),
         value.getClass().getName(),
-        culprit);
+        culprit,
+        field);
   }
 
   private void count(List<String> finding) {

@@ -46,7 +46,7 @@ import sessionmesh.tomcat.internal.report.LogText;
  *   keeper    application NAME MANAGER SESSIONS WORK_FOLDER HAS_VALUES, for each one that runs
  *   keeper    listed
  *   command   survey NUMBER, for any of them, counted from 0. A further line cancels it
- *   keeper    found SESSIONS REASON ATTRIBUTE CLASS CULPRIT, for each finding
+ *   keeper    found SESSIONS REASON ATTRIBUTE CLASS CULPRIT FIELD, for each finding
  *   keeper    sizes SESSIONS TRIED MEDIAN LARGEST SUM IS_DISTRIBUTABLE HAS_MORE
  *   keeper    surveyed
  *   command   save NUMBER...

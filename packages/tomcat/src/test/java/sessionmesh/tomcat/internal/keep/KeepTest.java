@@ -79,6 +79,25 @@ class KeepTest {
     }
   }
 
+  static class Bean implements Serializable {
+    private static final long serialVersionUID = 1L;
+    final transient Object cached;
+    final Object part;
+
+    Bean(Object part) {
+      cached = part;
+      this.part = part;
+    }
+  }
+
+  static class SubBean extends Bean {
+    private static final long serialVersionUID = 1L;
+
+    SubBean(Object part) {
+      super(part);
+    }
+  }
+
   @BeforeEach
   void setUp(@TempDir Path folder) {
     StandardContext context = new StandardContext();
@@ -145,6 +164,22 @@ class KeepTest {
     assertEquals(
         "{a=1 UNSERIALIZABLE Base, b=1 CONSTRUCTOR Child, c=1 THROWS Throwing, d=1 DEEP Object;, e=1 LARGE [B}",
         findings());
+  }
+
+  @Test
+  void theSurveyLooksIntoASynchronizedArrayList() {
+    add("a", Collections.synchronizedList(Arrays.asList(new Base(1))));
+    add("b", Collections.synchronizedList(Arrays.asList(new Vector<>())));
+    assertEquals("{a=1 UNSERIALIZABLE Base}", findings());
+  }
+
+  @Test
+  void theSurveyNamesOnlyAFieldThatHoldsTheObjectAtFault() {
+    add("a", Arrays.asList(new Bean("tea"), new SubBean(new Object())));
+    add("b", Arrays.asList(new Bean("tea"), new Object()));
+    Map<String, String> fields = new TreeMap<>();
+    survey().findings.keySet().forEach(each -> fields.put(each.get(1), each.get(each.size() - 1)));
+    assertEquals("{a=" + Bean.class.getName() + ".part, b=}", fields.toString());
   }
 
   @Test
