@@ -39,6 +39,8 @@ public final class MeshValve extends ValveBase {
     } finally {
       exchange.leaveApplication();
       exchange.save(!request.isAsync() && !isUsedOutside);
+      // Error pages run after this valve.
+      if (response.isError()) exchange.expectChanges();
     }
     if (exchange.failure() != null) exchange.answer();
   }

@@ -7,7 +7,7 @@ import org.apache.catalina.connector.Response;
  * frameworks flush several times after their last byte (the benchmark `spring`).
  *
  * <p>It compares two counts, because each misses something in some versions of Tomcat: that of the
- * application misses a ByteBuffer, and that of the protocol misses what a filter takes.
+ * application misses a ByteBuffer in 9.0.48, and that of the protocol misses what a filter takes.
  */
 final class Flushes {
   private static final long UNCOMMITTED = -1;
