@@ -82,6 +82,18 @@ class OverlapTest {
   }
 
   @Test
+  void namesItIfBothTomcatsHaveMadeTheSameChange() throws Exception {
+    Server two = site.start();
+    during(
+        ADD,
+        () -> {
+          two.use(user, ADD);
+          assertEquals("[tea]", one.get(user, "cart"));
+        });
+    assertEquals(List.of("cart"), hinted());
+  }
+
+  @Test
   void namesItInTheFirstRequestAfterALogin() throws Exception {
     Server two = site.start();
     one.serve(user, (request, response) -> request.changeSessionId());
