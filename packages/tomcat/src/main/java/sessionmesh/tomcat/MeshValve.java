@@ -39,8 +39,6 @@ public final class MeshValve extends ValveBase {
     } finally {
       exchange.leaveApplication();
       exchange.save(!request.isAsync() && !isUsedOutside);
-      // Error pages run after this valve.
-      if (response.isError()) exchange.expectChanges();
     }
     if (exchange.failure() != null) exchange.answer();
   }

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.catalina.connector.CoyoteOutputStream;
-import org.apache.tomcat.util.descriptor.web.ErrorPage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -131,32 +130,6 @@ class FlushTest {
     PASSES.set(0);
     server.serve(user, page("write flush flush flush", () -> {}));
     assertEquals(2, PASSES.get());
-  }
-
-  @Test
-  void anErrorPageCanChangeAnObjectThatItsServletGot() throws Exception {
-    Server one = site.start();
-    Server two = site.start();
-    ErrorPage errors = new ErrorPage();
-    errors.setLocation("/error");
-    one.context("").addErrorPage(errors);
-    for (int status : List.of(404, 500)) {
-      Server.Code failing =
-          (request, response) -> {
-            if (request.getAttribute("kept") instanceof Counter kept) {
-              kept.count++;
-              response.flushBuffer();
-              return ++kept.count;
-            }
-            request.setAttribute("kept", request.getSession().getAttribute("x"));
-            if (status == 500) throw new IllegalStateException("as the test asks");
-            response.sendError(status);
-            return null;
-          };
-      one.set(user, "x", new Counter());
-      assertEquals(status + " 2", one.serve(user, failing).toString());
-      assertEquals("2", two.get(user, "x"));
-    }
   }
 
   @Test
