@@ -1,0 +1,129 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.session.StandardManager;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+import sessionmesh.tomcat.internal.keep.Saving;
+
+/** A plain Tomcat saves its sessions as for `--keep-sessions`, and our Manager adopts them. */
+@ExtendWith(Cleanup.class)
+class AdoptionTest {
+  private static final List<String> FILES = List.of("SESSIONS.ser", "SESSIONS.ser.values");
+
+  private final Site site = new Site();
+  private final StandardManager manager = new StandardManager();
+  private Server plain;
+  private Browser user;
+  private Path saved;
+  private Path work;
+
+  @BeforeEach
+  void startPlain() throws Exception {
+    plain = site.prepare(options -> {});
+    StandardContext context = plain.application("");
+    manager.setPathname(null);
+    context.setManager(manager);
+    plain.add(context);
+    plain.start();
+    saved = Path.of(context.getWorkPath());
+    user = plain.logIn("ada");
+    plain.set(user, "cart", new ArrayList<>(List.of("tea")));
+  }
+
+  private void save() {
+    try (Saving saving = new Saving(plain.tomcat.getServer(), List.of(manager))) {
+      saving.run();
+    }
+  }
+
+  private Server adopt(List<String> files) throws Exception {
+    work = Cleanup.directory();
+    // The Manager removes the first name as it opens the file.
+    Files.createLink(
+        work.resolve("session-mesh-adoption"), Files.createFile(work.resolve("report")));
+    for (String each : files) {
+      Files.copy(saved.resolve(each), work.resolve(each), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    Server server = site.prepare(options -> {});
+    server.add("").setWorkDir(work.toString());
+    return server.start();
+  }
+
+  /** The state, and the numbers of saved, adopted, expired and known sessions come first. */
+  private String report() throws Exception {
+    List<String> lines = Files.readAllLines(work.resolve("report"));
+    return lines.get(lines.size() - 1).replaceAll("\t+", " ");
+  }
+
+  @Test
+  void keepsTheLoginTheTimesAndEveryGoodValue() throws Exception {
+    Logs logs = new Logs();
+    plain.set(user, "bad", new ArrayList<>(List.of(new Object())));
+    plain.use(user, session -> session.setMaxInactiveInterval(600));
+    long createdMs = System.currentTimeMillis() - 100_000;
+    manager.findSession(user.id()).setCreationTime(createdMs);
+    save();
+    adopt(FILES);
+    assertEquals("ended 1 1 0 0 packed 1 \"bad\" (java.util.ArrayList)", report());
+    assertEquals(1, logs.with("SM_TOMCAT_LEFT_OUT").size());
+    for (String each : FILES) assertFalse(Files.exists(work.resolve(each)), each);
+
+    Server other = site.start();
+    long leftMs = Long.parseLong(other.sidecar.ask("PTTL", site.keyOf(user)).toString());
+    assertTrue(leftMs > 0 && leftMs < 550_000, leftMs + " ms");
+    assertEquals("ada [tea]", other.who(user) + " " + other.get(user, "cart"));
+    Server.Code facts =
+        (request, response) ->
+            List.of(
+                request.getAuthType(),
+                request.getSession().getCreationTime(),
+                request.getSession().getMaxInactiveInterval());
+    assertEquals("[FORM, " + createdMs + ", 600]", other.serve(user, facts).toString());
+  }
+
+  @Test
+  void bringsBackNoSessionThatHasExpiredOrWasLoggedOut() throws Exception {
+    Browser idle = plain.logIn("bob");
+    manager.findSession(idle.id()).setCreationTime(1);
+    save();
+    Server first = adopt(FILES);
+    assertEquals("ended 2 1 1 0 packed", report());
+    first.use(user.copy(), session -> session.invalidate());
+    Server second = adopt(FILES);
+    assertEquals("ended 2 0 1 1 packed", report());
+    assertEquals("nobody nobody", second.who(user) + " " + second.who(idle));
+  }
+
+  @Test
+  void readsTomcatsOwnFileAloneAndKeepsItIfItIsBroken() throws Exception {
+    save();
+    assertEquals("ada", adopt(FILES.subList(0, 1)).who(user));
+    assertEquals("ended 1 1 0 0 plain", report());
+    Files.writeString(saved.resolve(FILES.get(0)), "broken");
+    adopt(FILES);
+    assertTrue(report().contains("StreamCorruptedException"), report());
+    assertTrue(Files.exists(work.resolve(FILES.get(0))));
+  }
+
+  @Test
+  void aCommandThatGivesUpLeavesTheManagerAsItWas() throws Exception {
+    new Saving(plain.tomcat.getServer(), List.of(manager)).close();
+    assertFalse(manager.getPersistAuthentication());
+    plain.tomcat.getService().stop();
+    for (String each : FILES) assertFalse(Files.exists(saved.resolve(each)), each);
+  }
+}
