@@ -113,6 +113,7 @@ export class Server {
         nowMs: () => run.wallMs(),
         health: () => run.replica.health(),
         note: ignore,
+        noteStale: ignore,
         noteCookieSecrets: ignore,
         warn: ignore,
         on: ignore,
