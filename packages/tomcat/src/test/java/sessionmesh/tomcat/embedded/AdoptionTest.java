@@ -2,8 +2,13 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +35,21 @@ class AdoptionTest {
   private Browser user;
   private Path saved;
   private Path work;
+
+  /** Writing it runs the test's code. */
+  private static final class Probe implements Serializable {
+    private static final long serialVersionUID = 1L;
+    private final transient Runnable onWrite;
+
+    Probe(Runnable onWrite) {
+      this.onWrite = onWrite;
+    }
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      if (onWrite != null) onWrite.run();
+    }
+  }
 
   @BeforeEach
   void startPlain() throws Exception {
@@ -117,6 +137,52 @@ class AdoptionTest {
     adopt(FILES);
     assertTrue(report().contains("StreamCorruptedException"), report());
     assertTrue(Files.exists(work.resolve(FILES.get(0))));
+  }
+
+  @Test
+  void everyApplicationHasItsOwnFileBeforeAValueIsWrittenAgain() {
+    List<StandardManager> managers = new ArrayList<>();
+    List<File> files = new ArrayList<>();
+    List<List<Long>> sizes = new ArrayList<>();
+    Runnable noteSizes = () -> sizes.add(files.stream().map(File::length).toList());
+    for (String name : List.of("/shop", "/mail", "/left-alone")) {
+      StandardManager each = new StandardManager();
+      each.setPathname(FILES.get(0));
+      StandardContext context = plain.application(name);
+      context.setManager(each);
+      files.add(new File(plain.add(context).getWorkPath(), FILES.get(0)));
+      each.createSession(null).getSession().setAttribute("cart", new Probe(noteSizes));
+      managers.add(each);
+    }
+    try (Saving saving = new Saving(plain.tomcat.getServer(), managers.subList(0, 2))) {
+      saving.run();
+    }
+    List<Long> whole = files.stream().map(File::length).toList();
+    assertFalse(whole.contains(0L));
+    assertEquals(List.of(whole, whole), sizes.subList(3, sizes.size()));
+  }
+
+  @Test
+  void aPlainTomcatLoadsWhatItWouldHaveSavedItself() throws Exception {
+    List<Object> cart = new ArrayList<>();
+    cart.addAll(List.of("tea", new Probe(() -> cart.set(0, "spent"))));
+    plain.set(user, "cart", cart);
+    plain.set(user, "same", cart);
+    save();
+    assertEquals(List.of(), plain.ended);
+
+    manager.setPathname(saved.resolve(FILES.get(0)).toString());
+    manager.load();
+    var loaded = manager.findSession(user.id()).getSession();
+    assertEquals("tea", ((List<?>) loaded.getAttribute("cart")).get(0));
+    assertSame(loaded.getAttribute("cart"), loaded.getAttribute("same"));
+  }
+
+  @Test
+  void listenersHearOfSessionsThatNoFileKeeps() throws Exception {
+    for (String each : FILES) Files.createDirectories(saved.resolve(each).resolve("taken"));
+    save();
+    assertEquals(List.of(user.id()), plain.ended);
   }
 
   @Test

@@ -13,11 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.Principal;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32;
 import org.apache.catalina.Manager;
-import org.apache.catalina.session.StandardSession;
 
 /**
  * Tomcat saves all sessions in one stream, so one bad value spoils the rest. This second file has a
@@ -39,9 +38,12 @@ final class PackedFile {
 
   private final Path plain;
   private final Path path;
-  private int count;
+  private final Manager manager;
+  private final LiveValues live;
 
-  PackedFile(Path plain) {
+  PackedFile(Path plain, Manager manager, LiveValues live) {
+    this.manager = manager;
+    this.live = live;
     this.plain = plain;
     path = beside(plain);
   }
@@ -65,63 +67,36 @@ final class PackedFile {
         .array();
   }
 
-  /** Call it just before Tomcat saves. */
-  void write(Manager manager) throws IOException {
-    delete();
+  /** Call it when SESSIONS.ser is written. No reader accepts the file before it is whole. */
+  void write(List<PassiveSession> sessions) throws IOException {
+    Files.deleteIfExists(path);
+    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES + Integer.BYTES);
+    head.putInt(FORMAT).put(stampOf(plain)).putInt(sessions.size());
     Files.createFile(
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    LiveValues live = new LiveValues(manager);
-    try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(new FileOutputStream(path.toFile())))) {
-      out.write(new byte[Integer.BYTES + STAMP_BYTES + Integer.BYTES]);
-      for (StandardSession session : live.sessions) {
-        session.passivate();
-        try {
-          writeSession(out, session, manager, live);
-        } finally {
-          // Tomcat passivates it again.
-          session.activate();
-        }
+    try {
+      try (DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(new FileOutputStream(path.toFile())))) {
+        out.write(new byte[head.capacity()]);
+        for (PassiveSession each : sessions) writeSession(out, each);
       }
+      Files.write(path, head.array(), StandardOpenOption.WRITE);
+    } catch (IOException diskMayBeFull) {
+      Files.delete(path);
+      throw diskMayBeFull;
     }
   }
 
-  /** Call it when Tomcat has saved. Until then, no reader accepts the file. */
-  void stamp() throws IOException {
-    if (count == 0 || !Files.exists(plain)) {
-      delete();
-      return;
-    }
-    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES + Integer.BYTES);
-    Files.write(
-        path,
-        head.putInt(FORMAT).put(stampOf(plain)).putInt(count).array(),
-        StandardOpenOption.WRITE);
-  }
-
-  void delete() throws IOException {
-    count = 0;
-    Files.deleteIfExists(path);
-  }
-
-  private void writeSession(
-      DataOutputStream out, StandardSession session, Manager manager, LiveValues live)
-      throws IOException {
-    String id = session.getIdInternal();
-    Principal principal = session.getPrincipal();
-    String authType = session.getAuthType();
-    Map<String, Object> values = LiveValues.of(session);
-    if (values == null || id == null) return;
-    count++;
-    writeText(out, id);
-    out.writeLong(session.getCreationTimeInternal());
-    out.writeLong(System.currentTimeMillis() - session.getIdleTimeInternal());
-    out.writeInt(session.getMaxInactiveInterval());
-    writeText(out, authType == null ? "" : authType);
-    out.writeBoolean(principal != null);
-    if (principal != null) writeValue(out, "Tomcat's login", principal, true);
-    out.writeInt(values.size());
-    for (Map.Entry<String, Object> each : values.entrySet()) {
+  private void writeSession(DataOutputStream out, PassiveSession session) throws IOException {
+    writeText(out, session.id);
+    out.writeLong(session.createdMs);
+    out.writeLong(session.usedMs);
+    out.writeInt(session.idleSeconds);
+    writeText(out, session.authType == null ? "" : session.authType);
+    out.writeBoolean(session.principal != null);
+    if (session.principal != null) writeValue(out, "Tomcat's login", session.principal, true);
+    out.writeInt(session.values.size());
+    for (Map.Entry<String, Object> each : session.values.entrySet()) {
       String shown = live.shown(each.getKey());
       writeText(out, each.getKey());
       writeValue(

@@ -1,7 +1,7 @@
 package sessionmesh.tomcat.internal.keep;
 
 import java.io.Closeable;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +12,11 @@ import org.apache.catalina.Lifecycle;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.LifecycleListener;
 import org.apache.catalina.LifecycleState;
-import org.apache.catalina.Manager;
 import org.apache.catalina.Server;
 import org.apache.catalina.Service;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardServer;
 import org.apache.catalina.session.StandardManager;
-import org.apache.juli.logging.LogFactory;
 
 /**
  * Makes StandardManagers save at Tomcat's stop, until it is closed. It has a class loader of its
@@ -94,30 +92,15 @@ public final class Saving implements Runnable, Closeable {
     manager.setPathname(FILE);
     manager.setPersistAuthentication(true);
     StandardContext context = (StandardContext) manager.getContext();
-    Container host = context.getParent();
-    PackedFile file = new PackedFile(Paths.get(context.getWorkPath(), FILE));
+    Path file = Paths.get(context.getWorkPath(), FILE);
+    Container engine = Unloading.engineOf(manager);
     listen(
         manager,
         event -> {
-          boolean isReload = host.getState() == LifecycleState.STARTED;
-          if (!isReload) pack(event.getType(), manager, file);
+          boolean isReload = engine.getState() == LifecycleState.STARTED;
+          if (!isReload && Lifecycle.BEFORE_STOP_EVENT.equals(event.getType()))
+            new Unloading(manager, file).run();
         });
-  }
-
-  /** Nothing may keep Tomcat from writing its own file. */
-  private static void pack(String event, Manager manager, PackedFile file) {
-    try {
-      if (Lifecycle.BEFORE_STOP_EVENT.equals(event)) file.write(manager);
-      if (Lifecycle.AFTER_STOP_EVENT.equals(event)) file.stamp();
-    } catch (IOException | RuntimeException | LinkageError | VirtualMachineError error) {
-      try {
-        file.delete();
-      } catch (IOException stays) {
-        error.addSuppressed(stays);
-      }
-      // No text of ours: an older jar in Tomcat's lib would lack it. The command explains.
-      LogFactory.getLog(Saving.class).warn(manager, error);
-    }
   }
 
   private void listen(Lifecycle source, LifecycleListener listener) {

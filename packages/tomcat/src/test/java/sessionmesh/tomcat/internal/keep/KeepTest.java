@@ -21,6 +21,8 @@ import java.util.Vector;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardEngine;
+import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +104,9 @@ class KeepTest {
   void setUp(@TempDir Path folder) {
     StandardContext context = new StandardContext();
     context.setName("/shop");
+    StandardHost host = new StandardHost();
+    host.setParent(new StandardEngine());
+    context.setParent(host);
     manager.setContext(context);
     plain = folder.resolve("SESSIONS.ser");
     manager.setPathname(plain.toString());
@@ -139,11 +144,8 @@ class KeepTest {
     return all.toString();
   }
 
-  private void stop() throws IOException {
-    PackedFile file = new PackedFile(plain);
-    file.write(manager);
-    Files.write(plain, new byte[] {1});
-    file.stamp();
+  private void stop() {
+    new Unloading(manager, plain).run();
   }
 
   @Test
@@ -226,23 +228,27 @@ class KeepTest {
   }
 
   @Test
-  void aBadValueCostsOnlyItselfAndStaysInTheLiveSession() throws Exception {
+  void aBadValueCostsOnlyItself() throws Exception {
+    Map<String, String> types = new TreeMap<>();
     for (Object bad :
         Arrays.asList(
-            new Base(1), Arrays.asList(new Base(1)), new Child(), new Throwing(), deep(100_000)))
-      add("cart", bad).setCreationTime(System.currentTimeMillis() - 600_000);
+            new Base(1), Arrays.asList(new Base(1)), new Child(), new Throwing(), deep(100_000))) {
+      StandardSession session = add("cart", bad);
+      session.setCreationTime(System.currentTimeMillis() - 600_000);
+      types.put(session.getId(), bad.getClass().getName());
+    }
     stop();
     assertEquals(
         "rw-------",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(PackedFile.beside(plain))));
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
       assertEquals(5, all.readCount());
-      for (StandardSession live : new LiveValues(manager).sessions) {
+      while (!types.isEmpty()) {
         SavedSession saved = all.next();
         assertEquals("ada", saved.getAttribute("user"));
         assertNull(saved.getAttribute("cart"));
         assertEquals(10, saved.getIdleTimeInternal() / 60_000);
-        String type = live.getAttribute("cart").getClass().getName();
+        String type = types.remove(saved.getIdInternal());
         assertEquals(Collections.singleton("\"cart\" (" + type + ")"), saved.leftOut);
       }
     }
@@ -254,12 +260,10 @@ class KeepTest {
     stop();
     Files.setLastModifiedTime(plain, FileTime.fromMillis(0));
     assertUnused();
+    add("cart", "tea");
     stop();
     FileTime time = Files.getLastModifiedTime(plain);
     Files.setLastModifiedTime(Files.write(plain, new byte[] {2}), time);
-    assertUnused();
-    // Tomcat is killed before it has saved.
-    new PackedFile(plain).write(manager);
     assertUnused();
   }
 
