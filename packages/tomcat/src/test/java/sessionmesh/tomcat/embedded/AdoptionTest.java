@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.nio.file.Files;
@@ -140,26 +141,26 @@ class AdoptionTest {
   }
 
   @Test
-  void everyApplicationHasItsOwnFileBeforeAValueIsWrittenAgain() {
-    List<StandardManager> managers = new ArrayList<>();
-    List<File> files = new ArrayList<>();
-    List<List<Long>> sizes = new ArrayList<>();
-    Runnable noteSizes = () -> sizes.add(files.stream().map(File::length).toList());
-    for (String name : List.of("/shop", "/mail", "/left-alone")) {
-      StandardManager each = new StandardManager();
-      each.setPathname(FILES.get(0));
-      StandardContext context = plain.application(name);
-      context.setManager(each);
-      files.add(new File(plain.add(context).getWorkPath(), FILES.get(0)));
-      each.createSession(null).getSession().setAttribute("cart", new Probe(noteSizes));
-      managers.add(each);
-    }
-    try (Saving saving = new Saving(plain.tomcat.getServer(), managers.subList(0, 2))) {
-      saving.run();
-    }
-    List<Long> whole = files.stream().map(File::length).toList();
-    assertFalse(whole.contains(0L));
-    assertEquals(List.of(whole, whole), sizes.subList(3, sizes.size()));
+  void writesEachValueOnceUnlessOneSpoilsTomcatsFile() throws Exception {
+    List<String> writes = new ArrayList<>();
+    plain.set(user, "upload", new Probe(() -> writes.add("written")));
+    plain.set(user, "error", new NotSerializableException());
+    plain.set(user, "lock", new Object());
+    save();
+    assertEquals(1, writes.size());
+    Server server = adopt(FILES);
+    assertEquals("ended 1 1 0 0 packed 1 \"lock\" (java.lang.Object)", report());
+    assertEquals("ada [tea]", server.who(user) + " " + server.get(user, "cart"));
+  }
+
+  @Test
+  void finishesTomcatsFileBeforeItWritesAValueAgain() throws Exception {
+    File first = saved.resolve(FILES.get(0)).toFile();
+    List<Long> sizes = new ArrayList<>();
+    plain.set(user, "upload", new Probe(() -> sizes.add(first.length())));
+    plain.set(user, "bad", List.of(new Object()));
+    save();
+    assertEquals(List.of(first.length()), sizes.subList(1, sizes.size()));
   }
 
   @Test

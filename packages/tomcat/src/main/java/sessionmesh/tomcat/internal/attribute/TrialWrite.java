@@ -36,7 +36,7 @@ public final class TrialWrite {
   private static final List<String> WRITING_METHODS =
       Arrays.asList("writeObject", "writeReplace", "writeExternal");
 
-  private static final ClassValue<Boolean> HAS_CONSTRUCTOR =
+  public static final ClassValue<Boolean> HAS_CONSTRUCTOR =
       new ClassValue<Boolean>() {
         @Override
         protected Boolean computeValue(Class<?> type) {

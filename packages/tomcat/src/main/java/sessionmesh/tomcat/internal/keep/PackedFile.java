@@ -13,17 +13,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32;
 import org.apache.catalina.Manager;
 
 /**
- * Tomcat saves all sessions in one stream, so one bad value spoils the rest. This second file has a
- * stream for each value. {@link SavedSessions} reads it.
+ * Tomcat saves all sessions in one stream, so one bad value spoils the rest. This second file then
+ * has a stream for each value. Otherwise it only names the values that Tomcat has left out. {@link
+ * SavedSessions} reads it.
  *
  * <pre>
- *   file     FORMAT stamp COUNT session...
+ *   file     FORMAT stamp HAS_VALUES (COUNT session... | (ID LABEL)... "")
  *   stamp    the time, length and checksum of the SESSIONS.ser of the same stop
  *   session  ID CREATED_MS USED_MS IDLE_SECONDS AUTH_TYPE HAS_PRINCIPAL [value] COUNT (NAME value)...
  *   value    LABEL (LENGTH bytes)... WHOLE|FAILED
@@ -35,6 +37,7 @@ final class PackedFile {
   static final int CHUNK_BYTES_MAX = 4_096;
   static final int WHOLE = 0;
   private static final int FAILED = -1;
+  private static final String LOGIN = "Tomcat's login";
 
   private final Path plain;
   private final Path path;
@@ -68,23 +71,47 @@ final class PackedFile {
   }
 
   /** Call it when SESSIONS.ser is written. No reader accepts the file before it is whole. */
-  void write(List<PassiveSession> sessions) throws IOException {
+  void write(List<PassiveSession> sessions, boolean hasValues) throws IOException {
     Files.deleteIfExists(path);
-    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES + Integer.BYTES);
-    head.putInt(FORMAT).put(stampOf(plain)).putInt(sessions.size());
+    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES);
+    head.putInt(FORMAT).put(stampOf(plain));
     Files.createFile(
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
       try (DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(new FileOutputStream(path.toFile())))) {
         out.write(new byte[head.capacity()]);
-        for (PassiveSession each : sessions) writeSession(out, each);
+        out.writeBoolean(hasValues);
+        if (hasValues) writeSessions(out, sessions);
+        else writeLosses(out, sessions);
       }
       Files.write(path, head.array(), StandardOpenOption.WRITE);
     } catch (IOException diskMayBeFull) {
       Files.delete(path);
       throw diskMayBeFull;
     }
+  }
+
+  private void writeLosses(DataOutputStream out, List<PassiveSession> sessions) throws IOException {
+    for (PassiveSession session : sessions) {
+      List<String> labels = new ArrayList<>();
+      if (session.principal != null && !(session.principal instanceof Serializable))
+        labels.add(labelOf(LOGIN, session.principal));
+      for (Map.Entry<String, Object> each : session.values.entrySet()) {
+        if (!isWanted(each)) labels.add(labelOf(nameOf(each), each.getValue()));
+      }
+      for (String label : labels) {
+        writeText(out, session.id);
+        writeText(out, label);
+      }
+    }
+    writeText(out, "");
+  }
+
+  private void writeSessions(DataOutputStream out, List<PassiveSession> sessions)
+      throws IOException {
+    out.writeInt(sessions.size());
+    for (PassiveSession each : sessions) writeSession(out, each);
   }
 
   private void writeSession(DataOutputStream out, PassiveSession session) throws IOException {
@@ -94,24 +121,34 @@ final class PackedFile {
     out.writeInt(session.idleSeconds);
     writeText(out, session.authType == null ? "" : session.authType);
     out.writeBoolean(session.principal != null);
-    if (session.principal != null) writeValue(out, "Tomcat's login", session.principal, true);
+    if (session.principal != null) writeValue(out, LOGIN, session.principal, true);
     out.writeInt(session.values.size());
     for (Map.Entry<String, Object> each : session.values.entrySet()) {
-      String shown = live.shown(each.getKey());
       writeText(out, each.getKey());
-      writeValue(
-          out,
-          shown.isEmpty() ? "an attribute with a computed name" : "\"" + shown + "\"",
-          each.getValue(),
-          manager.willAttributeDistribute(each.getKey(), each.getValue()));
+      writeValue(out, nameOf(each), each.getValue(), isWanted(each));
     }
   }
 
-  private static void writeValue(DataOutputStream out, String label, Object value, boolean isWanted)
+  private boolean isWanted(Map.Entry<String, Object> attribute) {
+    Object value = attribute.getValue();
+    return value instanceof Serializable
+        && manager.willAttributeDistribute(attribute.getKey(), value);
+  }
+
+  private String nameOf(Map.Entry<String, Object> attribute) {
+    String shown = live.shown(attribute.getKey());
+    return shown.isEmpty() ? "an attribute with a computed name" : "\"" + shown + "\"";
+  }
+
+  static String labelOf(String name, Object value) {
+    return name + " (" + value.getClass().getName() + ")";
+  }
+
+  private static void writeValue(DataOutputStream out, String name, Object value, boolean isWanted)
       throws IOException {
-    writeText(out, label + " (" + value.getClass().getName() + ")");
+    writeText(out, labelOf(name, value));
     Chunks chunks = new Chunks(out);
-    boolean isWhole = isWanted && value instanceof Serializable && serialize(value, chunks);
+    boolean isWhole = isWanted && serialize(value, chunks);
     if (chunks.ofDisk != null) throw chunks.ofDisk;
     out.writeInt(isWhole ? WHOLE : FAILED);
   }

@@ -38,7 +38,7 @@ public final class SavedSession extends StandardSession {
 
   /** No listener hears of it. */
   public void leaveOut(String name) {
-    attributes.remove(name);
-    leftOut.add(labels.getOrDefault(name, "\"" + name + "\""));
+    Object value = attributes.remove(name);
+    leftOut.add(labels.computeIfAbsent(name, key -> PackedFile.labelOf("\"" + key + "\"", value)));
   }
 }

@@ -15,7 +15,9 @@ import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.catalina.Manager;
 import org.apache.catalina.util.CustomObjectInputStream;
 
@@ -24,14 +26,23 @@ public final class SavedSessions implements Closeable {
   /** Saving a value takes several copies of it, and Tomcat must still start. */
   private static final long VALUE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
+  /** Whether the second file is there, so that every value that is left out has a name. */
   public final boolean isPacked;
 
-  private final DataInputStream in;
+  private final Path plain;
   private final Manager manager;
   private final ClassLoader loader;
+
+  /** By id, the labels of what Tomcat's file lacks. */
+  private final Map<String, List<String>> losses = new HashMap<>();
+
+  private DataInputStream in;
+
+  /** Null if the values come from the second file. */
   private ObjectInputStream objects;
 
   public SavedSessions(Path plain, Manager manager, ClassLoader loader) throws IOException {
+    this.plain = plain;
     this.manager = manager;
     this.loader = loader;
     isPacked = hasPacked(plain);
@@ -63,7 +74,11 @@ public final class SavedSessions implements Closeable {
   public int readCount() throws IOException, ClassNotFoundException {
     if (isPacked) {
       in.readFully(new byte[Integer.BYTES + PackedFile.STAMP_BYTES]);
-      return in.readInt();
+      if (in.readBoolean()) return in.readInt();
+      for (String id = readText(); !id.isEmpty(); id = readText())
+        losses.computeIfAbsent(id, key -> new ArrayList<>()).add(readText().intern());
+      in.close();
+      in = open(plain);
     }
     objects = new CustomObjectInputStream(in, loader);
     return (Integer) objects.readObject();
@@ -71,8 +86,9 @@ public final class SavedSessions implements Closeable {
 
   public SavedSession next() throws IOException, ClassNotFoundException {
     SavedSession session = new SavedSession(manager);
-    if (!isPacked) {
+    if (objects != null) {
       session.readObjectData(objects);
+      session.leftOut.addAll(losses.getOrDefault(session.getIdInternal(), Collections.emptyList()));
       return session;
     }
     session.begin(readText(), in.readLong(), in.readLong());

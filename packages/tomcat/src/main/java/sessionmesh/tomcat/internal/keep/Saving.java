@@ -93,11 +93,11 @@ public final class Saving implements Runnable, Closeable {
     manager.setPersistAuthentication(true);
     StandardContext context = (StandardContext) manager.getContext();
     Path file = Paths.get(context.getWorkPath(), FILE);
-    Container engine = Unloading.engineOf(manager);
+    Container host = context.getParent();
     listen(
         manager,
         event -> {
-          boolean isReload = engine.getState() == LifecycleState.STARTED;
+          boolean isReload = host.getState() == LifecycleState.STARTED;
           if (!isReload && Lifecycle.BEFORE_STOP_EVENT.equals(event.getType()))
             new Unloading(manager, file).run();
         });

@@ -21,8 +21,6 @@ import java.util.Vector;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.catalina.core.StandardContext;
-import org.apache.catalina.core.StandardEngine;
-import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,9 +102,6 @@ class KeepTest {
   void setUp(@TempDir Path folder) {
     StandardContext context = new StandardContext();
     context.setName("/shop");
-    StandardHost host = new StandardHost();
-    host.setParent(new StandardEngine());
-    context.setParent(host);
     manager.setContext(context);
     plain = folder.resolve("SESSIONS.ser");
     manager.setPathname(plain.toString());
@@ -250,6 +245,22 @@ class KeepTest {
         assertEquals(10, saved.getIdleTimeInternal() / 60_000);
         String type = types.remove(saved.getIdInternal());
         assertEquals(Collections.singleton("\"cart\" (" + type + ")"), saved.leftOut);
+      }
+    }
+  }
+
+  @Test
+  void eachKindOfBadValueIsNoticedAlone() throws Exception {
+    for (Object bad :
+        Arrays.asList(
+            new Base(1), new Bean(new Base(1)), new Child(), new Throwing(), deep(100_000))) {
+      add("cart", bad);
+      stop();
+      try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
+        assertEquals(1, all.readCount());
+        SavedSession saved = all.next();
+        assertEquals("ada", saved.getAttribute("user"));
+        assertEquals("[\"cart\" (" + bad.getClass().getName() + ")]", saved.leftOut.toString());
       }
     }
   }
