@@ -208,7 +208,8 @@ describe.each([
       expect(attributesOf(answer)).toEqual(attributesOf(ordinary));
     }
     const { mesh } = b;
-    expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBe(REMEMBER_MS);
+    // express-session computes originalMaxAge from two readings of the clock.
+    expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBeCloseTo(REMEMBER_MS, -3);
   });
 
   test("a long-lived session keeps its lifetime after a partition heals", async () => {
