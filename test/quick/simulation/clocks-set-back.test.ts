@@ -1,0 +1,69 @@
+/** Clocks go back while the proofs of deleted keys exceed their budget. */
+import type { LocalCommit } from "@session-mesh/core";
+import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
+import { expect, test } from "vitest";
+
+const HOUR_MS = 3_600_000;
+const SET = { kind: "begin", endsEarlier: true } as const;
+const DEL = { kind: "delete", keptUntilMs: 2 ** 42 } as const;
+
+const keysOf = (prefix: string, length: number): string[] =>
+  Array.from({ length }, (_, i) => `${prefix} ${i}`);
+
+const EARLIER = keysOf("session", 20);
+const LATER = keysOf("lock", 100);
+
+function commit(
+  mesh: Scenario,
+  keys: string[],
+  generation: LocalCommit["generation"],
+  node = "n1",
+): void {
+  for (const key of keys) {
+    const change = { operations: [], generation, birth: {} };
+    mesh.cluster.runOn(node)!.input((replica) => replica.commit(sessionIdOf(key), change));
+  }
+  mesh.run("3s");
+}
+
+/** The keys' copies on all nodes. */
+function copiesOf(mesh: Scenario, keys: string[]) {
+  return mesh.cluster
+    .runs()
+    .flatMap(({ replica }) => keys.map((key) => replica.get(sessionIdOf(key), "envelope")))
+    .filter((copy) => copy.status === "held");
+}
+
+function deleteAroundLeap(wrong: string[]): Scenario {
+  const limits = { sessionsBytesMax: 64_000, goneAfterMs: 60_000 };
+  const mesh = scenario({ nodes: 3, disks: {}, limits });
+  // A node that restarts gets these changes again from their authors.
+  commit(mesh, EARLIER.slice(0, 10), SET, "n2");
+  commit(mesh, EARLIER.slice(10), SET, "n3");
+  commit(mesh, EARLIER, DEL);
+  for (const node of wrong) mesh.cluster.clockOf(node).offsetMs = -HOUR_MS;
+  commit(mesh.run("3s"), LATER, DEL);
+  return mesh;
+}
+
+test.each(["n1 n2", "n2 n3", "n1 n3", "n1 n2 n3"])(
+  "deleted keys stay deleted if the clocks of %s go back, and a node restarts",
+  (names) => {
+    const wrong = names.split(" ");
+    const mesh = deleteAroundLeap(wrong);
+    mesh.crash("n1");
+    for (const node of wrong) mesh.clock(node, "0s");
+    mesh.run("2s").restart("n1").run("20s");
+    expect(copiesOf(mesh, EARLIER).filter((copy) => !copy.isDeleted)).toHaveLength(0);
+  },
+);
+
+test("clocks that stay back keep no later proof, and the earlier ones only while in doubt", () => {
+  const mesh = deleteAroundLeap(["n1", "n2"]);
+  const kept = (keys: string[]): number =>
+    copiesOf(mesh, keys).filter((copy) => copy.lifetime === "live").length / 3;
+  expect(kept(EARLIER)).toBe(EARLIER.length);
+  expect(kept(LATER)).toBeLessThan(EARLIER.length);
+  commit(mesh.run("61s"), keysOf("token", 100), DEL);
+  expect(kept(EARLIER)).toBeLessThan(EARLIER.length);
+});
