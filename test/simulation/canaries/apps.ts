@@ -134,6 +134,28 @@ export const APP_CANARIES: readonly Canary[] = [
       replace: "return false;",
     },
   ),
+  canary(
+    "login-dated-early",
+    "a revoke ends the logins of the next 200 ms",
+    NEW_ID,
+    { door: "adapter", users: { revokeRate: 0.05 } },
+    {
+      file: `${CORE}/revocations.ts`,
+      find: "Math.max(this.#parts.wallMs(), cutoffMs + 1)",
+      replace: "this.#parts.wallMs() - 200",
+    },
+  ),
+  canary(
+    "undated-login-dated-early",
+    "a revoke ends the next second's logins on a node without `userAttribute`",
+    NEW_ID,
+    { door: "adapter", users: { revokeRate: 0.05 } },
+    {
+      file: `${LIBRARY}/sessions/users.ts`,
+      find: "marked.sinceMs : createdAtMs;",
+      replace: "marked.sinceMs : createdAtMs - 1_000;",
+    },
+  ),
   canary("store-never-asks", "`MeshStore` answers from its own node alone", LOGGED_OUT, "store", {
     file: `${LIBRARY}/express-session/mesh-store.ts`,
     find: "if (!mustAsk) return",

@@ -37,6 +37,8 @@ export interface AppResponse {
   readonly setsCookie?: boolean;
   /** Whether the session was among those of its user, if the door has such a list. */
   readonly isListed?: boolean;
+  /** The server of a login had no `userAttribute`, so the login counts from the session's creation. */
+  readonly isUndated?: boolean;
   /** What the app was told of its write or logout. */
   readonly confirmed?: { readonly acks: number; readonly degraded: boolean } | undefined;
 }
@@ -162,7 +164,7 @@ export class UserView {
     }
     if (this.#mayHaveExpired(history, read)) return;
     if (response.id === undefined && this.#mayBeRevoked(history.login)) {
-      const allowed = { "a revoke just before its login, while the time lagged": () => true };
+      const allowed = { "a revoke just before a login without `userAttribute`": () => true };
       return this.#harm("a live session gets a new id", read, allowed);
     }
     if (response.id === undefined) this.#checkNewId(history, read);
@@ -345,13 +347,16 @@ export class UserView {
     ];
   }
 
-  /** Clocks decide whether a login came before a revoke (P13), and after a fault they can lag. */
-  #mayBeRevoked({ user, sentAtMs, answeredAtMs }: Exchange): boolean {
-    const isNear = (revoke: Exchange): boolean =>
-      revoke.user === user && endOf(revoke) + HEARTBEAT_MS >= sentAtMs;
+  /**
+   * A revoke is dated by its node's clock, and a session's creation by the cluster's time. That lags
+   * by the network's delay, and by more after a fault (P13).
+   */
+  #mayBeRevoked({ user, sentAtMs, answeredAtMs, response }: Exchange): boolean {
+    if (!response?.isUndated) return false;
     const kinds = ["cut", "pause"] as const;
-    const mayLag = this.#schedule.hasFault(sentAtMs - SETTLED_MS, answeredAtMs, { kinds });
-    return mayLag && this.#revokes.some(isNear);
+    const isDelayed = this.#schedule.hasFault(sentAtMs - SETTLED_MS, answeredAtMs, { kinds });
+    const lagMs = isDelayed ? HEARTBEAT_MS : SPREAD_MS / 4;
+    return this.#revokes.some((each) => each.user === user && endOf(each) + lagMs >= sentAtMs);
   }
 
   /**

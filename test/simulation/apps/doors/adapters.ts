@@ -105,7 +105,8 @@ function appOn(frameworks: readonly ((mesh: Mesh, options: Options) => Framework
       const versionCookies = cookies
         .filter(({ name }) => name !== SESSION_COOKIE)
         .map(({ name, value = "", maxAge = 0 }) => ({ name, value, lifeMs: maxAge * 1_000 }));
-      return { ...handled, isStale, setsCookie: Boolean(cookie), cookie, versionCookies };
+      const setsCookie = Boolean(cookie);
+      return { ...handled, isStale, isUndated: isFormer, setsCookie, cookie, versionCookies };
     };
   };
 }
