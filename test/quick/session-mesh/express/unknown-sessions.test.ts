@@ -4,7 +4,7 @@ import session from "express-session";
 import type { Mesh } from "session-mesh";
 import { meshSession, type MeshSessionOptions } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Answer, type App, Browser, Gate, startApps, until } from "../../../kit/index.js";
 
 interface Shown extends Record<string, unknown> {
@@ -199,6 +199,9 @@ describe.each([
     const { cluster, a, b } = await startApps({ app, session: { cookie, rolling: true } });
     const browser = new Browser();
     await cluster.cut(b.mesh);
+    // express-session computes originalMaxAge from two readings of the clock.
+    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now());
+    onTestFinished(() => clock.mockRestore());
     const ordinary = await browser.get(`${a.origin}/set/one`, HTTPS);
     expect(attributesOf(ordinary)).toEqual(
       expect.arrayContaining(["Secure", "SameSite=Strict", "Expires"]),
@@ -208,8 +211,7 @@ describe.each([
       expect(attributesOf(answer)).toEqual(attributesOf(ordinary));
     }
     const { mesh } = b;
-    // express-session computes originalMaxAge from two readings of the clock.
-    expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBeCloseTo(REMEMBER_MS, -3);
+    expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBe(REMEMBER_MS);
   });
 
   test("a long-lived session keeps its lifetime after a partition heals", async () => {

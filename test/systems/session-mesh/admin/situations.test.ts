@@ -2,7 +2,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser as Chromium } from "playwright-core";
-import { beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { sharedSetup } from "../../../kit/shared-setup.js";
 import { retryIfBusy } from "../../../kit/retry.js";
@@ -15,8 +15,6 @@ import {
   untilHealthy,
 } from "./situation-views.js";
 import { GONE_AFTER_MS, type Name, TroubledCluster } from "./troubled-cluster.js";
-
-vi.setConfig({ testTimeout: 120_000 });
 
 let cluster: TroubledCluster;
 let writeCount = 0;

@@ -278,6 +278,33 @@ class KeepTest {
     assertUnused();
   }
 
+  @Test
+  void aSecondFileThatAKillLeavesUnfinishedIsDeletedUnread() throws IOException {
+    Witness witness = new Witness(PackedFile.beside(plain));
+    add("cart", new Bean(new Base(1)));
+    add("cart", Arrays.asList(new byte[100_000], witness));
+    stop();
+    assertTrue(witness.seen.length > 0);
+    Files.write(witness.file, witness.seen);
+    assertUnused();
+  }
+
+  /** Remembers what a file held when this value was last written. */
+  static final class Witness implements Serializable {
+    private static final long serialVersionUID = 1;
+    final transient Path file;
+    transient byte[] seen;
+
+    Witness(Path file) {
+      this.file = file;
+    }
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      if (Files.exists(file)) seen = Files.readAllBytes(file);
+    }
+  }
+
   private void assertUnused() throws IOException {
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
       assertFalse(all.isPacked);
