@@ -3,7 +3,6 @@ import type { LocalCommit } from "@session-mesh/core";
 import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
-const HOUR_MS = 3_600_000;
 const SET = { kind: "begin", endsEarlier: true } as const;
 const DEL = { kind: "delete", keptUntilMs: 2 ** 42 } as const;
 
@@ -34,36 +33,41 @@ function copiesOf(mesh: Scenario, keys: string[]) {
     .filter((copy) => copy.status === "held");
 }
 
-function deleteAroundLeap(wrong: string[]): Scenario {
-  const limits = { sessionsBytesMax: 64_000, goneAfterMs: 60_000 };
+function deleteAroundLeap(wrong: string[], seconds: number): Scenario {
+  const limits = { sessionsBytesMax: 64_000 };
   const mesh = scenario({ nodes: 3, disks: {}, limits });
   // A node that restarts gets these changes again from their authors.
   commit(mesh, EARLIER.slice(0, 10), SET, "n2");
   commit(mesh, EARLIER.slice(10), SET, "n3");
   commit(mesh, EARLIER, DEL);
-  for (const node of wrong) mesh.cluster.clockOf(node).offsetMs = -HOUR_MS;
+  for (const node of wrong) mesh.cluster.clockOf(node).offsetMs = -seconds * 1_000;
   commit(mesh.run("3s"), LATER, DEL);
   return mesh;
 }
 
-test.each(["n1 n2", "n2 n3", "n1 n3", "n1 n2 n3"])(
-  "deleted keys stay deleted if the clocks of %s go back, and a node restarts",
-  (names) => {
+test.each([
+  ["n1 n2", 3_600, "2s"],
+  ["n2 n3", 3_600, "2s"],
+  ["n1 n2 n3", 3_600, "2s"],
+  ["n2 n3", 15, "65s"],
+] as const)(
+  "deleted keys stay deleted if the clocks of %s go back by %i s, and a node is down for %s",
+  (names, seconds, outage) => {
     const wrong = names.split(" ");
-    const mesh = deleteAroundLeap(wrong);
+    const mesh = deleteAroundLeap(wrong, seconds);
     mesh.crash("n1");
     for (const node of wrong) mesh.clock(node, "0s");
-    mesh.run("2s").restart("n1").run("20s");
+    mesh.run(outage).restart("n1").run("20s");
     expect(copiesOf(mesh, EARLIER).filter((copy) => !copy.isDeleted)).toHaveLength(0);
   },
 );
 
-test("clocks that stay back keep no later proof, and the earlier ones only while in doubt", () => {
-  const mesh = deleteAroundLeap(["n1", "n2"]);
+test("clocks that stay back keep only the earlier proofs, and only until they have caught up", () => {
+  const mesh = deleteAroundLeap(["n1", "n2"], 200);
   const kept = (keys: string[]): number =>
     copiesOf(mesh, keys).filter((copy) => copy.lifetime === "live").length / 3;
   expect(kept(EARLIER)).toBe(EARLIER.length);
   expect(kept(LATER)).toBeLessThan(EARLIER.length);
-  commit(mesh.run("61s"), keysOf("token", 100), DEL);
+  commit(mesh.run("200s"), keysOf("token", 100), DEL);
   expect(kept(EARLIER)).toBeLessThan(EARLIER.length);
 });
