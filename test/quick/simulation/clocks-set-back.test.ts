@@ -62,12 +62,7 @@ test.each([
   },
 );
 
-test("clocks that stay back keep only the earlier proofs, and only until they have caught up", () => {
-  const mesh = deleteAroundLeap(["n1", "n2"], 200);
-  const kept = (keys: string[]): number =>
-    copiesOf(mesh, keys).filter((copy) => copy.lifetime === "live").length / 3;
-  expect(kept(EARLIER)).toBe(EARLIER.length);
-  expect(kept(LATER)).toBeLessThan(EARLIER.length);
-  commit(mesh.run("200s"), keysOf("token", 100), DEL);
-  expect(kept(EARLIER)).toBeLessThan(EARLIER.length);
+test("if clocks stay back, earlier proofs still make room for later ones", () => {
+  const mesh = deleteAroundLeap(["n1", "n2"], 3_600);
+  expect(copiesOf(mesh, EARLIER).filter((copy) => copy.lifetime === "live")).toHaveLength(0);
 });

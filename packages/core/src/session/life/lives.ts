@@ -45,6 +45,8 @@ export function outlived(
   other: Envelope,
   deadMs: Millis,
 ): "own" | "other" | undefined {
+  // These are one session, even if a clock that went back has dated its end before its creation.
+  if (own.createdAtMs === other.createdAtMs) return undefined;
   // A wrong clock can date a session too late. Then both copies are still live, and they merge.
   const isOutlived = (former: Envelope, latter: Envelope): boolean =>
     expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, deadMs) !== "live";
