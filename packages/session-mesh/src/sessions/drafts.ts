@@ -21,9 +21,14 @@ export type Group = readonly string[] | "all";
 /** The prefix of a draft's name. The group follows as JSON, so that a reader needs no options. */
 const PREFIX = "\0draft ";
 
-/** Whether an operation deletes a draft, as the first write after the original's return does. */
-export function dropsDraft({ kind, key }: Operation): boolean {
-  return kind === "clear" && key.startsWith(fieldKey("", PREFIX));
+/**
+ * Whether an operation deletes a draft that may hold this attribute. The first write after the
+ * original's return deletes the drafts.
+ */
+export function dropsDraftOf(name: string, { kind, key }: Operation): boolean {
+  if (kind !== "clear" || !key.startsWith(fieldKey("", PREFIX))) return false;
+  const spelled = (text: string): string => fieldKey("", JSON.stringify(text)).slice(1);
+  return key.endsWith(spelled("all")) || key.includes(spelled(name));
 }
 
 /** The groups that a new stand-in keeps as drafts. */

@@ -27,7 +27,7 @@ import {
 } from "@session-mesh/core";
 import { errorText, meshError } from "../messages/mesh-error.js";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
-import { dropsDraft } from "./drafts.js";
+import { dropsDraftOf } from "./drafts.js";
 
 export type { Revoked };
 
@@ -88,7 +88,7 @@ export class Users {
       // The only value that a request repeats is the marker of a session that is one group.
       if (operation.kind === "repeat") return operation.payload !== undefined;
       // The draft may have held a login.
-      if (dropsDraft(operation)) return true;
+      if (dropsDraftOf(outermost, operation)) return true;
       const isAssigned = operation.kind === "set" && isOfAssignment(operation);
       return (isAssigned || isGrouped) && this.#keys.includes(operation.key);
     });

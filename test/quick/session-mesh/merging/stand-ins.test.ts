@@ -42,7 +42,7 @@ async function cutOff(door: Door, together: Together, original: Live) {
   await cluster.clock.advance(15_000);
   await home((s) => Object.assign(s, original));
   const heal = (): Promise<void> => (cluster.heal(), cluster.settle());
-  return { home, away, heal, sessions: cluster.nodes[1]!.sessions };
+  return { cluster, home, away, heal, sessions: cluster.nodes[1]!.sessions };
 }
 
 const add: Handler = (s) => {
@@ -77,11 +77,28 @@ describe.each(DOORS)("%s", (_, door) => {
     expect(await home(add)).toEqual({ user: "ada", cart: ["pen", "pen"], total: 4 });
   });
 
-  test("lists the session under the original's user after a login behind a cut", async () => {
-    const { away, heal, sessions } = await cutOff(door, "all", original);
-    await away((s) => (s["user"] = "bob"));
+  test.each<[Together]>([["all"], [[["user", "a/b"]]]])(
+    "with together: %j, lists the session under the original's user after a login behind a cut",
+    async (together) => {
+      const { away, heal, sessions } = await cutOff(door, together, original);
+      await away((s) => (s["user"] = "bob"));
+      await heal();
+      expect(await away()).toEqual(original);
+      expect([sessions.ofUser("ada").length, sessions.ofUser("bob").length]).toEqual([1, 0]);
+    },
+  );
+
+  test("lists a login that is concurrent with the first write after a cut", async () => {
+    const guest = { cart: ["lamp"], total: 200 };
+    const { cluster, home, away, heal, sessions } = await cutOff(door, [["cart", "total"]], guest);
+    await away(add);
     await heal();
-    expect(await away()).toEqual(original);
-    expect([sessions.ofUser("ada").length, sessions.ofUser("bob").length]).toEqual([1, 0]);
+    cluster.cut(cluster.nodes[0]!);
+    await cluster.clock.advance(70_000);
+    await home((s) => ((s["user"] = "ada"), save(s)));
+    await cluster.clock.advance(1_000);
+    await away(add);
+    await heal();
+    expect(sessions.ofUser("ada")).toHaveLength(1);
   });
 });
