@@ -260,6 +260,17 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary(
+    "unnoticed-stall",
+    "a node that stalled beside its peers serves its copies without asking",
+    LOGGED_OUT,
+    "adapter",
+    {
+      file: `${CORE}/reads/missed-changes.ts`,
+      find: "if (this.#isInStall || !this.#hasStalled) return;",
+      replace: "return;",
+    },
+  ),
+  canary(
     "old-audit",
     "an audit that waited during a stall counts as missed changes",
     LOGGED_OUT,

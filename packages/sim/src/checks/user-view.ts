@@ -205,6 +205,8 @@ export class UserView {
       read,
       {
         "a cut": () => this.#isTroubled(read, { kinds: ["cut"], of }),
+        "a node that stalled without any peer, and has not reconnected yet": () =>
+          this.#schedule.wasPausedAlone(read.machine, read.sentAtMs - SPREAD_MS, read.sentAtMs),
         "no peer in reach, and marked as stale": () =>
           read.response?.isStale === true && !this.#couldAskAnyone(read),
         "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),

@@ -87,6 +87,19 @@ export class FaultSchedule {
     );
   }
 
+  /** Whether a machine was paused in that time, and all others were down when the pause began. */
+  wasPausedAlone(machine: string, fromMs: Millis, untilMs: Millis): boolean {
+    const isAloneAt = (atMs: Millis): boolean =>
+      this.machines.every(
+        (each) => each === machine || this.hasFault(atMs, atMs, { kinds: ["down"], of: [each] }),
+      );
+    return this.#outages
+      .filter(({ kind, machines }) => kind === "pause" && machines.includes(machine))
+      .some(
+        (pause) => pause.untilMs >= fromMs && pause.fromMs <= untilMs && isAloneAt(pause.fromMs),
+      );
+  }
+
   /** The times so far in which faults followed each other without time to reconnect. */
   spells(nowMs: Millis): { fromMs: Millis; untilMs: Millis }[] {
     const spells: { fromMs: Millis; untilMs: Millis }[] = [];
