@@ -51,7 +51,7 @@ describe("a starting sidecar", PATIENCE, () => {
   });
 
   test("leaves no key, member or count of its warm-up", async () => {
-    const serving = serve({ config: { ...ANY, admin: { port: 0 }, warmUpMs: 60_000 } });
+    const serving = serve({ config: { ...ANY, admin: { port: 0 }, warmUpMs: 15_000 } });
     const { redis, admin } = await serving.places();
     const metrics = await (await fetch(`${admin}/metrics`)).text();
     expect(metrics).toMatch(/^session_mesh_redis_commands_total 0$/m);
