@@ -131,9 +131,11 @@ class DeployTest {
     server.addAjp();
     server.start().check();
     shop.reload();
+    // A report from the middle of the reload lacks the Manager's options.
+    List<String> awaited =
+        List.of("checkedAgoMs", "war", "keyDigests", String.valueOf(Patience.FOREVER_MS));
     Patience.until(
-        "it has reported a check",
-        () -> last("MESH.FACTS").containsAll(List.of("checkedAgoMs", "war", "keyDigests")));
+        "it has reported a check and its options", () -> last("MESH.FACTS").containsAll(awaited));
     List<String> facts = last("MESH.FACTS");
     Map<String, Object> expected =
         Map.of(
