@@ -4,6 +4,7 @@ import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/install/processes.js";
+import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/release/running-tomcat.js";
 import { freePort } from "../../../kit/ports.js";
 import { Program } from "../../../kit/program.js";
 import { BUILT } from "../../../kit/sidecars.js";
@@ -82,6 +83,12 @@ export class Machine {
       stdio: ["ignore", log, log],
     });
     await this.untilAnswers("/shop/", "200 first");
+    await until("Tomcat has reported its port", () => this.#isPortReported(), PATIENCE_MS);
+  }
+
+  async #isPortReported(): Promise<boolean> {
+    const { facts } = await findRunningTomcat(this.base, "deploy");
+    return facts.some(({ connectors }) => connectors.includes(this.url));
   }
 
   /** `deploy` may have started it anew. */
