@@ -303,7 +303,7 @@ export class SessionDocument {
         const removed = existing.foldRemovals(list, writer, removalsMax);
         if (!removed) continue;
         const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
-        existing.add({ writer, index: index + entries.length, raw }, context);
+        this.#add({ writer, index: index + entries.length, raw }, context);
         entries.push(raw);
       }
     }

@@ -16,6 +16,7 @@
 import { assert } from "../../errors.js";
 import { type Hlc, isHlc, type WriterId } from "../../ids.js";
 import type { DeletedNames } from "../life/deleted-names.js";
+import { prefixIn } from "../life/generations.js";
 import { isCounterWriter } from "../life/lives.js";
 import { HLC_LIMIT, type StoredEntry, type WriterSpan } from "./codec.js";
 import { counterView, latestOfCounter } from "./counter-view.js";
@@ -235,16 +236,19 @@ export class Entries extends Map<string, ParsedEntry> {
    *
    * Element ids have gaps, since a writer's index counts all its entries. `writer` closes only the
    * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
+   * The ranges spare what the list holds in any generation, because generations can show as one.
    */
   foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
     const list = this.#find(key);
     if (list === "removed" || !list?.slots) return undefined;
     const removals: { writer: WriterId; index: number }[] = [];
     const keptIndexes: number[] = [];
-    for (const element of list.slots) {
-      const slot = parseSlotId(element.name);
-      if (slot && element.isRemoved) removals.push(slot);
-      else if (slot?.writer === writer) keptIndexes.push(slot.index);
+    for (const each of this.#inEachGeneration(key)) {
+      for (const element of each.slots ?? []) {
+        const slot = parseSlotId(element.name);
+        if (slot && element.isRemoved && each === list) removals.push(slot);
+        else if (slot?.writer === writer && !element.isRemoved) keptIndexes.push(slot.index);
+      }
     }
     const folded = new SlotRanges();
     for (const { removed } of list.ranges ?? []) folded.addAll(removed);
@@ -254,6 +258,13 @@ export class Entries extends Map<string, ParsedEntry> {
     if (keptIndexes.length <= SHORT_LIST_MAX) folded.addBetween(writer, keptIndexes);
     folded.closeGaps(writer, keptIndexes);
     return folded;
+  }
+
+  /** The branch at `key`, and those at the same place in other generations. */
+  #inEachGeneration(key: string): Branch[] {
+    const place = key.slice(prefixIn(key).length);
+    const prefixes = new Set([prefixIn(key), ...(this.#root.fields ?? []).map(prefixIn)]);
+    return [...prefixes].flatMap((prefix) => this.#branches?.get(prefix + place) ?? []);
   }
 
   #find(key: string): Branch | "removed" | undefined {

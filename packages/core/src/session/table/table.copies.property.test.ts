@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { type Hlc, hlcAfter } from "../../ids.js";
 import type { DeltaItem, ShellFields, StateItem } from "../../messages.js";
 import { declareCounter, diff, resetCounter } from "../document/diff.js";
-import type { Snapshot } from "../document/view.js";
+import { intoGeneration } from "../document/generation-commit.js";
+import { readSnapshot, type Snapshot } from "../document/view.js";
 import { FORGOT } from "../life/deleted-names.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 
@@ -22,6 +23,8 @@ const EDITS = {
   unset: (value) => delete value.name,
   push: (value, n) => (value.cart ??= []).push({ id: n }),
   shift: (value) => value.cart?.shift(),
+  fill: (value, n) => (value.cart ??= []).push(...[1, 2, 3, 4].map((i) => ({ id: 100 * i + n }))),
+  thin: (value) => (value.cart &&= value.cart.filter((_, i) => i % 2 === 1)),
   move: (value) => value.cart?.reverse(),
   annotate: (value, n) => value.cart?.forEach((item) => (item.note = n)),
   empty: (value) => delete value.cart,
@@ -37,7 +40,9 @@ const EDITS = {
   },
 } satisfies Record<string, (value: Value, n: number, snapshot: Snapshot) => unknown>;
 
-type Action = keyof typeof EDITS | "copy" | "deliver" | "forget";
+/** `begin` adds a generation to those that are shown, and `replace` also ends those that it sees. */
+type Write = keyof typeof EDITS | "forget" | "begin" | "replace";
+type Action = Write | "copy" | "deliver";
 type Step = readonly [action: Action, who: number, other: number];
 
 const stepsOf = (...more: Action[]): fc.Arbitrary<Step[]> => {
@@ -57,24 +62,41 @@ function emptied(node: TableNode): TableNode {
 
 const copyOf = (node: TableNode): StateItem => node.table.toItem(S) as StateItem;
 const digestOf = (node: TableNode): string => JSON.stringify(node.table.get(S)?.digest);
+const valueOf = (node: TableNode): unknown => readSnapshot(node.table.get(S)!.shown).value;
 
-function commit(node: TableNode, action: keyof typeof EDITS | "forget", n: number): DeltaItem {
+function commit(node: TableNode, action: Write, n: number, removalsMax: number): DeltaItem {
   const session = node.table.use(node.table.get(S)!).open();
-  const snapshot = session.read();
-  if (action !== "forget") EDITS[action](snapshot.value as Value, n, snapshot);
+  const begins = action === "begin" || action === "replace";
+  const snapshot = readSnapshot(begins ? undefined : session.shown);
+  if (action !== "forget") EDITS[begins ? "push" : action](snapshot.value as Value, n, snapshot);
   const forgot: ShellFields = new Map([[FORGOT, { join: "max", value: session.hlcMax }]]);
+  const { nowMs, writer } = node;
+  const hlc = hlcAfter(nowMs + n, 0 as Hlc, session.hlcMax);
+  const { operations, fields } = intoGeneration(
+    {
+      operations: diff(snapshot.base, snapshot.value, { bytesMax: 1_000_000 }),
+      fields: action === "forget" ? forgot : undefined,
+      generation: begins ? { kind: "begin", endsEarlier: action === "replace" } : undefined,
+    },
+    session.named,
+    { hlc, seen: session.hlcMax, nowMs },
+  );
+  const stamp = { hlc, writer };
   return node.table.commit(session, {
-    operations: diff(snapshot.base, snapshot.value, { bytesMax: 1_000_000 }),
-    removalsMax: 1,
+    operations,
+    removalsMax,
     idleMs: undefined,
-    fields: action === "forget" ? forgot : undefined,
-    nowMs: node.nowMs,
-    stamp: { hlc: hlcAfter(node.nowMs + n, 0 as Hlc, session.hlcMax), writer: node.writer },
+    fields,
+    nowMs,
+    stamp,
   });
 }
 
-/** Three nodes after these steps. At every step, equal digests must mean equal values. */
-function play(steps: readonly Step[]): TableNode[] {
+/**
+ * Three nodes after these steps. At every step, equal digests must mean equal values. `shown` gets
+ * the value after each step.
+ */
+function play(steps: readonly Step[], removalsMax = 1, shown: unknown[] = []): TableNode[] {
   const nodes = NODES.slice(0, 3).map(emptied);
   const first = nodes[0]!.write(S, (value) => (value["cart"] = [{ id: -1 }, { id: -2 }]));
   for (const node of nodes) node.integrate(first);
@@ -84,9 +106,10 @@ function play(steps: readonly Step[]): TableNode[] {
     const node = nodes[who]!;
     if (action === "copy") node.integrate(copyOf(nodes[other]!));
     else if (action === "deliver") for (const delta of logs[other]!) node.integrate(delta);
-    else logs[who]!.push(commit(node, action, n));
-    if (!values.has(digestOf(node))) values.set(digestOf(node), node.read(S));
-    expect(node.read(S)).toEqual(values.get(digestOf(node)));
+    else logs[who]!.push(commit(node, action, n, removalsMax));
+    if (!values.has(digestOf(node))) values.set(digestOf(node), valueOf(node));
+    expect(valueOf(node)).toEqual(values.get(digestOf(node)));
+    shown.push(valueOf(node));
   }
   return nodes;
 }
@@ -97,28 +120,52 @@ function joined(...copies: StateItem[]): TableNode {
   return node;
 }
 
-const outcomeOf = (node: TableNode): unknown => [digestOf(node), node.read(S)];
+const outcomeOf = (node: TableNode): unknown => [digestOf(node), valueOf(node)];
+
+const GENERATIONS: Action[] = ["begin", "begin", "replace", "fill", "thin", "thin"];
 
 test("M11: merging whole copies is commutative, associative and idempotent", () => {
-  const property = fc.property(stepsOf(), (steps) => {
+  const property = fc.property(fc.oneof(stepsOf(), stepsOf(...GENERATIONS)), (steps) => {
     const [a, b, c] = play(steps).map(copyOf) as [StateItem, StateItem, StateItem];
     const expected = outcomeOf(joined(a, b, c));
     expect(outcomeOf(joined(c, b, a))).toEqual(expected);
     expect(outcomeOf(joined(a, copyOf(joined(c, b))))).toEqual(expected);
     expect(outcomeOf(joined(b, a, c, a, b))).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 100 });
+  fc.assert(property, { numRuns: 200 });
+});
+
+test("M6: with several generations, removal ranges show what single removals show", () => {
+  const property = fc.property(stepsOf(...GENERATIONS), (steps) => {
+    const [singly, folded]: [unknown[], unknown[]] = [[], []];
+    play(steps, 0, singly);
+    play(steps, 1, folded);
+    expect(folded).toEqual(singly);
+  });
+  fc.assert(property, { numRuns: 200 });
+});
+
+test("a list with two generations does not grow with the number of its changes", () => {
+  const sizeAfter = (count: number): number => {
+    const changes = Array.from({ length: count }, (_, i): Step => [i % 2 ? "shift" : "push", 0, 0]);
+    const [node] = play([["begin", 0, 0], ...changes]) as [TableNode];
+    return node.table.get(S)!.open().encode().length;
+  };
+  expect(sizeAfter(400)).toBeLessThan(sizeAfter(40) + 100);
 });
 
 test("M3, P8: nodes that forget deletions at any time converge by exchanging what differs", () => {
-  const property = fc.property(stepsOf("forget", "forget"), (steps) => {
-    const nodes = play(steps);
-    for (const to of [...nodes, ...nodes, ...nodes]) {
-      for (const from of nodes) if (digestOf(to) !== digestOf(from)) to.integrate(copyOf(from));
-    }
-    for (const node of nodes) expect(outcomeOf(node)).toEqual(outcomeOf(nodes[0]!));
-  });
-  fc.assert(property, { numRuns: 100 });
+  const property = fc.property(
+    fc.oneof(stepsOf("forget", "forget"), stepsOf("forget", "forget", ...GENERATIONS)),
+    (steps) => {
+      const nodes = play(steps);
+      for (const to of [...nodes, ...nodes, ...nodes]) {
+        for (const from of nodes) if (digestOf(to) !== digestOf(from)) to.integrate(copyOf(from));
+      }
+      for (const node of nodes) expect(outcomeOf(node)).toEqual(outcomeOf(nodes[0]!));
+    },
+  );
+  fc.assert(property, { numRuns: 200 });
 });
 
 test("M3, P8: digests differ if a late write met its deletion on only one node", () => {
