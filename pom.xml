@@ -91,7 +91,7 @@
               <include>src/*/java/**/*.java</include>
               <include>test/systems/tomcat/java/**/*.java</include>
               <include>test/systems/spring-boot/variants/**/*.java</include>
-              <include>examples/spring-boot/src/**/*.java</include>
+              <include>examples/*/src/**/*.java</include>
               <include>apps/demo/tomcat-shop/**/*.java</include>
               <include>test/systems/repo/package/shop/*.java</include>
             </includes>

@@ -23,7 +23,7 @@ vi.setConfig({ maxConcurrency: 4 });
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
   ["README.md", "Start with Node"],
-  ["docs/guides/EXPRESS.md", "Set it up"],
+  ["docs/guides/EXPRESS.md", "1. Add the middleware"],
   ["docs/guides/EXPRESS-SESSION.md", "With CommonJS"],
   ["docs/guides/EXPRESS-SESSION.md", "If your app already calls listen"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],

@@ -47,7 +47,15 @@ const PASTED = [
       "README.md",
       "packages/session-mesh/README.md",
       "docs/reference/API.md",
-      ...guides("EXPRESS", "NODE-FRAMEWORKS", "TESTING", "MONITORING", "NETWORK"),
+      "docs/reference/EXPRESS-MIDDLEWARE.md",
+      ...guides(
+        "EXPRESS",
+        "EXPRESS-RECIPES",
+        "NODE-FRAMEWORKS",
+        "TESTING",
+        "MONITORING",
+        "NETWORK",
+      ),
     ],
     declarations: `
       import "session-mesh/express/types";
@@ -152,7 +160,7 @@ describe("JavaScript samples", () => {
       .filter((sample) => !sample.includes("fastifySession"));
     expect(pasted.length).toBeGreaterThan(5);
     // The samples for Express' libraries add to one app.
-    const libraries = blocksOf(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
+    const libraries = blocksOf(sectionOf("docs/guides/EXPRESS-RECIPES.md", "Libraries"), "js");
     const modules = pasted.filter((sample) => !libraries.includes(sample));
     if (modules.length < pasted.length) modules.push(libraries.join("\n"));
     const canary = "mesh.noSuchMethod();\nmesh.close({ noSuchOption: true });";

@@ -8,16 +8,21 @@ import { isTest, ROOT, sources } from "../../kit/sources.js";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
-const LINK = /docs\/(?:guides|reference|internals)\/[A-Z-]+\.md(?:#[a-z][a-z-]*)?/g;
+const LINK = /docs\/(?:guides|reference|internals)\/[A-Z-]+\.md(?:#[a-z\d][a-z\d-]*)?/g;
 const RELEASED = read("test/quick/repo/released-links.txt").trim().split("\n");
 
-/** A link leads nowhere if its page or heading is missing, or the heading has nothing below it. */
+/**
+ * A link must lead to a heading with text below it, or to an `<a id>` that stands right before such
+ * a heading or before a link to the text's new place.
+ */
 function isDead(link: string): boolean {
   const [page = "", anchor] = link.split("#");
   if (!existsSync(join(ROOT, page))) return true;
   if (anchor === undefined) return false;
-  const sections = [...read(page).matchAll(/^#+ (.+)\n+[^#\n]/gm)];
-  return !sections.some(([, heading = ""]) => anchorOf(heading) === anchor);
+  const text = read(page);
+  const sections = [...text.matchAll(/^#+ (.+)\n+[^#\n]/gm)];
+  if (sections.some(([, heading = ""]) => anchorOf(heading) === anchor)) return false;
+  return !new RegExp(`<a id="${anchor}"></a>(\\n+#+ .+\\n+[^#\\n]|\\[.+?\\]\\()`).test(text);
 }
 
 test("every link that a release has printed leads to a section", () => {

@@ -47,7 +47,7 @@ const EXCUSED: Record<Allowance, string> = {
 };
 
 test("each allowance of the histories is a sentence of the manual", () => {
-  const pages = ["docs/reference/TOMCAT-MANAGER.md", "docs/guides/SPRING-BOOT.md"];
+  const pages = ["docs/reference/TOMCAT-MANAGER.md", "docs/reference/SPRING-BOOT-STARTER.md"];
   const manual = pages.map((page) => readFileSync(join(ROOT, page), "utf8")).join("\n");
   expect(Object.values(ALLOWANCES).filter((each) => !manual.includes(each))).toEqual([]);
 });

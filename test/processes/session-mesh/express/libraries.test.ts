@@ -32,7 +32,7 @@ async function startPage(section: string, language: "js" | "ts"): Promise<string
 }
 
 test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", async () => {
-  const origin = await startPage(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
+  const origin = await startPage(sectionOf("docs/guides/EXPRESS-RECIPES.md", "Libraries"), "js");
   const [browser, other] = [new Browser(), new Browser()];
   const post = async (path: string, form: Record<string, string>, user = browser) =>
     (await user.post(origin + path, new URLSearchParams(form))).status;
@@ -86,7 +86,7 @@ app.post("/destroy", (req, res) => req.session.destroy(() => res.end()));
 test.each(["with", "without"])(
   "%s Socket.IO, ws serves only users, and survives any client",
   async (kind) => {
-    const section = sectionOf("docs/guides/EXPRESS.md", "Libraries") + LOGOUTS;
+    const section = sectionOf("docs/guides/EXPRESS-RECIPES.md", "Libraries") + LOGOUTS;
     const own =
       kind === "with"
         ? section

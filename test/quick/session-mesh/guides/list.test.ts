@@ -1,4 +1,4 @@
-/** Every JavaScript sample of the four Node guides has a test that runs it from the guide's text. */
+/** Every JavaScript sample of the Node guides has a test that runs it from the guide's text. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,13 +10,13 @@ const PARTS = "quick/session-mesh/guides/samples.test.ts";
 
 /** For each main section, the number of its samples and the test that runs them. */
 const TESTED: Record<string, Record<string, [number, string]>> = {
-  EXPRESS: {
-    "Set it up": [1, APPS],
-    "The session": [1, PARTS],
+  EXPRESS: { "1. Add the middleware": [1, APPS] },
+  "../reference/EXPRESS-MIDDLEWARE": { "What belongs together": [1, PARTS] },
+  "EXPRESS-RECIPES": {
+    Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
     "When a session expires": [1, PARTS],
     "A session id in a header": [1, PARTS],
     "Poll without keeping the session alive": [1, PARTS],
-    Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
   },
   "EXPRESS-SESSION": {
     "Change the store": [1, PARTS],

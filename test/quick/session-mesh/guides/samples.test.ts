@@ -55,7 +55,7 @@ const inline = (guide: string, heading: string, start: string): string | undefin
     .find((span) => span.startsWith(start));
 
 test("together keeps a cart with its total", async () => {
-  const [sample] = samplesOf("EXPRESS", "The session");
+  const [sample] = samplesOf("../reference/EXPRESS-MIDDLEWARE", "What belongs together");
   const cluster = await startCluster({ mesh: PATIENT });
   const [a, b] = await serveTwice(cluster, (app, mesh) => run(sample, { app, mesh }));
   const [ada, bob] = users();
@@ -130,7 +130,7 @@ test.each(["meshSession", "MeshStore"])(
 );
 
 test("a token in a header opens its own session on every server, until the logout", async () => {
-  const [sample] = samplesOf("EXPRESS", "A session id in a header");
+  const [sample] = samplesOf("EXPRESS-RECIPES", "A session id in a header");
   let tokenOf: Code;
   const [a, b] = await serveTwice(await startCluster({ mesh: PATIENT }), async (app, mesh) => {
     tokenOf = await run(`${sample} return tokenOf;`, { app, mesh });
@@ -154,8 +154,8 @@ test("a token in a header opens its own session on every server, until the logou
 });
 
 test("the recipes for a header and for polling work while the secret changes", async () => {
-  const [poll] = samplesOf("EXPRESS", "Poll without keeping the session alive");
-  const [header] = samplesOf("EXPRESS", "A session id in a header");
+  const [poll] = samplesOf("EXPRESS-RECIPES", "Poll without keeping the session alive");
+  const [header] = samplesOf("EXPRESS-RECIPES", "A session id in a header");
   const cluster = await startCluster({ nodes: 1 });
   const [OLD, NEW] = [SECRET, `new ${SECRET}`];
   const [ada, tokens] = [new Browser(), [] as string[]];
@@ -191,7 +191,7 @@ test("the recipes for a header and for polling work while the secret changes", a
 });
 
 test("stock is released at expiry, although every server gets the call", async () => {
-  const [sample] = samplesOf("EXPRESS", "When a session expires");
+  const [sample] = samplesOf("EXPRESS-RECIPES", "When a session expires");
   const cluster = await startCluster({ mesh: { idleMs: 10 * MINUTE } });
   const query = vi.fn();
   const [a, b] = await serveTwice(cluster, async (app, mesh) => {
@@ -210,7 +210,7 @@ test("stock is released at expiry, although every server gets the call", async (
 });
 
 test("a polling route reads the session, and lets it expire", async () => {
-  const [sample] = samplesOf("EXPRESS", "Poll without keeping the session alive");
+  const [sample] = samplesOf("EXPRESS-RECIPES", "Poll without keeping the session alive");
   const cluster = await startCluster();
   const [a, b] = await serveTwice(cluster, async (app, mesh) => {
     await run(sample, { app, mesh });

@@ -12,7 +12,10 @@ import { EXPRESS_SESSION, FASTIFY_SESSION, KOA_SESSION, type Probe, REFUSED } fr
 import { type Loose, type Serve, serveExpress, serveFastify, serveKoa } from "./sites.js";
 
 const FRAMEWORKS = "docs/guides/NODE-FRAMEWORKS.md";
-const OF_EXPRESS = sectionOf("docs/guides/EXPRESS.md", "Differences from express-session");
+const OF_EXPRESS = sectionOf(
+  "docs/reference/EXPRESS-MIDDLEWARE.md",
+  "Differences from express-session",
+);
 const [OF_ALL = ""] = readFileSync(join(ROOT, FRAMEWORKS), "utf8").split("\n## ");
 
 /** `documented` finds the names of options and members in the library's README. */

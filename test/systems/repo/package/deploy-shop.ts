@@ -1,6 +1,6 @@
-/** The shop that is deployed: its WARs, the load balancer before it, and its users. */
+/** The shop of examples/tomcat: its WARs, the load balancer before it, and its users. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
@@ -10,15 +10,18 @@ import { guideBlock, type Site } from "./machines.js";
 const USER_COUNT = 8;
 const THINKING_MS = 100;
 const PATIENCE_MS = 40_000;
+const SOURCES = ["examples/tomcat/src/main/java/shop", "test/systems/repo/package/shop"];
 const MISSING_LISTENER = "<listener><listener-class>shop.Missing</listener-class></listener>";
 
 /** Writes shop-1.war, shop-2.war and so on, and shop-broken.war, which fails to start. */
 export function buildWars(folder: string, count: number): void {
   const app = join(folder, "shop");
   mkdirSync(join(app, "WEB-INF/classes"), { recursive: true });
-  const source = join(ROOT, "test/systems/repo/package/shop/Shop.java");
+  const sources = SOURCES.flatMap((path) =>
+    readdirSync(join(ROOT, path)).map((name) => join(ROOT, path, name)),
+  );
   const classes = ["-cp", "/usr/share/tomcat10/lib/*", "-d", join(app, "WEB-INF/classes")];
-  execFileSync("javac", ["-J-XX:TieredStopAtLevel=1", ...classes, source]);
+  execFileSync("javac", ["-J-XX:TieredStopAtLevel=1", ...classes, ...sources]);
   for (const version of [...Array.from({ length: count }, (_, index) => index + 1), "broken"]) {
     writeFileSync(
       join(app, "WEB-INF/web.xml"),

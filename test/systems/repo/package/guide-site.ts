@@ -8,6 +8,7 @@ import { listen, Program, scratchDirectory, until } from "../../../kit/index.js"
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { inClone, writeTools } from "../shipped-scripts.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
+import { linesMissing } from "../../../kit/shown-output.js";
 import { copyPackages, guide, type Result, type Site } from "./machines.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
@@ -20,10 +21,17 @@ const APACHE_SITE = "/etc/apache2/sites-available/000-default.conf";
 export const blocks = (page: string, heading: string, language = "sh"): string[] =>
   blocksOf(sectionOf(`docs/guides/${page}.md`, heading), language).map(withAddresses);
 
-export const [PROXY_LINES = ""] = blocks("TOMCAT", "Your proxy", "apache");
-export const [NEW_CHECK = ""] = blocks("TOMCAT", "Your proxy", "haproxy");
+export const PROXY_STEP = "6. Configure Apache and the load balancer";
+export const [PROXY_LINES = ""] = blocks("TOMCAT", PROXY_STEP, "apache");
+export const [NEW_CHECK = ""] = blocks("TOMCAT", PROXY_STEP, "haproxy");
 export const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
-const [VARIABLES = ""] = blocks("TOMCAT", "Verify");
+const [VARIABLES = ""] = blocks("TOMCAT-RESTARTS", "Restart with `roll.sh`");
+
+/** The command has printed the lines that the section shows, except for names and numbers. */
+export function expectShown(page: string, heading: string, output: string): void {
+  const [shown = ""] = blocksOf(sectionOf(`docs/guides/${page}.md`, heading), "text");
+  expect.soft(linesMissing(shown, output), `${page}: ${heading}\n${output}`).toEqual([]);
+}
 
 /** Why the site cannot run here; undefined if it can. */
 export async function whyNoSite(...tools: string[]): Promise<string | undefined> {

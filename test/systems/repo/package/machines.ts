@@ -7,6 +7,7 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path";
 import { inject } from "vitest";
 import { Program, scratchDirectory } from "../../../kit/index.js";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { type Machine, NamespaceNetwork } from "../../../kit/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 
@@ -181,8 +182,9 @@ export function copyPackages(out: string, ...endings: string[]): void {
   }
 }
 
-const PROXIES = readFileSync(join(ROOT, "docs/guides/PROXIES.md"), "utf8");
-const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8") + PROXIES;
+const GUIDE = ["TOMCAT", "PROXIES", "TOMCAT-MAINTENANCE"]
+  .map((page) => readFileSync(join(ROOT, `docs/guides/${page}.md`), "utf8"))
+  .join("");
 
 /** The command of the Tomcat guides that begins with these words, without its comment. */
 export function guide(words: string): string {
@@ -193,7 +195,7 @@ export function guide(words: string): string {
 
 /** The block of that language for a new Apache. */
 export function guideBlock(language: string): string {
-  const [, block] = PROXIES.split(`\`\`\`${language}\n`);
+  const [block] = blocksOf(sectionOf("docs/guides/PROXIES.md", "A new Apache"), language);
   if (block === undefined) throw new Error(`The guide has no block of ${language}`);
-  return block.slice(0, block.indexOf("```"));
+  return block;
 }

@@ -1,17 +1,22 @@
 /** The Tomcat guide's site has users before it is connected. The tests build on each other. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, until } from "../../../kit/index.js";
+import { Browser, runNode, until } from "../../../kit/index.js";
+import { BUILT } from "../../../kit/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
   expectServed,
+  expectShown,
   expectWell,
   GuideSite,
   MINUTES,
   NEW_CHECK,
   OLD_CHECK,
   PROXY_LINES,
+  PROXY_STEP,
   untilPasses,
   WEBAPPS,
   whyNoSite,
@@ -19,9 +24,17 @@ import {
 import { guide } from "./machines.js";
 import type { SystemdServer } from "./machines-systemd.js";
 
-const [KEEP = ""] = blocks("TOMCAT", "Users who are logged in now");
-const [HOLDING = ""] = blocks("TOMCAT", "Hold requests during the restart", "haproxy");
-const [HELD_RESTART = ""] = blocks("TOMCAT", "Hold requests during the restart");
+const LIVE = "TOMCAT-LIVE-SITE";
+const HELD_STEP = "4. Restart each Tomcat with the new session manager";
+const [KEEP = ""] = blocks(LIVE, "If you cannot hold requests");
+const [HOLDING = "", LAST_CHECK] = blocks(LIVE, "The steps", "haproxy");
+const [HELD_RESTART = ""] = blocks(LIVE, HELD_STEP);
+
+const RESTART_STEP = "7. Restart a Tomcat, and stay logged in";
+const [RESTART = ""] = blocks("TOMCAT", RESTART_STEP);
+const [DEPLOY = ""] = blocks("TOMCAT", "8. Deploy a WAR");
+
+const LOGIN = new URLSearchParams({ action: "login", user: "ada", password: "demo" });
 
 const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The adoption of a live site is not tested: ${whyNot}\n`);
@@ -41,18 +54,30 @@ async function userOfFirst(url: string): Promise<Browser> {
 describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
-    const start = async (server: SystemdServer): Promise<void> => {
-      await server.run("systemctl start tomcat10 apache2; apt install ./session-mesh_*.deb");
-      await untilPasses(server, "curl -fs localhost/shop/cart");
+    const start = async (server: SystemdServer, index: number): Promise<void> => {
+      await server.run(`hostname web${index + 1}; echo "${server.address} $(hostname)" >>/etc/hosts
+        systemctl start tomcat10 apache2`);
+      await untilPasses(server, "curl -fs localhost/shop/");
     };
     await Promise.all([one, two].map(start));
-    await one.run(guide("session-mesh init"));
-    two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
-    await two.run(guide("session-mesh join"));
-    await one.run("session-mesh status --wait 90");
   }, 10 * MINUTES);
 
   afterAll(() => site.close(), MINUTES);
+
+  test("prints what the guide's steps 2 to 4 show", async () => {
+    const install = guide("apt install").replace(/_\S+\.deb/, "_*.deb");
+    const [installed] = await Promise.all([one.run(install), two.run(install)]);
+    expectShown("TOMCAT", "2. Install the package", installed);
+    await one.run(`curl -fs -b jar -c jar -d '${LOGIN}' localhost/shop/
+      curl -fs -b jar -d action=add localhost/shop/`);
+    const surveyed = await one.run(guide("session-mesh tomcat check"));
+    expectShown("TOMCAT", "3. Check your application", surveyed);
+    await one.run(guide("session-mesh init"));
+    two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
+    await two.run(guide("session-mesh join"));
+    await two.run("session-mesh status --wait 90");
+    expectShown("TOMCAT", "4. Start the sidecars", await two.run(guide("session-mesh status")));
+  });
 
   test("keeps the cart of a user who reads during the restart, but not of one who clicks", async () => {
     const url = await site.balanceBy(OLD_CHECK);
@@ -79,6 +104,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
   });
 
   test("fails no request and loses no cart while HAProxy holds the requests", async () => {
+    expect([...blocks(LIVE, "The steps", "apache"), LAST_CHECK]).toEqual([PROXY_LINES, NEW_CHECK]);
     for (const server of [one, two]) {
       server.write("/etc/apache2/shop.conf", PROXY_LINES);
       await server.run("systemctl reload apache2");
@@ -86,8 +112,11 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     const users = new Users(await site.balanceBy(HOLDING), 4 * MINUTES);
     try {
       await sleep(3_000);
-      for (const server of [one, two])
-        expect(await server.run(HELD_RESTART)).toMatch(/\/shop: adopted (\d+) of \1 sessions/);
+      for (const server of [one, two]) {
+        const output = await server.run(HELD_RESTART);
+        expect(output).toMatch(/\/shop: adopted (\d+) of \1 sessions/);
+        expectShown(LIVE, HELD_STEP, output);
+      }
       await sleep(4_000);
     } finally {
       await users.leave();
@@ -97,5 +126,35 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     expectServed(users);
     await site.balanceBy(NEW_CHECK);
     await expectWell(one);
+  });
+
+  test("keeps the example's login through the guide's steps 6 to 8, and prints what they show", async () => {
+    const [url, ada] = [await site.balanceBy(NEW_CHECK), new Browser()];
+    const submit = (body: URLSearchParams) =>
+      ada.get(`${url}/shop/`, { method: "POST", body, redirect: "manual" });
+    const page = async () => (await ada.get(`${url}/shop/`)).text;
+    await submit(new URLSearchParams({ action: "login", user: "ada", password: "wrong" }));
+    expect(await page()).not.toContain("Log out");
+    await submit(LOGIN);
+    await submit(new URLSearchParams({ action: "add" }));
+
+    await untilPasses(one, "session-mesh doctor | grep -q 'gets a health check every 2 s'");
+    expectShown("TOMCAT", PROXY_STEP, await one.run(guide("session-mesh doctor")));
+    expectShown("TOMCAT", RESTART_STEP, await one.run(guide("session-mesh status")));
+
+    const cookies = join(site.folder, "cookie.txt");
+    writeFileSync(cookies, ada.cookieHeader);
+    const flags = ["--cookie-file", cookies, "--expect", "Log out", "--after", "1"];
+    const { file } = await site.save(RESTART);
+    const verify = runNode([...BUILT, "verify", `${url}/shop/`, ...flags, "--", "sh", file]);
+    expect.soft(await verify.exited, verify.output).toBe(0);
+    expectShown("TOMCAT-RESTARTS", "Verify", verify.output);
+
+    for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
+    writeFileSync(join(site.folder, "shop.war"), "");
+    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "8. Deploy a WAR", output);
+    expect(await page()).toMatch(/Logged in as ada.*in your cart: 1 .*Served by web\d/s);
+    await submit(new URLSearchParams({ action: "logout" }));
+    expect(await page()).toMatch(/Log in.*in your cart: 0 /s);
   });
 });

@@ -25,9 +25,9 @@ import {
 import type { SystemdServer } from "./machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
-const [DEPLOY = ""] = blocks("TOMCAT", "Deploy a new version");
-const [FORCE = ""] = blocks("TOMCAT", "While a machine is off");
-const [TAKE_BACK = ""] = blocks("TOMCAT", "Take a release back");
+const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");
+const [FORCE = ""] = blocks("TOMCAT-DEPLOYS", "While a machine is off");
+const [TAKE_BACK = ""] = blocks("TOMCAT-DEPLOYS", "Roll back");
 const CONFIG = "/etc/session-mesh.json";
 
 const whyNot = await whyNoSite(ANSIBLE);

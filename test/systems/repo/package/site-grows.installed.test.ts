@@ -9,6 +9,7 @@ import {
   blocks,
   canMove,
   expectServed,
+  expectShown,
   expectStatusTrue,
   GuideSite,
   MINUTES,
@@ -25,7 +26,8 @@ import type { SystemdServer } from "./machines-systemd.js";
 const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The growth of the guide's site is not tested: ${whyNot}\n`);
 
-const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT", "Remove session-mesh");
+const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT-MAINTENANCE", "Remove session-mesh");
+const [ACCEPT_404 = ""] = blocks("TOMCAT-MAINTENANCE", "Remove session-mesh", "haproxy");
 
 /** A second instance, whose root application is another than that of the first. */
 const ADD_STAFF = `
@@ -39,6 +41,7 @@ const ADD_STAFF = `
 const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let users: Users | undefined;
+let installed = "";
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
@@ -48,7 +51,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await onBoth(`cp shop-1.war ${WEBAPPS}/ROOT.war; cp shop-2.war shop.war
       systemctl start tomcat10 apache2; ${guide("apt install").replace(/_\S+\.deb/, "_*.deb")}`);
     for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
-    await setUpByGuide(one, two);
+    [, installed = ""] = await setUpByGuide(one, two);
     const url = await site.balanceBy(NEW_CHECK);
     await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
     users = new Users(url);
@@ -58,6 +61,10 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await users?.leave();
     await site.close();
   }, MINUTES);
+
+  test("has printed what the guide shows for `tomcat install`", () => {
+    expectShown("TOMCAT", "5. Connect Tomcat", installed);
+  });
 
   test("keeps the logins of a second instance apart, and tells its Tomcats apart", async () => {
     await one.run(ADD_STAFF);
@@ -110,12 +117,16 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect(output).toMatch(/health checks of \S+ have stopped.*SM_RELEASE_LAST_MACHINE/s);
   });
 
-  test("serves after the removal", async () => {
-    const url = await site.balanceBy(OLD_CHECK);
+  test("fails no request during the removal, and serves after it", async () => {
     await one.run(`systemctl stop staff
       session-mesh tomcat uninstall /srv/staff
       rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
-    const outputs = await site.run(DISCONNECT.replace("/shop/", "/shop/cart"));
+    users = new Users(await site.balanceBy(NEW_CHECK.replace(/httpchk.*\n/, `$&${ACCEPT_404}`)));
+    const outputs = await site.run(DISCONNECT);
+    const faults = (await users.leave()).flatMap(({ fault }) => fault ?? []);
+    // The users lose their carts, and so get 200 with another count.
+    expect(new Set(faults.map((fault) => fault.split(" ")[0]))).toEqual(new Set(["200"]));
+    const url = await site.balanceBy(OLD_CHECK);
     const warning = expect.stringMatching(
       /404.*old health check.*log in again.*Stopped Tomcat.*\/shop serves/s,
     );

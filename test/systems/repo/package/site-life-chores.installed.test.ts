@@ -34,7 +34,7 @@ const NEW_SECRET = "0f1e2d3c4b5a69788796a5b4c3d2e1f0";
 
 const rollIn = (page: string, heading: string): string =>
   /`(sh \S+roll\.sh [^`]+)`/.exec(sectionOf(`docs/guides/${page}.md`, heading))![1]!;
-const ROLL_KEY = rollIn("TOMCAT", "Replace Tomcat's key");
+const ROLL_KEY = rollIn("TOMCAT-MAINTENANCE", "Replace Tomcat's key");
 const ROLL_SECRET = rollIn("NETWORK", "Secrets");
 const [BACKUP = ""] = blocks("RECOVERY", "Backups");
 const [JOIN_ANEW = ""] = blocks("RECOVERY", "Join a machine anew");

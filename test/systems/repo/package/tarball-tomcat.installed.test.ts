@@ -154,7 +154,7 @@ describe.skipIf(whyNot)("a tarball's Tomcat", { timeout: 6 * MINUTES }, () => {
     );
 
     test("keeps its users through the guide's update, and needs no old folder", async () => {
-      const guide = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+      const guide = readFileSync(join(ROOT, "docs/guides/TOMCAT-MAINTENANCE.md"), "utf8");
       const [, steps = "false"] = /# Update a Tomcat.*?```sh\n(.*?)```/s.exec(guide) ?? [];
       await one.run(`new=${BASE}-2; cp -a ${BASE}-1 $new; rm -r $new/conf/* $new/lib/session-mesh*
         ${steps.replaceAll("/opt/tomcat", BASE)} rm -r ${BASE}-1`);

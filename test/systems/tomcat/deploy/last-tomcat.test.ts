@@ -9,7 +9,10 @@ import { answerOf, PATIENCE_MS } from "./machine.js";
 import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 import { classesWith } from "./wars.js";
 
-const [BACKEND = ""] = blocksOf(sectionOf("docs/guides/TOMCAT.md", "Your proxy"), "haproxy");
+const [BACKEND = ""] = blocksOf(
+  sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer"),
+  "haproxy",
+);
 
 describe.skipIf(missing ?? missingProxy).each(RELEASES)(
   "the only Tomcat %s",

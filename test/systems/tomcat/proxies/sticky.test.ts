@@ -14,7 +14,10 @@ import { missingProxy, serveNginx, startHaproxy } from "./proxies.js";
 const missing = missingProxy ?? missingFor("9") ?? missingFor("11");
 if (missing) process.stderr.write(`Stickiness is not tested: ${missing}\n`);
 
-const [BACKEND = ""] = blocksOf(sectionOf("docs/guides/TOMCAT.md", "Your proxy"), "haproxy");
+const [BACKEND = ""] = blocksOf(
+  sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer"),
+  "haproxy",
+);
 
 /** HAProxy takes a Tomcat back after two checks. */
 const RISE_MS = 5_000;

@@ -74,7 +74,7 @@ class CartTest {
 
   @Test
   void theGuideShowsThisRecipe() throws Exception {
-    String guide = Files.readString(Path.of("../../docs/guides/TOMCAT.md"));
+    String guide = Files.readString(Path.of("../../docs/guides/TOMCAT-APPLICATION.md"));
     String recipe = guide.split("# A collection that merges")[1].split("```(java)?")[1];
     String own =
         Files.readString(Path.of("src/test/java/sessionmesh/tomcat/embedded/CartTest.java"));

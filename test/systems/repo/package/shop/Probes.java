@@ -1,33 +1,43 @@
 package shop;
 
-import jakarta.servlet.annotation.WebServlet;
-import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.annotation.WebFilter;
+import jakarta.servlet.http.HttpFilter;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.websocket.OnMessage;
 import jakarta.websocket.server.ServerEndpoint;
 import java.io.IOException;
 
-/** A cart that counts POSTs. `ms` makes a request slow. */
-@WebServlet(urlPatterns = {"/cart", "/orders"})
-public class Shop extends HttpServlet {
+/** What the tests add to examples/tomcat. `ms` makes a request slow, and `add` makes it a POST. */
+@WebFilter(urlPatterns = {"/cart", "/orders"})
+public class Probes extends HttpFilter {
   private volatile boolean isDestroyed;
 
   @Override
-  protected void service(HttpServletRequest request, HttpServletResponse response)
-      throws IOException {
+  protected void doFilter(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
     if (request.getServletPath().equals("/orders")) {
       // Spring Security builds the URL of its login page in the same way.
       response.sendRedirect(request.getRequestURL().toString().replace("/orders", "/login"));
       return;
     }
     if (request.getParameter("ms") != null) work(Long.parseLong(request.getParameter("ms")));
-    Integer count = (Integer) request.getSession().getAttribute("count");
-    if (count == null) count = 0;
-    if (request.getParameter("add") != null) request.getSession().setAttribute("count", ++count);
     if (isDestroyed) response.setStatus(500);
     response.setHeader("Shop-Version", getServletContext().getInitParameter("version"));
-    response.getWriter().print(count);
+    chain.doFilter(request.getParameter("add") == null ? request : asPost(request), response);
+  }
+
+  private static HttpServletRequest asPost(HttpServletRequest request) {
+    return new HttpServletRequestWrapper(request) {
+      @Override
+      public String getMethod() {
+        return "POST";
+      }
+    };
   }
 
   private void work(long ms) throws IOException {
