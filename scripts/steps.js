@@ -3,6 +3,7 @@
  * program stays in package.json, so that it gets npm's arguments and signals.
  */
 import { spawnSync } from "node:child_process";
+import { statSync } from "node:fs";
 
 const STEPS = {
   setup() {
@@ -28,6 +29,28 @@ const STEPS = {
   visualizer() {
     install("session-mesh", "@session-mesh/visualizer...");
   },
+  docs() {
+    console.log("Preparing the manual's site. The first run takes a minute or two.");
+    STEPS.visualizer();
+    STEPS["site-tools"]();
+    const output = ["--outDir", "../../site/generated/public/visualizer", "--emptyOutDir"];
+    const build = ["vite", "build", "--logLevel=error", ...output];
+    pnpm("--filter", "@session-mesh/visualizer", "exec", ...build);
+  },
+  /** The site is outside the workspace, so that no other command installs its tools. */
+  "site-tools"() {
+    const changed = (file) => statSync(`site/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (changed("node_modules/.package-lock.json") < changed("package-lock.json")) {
+      const quiet = ["--no-audit", "--no-fund", "--loglevel=error"];
+      run("npm", ["ci", "--include=dev", "--ignore-scripts", ...quiet], {
+        cwd: "site",
+        // On Windows, npm is a batch file.
+        shell: process.platform === "win32",
+      });
+    }
+    // `npm run types` cannot check the site without those tools.
+    pnpm("exec", "tsc", "-p", "site");
+  },
   quickstart() {
     install("session-mesh", "@session-mesh/quickstart...");
     compile("--filter=@session-mesh/node", "--output-logs=errors-only");
@@ -48,9 +71,13 @@ function pnpm(...words) {
   node("scripts/pnpm.js", ...words);
 }
 
-/** A program that fails ends this one, with the same exit code. */
 function node(...words) {
-  const { status, error } = spawnSync(process.execPath, words, { stdio: "inherit" });
+  run(process.execPath, words);
+}
+
+/** A program that fails ends this one, with the same exit code. */
+function run(program, words, options = {}) {
+  const { status, error } = spawnSync(program, words, { stdio: "inherit", ...options });
   if (error) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }

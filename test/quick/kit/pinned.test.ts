@@ -11,7 +11,7 @@ const read = (...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8
 // The quickstart is part of the workspace.
 const PROJECTS = sources("/package.json")
   .map(({ path }) => dirname(path))
-  .filter((path) => /^(examples\/(?!quickstart)|test\/systems\/)/.test(path));
+  .filter((path) => /^(examples\/(?!quickstart)|test\/systems\/|site$)/.test(path));
 
 test.each(PROJECTS)("%s has a current lock file without a host or our package", (project) => {
   const { dependencies = {}, devDependencies = {} } = read(ROOT, project, "package.json");
