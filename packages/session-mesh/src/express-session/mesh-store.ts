@@ -318,6 +318,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override clear(callback?: (error?: unknown) => void): void;
   override clear(callback?: StoreCallback<void>): Promise<void> | undefined {
     return this.#answer(async () => {
+      if (!this.#mesh.health().filling.isFilled)
+        this.#warnOnce("clear", logLine("SM_STORE_CLEAR_EARLY", {}));
       const endings: Promise<unknown>[] = [];
       await this.#forEach((name) => void endings.push(this.#sessions.destroyNamed(name)));
       await Promise.all(endings);
@@ -432,7 +434,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#warnOnce("ttl", logLine("SM_STORE_IGNORES_IDLE", { seconds: idleMs / 1_000 }));
   }
 
-  #warnOnce(topic: "json" | "all" | "ids" | "destroy" | "expiry" | "ttl", line: string): void {
+  #warnOnce(
+    topic: "json" | "all" | "ids" | "destroy" | "clear" | "expiry" | "ttl",
+    line: string,
+  ): void {
     if (this.#warned.has(topic)) return;
     this.#warned.add(topic);
     this.#mesh.warn(line);
