@@ -20,6 +20,7 @@ catalog:
   "@noble/hashes": 2.5.0
   "@rgrove/parse-xml": 4.2.1
   "@roamhq/wrtc": 0.10.0
+  "@socket.io/sticky": 2.0.1
   "@types/autocannon": 7.12.7
   "@types/compression": 1.8.1
   "@types/connect-flash": 0.0.40
@@ -38,6 +39,8 @@ catalog:
   compression: 1.8.2
   connect-flash: 0.1.1
   connect-redis: 9.0.0
+  connect-redis-10: npm:connect-redis@10.0.0
+  connect-redis-11: npm:connect-redis@11.0.0
   connect-redis-7: npm:connect-redis@7.1.1
   connect-redis-8: npm:connect-redis@8.1.0
   cookie: 1.1.1
@@ -57,7 +60,7 @@ catalog:
   httpxy: 0.5.6
   ioredis: 5.11.1
   ioredis-5: npm:ioredis@5.11.1
-  ioredis-6: npm:ioredis@6.0.0
+  ioredis-6: npm:ioredis@6.2.0
   js-yaml: 4.3.3
   jsonc-parser: 3.3.1
   koa: 3.3.0
@@ -83,7 +86,7 @@ catalog:
   react-router: 8.5.5
   redis: 5.9.0
   redis-4: npm:redis@4.7.1
-  redis-6: npm:redis@6.3.1
+  redis-6: npm:redis@6.4.0
   redlock: 4.2.0
   reflect-metadata: 0.2.2
   rxjs: 7.8.2

@@ -2,7 +2,7 @@ import express from "express";
 import { drainOnSignal, liveness, meshFromEnv, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 
-// kubernetes/library and app.service set these. With SESSION_MESH_… variables, pass no options.
+// kubernetes/library sets these. With SESSION_MESH_… variables, pass no options.
 const { MESH_HOST: host, MESH_SEEDS: seeds, MESH_SECRET: secret } = process.env;
 const mesh = await meshFromEnv(
   seeds ? { listen: { host, port: 7946 }, seeds: seeds.split(","), secret } : {},

@@ -1,5 +1,5 @@
 /**
- * Express with connect-redis 7, 8 and 9, each with every client that it supports, as the recipe says
+ * Express with connect-redis 7 to 11, each with every client that it supports, as the recipe says
  * (docs/guides/RECIPES.md): unmodified packages, against two sidecars and against a redis-server.
  */
 import { type Stack, stackSuite } from "./app-stack.suite.js";
@@ -46,6 +46,8 @@ const stacks = [
   ]),
   stack("connect-redis", "redis"),
   stack("connect-redis", "redis-6"),
+  stack("connect-redis-10", "redis-6"),
+  stack("connect-redis-11", "redis-6"),
 ];
 
 stackSuite(stacks, ONE_TARGET);
@@ -53,7 +55,7 @@ stackSuite(stacks, ONE_TARGET);
 const [merging = ""] = recipeBlocks("Express", "json");
 stackSuite(
   [
-    { ...stack("connect-redis", "redis-6"), overlap: "both" },
+    { ...stack("connect-redis-11", "redis-6"), overlap: "both" },
     { ...stack("connect-redis-8", "ioredis-6"), overlap: "both" },
   ],
   sidecarsWith("two sidecars that keep attributes apart", JSON.parse(merging)),

@@ -136,7 +136,7 @@ describe.skipIf(noRuby !== "")(`Rails${noRuby}`, () => {
     name: "Dalli",
     // Dalli adds a second to `expire_after`.
     idleSeconds: 90 * 60 + 1,
-    memcachedKey: (id) => `rack:session:${id}`,
+    memcachedKey: (id) => id,
     start: (machine) => startRails(recipe("Rails", "ruby", machine)),
   });
 });

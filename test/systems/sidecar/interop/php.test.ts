@@ -6,6 +6,7 @@
 import { describe, expect, test } from "vitest";
 import { startGate } from "../../../kit/gate.js";
 import { Browser, whenOver } from "../../../kit/index.js";
+import { LinkedSidecars } from "../../../kit/linked-sidecars.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
@@ -84,6 +85,31 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
       expect(machines.log()).not.toContain("SM_MERGE_POOLED");
     }, 60_000);
   }
+
+  test.each([
+    { name: "replaces it with an empty one", config: {}, healed: {} },
+    { name: "keeps it, with keys.merge", config: JSON.parse(merging), healed: { user: "ada" } },
+  ])(
+    "a page that cannot reach a session from during a partition $name",
+    { timeout: 90_000 },
+    async ({ config, healed }) => {
+      const sidecars = new LinkedSidecars();
+      whenOver(() => sidecars.stop());
+      const pages: string[] = [];
+      while (pages.length < 2) {
+        const php = await startPhp(aimedAt((await sidecars.start(config)).address, plain));
+        whenOver(() => php.stop());
+        pages.push(php.origin);
+      }
+      const browser = new Browser();
+      await sidecars.cut();
+      await browser.get(`${pages[0]}/login?user=ada`);
+      expect(await browser.json(`${pages[1]}/show`)).toEqual({});
+      sidecars.heal();
+      const shown = () => Promise.all(pages.map((origin) => browser.json(`${origin}/show?peek`)));
+      await expect.poll(shown, { timeout: 30_000 }).toEqual([healed, healed]);
+    },
+  );
 
   for (const target of TARGETS) {
     test(`${target.name}: phpredis with locks: two requests on two machines wait for one another, and both stay`, async () => {
