@@ -2,12 +2,10 @@
 import type { IncomingMessage } from "node:http";
 import { unescape } from "node:querystring";
 import { errorMessage } from "../messages/errors.js";
+import { ID_LENGTH_MIN, withoutRouting } from "../values/routed-cookies.js";
 
 /** How many cookies of one header are tried. Up to 28 of them are version cookies. */
 const COOKIES_MAX = 64;
-
-/** A shorter part of a header is a setting such as "dark", which could match an unrelated key. */
-const ID_LENGTH_MIN = 16;
 
 /** A user, or else a cookie. */
 export interface SessionQuery {
@@ -36,9 +34,12 @@ export function idsIn(text: string): string[] {
     const value = pair.slice(pair.indexOf("=") + 1);
     return [pair, value].flatMap((each) => {
       const plain = unescape(each.trim().replace(/^"|"$/g, ""));
-      // A signature or Tomcat's route follows the last dot. An earlier route stands between tildes.
-      return [plain, plain.replace(/^s:/, "").replace(/(~[^.]{0,256})?\.[^.]*$/, "")];
+      const bare = withoutRouting(plain);
+      // A signature follows the last dot, and Tomcat's route the first one.
+      const unsigned = [plain, bare].map((it) => it.replace(/^s:/, "").replace(/\.[^.]*$/, ""));
+      return [plain, ...unsigned, /^([\w-]+)\./.exec(bare)?.[1] ?? bare];
     });
   });
+  // A short part, such as "dark", could match an unrelated key.
   return [...new Set([text, ...ids.filter((id) => id.length >= ID_LENGTH_MIN)])];
 }

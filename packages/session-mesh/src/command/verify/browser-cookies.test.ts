@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { BrowserCookies } from "./browser-cookies.js";
 
 const PAGE = new URL("http://shop.test/shop/cart");
@@ -22,6 +22,30 @@ test.each([
   const jar = new BrowserCookies([], undefined);
   expect(jar.keep(PAGE, first.split("|"))).toBe(false);
   expect(jar.keep(PAGE, second.split("|"))).toBe(isLost);
+});
+
+describe.each([
+  ["our id", "-Zk3_q9Lw0-aB7xYt5Rr2mNc8VdE1uHs6JgP4oIfKb_T-e0-"],
+  ["Tomcat's id", "0123456789ABCDEF0123456789ABCDEF"],
+  ["an id of the site's own generator", "3f2b8c1e-7a4d-4e9b-b6c0-5d1a9e8f7c23"],
+])("with %s", (_, id) => {
+  const isLost = (first: string, second: string): boolean =>
+    new BrowserCookies([{ name: "JSESSIONID", value: first }], undefined).keep(PAGE, [
+      `JSESSIONID=${second}; Path=/`,
+    ]);
+
+  test.each([
+    ["ID.web.one", "ID~web~one~.web.two"],
+    ["ID.web-1", "ID~web-1~.web-2"],
+    ["ID", "ID~.web.two"],
+    ["a~ID.web.one", "b~ID~web~one~.web.two"],
+    ["web1.example.com~ID", "web2.example.com~ID~.two"],
+    ["shop-production-eu-west-1-tomcat-01~ID.one", "shop-production-eu-west-1-tomcat-02~ID.one"],
+  ])("%s and %s are one session, unless the id differs", (first, second) => {
+    const other = id.replace(/(?<=^.{20})./, "C");
+    expect(isLost(first.replace("ID", id), second.replace("ID", id))).toBe(false);
+    expect(isLost(first.replace("ID", id), second.replace("ID", other))).toBe(true);
+  });
 });
 
 test("a cookie of any name is the session's if it is named", () => {

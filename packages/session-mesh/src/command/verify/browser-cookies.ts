@@ -1,6 +1,7 @@
 /** One user's cookies for one origin, and which of them name a session. */
 import { isVersionCookieName, type Millis } from "@session-mesh/core";
 import { parseSetCookie } from "cookie";
+import { ID_LENGTH_MIN, withoutRouting } from "../../values/routed-cookies.js";
 
 /** The oldest cookie is dropped beyond this many, as browsers do for one site. */
 const COOKIES_MAX = 180;
@@ -14,12 +15,6 @@ const ADOPTED_NAME = /PHPSESSID|ASP\.NET_SessionId/;
 /** A longer value holds the session itself, and may change with each response. */
 const ID_LENGTH_MAX = 160;
 const JSON_IN_BASE64 = /^(eyJ|\.eJ)/;
-
-/** A shorter start of a value is more likely a format's version than an id. */
-const ID_LENGTH_MIN = 16;
-
-/** After a failover, `rebindRoute` turns `ID.web.one` into `ID~web~one~.web.two`. */
-const TOMCAT_ID = /(?:^|~)(\w{32,})(?:[.~]|$)/;
 
 export interface Cookie {
   readonly name: string;
@@ -93,11 +88,9 @@ function isLive({ endMs = Infinity }: Cookie): boolean {
   return endMs > Date.now();
 }
 
-/** HAProxy can put `server~` before an id. Tomcat's route or a signature follows it after a dot. */
+/** Tomcat's route or a signature follows an id after a dot. */
 function idOf({ name, value }: Cookie): string {
-  const ofTomcat = TOMCAT_ID.exec(value)?.[1];
-  if (ofTomcat) return ofTomcat;
-  const bare = value.replace(/~[^~]*~\./, ".").replace(/^[^~]*~/, "");
+  const bare = withoutRouting(value);
   const [start = ""] = bare.split(".");
   return name === "JSESSIONID" || start.length >= ID_LENGTH_MIN ? start : bare;
 }
