@@ -1,5 +1,10 @@
 /** What applications report to their sidecar, as `status` and the metrics show it on another one. */
-import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
+import {
+  APPLICATION_STATES,
+  applicationRows,
+  Applications,
+  type TomcatFacts,
+} from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
@@ -165,7 +170,7 @@ test("status tells the Tomcats of a machine apart, and names the option for name
   await report("/srv/two", "gone");
   await report("/srv/one", "serving");
   const text = await b.status("/shop");
-  expect(text).toMatch(/^0 \/shop is gone on a \(two\), and serves on a \(one\) and b\./);
+  expect(text).toMatch(/^0 \/shop is not running on a \(two\), and serves on a \(one\) and b\./);
   expect(text).toMatch(/^\/shop +a +gone .* two$/m);
   expect(text).not.toMatch(/`application`|\/srv/);
 });
@@ -226,6 +231,45 @@ test.each([
   expect(rows.join(", ")).toBe(expected);
 });
 
+test.each([
+  ["Tomcat restarts", "a b a:gone b:gone 5 a:starting", "starting"],
+  ["Tomcat restarts after a crash", "a b 1 a 15 a:starting", "starting"],
+  ["Tomcat is stopped", "a b a:gone b:gone 5", "gone"],
+  ["Tomcat has started without it", "a b a:gone b:gone 5 a:starting 1 a", "gone"],
+  ["Tomcat has died during its start", "a b a:gone b:gone 5 a:starting 11", "gone"],
+  ["another Tomcat starts", "a b a:gone b:gone 5 other:starting", "gone"],
+  ["it was stopped, and another is reloaded", "a b b:gone 11 a a:gone a:starting", "gone"],
+  ["it was stopped during another's start", "b a:starting 1 b:gone 1 a:starting", "gone"],
+  ["it was undeployed before the restart", "a b b:removed a:gone 5 a:starting", "gone"],
+])("if %s (%s), the application b is %s", (_, steps, expected) => {
+  vi.useFakeTimers({ toFake: ["Date", "performance"] });
+  whenOver(() => vi.useRealTimers());
+  const applications = new Applications();
+  const since = new Map<string, number>();
+  for (const step of steps.split(" ")) {
+    const [name = "", event = "serving"] = step.split(":");
+    if (Number(step)) {
+      vi.advanceTimersByTime(Number(step) * 1_000);
+      continue;
+    }
+    const state = APPLICATION_STATES.find((each) => each === event) ?? "gone";
+    since.set(step, since.get(step) ?? Date.now());
+    applications.hear(name, {
+      name,
+      state,
+      ...(event === "removed" && { isRemoved: true }),
+      sinceMs: since.get(step) ?? 0,
+      release: "",
+      jar: "",
+      localAttributes: [],
+      unreadableAttributes: [],
+    });
+    const catalinaBase = name === "other" ? "/other" : "/tomcat";
+    if (state !== "gone") applications.hearFacts(name, { catalinaBase } as TomcatFacts);
+  }
+  expect(applications.list().find(({ name }) => name === "b")?.state).toBe(expected);
+});
+
 test("applications that fare alike share a sentence", async () => {
   const [a, b] = await twoMachines();
   for (const name of ["/", "/docs", "/manager", "/shop"]) {
@@ -241,7 +285,7 @@ test("an undeployed application is gone, until it is undeployed on all machines"
   const [a, b] = await twoMachines();
   await a.report("/check", "gone");
   await b.report("/check", "removed");
-  expect(await a.status()).toMatch(/^0 \/check is gone on a and b\./);
+  expect(await a.status()).toMatch(/^0 \/check is not running on a and b\./);
   await a.report("/check", "removed");
   expect(await a.status()).toMatch(/^0 No problem found/);
 });
@@ -284,6 +328,7 @@ test("status names overlaps for an hour, also after a restart, and keeps its exi
   const hint =
     /^0 \/shop may have lost changes\.[^]*on b changed .*: "x\\u000a" \(10 min ago\), "my cart" \(50 min ago\)\./;
   expect(await a.status("shop")).toMatch(hint);
+  expect(await a.status()).toMatch(/a failover or a pause of a Tomcat.* If they are not sticky/);
   expect((await samples(b.origin)).get('application_overlaps{application="/shop"}')).toBe(7);
   await b.report("/shop", "gone");
   await b.report("/shop##1.0", "serving");
