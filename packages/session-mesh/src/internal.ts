@@ -32,3 +32,4 @@ export { askCluster } from "./command/status.js";
 export { createMeshAfter, type Original } from "./node/create-mesh.js";
 export { mendVariables } from "./settings/env-files.js";
 export { booleanOf, variableOf, Variables } from "./settings/variables.js";
+export { VERSION } from "./runtime/version.js";

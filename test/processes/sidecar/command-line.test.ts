@@ -1,7 +1,9 @@
 /** Both binaries, as scripts and containers call them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import type { MeshOptions } from "session-mesh";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { doctor } from "../../../packages/session-mesh/src/command/doctor.js";
 import { bundled } from "../../kit/bundled.js";
 import { tempFolder } from "../../kit/cleanup.js";
 import { freePort } from "../../kit/ports.js";
@@ -63,6 +65,50 @@ test("doctor checks a running sidecar that only variables configure", async () =
     );
   }
 }, 60_000);
+
+test("doctor finds a running sidecar whose address has changed", async () => {
+  const folder = tempFolder();
+  const port = await freePort();
+  const secret = "5d1e7b3f9a0c2e4d6b8f1a3c5e7d9b0f";
+  const variables = {
+    CONTROL_DIR: folder,
+    NODE: "a",
+    LISTEN_PORT: `${port}`,
+    REDIS_LISTEN: `127.0.0.1:${await freePort()}`,
+    SECRET: secret,
+    WARM_UP_MS: "0",
+  };
+  const sidecar = start("sidecar", "serve", variables);
+  await sidecar.untilPrinted(/"redis"/);
+  expect(await run("sidecar", "status --wait 60", variables)).toMatch(/^0 /);
+  vi.stubEnv("SESSION_MESH_CONTROL_DIR", folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const examine = async (change: Partial<MeshOptions>): Promise<string> => {
+    const options = { node: "a", secret, listen: { host: "127.0.0.1", port }, ...change };
+    const { code, lines } = await doctor(async () => ({ options, tomcats: ["/srv/tomcat"] }), 0);
+    return `${code} ${lines.join("\n")}`;
+  };
+  const listen = { host: "127.0.0.1", port: await freePort() };
+  const advertise = `ws://127.0.0.1:${listen.port}`;
+
+  const edited = await examine({ listen });
+  expect(edited).toMatch(RegExp(`^0 .*warning +This node runs at \\S+:${port}, .*Restart it`, "s"));
+  const unreachable = await examine({ advertise });
+  expect(unreachable).toMatch(/^1 .*failed +This node runs, but nothing answers at/s);
+  expect(edited + unreachable).not.toMatch(/does not run|SM_PORT_IN_USE/);
+  expect(await examine({ listen: { port: 0 } })).not.toMatch(/does not run|Restart it/);
+  expect(await examine({})).not.toMatch(/does not run|Restart it/);
+  const moved = { ...variables, LISTEN_PORT: `${listen.port}` };
+  expect(await run("sidecar", "doctor", moved)).toMatch(/^0 (?!.*PORT_TAKEN).*Restart it/s);
+
+  for (const change of [{ node: "b" }, { cluster: "other" }])
+    expect(await examine({ listen, ...change })).toMatch(/^0 (?!.*Restart it).*does not run/s);
+  sidecar.child.kill("SIGSTOP");
+  const frozen = await examine({ listen }).finally(() => sidecar.child.kill("SIGCONT"));
+  expect(frozen).toMatch(/^0 (?!.*does not run).*SM_CLI_NODE_FROZEN/s);
+  await sidecar.stop();
+  expect(await examine({})).toContain("this sidecar does not run");
+}, 120_000);
 
 test("doctor does not tell a sidecar without `listen.port` to free its own port", async () => {
   const variables = {

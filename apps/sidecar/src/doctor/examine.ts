@@ -19,6 +19,7 @@ import { findBases } from "../tomcat/install/find.js";
 import { findOverrides } from "../tomcat/install/overrides.js";
 import { runningTomcats } from "../tomcat/install/processes.js";
 import { reviewTomcats } from "../tomcat/install/review.js";
+import { realOf } from "../tomcat/release/running-tomcat.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
 import { memoryChecks } from "./memory.js";
 
@@ -37,7 +38,7 @@ export async function examine(
   const { config, warnings } = loadConfig({ file, environment, flags: {} });
   const user = process.getuid?.() === 0 ? unit?.user || config.runAs : undefined;
   // The service's user cannot read Tomcat's files.
-  const tomcatChecks = isService ? reviewTomcats() : [];
+  const tomcatChecks = isService ? reviewTomcats(await loadedJars()) : [];
   const tomcats = tomcatsHere(isService);
   const unshared = tomcats.flatMap(ownManagerChecks);
   if (user) becomeUser(user);
@@ -59,6 +60,19 @@ export async function examine(
       ...unshared,
     ],
   };
+}
+
+/** The versions of the jar that each running Tomcat has reported, by its CATALINA_BASE. */
+async function loadedJars(): Promise<(base: string) => string[]> {
+  const { nodes } = await findLocalNodes();
+  return (base) =>
+    nodes.flatMap(({ report: { applications, tomcatFacts = [] } }) => {
+      const its = tomcatFacts.filter(({ catalinaBase }) => realOf(catalinaBase) === base);
+      return (applications ?? [])
+        .filter(({ state }) => state === "serving")
+        .filter(({ name, tomcat }) => its.some((it) => it.name === name && it.tomcat === tomcat))
+        .map(({ jar }) => jar);
+    });
 }
 
 /** Those that run, and for the machine's service also those that are only installed. */

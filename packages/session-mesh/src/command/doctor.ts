@@ -7,6 +7,7 @@ import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { beginLine, duration } from "../messages/finding.js";
 import { applicationRows } from "../health/tomcat/application-view.js";
+import type { NodeReport } from "../health/node-report.js";
 import { lookupFailure } from "../health/peer-problems.js";
 import { checkManifest } from "../storage/manifest.js";
 import {
@@ -108,9 +109,12 @@ function outcomeOf(found: readonly Check[]): Outcome {
   };
 }
 
+type LocalNodes = Awaited<ReturnType<typeof findLocalNodes>>;
+
+const addressOf = ({ members }: NodeReport): string | undefined => members[0]?.address;
+
 /** A local node that holds its port and does not answer must not be taken for another program. */
-async function stuckNode(): Promise<string | undefined> {
-  const { frozen, full } = await findLocalNodes();
+function stuckNode({ frozen, full }: LocalNodes): string | undefined {
   if (frozen.length > 0) return errorMessage("SM_CLI_NODE_FROZEN", { pid: frozen.join(", ") });
   return full.length > 0 ? errorMessage("SM_CLI_NODE_FULL", { pid: full.join(", ") }) : undefined;
 }
@@ -175,14 +179,21 @@ class Examination {
 
   /** If the node that this file configures is running, its problems fail the examination. */
   async #problemsOfOwnNode(tomcats: readonly string[]): Promise<Check[]> {
-    if (!this.isRunning) {
+    const local = await findLocalNodes();
+    const named = this.#namedIn(local);
+    if (!this.isRunning && !named) {
+      const stuck = stuckNode(local);
       return tomcats.map((base) => ({
         result: "warning",
-        text: `The Tomcat in ${base} is not connected, because this sidecar does not run.`,
+        text: stuck
+          ? `The Tomcat in ${base} may not be connected. ${stuck}`
+          : `The Tomcat in ${base} is not connected, because this sidecar does not run.`,
       }));
     }
-    const { nodes } = await findLocalNodes();
-    const own = nodes.find(({ report }) => report.members[0]?.address === this.#address);
+    const own =
+      (this.isRunning && local.nodes.find(({ report }) => addressOf(report) === this.#address)) ||
+      named;
+    this.isRunning = true;
     if (!own) {
       const remedy =
         process.platform === "win32"
@@ -199,7 +210,22 @@ class Examination {
       checks.push({ result: "ok", text: "The running node has no problem." });
     const { node, tomcatFacts: facts = [] } = own.report;
     const rows = applicationRows(cluster);
-    return [...checks, ...applicationChecks({ node, rows, facts, tomcats })];
+    const ofApplications = applicationChecks({ node, rows, facts, tomcats });
+    return [...this.#compareAddress(own.report), ...checks, ...ofApplications];
+  }
+
+  /** A node keeps its name when its address changes. */
+  #namedIn({ nodes }: LocalNodes): LocalNodes["nodes"][number] | undefined {
+    const { node, cluster } = this.#options;
+    return nodes.find(({ report }) => report.node === node && report.cluster === cluster);
+  }
+
+  #compareAddress(report: NodeReport): Check[] {
+    const { listen } = this.#options;
+    // Port 0 gives another address at each start.
+    if (!("port" in listen) || listen.port === 0 || addressOf(report) === this.#address) return [];
+    const text = `This node runs at ${addressOf(report)}, but its configuration says ${this.#address}. Restart it to apply the configuration.`;
+    return [{ result: "warning", text }];
   }
 
   /** The port may be taken by the node that this file configures. */
@@ -213,8 +239,11 @@ class Examination {
     this.#isDeaf = !this.isRunning;
     if (this.#isDeaf) {
       const isPortTaken = error.message.includes("SM_PORT_IN_USE");
-      const reason =
-        (isPortTaken && (await stuckNode())) || error.message.replace("[session-mesh] ", "");
+      const local = await findLocalNodes();
+      const ofHolder = this.#namedIn(local)
+        ? `This node runs, but nothing answers at ${address}. Correct \`advertise\` or \`listen\`, and restart it.`
+        : stuckNode(local);
+      const reason = (isPortTaken && ofHolder) || error.message.replace("[session-mesh] ", "");
       this.#checks.push({ result: "failed", text: reason });
       return address;
     }

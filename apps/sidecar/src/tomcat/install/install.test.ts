@@ -10,6 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
+import { VERSION } from "session-mesh/internal";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { TOMCAT_KEY_FILE, USERS_FOLDER } from "../../host/layout.js";
 import { grant } from "../grant.js";
@@ -241,6 +242,41 @@ test("doctor tells an upgraded Tomcat what it lacks", () => {
     expect.stringContaining('add rebindRoute="true"'),
     expect.stringContaining("shutdown.sh 55 -force"),
   ]);
+});
+
+describe("doctor compares the jar with its own version", () => {
+  const jarOf = (version: string): Uint8Array =>
+    zipSync({
+      "META-INF/MANIFEST.MF": Buffer.from(`Implementation-Version: ${version}\r\n`),
+      "sessionmesh/tomcat/internal/drain/Ports.class": new Uint8Array(1),
+      "sessionmesh/tomcat/internal/release/DeployFile.class": new Uint8Array(1),
+    });
+  const current = jarOf(VERSION);
+
+  test.each<[string, Uint8Array[], string[], RegExp]>([
+    ["the same", [current], [VERSION], /^ok .* has all that/],
+    ["the same, in a stopped Tomcat", [current], [], /^ok .* has all that/],
+    ["older", [jarOf("0.16.0")], ["0.16.0"], /^warning .* 0\.16\.0, older .*install --restart/],
+    ["older by one digit", [jarOf("0.9.0")], [], /^warning .*older/],
+    ["a prerelease", [jarOf(`${VERSION}-rc.1`)], [], /^warning .*older/],
+    ["newer", [jarOf("100.0.0")], [], /^warning .* 100\.0\.0, newer .*Upgrade/],
+    ["without a version", [jarOf("")], [], /^warning .*names no version/],
+    ["truncated", [current.subarray(0, -9)], [], /^warning Cannot read .*tomcat10\.jar/],
+    ["beside an older one", [current, jarOf("0.16.0")], [], /^warning .*tomcat9\.jar .*older/],
+    ["not loaded yet", [current], ["0.16.0"], /^warning .*still runs .* 0\.16\.0.*Restart/],
+    ["elsewhere", [], [], /^untested .*\/lib/],
+    ["elsewhere, and older", [], ["0.16.0"], /^warning .* 0\.16\.0, older/],
+  ])("%s", (_, jars, loaded, expected) => {
+    const files = jars.map((jar, at) => [`lib/session-mesh-tomcat${10 - at}.jar`, jar]);
+    const base = tomcatWith({
+      "conf/server.xml": "<Server/>",
+      "conf/context.xml": `<Context>${managerLine({ drainMs: "0" })}</Context>`,
+      ...Object.fromEntries(files),
+    });
+    expect(reviewTomcat(base, loaded).map(({ result, text }) => `${result} ${text}`)).toEqual([
+      expect.stringMatching(expected),
+    ]);
+  });
 });
 
 describe("an installed server.xml that is edited by hand", () => {

@@ -3,11 +3,10 @@ import { accessSync, constants, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Check } from "session-mesh/command";
 import { isReadable } from "../../host/system.js";
-import { readEntry } from "./archive.js";
 import { isMeshManager, managersOf } from "./context-xml.js";
 import { findBases } from "./find.js";
+import { jarChecks, lacksDrain } from "./jars.js";
 import { lacksOrder, orderWarnings } from "./order.js";
-import { entriesOf } from "./overrides.js";
 import { pathWarnings } from "./secret-paths.js";
 import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
 import { findUnit, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
@@ -19,12 +18,6 @@ const DRAIN_MS = 20_000;
 
 /** For the applications' own stop. */
 const DESTROY_SECONDS = 3;
-
-/** Jars up to 0.9 lack it. */
-const DEPLOY_CLASS = "sessionmesh/tomcat/internal/release/DeployFile.class";
-
-/** Jars before 0.9 lack it. */
-const DRAIN_CLASS = "sessionmesh/tomcat/internal/drain/Ports.class";
 
 const textOf = (file: string, otherwise: string): string =>
   isReadable(file) ? readFileSync(file, "latin1") : otherwise;
@@ -66,23 +59,24 @@ const allUnread = (base: string): string[] => [
 ];
 
 /** Checks each Tomcat that has the Manager in its global `context.xml`. */
-export function reviewTomcats(): Check[] {
+export function reviewTomcats(loadedIn: (base: string) => string[]): Check[] {
   try {
     return findBases().flatMap((base) =>
-      optionsOf(base) ? reviewTomcat(base) : unread(base, "context.xml").map(untested),
+      optionsOf(base)
+        ? reviewTomcat(base, loadedIn(base))
+        : unread(base, "context.xml").map(untested),
     );
   } catch (error) {
     return [{ result: "untested", text: `Tomcat was not checked: ${(error as Error).message}` }];
   }
 }
 
-export function reviewTomcat(base: string): Check[] {
+/** `loaded` has the versions of the jar that it reports, if it runs. */
+export function reviewTomcat(base: string, loaded: readonly string[] = []): Check[] {
   const unit = findUnit(base);
-  const jars = entriesOf(join(base, "lib")).filter((file) =>
-    /session-mesh-tomcat\d+\.jar$/.test(file),
-  );
+  const isTooOld = lacksDrain(base);
   const lacks = [
-    jars.some((jar) => readEntry(jar, DRAIN_CLASS) === undefined) && "the current jar",
+    isTooOld && "the current jar",
     withLateBinding(...serverOf(base)).ports.length > 0 && 'bindOnInit="false" on its Connectors',
     unit && lacksOrder(unit) && `the order of ${unit} after the sidecar`,
   ].filter(Boolean);
@@ -95,12 +89,7 @@ export function reviewTomcat(base: string): Check[] {
         }
       : { result: "ok", text: `The Tomcat in ${base} has all that \`tomcat install\` sets up.` };
   const advice = adviceFor(base, unit);
-  const isCurrent = jars.some((jar) => readEntry(jar, DEPLOY_CLASS) !== undefined);
-  if (!isCurrent && lacks.length === 0) {
-    advice.push(
-      `The current jar, which \`tomcat deploy\` needs for some safeguards, is not in ${base}/lib. ${remedy}`,
-    );
-  }
+  const ofJars = isTooOld ? [] : jarChecks(base, loaded);
   const warnings = [
     ...(unit ? orderWarnings(unit) : []),
     ...pathWarnings(base, optionsOf(base) ?? {}),
@@ -108,8 +97,9 @@ export function reviewTomcat(base: string): Check[] {
     result: "warning",
     text,
   }));
-  const isWhole = isCurrent && allUnread(base).length === 0 && warnings.length === 0;
-  return [...(lacks.length > 0 || isWhole ? [verdict] : []), ...warnings, ...advice.map(untested)];
+  const isWhole = ofJars.length + allUnread(base).length + warnings.length === 0;
+  const verdicts = lacks.length > 0 || isWhole ? [verdict] : [];
+  return [...verdicts, ...ofJars, ...warnings, ...advice.map(untested)];
 }
 
 /** What `install` leaves to the administrator. */

@@ -2,6 +2,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { zipSync } from "fflate";
+import { VERSION } from "session-mesh/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { zipIn } from "../install/archive.js";
 import { reviewTomcat } from "../install/review.js";
@@ -123,13 +124,14 @@ test("a launch script is skipped, but not the start of a WAR that is cut behind 
 test("a Tomcat whose server.xml includes an entity is not checked, instead of ok", () => {
   const review = (server: string): string => {
     const { base } = tomcatWith({ "conf/server.xml": server });
-    const names = ["drain/Ports", "release/DeployFile"].map((name) => [
+    const names = ["drain/Ports"].map((name) => [
       `sessionmesh/tomcat/internal/${name}.class`,
       new Uint8Array(1),
     ]);
+    const manifest = { "META-INF/MANIFEST.MF": Buffer.from(`Implementation-Version: ${VERSION}`) };
     write(
       join(base, "lib/session-mesh-tomcat10.jar"),
-      Buffer.from(zipSync(Object.fromEntries(names))),
+      Buffer.from(zipSync({ ...Object.fromEntries(names), ...manifest })),
     );
     return reviewTomcat(base).map(({ result, text }) => `${result} ${text}`)[0] ?? "";
   };
