@@ -2,7 +2,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/install/processes.js";
 import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/release/running-tomcat.js";
 import { freePort } from "../../../kit/ports.js";
@@ -12,9 +11,6 @@ import { until } from "../../../kit/until.js";
 import { ROOT } from "../../../kit/sources.js";
 import { catalinaArguments, connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
 import { jarsOf, type Release } from "../tomcats.js";
-
-/** An application reports to its sidecar every two seconds. */
-const NEXT_REPORT_MS = 3_000;
 
 export const ROUTE = "/META-INF/session-mesh/ready";
 export const PATIENCE_MS = 300_000;
@@ -135,8 +131,6 @@ export class Machine {
   async run(...words: string[]): Promise<string> {
     const program = this.begin(...words);
     const code = await program.exited;
-    // Its first report precedes the bind, and the next command cannot read the port from the files.
-    if (program.output.includes("Started Tomcat")) await sleep(NEXT_REPORT_MS);
     return `exit ${code}\n${program.output}`;
   }
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
-import { type Application, findApplication } from "./application.js";
+import { appBasesOf, type Application, findApplication } from "./application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { KeptFile } from "./kept-file.js";
 import { keptNote, layoutOf } from "./layout.js";
@@ -23,16 +23,16 @@ import type { Trial } from "./trial.js";
 import { awaitTurn, isLast, type Turn, turnOf } from "./turn.js";
 import { readWar, type War } from "./war.js";
 
+/** Tomcat reports every two seconds, and its first report may precede the bind. */
+const REPORT_MS = 5_000;
+const POLL_MS = 250;
+
 type DeployFlags = CheckFlags & RolloutFlags;
 
 export async function deployVerb(file: string, flags: DeployFlags): Promise<void> {
   const { signal } = catchInterrupts();
   const war = readWar(file);
-  const app = findApplication(
-    await findRunningTomcat(flags.tomcat, "tomcat deploy"),
-    file,
-    flags.app,
-  );
+  const app = await awaitApplication(file, flags, signal);
   lock(app.tomcat.base);
   const layout = layoutOf(app);
   const appStatus = await askAppStatus(app);
@@ -86,6 +86,22 @@ export async function deployVerb(file: string, flags: DeployFlags): Promise<void
   } finally {
     tomcat.close();
     layout.war.unstage();
+  }
+}
+
+/** If Tomcat's files hide its Hosts or Connectors, only its report names them. */
+async function awaitApplication(
+  file: string,
+  flags: DeployFlags,
+  signal: AbortSignal,
+): Promise<Application> {
+  for (const untilMs = performance.now() + REPORT_MS; ; await sleep(POLL_MS)) {
+    if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
+    const isLastLook = performance.now() >= untilMs;
+    const tomcat = await findRunningTomcat(flags.tomcat, "tomcat deploy");
+    if (appBasesOf(tomcat).length === 0 && !isLastLook) continue;
+    const app = findApplication(tomcat, file, flags.app);
+    if (app.connectors.length > 0 || isLastLook) return app;
   }
 }
 
