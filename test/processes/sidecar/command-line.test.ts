@@ -1,5 +1,5 @@
 /** Both binaries, as scripts and containers call them. */
-import { existsSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MeshOptions } from "session-mesh";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -108,6 +108,8 @@ test("doctor finds a running sidecar whose address has changed", async () => {
   expect(frozen).toMatch(/^0 (?!.*does not run).*SM_CLI_NODE_FROZEN/s);
   await sidecar.stop();
   expect(await examine({})).toContain("this sidecar does not run");
+  chmodSync(folder, 0o777);
+  expect(await examine({})).toMatch(/^0 /);
 }, 120_000);
 
 test("doctor does not tell a sidecar without `listen.port` to free its own port", async () => {

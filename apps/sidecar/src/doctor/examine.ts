@@ -64,7 +64,8 @@ export async function examine(
 
 /** The versions of the jar that each running Tomcat has reported, by its CATALINA_BASE. */
 async function loadedJars(): Promise<(base: string) => string[]> {
-  const { nodes } = await findLocalNodes();
+  // Without a report, the files are still compared.
+  const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   return (base) =>
     nodes.flatMap(({ report: { applications, tomcatFacts = [] } }) => {
       const its = tomcatFacts.filter(({ catalinaBase }) => realOf(catalinaBase) === base);

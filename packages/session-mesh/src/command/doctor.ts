@@ -111,6 +111,8 @@ function outcomeOf(found: readonly Check[]): Outcome {
 
 type LocalNodes = Awaited<ReturnType<typeof findLocalNodes>>;
 
+const NO_NODES: LocalNodes = { nodes: [], frozen: [], dead: [], full: [] };
+
 const addressOf = ({ members }: NodeReport): string | undefined => members[0]?.address;
 
 /** A local node that holds its port and does not answer must not be taken for another program. */
@@ -179,7 +181,11 @@ class Examination {
 
   /** If the node that this file configures is running, its problems fail the examination. */
   async #problemsOfOwnNode(tomcats: readonly string[]): Promise<Check[]> {
-    const local = await findLocalNodes();
+    // An unusable control folder matters only if the node is known to run.
+    const local = await findLocalNodes().catch((error: Error) => {
+      if (this.isRunning) throw error;
+      return NO_NODES;
+    });
     const named = this.#namedIn(local);
     if (!this.isRunning && !named) {
       const stuck = stuckNode(local);
@@ -239,11 +245,11 @@ class Examination {
     this.#isDeaf = !this.isRunning;
     if (this.#isDeaf) {
       const isPortTaken = error.message.includes("SM_PORT_IN_USE");
-      const local = await findLocalNodes();
+      const local = isPortTaken ? await findLocalNodes() : NO_NODES;
       const ofHolder = this.#namedIn(local)
         ? `This node runs, but nothing answers at ${address}. Correct \`advertise\` or \`listen\`, and restart it.`
         : stuckNode(local);
-      const reason = (isPortTaken && ofHolder) || error.message.replace("[session-mesh] ", "");
+      const reason = ofHolder ?? error.message.replace("[session-mesh] ", "");
       this.#checks.push({ result: "failed", text: reason });
       return address;
     }
