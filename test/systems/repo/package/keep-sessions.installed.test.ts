@@ -101,7 +101,9 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     for (const user of ["ada", "bob"]) await tomcat.get("/shop/login", user);
     await tomcat.get("/mail/login");
     const output = await run(KEEP);
-    expect(output).toMatch(/^exit 0\n.*\/shop will save 2 sessions\..*Stopped Tomcat/s);
+    expect(output).toMatch(
+      /^exit 0\n.*load balancer.*\/shop will save 2 sessions\..*Stopped Tomcat/s,
+    );
     expect(output.split("\n").slice(-4, -1).sort()).toEqual([
       "/empty: there was no session to adopt.",
       "/mail##2: adopted 1 of 1 session.",

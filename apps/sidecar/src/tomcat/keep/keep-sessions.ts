@@ -25,6 +25,10 @@ const MEMBERS_MS = 10_000;
 /** systemd's default. */
 const STOP_SECONDS = 90;
 
+/** The other Tomcat does not know the id yet, and replaces the cookie. */
+const BALANCER_WARNING =
+  "Warning: users whom your load balancer sends to another Tomcat during this restart are logged out, even if their sessions are adopted. Unless it holds their requests, press Ctrl-C and see docs/guides/TOMCAT-LIVE-SITE.md";
+
 const cannotSave = (reason: string): Error => setupError("SM_SETUP_KEEP_TOMCAT", { reason });
 
 /** Runs `install` with its wait for the restart, and ends by saying what became of the sessions. */
@@ -62,6 +66,7 @@ export class KeptSessions implements Keeping {
     const tomcat = await findRunningTomcat(base, "tomcat install");
     this.#tomcat = tomcat;
     refuseFor(await whyNoSidecars());
+    say(BALANCER_WARNING);
     let keeper: Keeper | undefined;
     const unit = processesOf(base).map(unitOf).find(Boolean);
     const errors = followLog(tomcat, unit);
