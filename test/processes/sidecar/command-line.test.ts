@@ -1,4 +1,5 @@
 /** Both binaries, as scripts and containers call them. */
+import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MeshOptions } from "session-mesh";
@@ -8,6 +9,7 @@ import { bundled } from "../../kit/bundled.js";
 import { tempFolder } from "../../kit/cleanup.js";
 import { freePort } from "../../kit/ports.js";
 import { Program } from "../../kit/program.js";
+import { RespConnection } from "../../kit/resp-connection.js";
 
 const BINARIES = {
   sidecar: bundled("apps/sidecar", "src/main.ts"),
@@ -122,6 +124,25 @@ test("doctor does not tell a sidecar without `listen.port` to free its own port"
   expect(await run("sidecar", "doctor", variables)).toMatch(/^0 .*perhaps by this sidecar/s);
   const elsewhere = { ...variables, CONTROL_DIR: tempFolder() };
   expect(await run("sidecar", "doctor", elsewhere)).toMatch(/^1 .*SM_SETUP_PORT_TAKEN/s);
+}, 60_000);
+
+test("sessions and logout find a Tomcat's session by the cookie that HAProxy has prefixed", async () => {
+  const port = await freePort();
+  const folder = tempFolder();
+  const variables = { CONTROL_DIR: folder, REDIS_LISTEN: `127.0.0.1:${port}`, WARM_UP_MS: "0" };
+  await start("sidecar", "serve", variables).untilPrinted(/"redis"/);
+  const id = "-Zk3_q9Lw0-aB7xYt5Rr2mNc8VdE1uHs6JgP4oIfKb_T-e0-";
+  const redis = await RespConnection.open({ port });
+  onTestFinished(() => void redis.close());
+  await redis.call("HSET", `tomcat:/shop:${id}.web.one`, "cart", "book");
+  const ask = (line: string, cookie: string): string =>
+    spawnSync(process.execPath, [BINARIES.sidecar, ...line.split(" ")], {
+      env: { SESSION_MESH_CONTROL_DIR: folder },
+      input: `JSESSIONID=${cookie}\n`,
+      encoding: "utf8",
+    }).stdout;
+  expect(ask("sessions --stdin", `web1~${id}.web.one`)).toMatch(/^Found 1 live session/);
+  expect(ask("logout", `web2~${id}~web~one~.web.two`)).toMatch(/^Ended 1 session/);
 }, 60_000);
 
 test("doctor does not pass where no variable configures a node", async () => {
