@@ -32,7 +32,7 @@ export const RELEASE_ERRORS = {
   SM_RELEASE_NO_CONNECTOR: {
     problem: "Tomcat has no HTTP Connector at which to ask whether a release serves.",
     remedy:
-      'If Tomcat is starting, try again when it serves. Otherwise add one with address="127.0.0.1" to server.xml.',
+      'If Tomcat is starting, try again when it serves; otherwise add one with address="127.0.0.1" to server.xml.',
   },
   SM_RELEASE_NO_ROUTE: {
     problem: "Tomcat does not say whether {app} is served ({reason}).",
