@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { KnownPeers } from "./known-peers.js";
 
 const [A, B] = ["ws://10.0.0.5:7946", "ws://10.0.0.6:7946"];
@@ -25,6 +25,28 @@ test("a peer is dropped after a week with others, but not after a month in which
   expect(open(file).addresses).toEqual([A, B]);
   for (let hours = 162; hours <= 170; hours += 2) await peers.saw([A], backAt + hours * HOUR);
   expect(open(file).addresses).toEqual([A]);
+});
+
+describe("the address at which b was known", () => {
+  const NEW = "ws://10.0.0.7:7946";
+  const at = (node: string, address: string, isLinked = true) =>
+    ({ node, address, isLinked, isSelf: false, state: "running" }) as const;
+  const [moved, away] = [at("b", NEW), at("c", B, false)];
+
+  test.each([
+    ["is vacated once b is connected at another", [moved], [moved], [B]],
+    ["is vacated before the list knows of the move", [moved], [at("b", B)], [B]],
+    ["is vacated if only a retired machine has it", [moved], [{ ...away, state: "retired" }], [B]],
+    ["stays while b is not connected", [at("b", NEW, false)], [moved], []],
+    ["stays if another node is connected there", [moved, at("c", B)], [moved], []],
+    ["stays if a member that is away has it", [moved, away], [moved], []],
+    ["stays if a listed machine that is away has it", [moved], [away, at("b", B)], []],
+  ] as const)("%s", async (_name, members, listed, expected) => {
+    const peers = open(newFile());
+    await peers.saw([A, B], START);
+    expect(peers.vacated([at("b", B)], [])).toEqual([]);
+    expect(peers.vacated(members, listed)).toEqual(expected);
+  });
 });
 
 test("a damaged file is reported and replaced", async () => {

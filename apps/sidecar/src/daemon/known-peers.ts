@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
-import type { Mesh } from "session-mesh";
-import { logLine, parseAddress, retiredAddresses } from "session-mesh/internal";
+import type { MemberStatus, Mesh } from "session-mesh";
+import { logLine, type Machine, parseAddress, retiredAddresses } from "session-mesh/internal";
 import { z } from "zod";
 import type { Config } from "../config/config.js";
 import { MachinesFile } from "./machines-file.js";
@@ -67,11 +67,16 @@ export function addressesToCheck(config: Config, log: (line: string) => void): s
   return [...config.seeds, ...known].filter((address) => address !== "" && !isRetired(address));
 }
 
+type Member = Pick<MemberStatus, "address" | "isLinked" | "isSelf"> & { readonly node: string };
+type Listed = Pick<Machine, "node" | "address" | "state">;
+
 /** One node's file. A failure to read or write it is logged, and the node goes on. */
 export class KnownPeers {
   readonly #file: string;
   readonly #log: (line: string) => void;
   #seenAtMs: ReadonlyMap<string, number> = new Map();
+  /** The node that was last known at each of those addresses. The file's format has no names. */
+  readonly #nodeAt = new Map<string, string>();
   #hasFailed = false;
 
   constructor(file: string, log: (line: string) => void) {
@@ -90,36 +95,67 @@ export class KnownPeers {
     return [...this.#seenAtMs.keys()];
   }
 
-  /** Keeps the file current for as long as the process lives. */
-  follow(mesh: Mesh): void {
-    const timer = setTimeout(async () => {
-      const linked = mesh.health().members.filter(({ isLinked, isSelf }) => isLinked && !isSelf);
-      await this.saw(
-        linked.map(({ address }) => address),
-        Date.now(),
-        retiredAddresses(mesh.problems.machines.all),
-      );
-      timer.refresh();
-    }, LOOK_MS).unref();
+  /** Keeps the file current for as long as the process lives. `stored` is the list on the disk. */
+  follow(mesh: Mesh, stored: readonly Listed[]): void {
+    this.#noteNodes(stored.filter(({ state }) => state !== "retired"));
+    // Only one look runs at a time, because each may write the file.
+    let looking: Promise<void> | undefined;
+    const look = (): void => {
+      if (!looking) looking = this.#look(mesh).finally(() => (looking = undefined));
+    };
+    setInterval(look, LOOK_MS).unref();
+    // The stored list forgets a machine's old address at once, so a restart must not come between.
+    mesh.watch(({ type }) => void (type === "link-opened" && setImmediate(look)));
+  }
+
+  async #look(mesh: Mesh): Promise<void> {
+    const [{ members }, listed] = [mesh.health(), mesh.problems.machines.all];
+    const vacated = this.vacated(members, listed);
+    for (const address of vacated) mesh.problems.giveUpRemembered(address);
+    const linked = members.filter(({ isLinked, isSelf }) => isLinked && !isSelf);
+    await this.saw(
+      linked.map(({ address }) => address),
+      Date.now(),
+      [...retiredAddresses(listed), ...vacated],
+    );
+  }
+
+  /** The remembered addresses whose node is connected at another, and that no other node has. */
+  vacated(members: readonly Member[], listed: readonly Listed[]): string[] {
+    const here = members.filter(({ isLinked, isSelf }) => isLinked || isSelf);
+    const expected = listed.filter(({ state }) => state !== "retired");
+    const known = [...expected, ...members];
+    this.#noteNodes([...expected, ...here]);
+    return [...this.#nodeAt]
+      .filter(([at, name]) => here.some(({ node, address }) => node === name && address !== at))
+      .filter(([at, name]) => !known.some(({ node, address }) => node !== name && address === at))
+      .map(([address]) => address);
+  }
+
+  #noteNodes(nodes: readonly Pick<Listed, "node" | "address">[]): void {
+    for (const { node, address } of nodes) this.#nodeAt.set(address, node);
+    for (const address of this.#nodeAt.keys()) {
+      if (!this.#seenAtMs.has(address)) this.#nodeAt.delete(address);
+    }
   }
 
   async saw(
     linked: readonly string[],
     nowMs: number,
-    retired: readonly string[] = [],
+    dropped: readonly string[] = [],
   ): Promise<void> {
     const isDue = (address: string): boolean =>
       nowMs - (this.#seenAtMs.get(address) ?? 0) > REFRESH_MS;
     const dialable = linked.filter(
-      (address) => parseAddress(address).ok && !retired.includes(address),
+      (address) => parseAddress(address).ok && !dropped.includes(address),
     );
-    if (!dialable.some(isDue) && !retired.some((address) => this.#seenAtMs.has(address))) return;
+    if (!dialable.some(isDue) && !dropped.some((address) => this.#seenAtMs.has(address))) return;
     // Time in which this node was down or alone does not count against the others.
     const aloneMs = Math.max(0, nowMs - Math.max(0, ...this.#seenAtMs.values()) - 2 * REFRESH_MS);
     const all = new Map([...this.#seenAtMs].map(([address, atMs]) => [address, atMs + aloneMs]));
     for (const address of dialable) all.set(address, nowMs);
     const kept = [...all]
-      .filter(([address, atMs]) => nowMs - atMs < FORGET_MS && !retired.includes(address))
+      .filter(([address, atMs]) => nowMs - atMs < FORGET_MS && !dropped.includes(address))
       .sort(([, a], [, b]) => b - a)
       .slice(0, PEERS_MAX);
     const times = Object.fromEntries(kept.map(([address, atMs]) => [address, new Date(atMs)]));

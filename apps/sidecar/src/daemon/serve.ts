@@ -98,7 +98,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const { idleHotBytes, wideHotBytes } = hotLimitsOf(config);
   const mesh = await createMeshAfter(origin.original, options, { idleHotBytes, wideHotBytes });
   mesh.inspector.applications = new Applications();
-  peers?.follow(mesh);
+  peers?.follow(mesh, machines?.stored ?? []);
   machines?.follow(mesh);
   mesh.problems.remembered = (peers?.addresses ?? []).filter(
     (address) => !config.seeds.some((seed) => isSameAddress(address, seed)),

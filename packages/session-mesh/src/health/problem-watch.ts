@@ -175,6 +175,11 @@ export class ProblemWatch {
     return "forgotten";
   }
 
+  /** @internal No node is expected at this address any more, unless it is a configured seed. */
+  giveUpRemembered(address: string): void {
+    if (this.remembered.includes(address)) this.#node.giveUp(address);
+  }
+
   /** Finds the problems anew, and logs the difference. */
   review(): void {
     // A `log` function may ask for the node's readiness.
