@@ -40,6 +40,8 @@ interface Hosts {
   readonly one?: readonly object[];
   readonly two?: readonly object[];
   readonly isCurrent?: boolean;
+  /** The exit code of `status`. */
+  readonly statusCode?: number;
   /** The host whose Tomcat's unit has the file of `tomcat install`. */
   readonly connected?: string;
   /** Ansible finds no ssh server on the second host. */
@@ -87,7 +89,7 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
         ? "echo session-mesh is already the newest version"
         : `[ "$2" = --simulate ] || echo "$HOST" >>'${folder}/installed'`,
       systemctl: "echo LoadState=loaded; echo ActiveState=active",
-      "session-mesh": `[ "$1" != join ] || cat >/dev/null; [ "$1" != status ] || { cd '${folder}'; head -n 1 $HOST; sed -i '1{$!d}' $HOST; }`,
+      "session-mesh": `[ "$1" != join ] || cat >/dev/null; [ "$1" != status ] || { cd '${folder}'; head -n 1 $HOST; sed -i '1{$!d}' $HOST; exit ${hosts.statusCode ?? 0}; }`,
     }),
     HOME: folder,
     LC_ALL: "C.UTF-8",
@@ -108,6 +110,17 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
       output: expect.stringContaining("The sidecar on one is not ready"),
       installed: "one\n",
     });
+  });
+
+  test("goes on while ready sidecars report stale reads", async () => {
+    const answers = (node: string) => [
+      {
+        ...statusOf(node, { one: true, two: true }, "one serving", "two serving"),
+        problems: [{ id: "stale-reads", node }],
+      },
+    ];
+    const hosts = { one: answers("one"), two: answers("two"), statusCode: 1 };
+    expect(await upgrade("", hosts)).toMatchObject({ code: 0, installed: "one\ntwo\n" });
   });
 
   test("installs nothing under --check, and does not fail", async () => {
