@@ -22,6 +22,8 @@ interface Setup {
   readonly release: Release;
   readonly sidecarPort: number;
   readonly war: string;
+  /** The text of its front page. */
+  readonly page?: string;
 }
 
 export class Machine {
@@ -34,7 +36,7 @@ export class Machine {
     this.war = join(base, "webapps/shop.war");
   }
 
-  async start({ release, sidecarPort, war }: Setup): Promise<void> {
+  async start({ release, sidecarPort, war, page = "first" }: Setup): Promise<void> {
     const manager = managerWith('allow="*"');
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
@@ -78,7 +80,7 @@ export class Machine {
       cwd: this.base,
       stdio: ["ignore", log, log],
     });
-    await this.untilAnswers("/shop/", "200 first");
+    await this.untilAnswers("/shop/", `200 ${page}`);
     await until("Tomcat has reported its port", () => this.#isPortReported(), PATIENCE_MS);
   }
 
