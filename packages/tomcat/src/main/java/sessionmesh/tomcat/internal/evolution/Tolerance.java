@@ -24,6 +24,11 @@ public final class Tolerance {
     this.onMisfit = onMisfit;
   }
 
+  /** Whether the values are read only to check a release. */
+  public boolean isCheck() {
+    return onMisfit != null;
+  }
+
   public Tolerance reporting(Consumer<Unreadable> listener) {
     return new Tolerance(isOn, listener);
   }

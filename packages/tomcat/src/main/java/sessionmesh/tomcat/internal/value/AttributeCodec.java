@@ -7,7 +7,6 @@ import java.io.InvalidClassException;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.OptionalDataException;
-import java.io.OutputStream;
 import java.io.StreamCorruptedException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -109,7 +108,10 @@ public final class AttributeCodec {
     return new AttributeCodec(allowed.withPrincipals(), keys, application, loader, tolerance);
   }
 
-  /** A codec that also tells of elements which do not fit their field, in values that it reads. */
+  /**
+   * A codec for the check of a release. It also tells of elements which do not fit their field, and
+   * reads a value with {@link Finalizers} as null, once it has compared its classes.
+   */
   public AttributeCodec reporting(String application, Consumer<Unreadable> onMisfit) {
     return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
   }
@@ -149,8 +151,9 @@ public final class AttributeCodec {
 
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
-   * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
-   * requests have the value, two passes in a row must also agree.
+   * notice that and write a wrong count, so bytes that differ from `before` are read back, unless
+   * they have {@link Finalizers}. If other requests have the value, two passes in a row must also
+   * agree.
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     return snapshot(value, before, isShared, null);
@@ -163,11 +166,15 @@ public final class AttributeCodec {
     byte[] previous = null;
     for (int tries = 0; tries < TRIES; tries++) {
       try {
-        byte[] bytes = stream(value, guard);
+        AllowedOutput written = write(value, guard);
+        byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
         boolean isSteady = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
-        if (isSteady) return readBack(bytes, before);
+        if (!isSteady) continue;
+        if (!written.hasFinalizer) return readBack(bytes, before);
+        Finalizers.checkLimits(bytes);
+        return bytes;
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException
@@ -189,7 +196,7 @@ public final class AttributeCodec {
   /** One pass, in which `guard` says what to write for each object. */
   public boolean encodesAs(Object value, Digest before, UnaryOperator<Object> guard)
       throws IOException {
-    return isSame(before, stream(value, guard));
+    return isSame(before, write(value, guard).bytes.toByteArray());
   }
 
   /** The value cannot be encoded now, but may be later. */
@@ -268,21 +275,21 @@ public final class AttributeCodec {
   }
 
   private byte[] stream(Object value) throws IOException {
-    return stream(value, null);
+    return write(value, null).bytes.toByteArray();
   }
 
-  private byte[] stream(Object value, UnaryOperator<Object> guard) throws IOException {
+  private AllowedOutput write(Object value, UnaryOperator<Object> guard) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
     ClassLoader outer = Loaders.use(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
       out.writeObject(value);
+      return out;
     } catch (StackOverflowError error) {
       throw new StreamLimits.ExceededException(StreamLimits.STACK);
     } finally {
       Loaders.use(outer);
     }
-    return bytes.toByteArray();
   }
 
   private Object readStream(byte[] bytes, boolean isTrusted)
@@ -297,8 +304,11 @@ public final class AttributeCodec {
           return value;
         } catch (InvalidClassException refusal) {
           if (!in.learnFrom(refusal)) throw refusal;
-        } catch (IOException | RuntimeException | LinkageError error) {
-          if (in.missing != null) error.addSuppressed(in.missing);
+        } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
+          if (in.hasSkipped && in.missing != null) throw in.missing;
+          if (in.hasSkipped && !(error instanceof LinkageError)) return null;
+          if (in.missing != null && !(error instanceof ClassNotFoundException))
+            error.addSuppressed(in.missing);
           throw error;
         }
       }
@@ -330,10 +340,13 @@ public final class AttributeCodec {
     /** The stream then writes the exception itself, whose class must not replace the culprit's. */
     private boolean hasRefused;
 
+    private boolean hasFinalizer;
+    private final ByteArrayOutputStream bytes;
     private final UnaryOperator<Object> guard;
 
-    AllowedOutput(OutputStream out, UnaryOperator<Object> guard) throws IOException {
-      super(out);
+    AllowedOutput(ByteArrayOutputStream bytes, UnaryOperator<Object> guard) throws IOException {
+      super(bytes);
+      this.bytes = bytes;
       this.guard = guard;
       enableReplaceObject(guard != null);
     }
@@ -346,6 +359,7 @@ public final class AttributeCodec {
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
+      hasFinalizer |= Finalizers.isIn(type);
       if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
       hasRefused = true;
       throw notAllowed(type.getName());
@@ -364,6 +378,9 @@ public final class AttributeCodec {
     /** Java reads on after a missing class, so a later failure would hide it. */
     private ClassNotFoundException missing;
 
+    /** A check has passed over an object with a finalizer, so the value is not whole. */
+    private boolean hasSkipped;
+
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
       super(bytes, 1, tolerance);
       this.isTrusted = isTrusted;
@@ -373,7 +390,14 @@ public final class AttributeCodec {
     protected Class<?> resolveClass(ObjectStreamClass description)
         throws IOException, ClassNotFoundException {
       Class<?> primitive = PRIMITIVES.get(description.getName());
-      return primitive != null ? primitive : load(description.getName());
+      Class<?> type = primitive != null ? primitive : load(description.getName());
+      if (!tolerance.isCheck() || !Finalizers.isIn(type)) return type;
+      // With another number, Java refuses the class before it makes an object.
+      ObjectStreamClass local = ObjectStreamClass.lookup(type);
+      if (local == null || local.getSerialVersionUID() != description.getSerialVersionUID())
+        return type;
+      hasSkipped = true;
+      throw new ClassNotFoundException(type.getName());
     }
 
     @Override

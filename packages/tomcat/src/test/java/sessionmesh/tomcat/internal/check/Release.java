@@ -29,8 +29,11 @@ final class Release {
 
   /** The stored bytes of a new object. */
   byte[] store(String type) throws IOException, ReflectiveOperationException {
-    return codec()
-        .sign("a:x", codec().encode(loader.loadClass(type).getConstructor().newInstance()));
+    return codec().sign("a:x", codec().encode(create(type)));
+  }
+
+  Object create(String type) throws ReflectiveOperationException {
+    return loader.loadClass(type).getConstructor().newInstance();
   }
 
   /** As the Manager reads it. */
