@@ -8,6 +8,12 @@ test.each([
   ["", 9, "passed", /tried 9 of 9.*each Tomcat.*shared\. Pages/s],
   ["", 4, "passed", /tried 4 of 9.*of \/shop were not judged/s],
   ["found 1 BUSY cart A B", 9, "passed", /Not judged: "cart".*were not judged/s],
+  [
+    "found 3 ACTIVATION cart A A",
+    9,
+    "passed",
+    /Note: "cart" \(A\) in 3 .*Passivate.*shared\. Pages/s,
+  ],
   ["found 1 BUSY cart A B", 0, "unchecked", /tried 0 of 9 sessions\.\n/],
   ["found 2 UNSERIALIZABLE cart A B", 9, "failed", /"cart" \(A\) in 2 sessions: B is not.*\n.*500/],
   ["found 2 UNSERIALIZABLE  A B Cart.log", 9, "failed", /: B, in the field Cart\.log, is not/],

@@ -30,6 +30,10 @@ const DOUBTS = new Map([
   ["listener", "cannot be shared as it is, but the value may drop it in sessionWillPassivate"],
 ]);
 
+const LISTENS = "activation";
+const LISTENER_NOTE =
+  "is an HttpSessionActivationListener. We call sessionWillPassivate after each request that uses it, so do not clean up there.";
+
 const EFFECTS = {
   lost: "Users lose this value at each restart or deploy, and lack it on another Tomcat. If it holds their login, they are logged out.",
   error:
@@ -56,6 +60,7 @@ export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> 
   readonly bytes: { readonly median: number; readonly largest: number; readonly total: number };
   readonly unshareable: readonly (Finding & { readonly effect: "lost" | "error" | "login" })[];
   readonly notJudged: readonly Finding[];
+  readonly activationListeners: readonly Pick<Finding, "attribute" | "type" | "sessions">[];
   readonly hasMoreFindings: boolean;
 }
 
@@ -107,7 +112,10 @@ export function resultOf(
     unshareable: findings
       .filter(({ reason }) => FAULTS.has(reason))
       .map((each) => ({ ...each, effect: effectOf(each) })),
-    notJudged: findings.filter(({ reason }) => !FAULTS.has(reason)),
+    notJudged: findings.filter(({ reason }) => !FAULTS.has(reason) && reason !== LISTENS),
+    activationListeners: findings
+      .filter(({ reason }) => reason === LISTENS)
+      .map((each) => ({ attribute: each.attribute, type: each.type, sessions: each.sessions })),
     hasMoreFindings,
   };
 }
@@ -130,6 +138,7 @@ export function linesOf(app: Surveyed): string[] {
       `  ${EFFECTS[each.effect]}`,
     ]),
     ...app.notJudged.map((each) => `Not judged: ${sentenceOf(each)}`),
+    ...app.activationListeners.map((each) => `Note: ${subjectOf(each)} ${LISTENER_NOTE}`),
     app.hasMoreFindings && "There are more findings. Correct these, and check again.",
     app.hasOwnManager && "It has a <Manager> of its own, and is shared only if you remove that.",
     manager.includes(".ha.") &&
@@ -142,11 +151,16 @@ export function linesOf(app: Surveyed): string[] {
   ];
 }
 
-function sentenceOf({ attribute, type, culprit, field, reason, sessions }: Finding): string {
+function subjectOf({ attribute, type, sessions }: Surveyed["activationListeners"][number]): string {
   const named = attribute === null ? "an attribute with a computed name" : `"${attribute}"`;
   const what = attribute === PRINCIPAL ? "Tomcat's login" : named;
+  return `${what} (${type}) in ${amount(sessions)}`;
+}
+
+function sentenceOf(finding: Finding): string {
+  const { culprit, field, reason } = finding;
   const place = field === null ? "" : `, in the field ${field},`;
-  return `${what} (${type}) in ${amount(sessions)}: ${culprit}${place} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
+  return `${subjectOf(finding)}: ${culprit}${place} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
 }
 
 /** It claims no more than was tried. */

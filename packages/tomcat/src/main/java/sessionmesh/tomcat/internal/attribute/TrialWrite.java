@@ -55,7 +55,9 @@ public final class TrialWrite {
     LOCKS,
     MANY,
     NESTED,
-    LISTENER
+    LISTENER,
+    /** Only a note: the value hears sessionWillPassivate after each request that uses it. */
+    ACTIVATION
   }
 
   public long bytes;

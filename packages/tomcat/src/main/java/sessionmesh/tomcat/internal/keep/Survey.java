@@ -99,6 +99,8 @@ public final class Survey {
       if (isOver()) return;
       String name = each.getKey();
       Object value = each.getValue();
+      if (Activation.listens(value) && value instanceof Serializable)
+        found.add(finding(Reason.ACTIVATION, name, value, value.getClass().getName(), ""));
       TrialWrite trial = attempt(name, value);
       // A request may have been in the middle of a change.
       if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
@@ -161,7 +163,7 @@ public final class Survey {
             || findings.keySet().stream().filter(each -> each.get(0).equals(finding.get(0))).count()
                 < FINDINGS_MAX;
     if (fits) findings.merge(finding, 1, Integer::sum);
-    else hasMore = true;
+    else hasMore |= !finding.get(0).equals(Reason.ACTIVATION.name());
   }
 
   private static Thread worker(Runnable work, ClassLoader loader) {

@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.Vector;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.servlet.http.HttpSessionActivationListener;
+import javax.servlet.http.HttpSessionEvent;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.session.StandardSession;
@@ -76,6 +78,16 @@ class KeepTest {
 
     private synchronized void writeObject(ObjectOutputStream out) throws IOException {
       out.defaultWriteObject();
+    }
+  }
+
+  static class Cleaning implements Serializable, HttpSessionActivationListener {
+    private static final long serialVersionUID = 1L;
+    boolean hasCleaned;
+
+    @Override
+    public void sessionWillPassivate(HttpSessionEvent event) {
+      hasCleaned = true;
     }
   }
 
@@ -177,6 +189,14 @@ class KeepTest {
     Map<String, String> fields = new TreeMap<>();
     survey().findings.keySet().forEach(each -> fields.put(each.get(1), each.get(each.size() - 1)));
     assertEquals("{a=" + Bean.class.getName() + ".part, b=}", fields.toString());
+  }
+
+  @Test
+  void theSurveyNotesAnActivationListenerWithoutCallingIt() {
+    Cleaning listener = new Cleaning();
+    add("a", listener);
+    assertEquals("{a=1 ACTIVATION Cleaning}", findings());
+    assertFalse(listener.hasCleaned);
   }
 
   @Test
