@@ -107,6 +107,10 @@ public final class AttributeMap extends AbstractMap<String, Object>
       if (found != null) return found.value;
       Attribute own = decoding.get(Arrays.asList(Thread.currentThread(), name));
       if (own != null) return own.value;
+      // Since 9.0.121, 10.1.58 and 11.0.25, Tomcat locks this map, and the application's code
+      // could deadlock under that lock. Callers read before, so only a value that has arrived
+      // since is hidden.
+      if (bytes != null && Thread.holdsLock(this)) return null;
       if (bytes != null) decode(name, bytes);
       else if (content.bytesOf(name) == null) return null;
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -183,6 +184,18 @@ public final class Errands {
     Errand<T> errand = new Errand<>(call);
     errand.run();
     return errand.result();
+  }
+
+  /**
+   * Calls the application's code on a new thread, so that it neither finds nor leaves anything in a
+   * ThreadLocal. Waits for it, unless it needs a lock that the caller holds.
+   */
+  public static void runAlone(String name, Runnable call) {
+    Errand<Void> errand = new Errand<>(Executors.callable(call, null));
+    Thread thread = newThread(errand, name);
+    thread.setDaemon(true);
+    thread.start();
+    if (errand.await(Long.MAX_VALUE)) errand.result();
   }
 
   /** False if all threads are taken. */

@@ -27,6 +27,9 @@ public interface StoredSession extends Session {
    */
   void save(Visit visit, Exchange exchange, Moment moment);
 
+  /** Makes a request answer for the objects that it may have got on another thread. */
+  void join(Visit visit);
+
   /** A save has failed after the status of its response had left. */
   void onLostChange(RuntimeException error);
 }

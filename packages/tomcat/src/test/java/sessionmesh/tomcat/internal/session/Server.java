@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.session;
 
+import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import org.apache.catalina.Session;
@@ -80,7 +81,9 @@ final class Server implements AutoCloseable {
 
   Exchange beginRequest(String cookies) throws ReflectiveOperationException {
     org.apache.coyote.Response raw = new org.apache.coyote.Response();
-    Exchange.hookField().set(raw, (ActionHook) (code, parameter) -> {});
+    Field hook = org.apache.coyote.Response.class.getDeclaredField("hook");
+    hook.setAccessible(true);
+    hook.set(raw, (ActionHook) (code, parameter) -> {});
     request = new Request(new Connector());
     request.setCoyoteRequest(new org.apache.coyote.Request());
     request.getCoyoteRequest().getMimeHeaders().addValue("Cookie").setString(cookies);

@@ -72,7 +72,7 @@ class SessionMethodsTest {
           ofCaller() changeId(String,boolean,boolean) logOut(boolean) register(Consumer) user()
           save(Visit,Exchange,Moment) onLostChange(RuntimeException) key() idleMs() isShared()
           isStandIn() isStandInBeforeLogin() withholdsCookie() needsVersionCookie(Visit)
-          writeForRequest(Runnable)
+          writeForRequest(Runnable) join(Visit)
           """);
 
   /** pom.xml copies these jars. */
