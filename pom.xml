@@ -19,7 +19,7 @@
 
   <modules>
     <module>packages/tomcat</module>
-    <module>packages/tomcat/tomcat10</module>
+    <module>packages/tomcat/versions</module>
     <module>packages/spring-boot-starter</module>
   </modules>
 
@@ -28,8 +28,10 @@
     <!-- Tomcat 9 runs on Java 8. The same jar runs in Tomcat 10.1 and 11. -->
     <maven.compiler.release>8</maven.compiler.release>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <tomcat.version>9.0.98</tomcat.version>
-    <tomcat10.version>10.1.55</tomcat10.version>
+    <!-- The newest release of each line. packages/tomcat/versions also has the lowest one. -->
+    <tomcat.version>9.0.125</tomcat.version>
+    <tomcat10.version>10.1.63</tomcat10.version>
+    <tomcat11.version>11.0.30</tomcat11.version>
     <security.version>6.5.11</security.version>
     <junit.version>5.11.4</junit.version>
     <!-- An agent such as JaCoCo sets it. -->

@@ -58,7 +58,7 @@ jobs:
           include-hidden-files: true
           path: |
             .ci/last
-            packages/tomcat/tomcat10/target/surefire-reports
+            packages/tomcat/versions/*/target/surefire-reports
             packages/*/target/surefire-reports
 
   macos:

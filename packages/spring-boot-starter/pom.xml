@@ -18,7 +18,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <boot3.version>3.5.16</boot3.version>
-    <boot3.tomcat.version>10.1.55</boot3.tomcat.version>
     <boot4.version>4.2.0</boot4.version>
   </properties>
 
@@ -32,7 +31,7 @@
     <dependency>
       <groupId>org.apache.tomcat.embed</groupId>
       <artifactId>tomcat-embed-core</artifactId>
-      <version>${boot3.tomcat.version}</version>
+      <version>${tomcat10.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -15,10 +15,6 @@
   <name>session-mesh for Tomcat</name>
   <description>A session manager that keeps Tomcat's sessions in the mesh</description>
 
-  <properties>
-    <tomcat11.version>11.0.30</tomcat11.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.apache.tomcat</groupId>

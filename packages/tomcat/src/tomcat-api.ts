@@ -7,8 +7,8 @@ import { jarMessage } from "./errors.js";
 import { TomcatJarError } from "./compile-jar.js";
 
 /** The same as `tomcat.version` in pom.xml. */
-const VERSION = "9.0.98";
-const SHA_256 = "93cd8259690732cd6e25eb084090ea9e21db95631ca1ec8e05b26002379f185a";
+const VERSION = "9.0.125";
+const SHA_256 = "24142b46b2111a1b4470ffb4ddf3515798113bd41873fc2ee977a25c23455302";
 const NAME = `tomcat-embed-core-${VERSION}.jar`;
 const CENTRAL = "https://repo.maven.apache.org/maven2";
 const DOWNLOAD_MS_MAX = 60_000;

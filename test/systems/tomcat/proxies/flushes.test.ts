@@ -40,6 +40,8 @@ test.skipIf(missing)(
           return (await user.get(`${next}/shop/write`)).text;
         });
         expect.soft(await Promise.all(counts), `${name}, ${at}`).toEqual(PAGES.map(() => "1"));
+        const spoiled = await new Browser().get(`${site}/shop/spoil-big`);
+        expect.soft(spoiled.status, `a large page that cannot be saved: ${name}, ${at}`).toBe(500);
       }
     }
   },

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** Takes the steps that its path names. A changed object is slow to save, so a late save shows. */
@@ -25,6 +26,7 @@ public class Flushes extends HttpServlet {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // reason: the first request puts the list there
   protected void service(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     HttpSession session = request.getSession();
@@ -40,6 +42,7 @@ public class Flushes extends HttpServlet {
           counter.count++;
           counter.isSlow = true;
         }
+        case "spoil" -> ((List<Object>) session.getAttribute("other")).add(new Object());
         case "length" -> response.setContentLength(2);
         case "write" -> out.print(counter.count);
         case "big" -> out.print("x".repeat(40_000));

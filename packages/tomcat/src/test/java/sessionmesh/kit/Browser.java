@@ -69,16 +69,18 @@ public final class Browser {
     return cookies.entrySet().stream().map(Object::toString).collect(Collectors.joining("; "));
   }
 
+  public void takeCookie(String header) {
+    String[] pair = header.split(";")[0].split("=", 2);
+    if (header.contains("Max-Age=0") || header.contains(" 1970 ")) cookies.remove(pair[0]);
+    else cookies.put(pair[0], pair[1]);
+  }
+
   private Page send(HttpRequest.Builder request) throws IOException, InterruptedException {
     if (!cookies.isEmpty()) request.header("Cookie", cookieHeader());
     request.timeout(Duration.ofMillis(Patience.MS));
     HttpResponse<String> response =
         CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    for (String each : response.headers().allValues("Set-Cookie")) {
-      String[] pair = each.split(";")[0].split("=", 2);
-      if (each.contains("Max-Age=0") || each.contains(" 1970 ")) cookies.remove(pair[0]);
-      else cookies.put(pair[0], pair[1]);
-    }
+    response.headers().allValues("Set-Cookie").forEach(this::takeCookie);
     Page page = new Page(response.statusCode(), response.body(), response.headers());
     if (response.statusCode() >= 500) UNREAD_ERRORS.add(page);
     return page;

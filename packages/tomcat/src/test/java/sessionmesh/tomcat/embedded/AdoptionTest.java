@@ -119,6 +119,8 @@ class AdoptionTest {
   @Test
   void bringsBackNoSessionThatHasExpiredOrWasLoggedOut() throws Exception {
     Browser idle = plain.logIn("bob");
+    // Unlike the login, this returns when Tomcat has noted the request's time.
+    plain.get(idle, "cart");
     manager.findSession(idle.id()).setCreationTime(1);
     save();
     Server first = adopt(FILES);

@@ -34,6 +34,7 @@ import org.apache.catalina.authenticator.FormAuthenticator;
 import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.startup.Tomcat;
+import org.apache.tomcat.util.IntrospectionUtils;
 import org.apache.tomcat.util.descriptor.web.LoginConfig;
 import org.apache.tomcat.util.descriptor.web.SecurityCollection;
 import org.apache.tomcat.util.descriptor.web.SecurityConstraint;
@@ -115,10 +116,12 @@ public final class Server {
     context.setName(name);
     context.setPath(parts[0]);
     if (parts.length > 1) context.setWebappVersion(parts[1]);
-    // Tomcat's own wait for running requests would hide a drain that is missing.
-    context.setUnloadDelay(0);
+    // Tomcat's own wait for running requests would hide a drain that is missing. With less
+    // than this, the newest Tomcats wait without a limit.
+    context.setUnloadDelay(20);
     context.setClearReferencesThreadLocals(false);
-    context.setClearReferencesObjectStreamClassCaches(false);
+    // Tomcat 11 no longer has this setter.
+    IntrospectionUtils.setProperty(context, "clearReferencesObjectStreamClassCaches", "false");
     context.setClearReferencesRmiTargets(false);
     context.addLifecycleListener(new Tomcat.FixContextListener());
     context.addLifecycleListener(
@@ -162,7 +165,7 @@ public final class Server {
     context.addApplicationEventListener(renaming);
     Wrapper servlet = Tomcat.addServlet(context, "code", new Runner());
     servlet.setAsyncSupported(true);
-    context.addServletMappingDecoded("/*", "code");
+    servlet.addMapping("/*");
     context.setLoginConfig(new LoginConfig("FORM", null, "/login", "/login"));
     SecurityCollection pages = new SecurityCollection();
     pages.addPattern("/secure");

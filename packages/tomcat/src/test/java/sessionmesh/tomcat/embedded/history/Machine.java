@@ -92,7 +92,7 @@ final class Machine {
     page.setErrorCode(ERROR_STATUS);
     page.setLocation("/sorry");
     context.addErrorPage(page);
-    context.addServletMappingDecoded("/*", "code");
+    shop.addMapping("/*");
   }
 
   boolean isPlain() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,13 @@ class DeployFileTest {
 
   @Test
   void anOldVersionStaysOnlyWhileALaterOneIsTested() throws IOException {
-    StandardHost host = new StandardHost();
+    StandardHost host =
+        new StandardHost() {
+          @Override
+          public File getCatalinaBase() {
+            return webapps.toFile();
+          }
+        };
     host.setAppBase(webapps.toString());
     host.setUndeployOldVersions(true);
     StandardContext old = new StandardContext();

@@ -1,0 +1,83 @@
+/** The session scope of both CDI containers, through a restart and an expiry. */
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Browser, tempFolder } from "../../kit/index.js";
+import { oneAtATime } from "../../kit/one-at-a-time.js";
+import { writeBase } from "./catalina.js";
+import { MINUTES, prepareMachines } from "./proxies/machines.js";
+import { jarsOf, missingFor } from "./tomcats.js";
+
+const missing = missingFor("10");
+if (missing) process.stderr.write(`CDI is not tested: ${missing}\n`);
+
+const SOURCES = join(import.meta.dirname, "java/cdi/shop");
+const CONTAINERS = [
+  {
+    name: "OpenWebBeans",
+    libraries: [
+      "org.apache.openwebbeans:openwebbeans-web:4.0.3",
+      "jakarta.enterprise:jakarta.enterprise.cdi-api:4.0.1",
+    ],
+    listener: "org.apache.webbeans.servlet.WebBeansConfigurationListener",
+  },
+  {
+    name: "Weld",
+    libraries: ["org.jboss.weld.servlet:weld-servlet-core:5.1.6.Final"],
+    listener: "org.jboss.weld.environment.servlet.Listener",
+  },
+];
+
+async function build({ libraries, listener }: (typeof CONTAINERS)[number]): Promise<string> {
+  const cwd = tempFolder();
+  const dependencies = libraries.map((each) =>
+    each.replace(
+      /(.+):(.+):(.+)/,
+      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>",
+    ),
+  );
+  writeBase(cwd, {
+    "pom.xml": `<project><modelVersion>4.0.0</modelVersion><groupId>shop</groupId><artifactId>shop</artifactId>
+      <version>1</version><dependencies>${dependencies.join("")}</dependencies></project>`,
+    "WEB-INF/web.xml": `<web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="6.0"><distributable/>
+      <listener><listener-class>${listener}</listener-class></listener></web-app>`,
+    "WEB-INF/classes/META-INF/beans.xml": "",
+  });
+  const copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+  await oneAtATime("maven", () =>
+    execFileSync("mvn", ["-B", "-q", copy, "-DoutputDirectory=WEB-INF/lib"], { cwd }),
+  );
+  const path = [...jarsOf("10"), "WEB-INF/lib/*"].join(":");
+  const files = readdirSync(SOURCES).map((name) => join(SOURCES, name));
+  execFileSync("javac", ["-proc:none", "-cp", path, "-d", "WEB-INF/classes", ...files], { cwd });
+  return cwd;
+}
+
+test.skipIf(missing).for(CONTAINERS)(
+  "$name destroys only the beans of the session that has expired",
+  { timeout: 8 * MINUTES },
+  async (container) => {
+    const application = await build(container);
+    const [one, restarted] = await prepareMachines(["10", "10"]);
+    for (const each of [one, restarted]) {
+      each.write("conf/Catalina/localhost/cdi.xml", `<Context docBase="${application}"/>`);
+    }
+    await one.start();
+    const users = ["tea", "jam"].map((item) => ({ item, browser: new Browser() }));
+    for (const { item, browser } of users)
+      await browser.get(`${one.tomcat.url}/cdi/cart?add=${item}`);
+
+    // It learns of the users' sessions in the background, before the guest's time is over.
+    await restarted.start();
+    await new Browser().get(`${restarted.tomcat.url}/cdi/cart?add=guest&seconds=5`);
+    await restarted.untilLogged("destroyed [");
+
+    expect(restarted.tomcat.log().match(/destroyed \[.*/g)).toEqual(["destroyed [guest]"]);
+    for (const { tomcat } of [restarted, one]) {
+      for (const { item, browser } of users) {
+        expect((await browser.get(`${tomcat.url}/cdi/cart`)).text).toBe(`[${item}]`);
+      }
+    }
+  },
+);
