@@ -81,6 +81,12 @@ class Machine {
     return true;
   }
 
+  /** If the batch has a slice of a checkpoint, a rest of the same length follows. */
+  endSlowBatch(ms: number): void {
+    this.node.pass(ms);
+    this.endBatch();
+  }
+
   #check(disk: Disk): void {
     const found = disk.restart();
     for (const id of IDS) {
@@ -114,6 +120,7 @@ const step = fc.oneof(
   { weight: 8, arbitrary: fc.record({ do: fc.constant("write"), n: fc.nat(IDS.length - 1) }) },
   { weight: 3, arbitrary: fc.record({ do: fc.constant("large"), n: fc.nat(IDS.length - 1) }) },
   { weight: 6, arbitrary: fc.record({ do: fc.constant("stored"), n: fc.constant(0) }) },
+  { weight: 6, arbitrary: fc.record({ do: fc.constant("slow"), n: fc.nat(5) }) },
   { weight: 2, arbitrary: fc.record({ do: fc.constant("wait"), n: fc.nat(5) }) },
   fc.record({
     do: fc.constantFrom("failed", "failed though stored", "full", "touch", "destroy"),
@@ -140,6 +147,7 @@ test("P10: a power cut at any moment loses nothing that the disk had confirmed",
       // An expired session is dropped, and its id can then begin another.
       else if (what === "wait") node.pass(n === 0 ? 700_000 : n * 300);
       else if (what === "full") machine.refuseAppends(n);
+      else if (what === "slow") machine.endSlowBatch(1 + 10 * n);
       else if (!isWrite) machine.endBatch(what as "stored");
       machine.note();
     }
@@ -148,6 +156,31 @@ test("P10: a power cut at any moment loses nothing that the disk had confirmed",
     expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
   });
   fc.assert(property, { numRuns: 60 });
+});
+
+test("P10: a power cut during any rest of a checkpoint loses no write and no logout", () => {
+  // Two of these sessions fill a slice, and all six the journal.
+  const machine = new Machine({ journalBytesMax: 100_000 });
+  const { node } = machine;
+  machine.endBatch();
+  for (const n of IDS.keys()) {
+    node.write(n, { text: "x".repeat(17_000) });
+    machine.endBatch();
+  }
+  // The first slice stores both of these sessions.
+  for (const change of [() => node.replica.destroy(IDS[0]!), () => node.write(1, { views: 1 })]) {
+    machine.endSlowBatch(10);
+    expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
+    change();
+    node.pass(0);
+    expect(node.batches).toMatchObject([{ puts: [], journal: { at: expect.any(Number) } }]);
+    machine.endBatch();
+    expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
+    node.pass(10);
+  }
+  while (machine.endBatch());
+  expect(machine.disk.journal).toBeUndefined();
+  expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
 });
 
 test("a write to a large session appends its change, and stores no record", () => {

@@ -47,7 +47,7 @@ const CORE_LAYERS = `
   members/connector members/membership members
   replication/replicated-sessions replication/anti-entropy replication/change-log replication/stream
   replication/pusher replication/push-receiver replication/acks replication
-  disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
+  disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk
   budgets/inference budgets/tombstone-holds budgets
   local/id-reuse local/renewals local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes

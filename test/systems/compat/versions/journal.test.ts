@@ -2,8 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createLmdbStorage } from "session-mesh/lmdb";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { journalOf } from "../../../../packages/session-mesh/src/storage/session-storage.js";
 import { startNode, tempFolder, whenOver } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 import {
@@ -101,6 +103,52 @@ test.runIf(previous)(
       const old = await previous!.createMesh({ storage, log: () => {} });
       whenOver(() => old.close({ drain: false }));
       expect(old.sessions.open(session.id)).toMatchObject({ session: { value: session.value } });
+    }
+  },
+  60_000,
+);
+
+test.runIf(previous)(
+  "the last release opens a crash during each rest of a checkpoint, with a journal past its limit",
+  async () => {
+    const [running, limits] = [tempFolder(), { journalBytesMax: 200_000 }];
+    const storage = createLmdbStorage({ dataDir: running });
+    const open = await storage.open();
+    const journal = journalOf(open)!;
+    const write = journal.write.bind(journal);
+    const acknowledged = new Map<string, string>();
+    const crashes: { dataDir: string; owed: Map<string, string> }[] = [];
+    vi.spyOn(journal, "write").mockImplementation(async (batch, manifest) => {
+      const { puts, journal: entry } = batch;
+      // A slow slice gets a long rest, and only a rest lets a full journal take a batch without one.
+      if (puts.length > 0) await sleep(20);
+      else if (typeof entry === "object" && entry.at > limits.journalBytesMax) {
+        const dataDir = tempFolder();
+        for (const file of ["sessions.mdb", "sessions.journal"]) {
+          cpSync(join(running, file), join(dataDir, file));
+        }
+        crashes.push({ dataDir, owed: new Map(acknowledged) });
+      }
+      return write(batch, manifest);
+    });
+    const now = await startNode({ storage: { place: running, open: async () => open }, limits });
+    const sessions = Array.from({ length: 40 }, () => now.sessions.create());
+    for (let count = 0; crashes.length < 6; count++) {
+      expect(count).toBeLessThan(2_000);
+      const session = sessions[count % sessions.length]!;
+      const text = (session.value["text"] = String(count).padEnd(4_000));
+      await session.commit({ deadlineMs: 30_000 });
+      acknowledged.set(session.id, text);
+    }
+    for (const { dataDir, owed } of crashes) {
+      const copy = previous!.createLmdbStorage({ dataDir });
+      const old = await previous!.createMesh({ storage: copy, limits, log: () => {} });
+      whenOver(() => old.close({ drain: false }));
+      for (const [id, text] of owed) {
+        expect(old.sessions.open(id)).toMatchObject({ session: { value: { text } } });
+      }
+      await old.close();
+      expect(existsSync(join(dataDir, "sessions.journal"))).toBe(false);
     }
   },
   60_000,
