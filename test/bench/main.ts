@@ -1,11 +1,13 @@
 /** `npm run bench`: our figures beside our peers', in one run. */
-import { writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
 import { cartsBench } from "./carts.bench.js";
 import { expiryBench } from "./expiry.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
+import { idleBench } from "./idle.bench.js";
 import { keysBench } from "./keys.bench.js";
 import { largeKeysBench } from "./large-keys.bench.js";
 import { loginBench } from "./login.bench.js";
@@ -17,6 +19,7 @@ import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { printResults, type Result } from "./result.js";
+import { loadRuns, saveRun, tableOf } from "./runs.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { scrubBench } from "./scrub.bench.js";
@@ -24,20 +27,22 @@ import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
 import { springBench } from "./spring.bench.js";
-import { tomcatBench } from "./tomcat.bench.js";
+import { tomcatBench, tomcatPeakBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
 
 type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
-  tomcat: () => tomcatBench(crowd(), true),
+  tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
+  "tomcat-peak": () => tomcatPeakBench(crowd()),
   carts: () => cartsBench(sized(40)),
   "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),
   nodes: () => nodesBench(sized(500)),
+  idle: async (redis) => (redis ? idleBench(sized(1_000), scale.seconds * 1_000, redis) : []),
   keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
@@ -49,7 +54,6 @@ const published: Record<string, Part> = {
 /** Comments in the sources name the further parts, where a trick for speed depends on them. */
 const benches: Record<string, Part> = {
   ...published,
-  "tomcat-peak": () => tomcatBench(crowd(), false),
   young: async (redis) => (redis ? youngBench(sized(10_000), redis) : []),
   reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
   login: async (redis) => (redis ? loginBench(redis) : []),
@@ -62,8 +66,8 @@ const benches: Record<string, Part> = {
 
 /** The parts that can run beside another checkout. */
 const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
-  tomcat: (other) => tomcatBench(crowd(), true, other),
-  "tomcat-peak": (other) => tomcatBench(crowd(), false, other),
+  tomcat: (other) => tomcatBench(crowd(), other),
+  "tomcat-peak": (other) => tomcatPeakBench(crowd(), other),
   express: (other) => expressBench(crowd(), other),
   list: (other) => listBench(share(), other),
   young: (other) => youngBench(sized(10_000), other),
@@ -95,16 +99,23 @@ function inTurn(bench: (checkout: string) => Promise<Result[]>) {
 const SECONDS = 90;
 const BRIEF = ["tomcat", "express"];
 
-const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
-                 [--seconds N] [--report FILE]
+/** The parts that run several times, and end with their table for the manual. */
+const REPEATED = ["tomcat", "spring", "express"];
+const RUNS = 3;
 
-  --only NAME    one part, or several; without it those of the manual, which take 20 to 60 minutes
-  --brief        only the parts ${BRIEF.join(" and ")}, which take about 10 minutes
+const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
+                 [--seconds N] [--runs N] [--keep DIR] [--report FILE]
+
+  --only NAME    one part, or several; without it those of the manual, which take one to two hours
+  --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
   --sessions N   the size of reads, commands, expiry, save and scale (${DEFAULT_SCALE.sessions}); the other
                  parts, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
-                 their other phases grow and shrink with it
+                 their other phases, tomcat-peak and idle grow and shrink with it
+  --runs N       how often to run ${REPEATED.join(", ")} (${RUNS}); their tables have the medians
+  --keep DIR     where each such run is saved as it ends; a table includes the runs with equal
+                 settings that are there already, so --runs 0 only prints it
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON
 
@@ -116,6 +127,8 @@ interface Options {
   readonly scale: Scale & { readonly seconds: number };
   readonly against: string | undefined;
   readonly report: string | undefined;
+  readonly runs: number;
+  readonly keep: string | undefined;
 }
 
 /** What was asked for; says what there is, and ends, where that cannot be read. */
@@ -129,11 +142,13 @@ function readOptions(): Options {
         sessions: { type: "string" },
         visits: { type: "string" },
         seconds: { type: "string" },
+        runs: { type: "string" },
+        keep: { type: "string" },
         brief: { type: "boolean" },
         help: { type: "boolean" },
       },
     });
-    const { brief = false, against, report } = values;
+    const { brief = false, against, report, keep } = values;
     const { only = brief ? BRIEF : against ? ["express"] : Object.keys(published) } = values;
     const unknown = only.find((name) => !(name in (against ? comparisons : benches)));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
@@ -145,7 +160,15 @@ function readOptions(): Options {
     for (const [name, count] of Object.entries(scale)) {
       if (!Number.isInteger(count) || count < 1) throw new Error(`--${name} takes a count from 1`);
     }
-    if (!values.help) return { only, scale, against, report };
+    const runs = Number(values.runs ?? (brief ? 1 : RUNS));
+    if (!Number.isInteger(runs) || runs < 0) throw new Error("--runs takes a count from 0");
+    if (runs === 0) {
+      if (!keep || !existsSync(keep)) throw new Error("--runs 0 needs --keep with saved runs");
+      const parts = only.filter((name) => REPEATED.includes(name));
+      if (parts.length === 0) throw new Error(`--runs 0 is for ${REPEATED.join(", ")}`);
+      return { only: parts, scale, against, report, runs, keep };
+    }
+    if (!values.help) return { only, scale, against, report, runs, keep };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -154,19 +177,47 @@ function readOptions(): Options {
   }
 }
 
-const { only, scale, against, report } = readOptions();
+const { only, scale, against, report, runs, keep } = readOptions();
 const redis = await startRedis();
 if (!redis) console.warn("redis-server is not installed: what compares with it is left out");
 
 const results: Result[] = [];
-try {
-  for (const name of only) {
-    console.warn(`measuring ${name} …`);
-    const rows = await (against ? comparisons[name]!(resolve(against)) : benches[name]!(redis));
-    printResults(rows);
-    results.push(...rows);
-    if (report !== undefined) writeFileSync(report, JSON.stringify(results, null, 2));
+
+async function measure(name: string): Promise<Result[]> {
+  console.warn(`measuring ${name} …`);
+  const startMs = performance.now();
+  const rows = await (against ? comparisons[name]!(resolve(against)) : benches[name]!(redis));
+  printResults(rows);
+  console.warn(`${name} took ${Math.round((performance.now() - startMs) / 1_000)} s`);
+  results.push(...rows);
+  if (report !== undefined) writeFileSync(report, JSON.stringify(results, null, 2));
+  return rows;
+}
+
+async function measureRepeatedly(name: string): Promise<void> {
+  const folder = keep ?? mkdtempSync(join(tmpdir(), "session-mesh-bench-"));
+  const settings = JSON.stringify({ ...crowd(), against });
+  for (let left = runs; left > 0; left--) {
+    // A part reports its faults by the exit code.
+    const earlierCode = process.exitCode;
+    process.exitCode = 0;
+    const rows = await measure(name);
+    const hasFaults = process.exitCode !== 0;
+    process.exitCode ||= earlierCode;
+    if (rows.length === 0) return;
+    console.warn(`saved as ${saveRun(folder, name, { settings, hasFaults, results: rows })}`);
   }
+  const saved = loadRuns(folder, name, settings);
+  const faultyCount = saved.filter(({ hasFaults }) => hasFaults).length;
+  console.info(
+    `\n${name}: runs with these settings: ${saved.length}, with faults: ${faultyCount}\n`,
+  );
+  if (saved.length > 0) console.info(tableOf(saved));
+  if (saved.length === 0 || faultyCount > 0) process.exitCode = 1;
+}
+
+try {
+  for (const name of only) await (REPEATED.includes(name) ? measureRepeatedly : measure)(name);
 } finally {
   await redis?.stop();
 }

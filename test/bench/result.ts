@@ -11,6 +11,8 @@ export interface Result {
   /** What the figure or its ratio should stay below. */
   readonly target: string;
   readonly met: boolean;
+  /** The first cells of its row, if a table of repeated runs has one. */
+  readonly cells?: readonly string[];
 }
 
 interface Measured {

@@ -56,6 +56,12 @@ function under(title: string, figures: readonly Figure[]): Figure[] {
   return figures.map(([name, unit, value]) => [`${title}: ${name}`, unit, value]);
 }
 
+/** Java's compilers settle after about 35,000 clicks. With more clients, they would hardly run. */
+export async function compileWrites(site: Site, busyUsers: number): Promise<void> {
+  await site.logIn(busyUsers);
+  await flatOut(CLIENTS / 4, 35 * busyUsers, clicksOf(site, busyUsers, "write"));
+}
+
 /**
  * Each step fills the machine, so the two sites take turns. They warm up by count: in equal time, the
  * faster site would get many more clicks, and only its code would be compiled.
@@ -70,14 +76,13 @@ export class Peaks {
     this.#users = busyUsers;
   }
 
-  /** Call this first. Java's compilers settle after about 35,000 clicks. */
+  /** Call this first. */
   warmUp(): Promise<Result[]> {
     return this.#inTurn(async (site) => {
       await site.logIn(this.#users);
       const write = clicksOf(site, this.#users, "write");
       const cold = await flatOut(CLIENTS, 5 * this.#users, write);
-      // With more clients, the compilers would hardly get to run.
-      await flatOut(CLIENTS / 4, 35 * this.#users, write);
+      await compileWrites(site, this.#users);
       return [["capacity: just after a start", "/s", cold]];
     });
   }

@@ -3,6 +3,9 @@
  *
  * Renewals and leases depend on real time, so a site and its peer cannot take turns. Instead they
  * get the same kind of traffic during the same minutes, and share any noise.
+ *
+ * Such traffic fills a journal in minutes, so most phases would by chance hold no checkpoint. The
+ * journals are therefore nearly full when a phase begins, and each phase holds one.
  */
 import { cpus } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
@@ -91,36 +94,63 @@ async function play(site: Site, phase: Phase): Promise<Sample[]> {
   return samples;
 }
 
-const FIGURES: readonly [name: string, unit: string, of: (sample: Sample) => number][] = [
-  ["processor time", "µs", ({ cpuMicros, latencies }) => cpuMicros / latencies.length],
-  ["median", "ms", ({ latencies }) => median(latencies)],
-  ["p99", "ms", ({ latencies }) => quantile(latencies, 0.99)],
+const FIGURES: readonly [name: string, msOf: (sample: Sample) => number][] = [
+  ["median latency", ({ latencies }) => median(latencies)],
+  ["p99 latency", ({ latencies }) => quantile(latencies, 0.99)],
+  ["processor time", ({ cpuMicros, latencies }) => cpuMicros / latencies.length / 1_000],
 ];
 
 /** `samples` has ours first, and then that of each peer. */
-function rowsOf(name: string, peers: readonly Site[], samples: readonly Sample[]): Result[] {
-  return FIGURES.flatMap(([figure, unit, of]) =>
-    peers.map((peer, at) =>
-      informative({
-        name: `${name}: ${figure}`,
-        unit,
-        ours: of(samples[0]!),
-        peer: { name: peer.name, value: of(samples[at + 1]!) },
+function rowsOf(
+  [clicks, routing]: readonly [string, Routing],
+  peers: readonly Site[],
+  samples: readonly Sample[],
+): Result[] {
+  return FIGURES.flatMap(([figure, msOf]) =>
+    peers.map((peer, at) => ({
+      ...informative({
+        name: `${clicks}, ${routing}: ${figure}`,
+        unit: "ms",
+        ours: msOf(samples[0]!),
+        peer: { name: peer.name, value: msOf(samples[at + 1]!) },
       }),
-    ),
+      cells: [clicks, routing, figure],
+    })),
   );
 }
 
-async function compare(site: Site, peers: readonly Site[], phase: Phase): Promise<Result[]> {
+/** The figures that say under which conditions `work` ran. */
+async function conditionsOf(clicks: string, site: Site, work: Promise<unknown>): Promise<Result[]> {
   const [idleBeforeMs, startMs] = [idleMs(), performance.now()];
-  const played = await Promise.all([site, ...peers].map((each) => play(each, phase)));
+  const [checkpoints] = await Promise.all([site.options.journals?.watch(work), work]);
   const idleShare = (idleMs() - idleBeforeMs) / (performance.now() - startMs);
-  const name = `${site.name}, ${phase.writeShare * 100} % writes`;
-  console.warn(`${name}: the machine was ${Math.round(100 * (1 - idleShare))} % busy`);
-  return played[0]!.flatMap((_, half) => {
+  const figures = {
+    "the machine's load, in %": 100 * (1 - idleShare),
+    ...(checkpoints && {
+      "checkpoints of each sidecar": checkpoints.count,
+      "their usual number in such a phase": checkpoints.usualCount,
+      "their seconds": checkpoints.seconds,
+    }),
+  };
+  const peer = { name: "", value: Number.NaN };
+  return Object.entries(figures).map(([name, ours]) => ({
+    ...informative({ name: `${clicks}: ${name}`, unit: "", ours, peer }),
+    peer: null,
+  }));
+}
+
+async function compare(site: Site, peers: readonly Site[], phase: Phase): Promise<Result[]> {
+  const sites = [site, ...peers];
+  const clicks = phase.writeShare === 1 ? "all write" : `${phase.writeShare * 100} % write`;
+  await Promise.all(sites.map(async ({ options }) => options.journals?.fillNearly()));
+  const playing = Promise.all(sites.map((each) => play(each, phase)));
+  const conditions = await conditionsOf(clicks, site, playing);
+  const played = await playing;
+  const rows = played[0]!.flatMap((_, half) => {
     const samples = played.map((each) => each[half]!);
-    return rowsOf(`${name}, ${ROUTINGS[half]}`, peers, samples);
+    return rowsOf([clicks, ROUTINGS[half]!], peers, samples);
   });
+  return [...rows, ...conditions];
 }
 
 /** For how long the average core has been idle. */
@@ -133,7 +163,6 @@ function idleMs(): number {
 async function warmUp(site: Site, plan: Plan): Promise<void> {
   const { users, warmUpClicks = 1.5 } = plan;
   const phase = { ...plan, writeShare: 0.2 };
-  await site.logIn(users);
   await flatOut(AT_ONCE, warmUpClicks * users, (at) => click(site, at % users, phase));
 }
 
@@ -155,10 +184,14 @@ export async function compareSites(
   const reading = { ...plan, writeShare: 0.05, durationMs: readingMs };
   const writing = { ...plan, users: users / 2, writeShare: 1, durationMs: writingMs };
   const settling = { ...reading, durationMs: 2 * TURN_MS };
+  const sites = [site, ...peers];
   // Together, because the site whose sessions were used earlier would have to renew more of them.
-  await Promise.all([site, ...peers].map((each) => warmUp(each, plan)));
+  await Promise.all(sites.map((each) => each.logIn(users)));
+  // The first measured checkpoint then stores the sessions that the warm-up has written or renewed.
+  await Promise.all(sites.map(async ({ options }) => options.journals?.align()));
+  await Promise.all(sites.map((each) => warmUp(each, plan)));
   await untilCalm();
-  await Promise.all([site, ...peers].map((each) => play(each, settling)));
+  await Promise.all(sites.map((each) => play(each, settling)));
   return [...(await compare(site, peers, reading)), ...(await compare(site, peers, writing))];
 }
 
@@ -170,14 +203,17 @@ export async function compareLogins(
   count: number,
 ): Promise<Result[]> {
   const samples = new Map([site, ...peers].map((each) => [each, newSample()]));
-  for (let from = first; from < first + count; from += LOGINS_PER_TURN) {
-    for (const [each, sample] of samples) {
-      const before = each.cpuMicros();
-      for (let user = from; user < from + LOGINS_PER_TURN; user++) {
-        sample.latencies.push(await each.visit(user, homeOf(user), "login"));
+  const logIn = async (): Promise<void> => {
+    for (let from = first; from < first + count; from += LOGINS_PER_TURN) {
+      for (const [each, sample] of samples) {
+        const before = each.cpuMicros();
+        for (let user = from; user < from + LOGINS_PER_TURN; user++) {
+          sample.latencies.push(await each.visit(user, homeOf(user), "login"));
+        }
+        sample.cpuMicros += each.cpuMicros() - before;
       }
-      sample.cpuMicros += each.cpuMicros() - before;
     }
-  }
-  return rowsOf(`${site.name}, a login`, peers, [...samples.values()]);
+  };
+  const conditions = await conditionsOf("a login", site, logIn());
+  return [...rowsOf(["a login", "sticky"], peers, [...samples.values()]), ...conditions];
 }

@@ -1,5 +1,6 @@
 /** Two app servers that share sessions, and users who check every page against their own writes. */
 import { readdirSync, readFileSync } from "node:fs";
+import type { Journals } from "./journals.js";
 import { Line } from "./lines.js";
 import { cpuMicrosOf, flatOut } from "./workload.js";
 
@@ -39,6 +40,7 @@ export interface SiteOptions {
   readonly failedMax?: number;
   /** The URLs of the sidecars' admin ports. */
   readonly admins?: readonly string[];
+  readonly journals?: Journals;
 }
 
 interface User {

@@ -6,10 +6,11 @@ import { BOOT_3, Builder, starter, type Variant } from "../systems/spring-boot/b
 import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
 import { Site as Machines, missing } from "../systems/spring-boot/site.js";
 import { sidecarOf } from "./builds.js";
+import { Journals } from "./journals.js";
 import type { RedisServer } from "./redis.js";
 import type { Result } from "./result.js";
 import { AS_INIT, DEFAULTS, JAVA, PASSWORD } from "./set-ups.js";
-import { type Browsing, reportFaults, Site } from "./site.js";
+import { type Browsing, reportFaults, Site, type SiteOptions } from "./site.js";
 import { compareLogins, compareSites, type Crowd } from "./site-traffic.js";
 
 const SPRING_SESSION = [
@@ -41,16 +42,25 @@ export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Res
     // The default, which the kit raises for tests.
     "session-mesh.timeout-ms": 2_000,
   };
-  const start = async (name: string, variant: Variant, stores: readonly { pid: number }[]) => {
+  const start = async (
+    name: string,
+    variant: Variant,
+    stores: readonly { pid: number }[],
+    options?: SiteOptions,
+  ) => {
     const jar = await builder.build(BOOT_3, { ...variant, sources: ["bench"] });
     const apps = await machines.startBoth(jar, () => properties);
     const pids = [...stores, ...apps.map(({ program }) => program.child)].map(({ pid }) => pid!);
     const ports = apps.map(({ port }) => port);
-    return new Site(name, ports, pids, { browse });
+    return new Site(name, ports, pids, { browse, ...options });
   };
   try {
     const plain = { editPom: withoutStarter };
-    const ours = await start("session-mesh", {}, sidecars);
+    const journals = new Journals(
+      sidecars.map(({ pid }) => pid),
+      machines.redisPort(0),
+    );
+    const ours = await start("session-mesh", {}, sidecars, { journals });
     const peers = [
       await start("Spring Session", { ...plain, dependencies: SPRING_SESSION }, [redis]),
       await start("plain servers", plain, []),

@@ -18,10 +18,11 @@ import {
 } from "../systems/tomcat/catalina.js";
 import { missingFor, TomcatFactory } from "../systems/tomcat/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
+import { Journals } from "./journals.js";
 import type { Result } from "./result.js";
 import { AS_INIT, DEFAULTS, JAVA, PASSWORD, startPair } from "./set-ups.js";
 import { reportFaults, Site, type SiteOptions } from "./site.js";
-import { Peaks, REST_MS } from "./site-peak.js";
+import { compileWrites, Peaks, REST_MS } from "./site-peak.js";
 import { compareSites, type Crowd } from "./site-traffic.js";
 
 const TRIBES = "org.apache.catalina.tribes";
@@ -51,12 +52,10 @@ class Sites {
       jars: [factory.jar],
       files: { key: "a key of thirty-two characters or more", password: PASSWORD },
     }));
-    return this.#site(
-      checkout === ROOT ? "session-mesh" : checkout,
-      setUps,
-      pair.pids,
-      pair.admins,
-    );
+    return this.#site(checkout === ROOT ? "session-mesh" : checkout, setUps, pair.pids, {
+      admins: pair.admins,
+      journals: new Journals(pair.pids, pair.port),
+    });
   }
 
   async deltaManager(): Promise<Site> {
@@ -84,7 +83,7 @@ class Sites {
     name: string,
     setUps: readonly SetUp[],
     stores: readonly number[],
-    admins: readonly string[] = [],
+    options: SiteOptions = {},
   ): Promise<Site> {
     const ports: number[] = [];
     const pids = [...stores];
@@ -93,7 +92,7 @@ class Sites {
       ports.push(port);
       pids.push(await this.#startTomcat(port, setUp));
     }
-    return new Site(name, ports, pids, { ...this.options, admins });
+    return new Site(name, ports, pids, { ...this.options, ...options });
   }
 
   async #startTomcat(port: number, setUp: SetUp): Promise<number> {
@@ -123,35 +122,48 @@ function hasTomcat(): boolean {
   return missing === undefined;
 }
 
-/** Beside DeltaManager, or beside another checkout. Without `hasTraffic`, only peaks are measured. */
-export async function tomcatBench(
-  crowd: Crowd,
-  hasTraffic: boolean,
-  other?: string,
+/** Measures our site beside DeltaManager, or beside another checkout. */
+async function withSites(
+  other: string | undefined,
+  measure: (ours: Site, peer: Site) => Promise<Result[]>,
 ): Promise<Result[]> {
   if (!hasTomcat()) return [];
-  const { users, readingMs } = crowd;
   // One connection for each of a Tomcat's threads.
   const sites = new Sites({ connectionsMax: 200, failedMax: 100_000 });
   try {
     const ours = await sites.ours(ROOT);
     const peer = await (other ? sites.ours(other) : sites.deltaManager());
-    const peaks = new Peaks(ours, peer, Math.ceil(users / 10));
-    const results = await peaks.warmUp();
-    // The second half of these sessions rests until their capacity is measured.
-    await Promise.all([ours, peer].map((site) => site.logIn(2 * users)));
-    const plan = { ...crowd, writingMs: readingMs / 3 };
-    if (hasTraffic) results.push(...(await compareSites(ours, [peer], plan)));
-    else await pause(REST_MS);
-    results.push(
-      ...(await peaks.atRest(users, users)),
-      ...(await peaks.overload(readingMs / 18)),
-      ...(await peaks.largeViews(readingMs / 6)),
-    );
+    const results = await measure(ours, peer);
     reportFaults(ours, peer);
     if (ours.failedCount > 0) process.exitCode = 1;
     return results;
   } finally {
     await sites.close();
   }
+}
+
+const busyUsersOf = ({ users }: Crowd): number => Math.ceil(users / 10);
+
+export function tomcatBench(crowd: Crowd, other?: string): Promise<Result[]> {
+  return withSites(other, async (ours, peer) => {
+    await Promise.all([ours, peer].map((site) => compileWrites(site, busyUsersOf(crowd))));
+    return compareSites(ours, [peer], { ...crowd, writingMs: crowd.readingMs / 3 });
+  });
+}
+
+export function tomcatPeakBench(crowd: Crowd, other?: string): Promise<Result[]> {
+  const { users, readingMs } = crowd;
+  return withSites(other, async (ours, peer) => {
+    const peaks = new Peaks(ours, peer, busyUsersOf(crowd));
+    const cold = await peaks.warmUp();
+    await Promise.all([ours, peer].map((site) => site.logIn(2 * users)));
+    // After this time, a click must also renew its session.
+    await pause(REST_MS + readingMs);
+    return [
+      ...cold,
+      ...(await peaks.atRest(users, users)),
+      ...(await peaks.overload(readingMs / 18)),
+      ...(await peaks.largeViews(readingMs / 6)),
+    ];
+  });
 }
