@@ -2,7 +2,8 @@
 
 /** What differs between two runs: names of nodes, checksums, and numbers with their units. */
 const VARYING = /\bweb\d\S*\w|\b[\da-f]{8}\b|\d+(?:[.,]\d+)*(?: (?:ms|s|B|MiB)\b(?: ahead)?)?/;
-const ANY_VALUE = String.raw`\S+(?: (?:ms|s|min|B|[KM]iB)(?: ahead| behind)?)?`;
+const UNIT = "(?:ms|s|min|B|[KM]iB|ahead|behind)";
+const ANY_VALUE = `(?!${UNIT} )\\S+(?: ${UNIT})*`;
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
