@@ -63,11 +63,7 @@ const search: DefaultTheme.LocalSearchOptions = {
   miniSearch: {
     // A name such as SM_CLOCK_OFF is one word. VitePress sends this function to the browser as text.
     options: { tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u) },
-    searchOptions: {
-      combineWith: "AND",
-      fuzzy: false,
-      boostDocument: (url) => (url.includes("/guides/") ? 2 : 1),
-    },
+    searchOptions: { combineWith: "AND", fuzzy: false },
   },
 };
 

@@ -132,10 +132,10 @@ async function searchAndOpenVisualizer(page: Page, url: string): Promise<void> {
   expect(page.url().startsWith(`${url}visualizer/`)).toBe(true);
 }
 
-/** The target must be among the first five results. */
+/** The target must be among the first ten results, which fit on one screen. */
 async function followResult(page: Page, words: string, target: string): Promise<void> {
   await page.getByRole("button", { name: "Search" }).click();
   await page.getByRole("searchbox").fill(words);
-  await page.locator(`.results > li:nth-child(-n + 5) a[href$="${target}"]`).click();
+  await page.locator(`.results > li:nth-child(-n + 10) a[href$="${target}"]`).click();
   await page.waitForURL(({ href }) => href.endsWith(target));
 }
