@@ -47,6 +47,10 @@ export interface Troubles {
   readonly isStarved?: boolean;
   readonly isOutOfFiles?: boolean;
   readonly isDnsDown?: boolean;
+  /** The replica's next timer throws. */
+  readonly hasBug?: boolean;
+  /** One bit of this word is flipped in what the node sends. */
+  readonly damagedWord?: string;
 }
 
 /** How a node differs from a healthy one. */
@@ -55,6 +59,9 @@ export interface Flaws extends Troubles {
   readonly cookieSecret?: string;
   readonly limits?: object;
   readonly heapMiB?: number;
+  readonly joinGraceMs?: number;
+  /** It sends its sessions in a form that this version cannot read. */
+  readonly isNewer?: boolean;
   /** The name by which a sidecar's seed is written. */
   readonly seedHost?: string;
 }
@@ -88,6 +95,10 @@ export class TroubledCluster {
 
   app(name: Name): string {
     return `http://127.0.0.1:${this.#ports[name].app}`;
+  }
+
+  ports(name: Name): Ports {
+    return this.#ports[name];
   }
 
   admin(name: Name): string {
@@ -132,7 +143,8 @@ export class TroubledCluster {
   }
 
   /** `a` ran `init`, and the others joined with its token. */
-  #serveArgs(name: Name, { secret = SECRET, limits, seedHost = "127.0.0.1" }: Flaws): string[] {
+  #serveArgs(name: Name, flaws: Flaws): string[] {
+    const { secret = SECRET, limits, seedHost = "127.0.0.1" } = flaws;
     const { mesh: port, app: redisPort, admin: adminPort } = this.#ports[name];
     const seeds = name === "a" ? [] : [`${seedHost}:${this.#ports.a.mesh}`];
     const place = { host: "127.0.0.1", port, redisPort, adminPort };
@@ -145,7 +157,7 @@ export class TroubledCluster {
     for (const [file, key] of Object.entries(keys))
       writeFileSync(this.file(name, file), `${key}\n`);
     const flags = [
-      ...Object.entries(QUICK),
+      ...Object.entries({ ...QUICK, joinGraceMs: flaws.joinGraceMs ?? QUICK.joinGraceMs }),
       ...Object.entries({ ...LIMITS, ...limits }).map(([key, value]) => [`limits.${key}`, value]),
     ].map(([key, value]) => `--${key}=${value}`);
     return [SIDECAR, "serve", "--config", this.configFile(name), ...flags];

@@ -1,5 +1,6 @@
 // Loaded before a node: does the harm that a test asks for, in TROUBLES and then on standard input.
-// Each line is JSON with some of { clockAheadMs, blockedPorts, disk, isStarved, isOutOfFiles, isDnsDown }.
+// Each line is JSON with some fields of `Troubles` in troubled-cluster.ts.
+import { Cipheriv } from "node:crypto";
 import dns from "node:dns";
 import { closeSync, openSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -48,6 +49,40 @@ Worker.prototype.postMessage = function (...args) {
   else postMessage.apply(this, args);
 };
 
+// A frame can only be changed before it is encrypted.
+const inNewerForm = troubles.isNewer && isMainThread ? await newerForm() : (frame) => frame;
+const { update } = Cipheriv.prototype;
+Cipheriv.prototype.update = function (frame) {
+  const sent = Buffer.from(inNewerForm(frame));
+  const at = troubles.damagedWord ? sent.indexOf(troubles.damagedWord) : -1;
+  if (at !== -1) sent[at] ^= 1;
+  return update.call(this, sent);
+};
+
+async function newerForm() {
+  const { CODES } = await import("@session-mesh/sim");
+  const { pack, unpack } = await import("msgpackr");
+  const placesOfItems = { [CODES.push]: 3, [CODES.sync]: 2 };
+  return (frame) => {
+    // A message is a short array that begins with its code. The names of keys are encrypted too.
+    const at = frame[0] >> 4 === 0x9 ? placesOfItems[frame[1]] : undefined;
+    if (at === undefined) return frame;
+    const message = unpack(frame);
+    const items = message[at].map((item) => item.with(2, { envelope: item[2] }));
+    return pack(message.with(at, items));
+  };
+}
+
+function plantBug() {
+  const { min } = Math;
+  Error.stackTraceLimit = 50;
+  Math.min = (...numbers) => {
+    if (!/Replica\.fire/.test(new Error().stack)) return min(...numbers);
+    Math.min = min;
+    throw new Error("a planted bug");
+  };
+}
+
 const files = [];
 function useUpFiles() {
   try {
@@ -68,6 +103,7 @@ if (isMainThread) {
       if (troubles.blockedPorts.includes(port)) socket.destroy();
     if (troubles.disk !== "hung") for (const write of heldWrites.splice(0)) write();
     if (!troubles.isOutOfFiles) for (const file of files.splice(0)) closeSync(file);
+    if (troubles.hasBug) plantBug();
     process.stdout.write(`trouble ${number} is set\n`);
   });
   process.stdin.unref();
