@@ -55,7 +55,7 @@ class TimedDisk implements SessionStorage {
   }
 }
 
-/** One node makes a checkpoint of `sessionCount` sessions, while a user writes every two seconds. */
+/** One node makes a checkpoint of `sessionCount` sessions, while a user writes about once a second. */
 async function watchCheckpoint(flushMs: number, sessionCount: number) {
   const limits = { journalBytesMax: sessionCount * SESSION_BYTES };
   const cluster = await createTestCluster({ nodes: 1, mesh: { ackDeadlineMs: ACK_DEADLINE_MS } });
@@ -81,7 +81,7 @@ async function watchCheckpoint(flushMs: number, sessionCount: number) {
   let wellAtMs = beganAtMs;
   for (let step = 0; disk.phase !== "ended" || wellAtMs < beganAtMs + seen.checkpointMs; step++) {
     if (disk.phase !== "ended") seen.checkpointMs = clock.now() - beganAtMs + STEP_MS;
-    if (step % 40 === 0) {
+    if (step % 23 === 0) {
       void write(1).then(({ degraded }) => {
         if (degraded) seen.lastDegradedMs = clock.now() - beganAtMs;
       });
