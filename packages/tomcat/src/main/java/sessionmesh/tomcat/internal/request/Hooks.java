@@ -44,6 +44,15 @@ public final class Hooks {
     }
   }
 
+  /** By reflection, because the listener's type is in `javax` or in `jakarta`. */
+  static boolean hasWriteListener(Response response) {
+    try {
+      return Response.class.getMethod("getWriteListener").invoke(response) != null;
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
+    }
+  }
+
   static void restore(Response response, ActionHook before) {
     try {
       hook.set(response, before);
