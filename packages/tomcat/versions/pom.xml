@@ -28,7 +28,7 @@
     <embedded.version>${tomcat10.version}</embedded.version>
     <servlet.package>jakarta.servlet</servlet.package>
     <!-- The tests that depend on the internals of Tomcat's protocols and sessions. -->
-    <test>FirstByteTest,FlushTest,LateLossTest,OtherThreadsTest,HistoriesTest#aDefault*</test>
+    <test>FirstByteTest,FlushTest,LateLossTest,OtherThreadsTest,ResponseTest</test>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@ import sessionmesh.tomcat.embedded.history.History.Step;
  */
 final class Origins {
   /** What Tomcat's FORM login gives a new session until the user has logged in. */
-  static final String FORM_IDLE = "120";
+  private static final String FORM_IDLE = "120";
 
   private final List<Step> steps;
   private final Play play;
