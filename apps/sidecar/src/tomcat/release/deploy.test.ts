@@ -68,6 +68,7 @@ test.each<[string, Situation, RegExp]>([
     const facts = Date.now() - startMs >= reportMs ? [report] : [];
     return { base, properties: {}, launch: { env: {} }, facts } as unknown as RunningTomcat;
   });
-  const end = await deployVerb(join(base, war), {}).catch(({ message }: Error) => message);
+  const flags = { timeout: 60, memory: 256, rollback: true };
+  const end = await deployVerb(join(base, war), flags).catch(({ message }: Error) => message);
   expect(`${Date.now() - startMs} ${end}`).toMatch(expected);
 });
