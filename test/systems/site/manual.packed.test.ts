@@ -117,8 +117,8 @@ async function open(url: string): Promise<{ page: Page; complaints: string[] }> 
 }
 
 async function searchAndOpenVisualizer(page: Page, url: string): Promise<void> {
-  await followResult(page, "sticky", "docs/guides/PROXIES.html#stickiness");
-  await page.locator("main #stickiness").waitFor();
+  await followResult(page, "sticky", "docs/guides/PROXIES.html#sticky-sessions");
+  await page.locator("main #sticky-sessions").waitFor();
 
   await followResult(page, "SM_SECRET_REQUIRED", "docs/reference/ERRORS.html#SM_SECRET_REQUIRED");
   const row = page.locator("tr#SM_SECRET_REQUIRED");
