@@ -114,6 +114,7 @@ export class Server {
         health: () => run.replica.health(),
         note: ignore,
         noteStale: ignore,
+        noteStaleLoad: ignore,
         noteCookieSecrets: ignore,
         warn: ignore,
         on: ignore,
