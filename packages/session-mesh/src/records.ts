@@ -54,4 +54,4 @@ export {
   type VersionCookie as TokenCookie,
   ProcessCookieSlots as TokenSlots,
   SignedVersionCookies as VersionTokens,
-} from "./adapters/version-cookies.js";
+} from "./request/version-cookies.js";

@@ -11,10 +11,10 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "P3: regenerate forgets the writes that are under way",
-    file: "packages/session-mesh/src/adapters/request-session.ts",
+    file: "packages/session-mesh/src/request/request-session.ts",
     find: "next.#pending = this.#pending;",
     replace: "",
-    tests: ["packages/session-mesh/src/adapters/request-session.test.ts"],
+    tests: ["packages/session-mesh/src/request/request-session.test.ts"],
   },
   {
     name: "P4: a heartbeat that waited during a stall sets the clock",
@@ -32,10 +32,10 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "P6: a write fails by default when no peer confirms it",
-    file: "packages/session-mesh/src/adapters/session-adapter.ts",
+    file: "packages/session-mesh/src/request/session-adapter.ts",
     find: 'onDegraded = "serve"',
     replace: 'onDegraded = "fail"',
-    tests: ["packages/session-mesh/src/adapters/request-session.acknowledgement.test.ts"],
+    tests: ["packages/session-mesh/src/request/request-session.acknowledgement.test.ts"],
   },
   {
     name: "P12: a node with another secret is let in",

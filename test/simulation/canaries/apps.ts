@@ -54,7 +54,7 @@ export const APP_CANARIES: readonly Canary[] = [
     replace: "true ||",
   }),
   canary("adapter-without-groups", "the adapters ignore `together`", MIXED, "adapter", {
-    file: `${LIBRARY}/adapters/session-adapter.ts`,
+    file: `${LIBRARY}/request/session-adapter.ts`,
     find: "mergeRulesOf(options.together)",
     replace: "mergeRulesOf()",
   }),
@@ -96,7 +96,7 @@ export const APP_CANARIES: readonly Canary[] = [
     OLDER,
     "adapter",
     {
-      file: `${LIBRARY}/adapters/request-session.ts`,
+      file: `${LIBRARY}/request/request-session.ts`,
       find: "seen: this.#versionCookies.seenBeyond(id, held)",
       replace: "seen: []",
     },
@@ -107,7 +107,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "a healthy cluster marks a response as stale",
     "adapter",
     {
-      file: `${LIBRARY}/adapters/request-session.ts`,
+      file: `${LIBRARY}/request/request-session.ts`,
       find: "return mustAsk ? ",
       replace: "return false ? ",
     },
@@ -189,7 +189,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     "adapter",
     {
-      file: `${LIBRARY}/adapters/request-session.ts`,
+      file: `${LIBRARY}/request/request-session.ts`,
       find: "touch: true,",
       replace: "touch: false,",
     },
@@ -304,7 +304,7 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("no-grace", "a request with a replaced id gets a new cookie", OVERWRITTEN, "adapter", {
-    file: `${LIBRARY}/adapters/request-session.ts`,
+    file: `${LIBRARY}/request/request-session.ts`,
     find: 'isRetired ? "retired" : "new"',
     replace: '"new"',
   }),
@@ -314,7 +314,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "a visitor is given no session",
     "adapter",
     {
-      file: `${LIBRARY}/adapters/request-session.ts`,
+      file: `${LIBRARY}/request/request-session.ts`,
       find: "atMs > 0 && ageMs < sessions.regenerateGraceMs",
       replace: "true",
     },
@@ -331,7 +331,7 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("short-cookie", "a version cookie lasts only a minute in a cut", OLDER, "adapter", {
-    file: `${LIBRARY}/adapters/request-session.ts`,
+    file: `${LIBRARY}/request/request-session.ts`,
     find: "isLasting ? this.#adapter.mesh.limits.goneAfterMs : ",
     replace: "",
   }),

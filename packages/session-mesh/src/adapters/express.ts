@@ -9,18 +9,18 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import { serveSession } from "./hold-response.js";
-import type { Session } from "./request-session.js";
-import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
+import { serveSession } from "../request/hold-response.js";
+import type { Session } from "../request/request-session.js";
+import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";
 import { errorText } from "../messages/mesh-error.js";
 
 export {
   type SessionFailure,
   SessionWriteError,
   type SubstituteAnswer,
-} from "./session-adapter.js";
-export type { Callback, Session } from "./request-session.js";
-export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
+} from "../request/session-adapter.js";
+export type { Callback, Session } from "../request/request-session.js";
+export type { CookieAttributes, SessionCookie } from "../request/session-cookie.js";
 
 /**
  * The attributes of your sessions. Add yours by

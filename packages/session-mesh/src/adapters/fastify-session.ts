@@ -1,7 +1,7 @@
 /** The methods that Fastify's plugins, such as Passport's and flash, expect of `request.session`. */
 import { setOwn } from "../sessions/counter-handle.js";
 import type { AckResult } from "../sessions/acks.js";
-import { type Callback, Session } from "./request-session.js";
+import { type Callback, Session } from "../request/request-session.js";
 
 /** The type of a declared attribute, and `unknown` for any other. */
 type Attribute<Data, Name> = Name extends keyof Data ? Data[Name] | undefined : unknown;

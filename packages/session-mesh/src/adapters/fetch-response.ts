@@ -2,9 +2,9 @@
  * Turns what a fetch handler returned or threw into a response with the session's cookies. An app
  * may use one `Response` or `Headers` for all its users, so cookies are only added to a copy.
  */
-import type { EarlyCookie } from "./early-cookie.js";
+import type { EarlyCookie } from "../request/early-cookie.js";
 import { passToNextPage } from "./next-proxy.js";
-import type { SessionRequest, Visit } from "./visit.js";
+import type { SessionRequest, Visit } from "../request/visit.js";
 
 /** Some frameworks bring a Response of their own. */
 export function isResponse(value: unknown): value is Response {

@@ -7,25 +7,29 @@
  */
 import { errorText } from "../messages/mesh-error.js";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import type { ResponseFields } from "./cookie-headers.js";
-import { type CookieJar, JarSessions, setIn } from "./cookie-jar.js";
-import { EarlyCookie } from "./early-cookie.js";
+import type { ResponseFields } from "../request/cookie-headers.js";
+import { type CookieJar, JarSessions, setIn } from "../request/cookie-jar.js";
+import { EarlyCookie } from "../request/early-cookie.js";
 import { answered, isResponse, responseFor } from "./fetch-response.js";
 import { leavePrerender } from "./next-prerender.js";
-import { Session } from "./request-session.js";
-import { SessionAdapter, type SessionOptions, type SubstituteAnswer } from "./session-adapter.js";
-import { type SessionRequest, Visit } from "./visit.js";
+import { Session } from "../request/request-session.js";
+import {
+  SessionAdapter,
+  type SessionOptions,
+  type SubstituteAnswer,
+} from "../request/session-adapter.js";
+import { type SessionRequest, Visit } from "../request/visit.js";
 
-export type { ResponseFields } from "./cookie-headers.js";
-export type { CookieJar, JarAttributes } from "./cookie-jar.js";
+export type { ResponseFields } from "../request/cookie-headers.js";
+export type { CookieJar, JarAttributes } from "../request/cookie-jar.js";
 export {
   type SessionFailure,
   SessionWriteError,
   type SubstituteAnswer,
-} from "./session-adapter.js";
-export type { Callback, Session } from "./request-session.js";
-export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
-export type { SessionRequest } from "./visit.js";
+} from "../request/session-adapter.js";
+export type { Callback, Session } from "../request/request-session.js";
+export type { CookieAttributes, SessionCookie } from "../request/session-cookie.js";
+export type { SessionRequest } from "../request/visit.js";
 
 /**
  * The attributes of your sessions. Add yours by

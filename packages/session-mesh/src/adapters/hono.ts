@@ -6,17 +6,17 @@
 import type { Context, MiddlewareHandler } from "hono";
 import type { MeshOrPromise } from "../node/require-mesh.js";
 import { answered } from "./fetch-response.js";
-import type { Session } from "./request-session.js";
-import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
-import { Visit } from "./visit.js";
+import type { Session } from "../request/request-session.js";
+import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";
+import { Visit } from "../request/visit.js";
 
 export {
   type SessionFailure,
   SessionWriteError,
   type SubstituteAnswer,
-} from "./session-adapter.js";
-export type { Callback, Session } from "./request-session.js";
-export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
+} from "../request/session-adapter.js";
+export type { Callback, Session } from "../request/request-session.js";
+export type { CookieAttributes, SessionCookie } from "../request/session-cookie.js";
 
 /**
  * The attributes of your sessions. Add yours by

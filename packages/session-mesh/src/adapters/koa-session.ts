@@ -1,6 +1,6 @@
 /** The members of koa-session whose absence would let an app fail silently. */
 import { setOwn } from "../sessions/counter-handle.js";
-import { Session } from "./request-session.js";
+import { Session } from "../request/request-session.js";
 
 /**
  * The class of one app's sessions. Neither `isNew` nor `maxAge` is reserved: an attribute that has

@@ -6,18 +6,18 @@
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
 import { logLine } from "../messages/log-lines.js";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import { serveSession } from "./hold-response.js";
+import { serveSession } from "../request/hold-response.js";
 import { koaSessionClass } from "./koa-session.js";
-import { replaceAttributes, type Session } from "./request-session.js";
-import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
+import { replaceAttributes, type Session } from "../request/request-session.js";
+import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";
 
 export {
   type SessionFailure,
   SessionWriteError,
   type SubstituteAnswer,
-} from "./session-adapter.js";
-export type { Callback, Session } from "./request-session.js";
-export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
+} from "../request/session-adapter.js";
+export type { Callback, Session } from "../request/request-session.js";
+export type { CookieAttributes, SessionCookie } from "../request/session-cookie.js";
 
 /**
  * The attributes of your sessions. Add yours by

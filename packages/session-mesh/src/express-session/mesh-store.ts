@@ -12,7 +12,7 @@ import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import { logLine } from "../messages/log-lines.js";
-import { checkCookieLife } from "../adapters/long-cookies.js";
+import { checkCookieLife } from "../request/long-cookies.js";
 import { open } from "../sessions/baseline.js";
 import { type ExpiryListener, requireListener } from "../sessions/expiry-listeners.js";
 import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";

@@ -11,8 +11,8 @@ import {
   emptyAnswer,
   headersOf,
   type RefusalStatus,
-} from "../adapters/empty-answer.js";
-import { gateResponse } from "../adapters/socket-gate.js";
+} from "../request/empty-answer.js";
+import { gateResponse } from "../request/socket-gate.js";
 import { MeshStoreError } from "./store-options.js";
 
 /** The parts of Express' request that are needed. */

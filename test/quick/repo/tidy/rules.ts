@@ -57,7 +57,7 @@ const CORE_LAYERS = `
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `
   messages values runtime servers transports webrtc sessions storage health settings
-  node deploy adapters express-session observe command browser testing records internal index`;
+  node deploy request adapters express-session observe command browser testing records internal index`;
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
@@ -181,7 +181,8 @@ export function frameworkTypesOnly(
   dependencies: readonly string[],
 ): Findings {
   return files
-    .filter(({ path }) => path.startsWith("packages/session-mesh/src/adapters/") && !isTest(path))
+    .filter(({ path }) => /^packages\/session-mesh\/src\/(adapters|request)\//.test(path))
+    .filter(({ path }) => !isTest(path))
     .flatMap(({ path, text }) =>
       [...text.matchAll(PACKAGE_IMPORT)]
         .filter(([, name = ""]) => !dependencies.includes(name))

@@ -8,11 +8,11 @@ import { createPrng, type Prng } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { inspectUpdate } from "../../../../packages/core/src/session/document/codec.js";
 import { SessionDocument } from "../../../../packages/core/src/session/document/document.js";
-import { requestCookies } from "../../../../packages/session-mesh/src/adapters/cookie-headers.js";
+import { requestCookies } from "../../../../packages/session-mesh/src/request/cookie-headers.js";
 import {
   decodeRevisions,
   encodeRevisions,
-} from "../../../../packages/session-mesh/src/adapters/version-cookies.js";
+} from "../../../../packages/session-mesh/src/request/version-cookies.js";
 import { changeBytes, noise } from "./hostile-frames.js";
 import { fuzzSeeds } from "./seeds.js";
 

@@ -13,8 +13,8 @@ import * as forExpress from "../../../../packages/session-mesh/src/adapters/expr
 import * as forFastify from "../../../../packages/session-mesh/src/adapters/fastify.js";
 import * as forFetch from "../../../../packages/session-mesh/src/adapters/fetch.js";
 import * as forKoa from "../../../../packages/session-mesh/src/adapters/koa.js";
-import type { Session } from "../../../../packages/session-mesh/src/adapters/request-session.js";
-import type { SessionOptions } from "../../../../packages/session-mesh/src/adapters/session-adapter.js";
+import type { Session } from "../../../../packages/session-mesh/src/request/request-session.js";
+import type { SessionOptions } from "../../../../packages/session-mesh/src/request/session-adapter.js";
 import type { Mesh } from "../../../../packages/session-mesh/src/node/mesh.js";
 import type { Server } from "../server.js";
 import { assignGroup, assignObject, TOGETHER, wholeValuesIn } from "../whole-values.js";

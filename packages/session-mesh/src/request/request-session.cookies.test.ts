@@ -2,7 +2,7 @@
  * The session's cookie: signed, rotated, marked secure where it should be, set and cleared when due.
  */
 import type { Express } from "express";
-import { meshSession, type MeshSessionOptions, sessionOf } from "./express.js";
+import { meshSession, type MeshSessionOptions, sessionOf } from "../adapters/express.js";
 import { expect, test } from "vitest";
 import {
   type App,

@@ -2,8 +2,8 @@
 import { connect } from "node:net";
 import express, { type Express } from "express";
 import type { Event, Mesh } from "../index.js";
-import { meshSession, type MeshSessionOptions, sessionOf } from "./express.js";
-import type { SessionFailure } from "./express.js";
+import { meshSession, type MeshSessionOptions, sessionOf } from "../adapters/express.js";
+import type { SessionFailure } from "../adapters/express.js";
 import { expect, test } from "vitest";
 import {
   type App,

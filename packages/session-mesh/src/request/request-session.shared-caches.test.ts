@@ -1,6 +1,6 @@
 /** Which responses carry cookies when a cache between server and user may store them. */
 import type { Express } from "express";
-import { type MeshSessionOptions, sessionOf } from "./express.js";
+import { type MeshSessionOptions, sessionOf } from "../adapters/express.js";
 import { expect, test } from "vitest";
 import { Browser, dataOf, SECRET, serveApp, startApps } from "../../../../test/kit/index.js";
 

@@ -15,8 +15,8 @@ import { CuttableNetwork } from "../testing/cuttable-network.js";
 import type { TestNodeOptions } from "../testing/index.js";
 import { MovableClock } from "../testing/movable-clock.js";
 import { requestCookies } from "./cookie-headers.js";
-import { type CookieJar, meshSession } from "./fetch.js";
-import { koaSessionClass } from "./koa-session.js";
+import { type CookieJar, meshSession } from "../adapters/fetch.js";
+import { koaSessionClass } from "../adapters/koa-session.js";
 import { replaceAttributes, Session, type SessionHost } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 

@@ -11,8 +11,8 @@ import {
   startNode,
   until,
 } from "../../../../test/kit/index.js";
-import { meshSession, sessionOf } from "./express.js";
-import { meshSession as fetchSession } from "./fetch.js";
+import { meshSession, sessionOf } from "../adapters/express.js";
+import { meshSession as fetchSession } from "../adapters/fetch.js";
 
 test("P3: a response waits for the end of an id that the handler has not awaited", async () => {
   const { a, cluster } = await startApps({
