@@ -46,6 +46,7 @@ import {
   type ResponseFields,
   type VerifiedId,
 } from "./cookie-headers.js";
+import { PendingWrites } from "./pending-writes.js";
 import {
   failureOf,
   type SessionAdapter,
@@ -824,25 +825,6 @@ export class Session {
 
   #reportLate(error: unknown): void {
     this.#host.answerTo(failureOf(error, true));
-  }
-}
-
-/** Saves and logouts that a handler started. The response waits for them. */
-class PendingWrites {
-  readonly running: Set<Promise<unknown>> = new Set();
-  degraded: AckResult | undefined;
-  /** A logout or login that failed must not be answered as a success. */
-  logoutError: unknown;
-
-  add<T extends AckResult>(work: Promise<T>): Promise<T> {
-    const tracked = work.then((result) => {
-      if (result.degraded) this.degraded = result;
-      return result;
-    });
-    this.running.add(tracked);
-    const done = (): void => void this.running.delete(tracked);
-    tracked.then(done, done);
-    return tracked;
   }
 }
 
