@@ -20,7 +20,8 @@ import type { Limits } from "./config.js";
 import { assert } from "./errors.js";
 import type { EventBody } from "./events.js";
 import { isSessionId, type Millis, type SessionId } from "./ids.js";
-import type { CommitResult, LocalCommit, SessionDescription } from "./local/local-sessions.js";
+import type { CommitResult, LocalCommit } from "./local/local-sessions.js";
+import type { SessionDescription } from "./local/session-state.js";
 import type { ShellFields } from "./messages.js";
 import { CUTOFF } from "./session/life/field-names.js";
 

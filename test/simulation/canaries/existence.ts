@@ -170,7 +170,8 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
       {
         file: `${CORE}/local/local-sessions.ts`,
         find: `    if (table.tombstone(session)) return { status: "gone" };\n`,
-        replace: `    if (toReadResult(this.get(session, "live")).status !== "found") return { status: "gone" };\n`,
+        replace: `    const state = this.get(session, "live");
+    if (state.status !== "held" || state.lifetime !== "live") return { status: "gone" };\n`,
       },
     ],
   },

@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "../config.js";
 import { hlcFromMillis } from "../ids.js";
-import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
+import type { LocalCommit } from "./local-sessions.js";
+import { type SessionState, toReadResult } from "./session-state.js";
 import type { DeltaItem, StateItem } from "../messages.js";
 import { TestRuntime } from "../model/node.suite.js";
 import { diff } from "../session/document/diff.js";

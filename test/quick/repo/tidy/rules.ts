@@ -49,7 +49,7 @@ const CORE_LAYERS = `
   replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk
   budgets/inference budgets/tombstone-holds budgets
-  local/id-reuse local/renewals local/local-sessions local
+  local/id-reuse local/renewals local/session-state local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
   reads/open reads
   key-owners components replica-status replica revocations index`;

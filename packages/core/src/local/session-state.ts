@@ -1,0 +1,233 @@
+/** What a read finds: a session at one moment, by reference or as plain data. */
+import type { SessionDigest } from "../events.js";
+import type { Bytes, Hlc, Millis } from "../ids.js";
+import type { Envelope, VersionVector } from "../messages.js";
+import { endClockIn, exactEndIn } from "../session/life/exact-end.js";
+import { expiresAtMs, type Lifetime, touchQuantum } from "../session/life/expiry.js";
+import { generationsIn, hasGenerations, isDeleted } from "../session/life/generations.js";
+import { hasLives, shownSince } from "../session/life/lives.js";
+import type { PackedRead } from "../session/table/packed-read.js";
+import type { Session } from "../session/table/session.js";
+import { readSnapshot, type Snapshot, type View } from "../session/document/view.js";
+import { isSuperseded, type Renewal } from "./renewals.js";
+
+/** A copy of a live session, or the reason why there is none. */
+export type ReadResult =
+  | (Snapshot & {
+      readonly status: "found";
+      readonly createdAtMs: Millis;
+      readonly expiresAtMs: Millis;
+      readonly absoluteExpiresAtMs: Millis;
+      readonly idleMs: Millis;
+      /** How many commits of each writer are in it. */
+      readonly revisions: VersionVector;
+      /** The session is a stand-in: its original may be on an unreachable member (P9). */
+      readonly isStandIn: boolean;
+    })
+  | { readonly status: "absent" | "expired" }
+  | {
+      readonly status: "destroyed";
+      /** When the session was regenerated under another id; 0 if it was not. */
+      readonly regeneratedAtMs: Millis;
+    };
+
+/** What is known of a session without opening its document. */
+export interface SessionDescription {
+  readonly lifetime: Lifetime;
+  /** Nodes with the same digest have the same session. */
+  readonly digest: SessionDigest;
+  readonly createdAtMs: Millis;
+  readonly expiresAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
+  readonly idleMs: Millis;
+  /** How many commits of each writer are in it. */
+  readonly revisions: VersionVector;
+  /** The named fields of the shell and of newer versions. They can come from peers: validate them. */
+  readonly fields: Envelope["named"];
+}
+
+/** A session by reference, expired or not. */
+export type LookResult =
+  | (SessionDescription & {
+      readonly status: "held";
+      /** The visible content, if any. Do not change it or its bytes. */
+      readonly root: View | undefined;
+    })
+  | { readonly status: "absent" }
+  | { readonly status: "destroyed"; readonly regeneratedAtMs: Millis };
+
+/**
+ * How much of a session to read. Content has to be unpacked, so `live` leaves it out for a session
+ * that has expired, and `envelope` always does. `value` is like `live` for a reader that needs only
+ * `snapshot()` and no `root`, so the session can stay packed.
+ */
+export type ReadDepth = "envelope" | "value" | "live" | "content";
+
+/** A session at one moment, or the reason why there is none. */
+export type SessionLookup = SessionState | Exclude<LookResult, { status: "held" }>;
+
+/** A session at one moment, by reference. Later changes leave it as it is. */
+export class SessionState {
+  readonly status = "held" as const;
+  readonly lifetime: Lifetime;
+  readonly revisions: VersionVector;
+  readonly fields: Envelope["named"];
+  readonly createdAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
+  /** The visible content, if it was read and there is any. Do not change it or its bytes. */
+  readonly root: View | undefined;
+  readonly #packed: PackedRead | undefined;
+  readonly #session: Session;
+  readonly #idleMs: Millis;
+  readonly #idleStamp: Envelope["idleStamp"];
+  readonly #touchedAtMs: Millis;
+  readonly #stateVector: VersionVector;
+  #digest: SessionDigest | undefined;
+  #renewal: Renewal | undefined;
+
+  /** @internal */
+  constructor(session: Session, lifetime: Lifetime, root: View | undefined, packed?: PackedRead) {
+    this.lifetime = lifetime;
+    this.revisions = session.revisions;
+    this.fields = session.named;
+    this.createdAtMs = session.createdAtMs;
+    this.absoluteExpiresAtMs = session.absoluteExpiresAtMs;
+    this.root = root;
+    this.#packed = packed;
+    this.#session = session;
+    this.#idleMs = session.idleMs;
+    this.#idleStamp = session.idleStamp;
+    this.#touchedAtMs = session.touchedAtMs;
+    this.#stateVector = session.digestedUnder(session);
+    this.#digest = session.knownDigest;
+  }
+
+  /** @internal Makes the lifetimes include a renewal that has not been committed yet. */
+  renewedBy(renewal: Renewal | undefined): this {
+    if (renewal && !isSuperseded(renewal, this)) this.#renewal = renewal;
+    return this;
+  }
+
+  /** Built on demand, since most reads do not need it (the read row of the benchmarks). */
+  get #envelope(): Envelope {
+    return {
+      createdAtMs: this.createdAtMs,
+      absoluteExpiresAtMs: this.absoluteExpiresAtMs,
+      idleMs: this.#idleMs,
+      idleStamp: this.#idleStamp,
+      touchedAtMs: this.#touchedAtMs,
+      revisions: this.revisions,
+      named: this.fields,
+    };
+  }
+
+  /** The content as fresh plain data, and the base for its diff. */
+  snapshot(): Snapshot {
+    return this.#packed ? this.#packed.snapshot() : readSnapshot(this.root);
+  }
+
+  get expiresAtMs(): Millis {
+    const committedMs = expiresAtMs(this.#envelope);
+    if (!this.#renewal) return committedMs;
+    const renewedMs = touchQuantum(this.#renewal.usedAtMs, this.idleMs) + this.idleMs;
+    return Math.min(Math.max(committedMs, renewedMs), this.absoluteExpiresAtMs);
+  }
+
+  /** A text that changes with the visible content and the idle time, but not with a plain renewal. */
+  get contentVersion(): string {
+    const entries = `${this.createdAtMs}/${this.idleMs}/${this.#stateVector.join(".")}`;
+    const since = hasLives(this.fields) ? shownSince(this.#envelope) : undefined;
+    // Stand-ins and generations hide and show content without a new entry.
+    const mayHide = since !== undefined || this.hasGenerations;
+    return mayHide ? `${entries}/${this.revisions.join(".")}/${since ?? ""}` : entries;
+  }
+
+  get idleMs(): Millis {
+    return generationsIn(this.fields)?.ttlMs || this.#idleMs;
+  }
+
+  /**
+   * The exact expiry, from the generations or `EXACT_END`. It is undefined if the session never
+   * expires, and in the past if it is deleted.
+   */
+  get exactEndMs(): Millis | undefined {
+    const endMs = this.#renewal?.end?.toMs ?? exactEndIn(this.fields, this.#idleMs);
+    return Number.isFinite(endMs) ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
+  }
+
+  /** @internal */
+  get endClock(): Hlc {
+    return endClockIn(this.fields);
+  }
+
+  /** Whether it is a single generation that still has the expiry which it was created with. */
+  get hasFirstExpiry(): boolean {
+    const [only, another] = generationsIn(this.fields)?.all ?? [];
+    return only !== undefined && !another && only.stamp?.hlc === only.born;
+  }
+
+  /** Whether it can be deleted and created again. */
+  get hasGenerations(): boolean {
+    return hasGenerations(this.fields);
+  }
+
+  /** Whether all generations have ended. The session is then kept only to record the deletion. */
+  get isDeleted(): boolean {
+    return isDeleted(this.fields);
+  }
+
+  /** The session's approximate size when it is packed. */
+  get bytes(): Bytes {
+    return this.#session.takenBytes;
+  }
+
+  /** The clock of the latest commit to it on any node, as of now. */
+  get clock(): Hlc {
+    return this.#session.hlcMax;
+  }
+
+  /** Whether the session is a stand-in, whose original may be on an unreachable member (P9). */
+  get isStandIn(): boolean {
+    return hasLives(this.fields) && shownSince(this.#envelope) !== undefined;
+  }
+
+  get digest(): SessionDigest {
+    return (this.#digest ??= this.#session.digestOf(this.#stateVector, this.#envelope));
+  }
+}
+
+/** A live session as plain data. */
+export function toReadResult(state: SessionLookup): ReadResult {
+  if (state.status !== "held") return state;
+  if (state.lifetime !== "live") return { status: "expired" };
+  const { createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, isStandIn } = state;
+  const { value, base } = state.snapshot();
+  return {
+    status: "found",
+    value,
+    base,
+    createdAtMs,
+    expiresAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    revisions,
+    isStandIn,
+  };
+}
+
+/** A state as a plain object, which can be spread and serialized. */
+export function toDescription(state: SessionState): SessionDescription {
+  const { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields } =
+    state;
+  const { digest } = state;
+  return {
+    lifetime,
+    createdAtMs,
+    expiresAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    revisions,
+    fields,
+    digest,
+  };
+}
