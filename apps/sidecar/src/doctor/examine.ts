@@ -15,11 +15,11 @@ import { meshOptions } from "../daemon/serve.js";
 import { isPortOfOtherUser, listenProblem } from "../machine/address.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable, requireRoot } from "../host/system.js";
-import { findBases } from "../tomcat/install/find.js";
-import { findOverrides } from "../tomcat/install/overrides.js";
-import { runningTomcats } from "../tomcat/install/processes.js";
+import { findBases } from "../tomcat/local/find.js";
+import { findOverrides } from "../tomcat/local/overrides.js";
+import { runningTomcats } from "../tomcat/local/processes.js";
 import { reviewTomcats } from "../tomcat/install/review.js";
-import { realOf } from "../tomcat/release/running-tomcat.js";
+import { realOf } from "../tomcat/local/running-tomcat.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
 import { memoryChecks } from "./memory.js";
 

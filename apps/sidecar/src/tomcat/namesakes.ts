@@ -18,11 +18,11 @@ import {
   defaultName,
   deployedManager,
   nameInMesh,
-} from "./release/application.js";
-import { realOf, tomcatInFiles } from "./release/running-tomcat.js";
-import { isMeshManager } from "./install/context-xml.js";
+} from "./local/application.js";
+import { realOf, tomcatInFiles } from "./local/running-tomcat.js";
+import { isMeshManager } from "./local/context-xml.js";
 import type { KeyFile } from "./install/key-copy.js";
-import { findOverrides } from "./install/overrides.js";
+import { findOverrides } from "./local/overrides.js";
 
 /** Lines for `install`, which also works without a sidecar. */
 export async function namesakeAdvice(base: string): Promise<string[]> {

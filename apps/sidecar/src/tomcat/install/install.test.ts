@@ -14,15 +14,15 @@ import { VERSION } from "session-mesh/internal";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { TOMCAT_KEY_FILE, USERS_FOLDER } from "../../host/layout.js";
 import { grant } from "../grant.js";
-import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
-import { findBase, findVersion } from "./find.js";
+import { managerLine, managersOf, withManager, withoutManager } from "../local/context-xml.js";
+import { findBase, findVersion } from "../local/find.js";
 import { installTomcat, uninstallTomcat } from "./install.js";
 import { asReported } from "../../machine/tomcat-keys.js";
 import { adviceOn, reviewKeys } from "../namesakes.js";
-import { findOverrides } from "./overrides.js";
+import { findOverrides } from "../local/overrides.js";
 import { reviewTomcat } from "./review.js";
 import { pathWarnings } from "./secret-paths.js";
-import { earlyConnectors, withLateBinding, withoutLateBinding } from "./server-xml.js";
+import { earlyConnectors, withLateBinding, withoutLateBinding } from "../local/server-xml.js";
 
 // These stand for a machine after `join` where no Tomcat runs, and for the jars.
 vi.mock("../../host/layout.js", async (original) => {
@@ -36,7 +36,7 @@ vi.mock("../../machine/machine.js", () => ({
     redis: { listen: [{ host: "127.0.0.1", port: 6_379 }], user: "default" },
   }),
 }));
-vi.mock("./processes.js", async (original) => ({
+vi.mock("../local/processes.js", async (original) => ({
   ...(await original<object>()),
   runningTomcats: () => [],
 }));

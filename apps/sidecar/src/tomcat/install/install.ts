@@ -19,17 +19,22 @@ import {
   managersOf,
   withManager,
   withoutManager,
-} from "./context-xml.js";
-import { accessForTomcat, findBase, findVersion } from "./find.js";
+} from "../local/context-xml.js";
+import { accessForTomcat, findBase, findVersion } from "../local/find.js";
 import { hasOwnKeys, KeyCopy, type KeyFile, keyFileOfTomcat } from "./key-copy.js";
-import { resolveRootLinks } from "./links.js";
+import { resolveRootLinks } from "../local/links.js";
 import { orderWarnings, removeOrder, writeOrder } from "./order.js";
-import { findOverrides, type Override } from "./overrides.js";
-import { runningTomcats, stopTomcat, type TomcatProcess } from "./processes.js";
+import { findOverrides, type Override } from "../local/overrides.js";
+import { runningTomcats, stopTomcat, type TomcatProcess } from "../local/processes.js";
 import { adviceFor } from "./review.js";
 import { isSameFile, SECRET_PATHS } from "./secret-paths.js";
-import { hasMeshValve, hasRoute, withLateBinding, withoutLateBinding } from "./server-xml.js";
-import { findUnit } from "./units.js";
+import {
+  hasMeshValve,
+  hasRoute,
+  withLateBinding,
+  withoutLateBinding,
+} from "../local/server-xml.js";
+import { findUnit } from "../local/units.js";
 
 interface InstallFlags {
   readonly restart?: boolean;

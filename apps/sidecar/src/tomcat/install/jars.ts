@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type { Check } from "session-mesh/command";
 import { VERSION } from "session-mesh/internal";
-import { readEntry } from "./archive.js";
-import { entriesOf } from "./overrides.js";
+import { readEntry } from "../local/archive.js";
+import { entriesOf } from "../local/overrides.js";
 
 /** Jars before 0.9 lack it. */
 const DRAIN_CLASS = "sessionmesh/tomcat/internal/drain/Ports.class";

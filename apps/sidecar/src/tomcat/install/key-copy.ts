@@ -10,8 +10,8 @@ import { KEY_COPIES_FOLDER, TOKEN_FILE, TOMCAT_KEY_FILE, USERS_FOLDER } from "..
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { decodeToken } from "../../machine/token.js";
 import { keysIn, linesOf } from "../../machine/tomcat-keys.js";
-import { findBases } from "./find.js";
-import { entriesOf } from "./overrides.js";
+import { findBases } from "../local/find.js";
+import { entriesOf } from "../local/overrides.js";
 import { SECRET_PATHS } from "./secret-paths.js";
 
 export const keyFileOfTomcat = (base: string): string => join(base, SECRET_PATHS.keyFile);

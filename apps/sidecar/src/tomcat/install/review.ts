@@ -3,14 +3,14 @@ import { accessSync, constants, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Check } from "session-mesh/command";
 import { isReadable } from "../../host/system.js";
-import { isMeshManager, managersOf } from "./context-xml.js";
-import { findBases } from "./find.js";
+import { isMeshManager, managersOf } from "../local/context-xml.js";
+import { findBases } from "../local/find.js";
 import { jarChecks, lacksDrain } from "./jars.js";
 import { lacksOrder, orderWarnings } from "./order.js";
 import { pathWarnings } from "./secret-paths.js";
-import { earlyConnectors, hasRoute, portOf, withLateBinding } from "./server-xml.js";
-import { findUnit, scriptSecondsOf, timeoutSecondsOf } from "./units.js";
-import { entitiesIn } from "./xml.js";
+import { earlyConnectors, hasRoute, portOf, withLateBinding } from "../local/server-xml.js";
+import { findUnit, scriptSecondsOf, timeoutSecondsOf } from "../local/units.js";
+import { entitiesIn } from "../local/xml.js";
 
 /** The Manager's defaults. */
 const NOTICE_MS = 7_000;

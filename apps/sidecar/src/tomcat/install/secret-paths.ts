@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
 import { hasContent } from "../../host/changes.js";
 import { isReadable } from "../../host/system.js";
-import { managerLine } from "./context-xml.js";
+import { managerLine } from "../local/context-xml.js";
 
 /** The Manager resolves them against CATALINA_BASE. */
 export const SECRET_PATHS = {

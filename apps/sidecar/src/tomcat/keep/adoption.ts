@@ -1,7 +1,7 @@
 /** Follows the adoption of one application's sessions. The jar's `AdoptionReport` has the lines. */
 import { existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { asUser, type User } from "../release/rights.js";
+import { asUser, type User } from "../local/rights.js";
 import { fieldsOf, type Listed } from "./keeper.js";
 
 /** More than the last whole line. */

@@ -9,11 +9,11 @@ vi.mock("session-mesh/internal", async (original) => ({
   }),
   askCluster: async () => ({ members: [], vanished: [] }),
 }));
-vi.mock("../release/lock.js");
-vi.mock("../release/tomcat-log.js");
-vi.mock("../release/application.js", () => ({ applicationsOf: () => [] }));
-vi.mock("../install/overrides.js", () => ({ findOverrides: () => [] }));
-vi.mock("../release/running-tomcat.js", () => ({
+vi.mock("../local/lock.js");
+vi.mock("../local/tomcat-log.js");
+vi.mock("../local/application.js", () => ({ applicationsOf: () => [] }));
+vi.mock("../local/overrides.js", () => ({ findOverrides: () => [] }));
+vi.mock("../local/running-tomcat.js", () => ({
   findRunningTomcat: async () => ({ base: "/srv/tomcat" }),
   processesOf: () => [],
 }));

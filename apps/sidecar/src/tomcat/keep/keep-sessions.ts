@@ -5,14 +5,14 @@ import { askCluster, type ClusterReport, findLocalNodes } from "session-mesh/int
 import { say } from "../../host/changes.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import type { Keeping, Stopping } from "../install/install.js";
-import { unitOf } from "../install/processes.js";
-import { findOverrides } from "../install/overrides.js";
-import { killSecondsOf, stopsByScript } from "../install/units.js";
-import { type Application, applicationsOf, takesGlobalManager } from "../release/application.js";
-import { lock } from "../release/lock.js";
+import { unitOf } from "../local/processes.js";
+import { findOverrides } from "../local/overrides.js";
+import { killSecondsOf, stopsByScript } from "../local/units.js";
+import { type Application, applicationsOf, takesGlobalManager } from "../local/application.js";
+import { lock } from "../local/lock.js";
 import { LAUNCH_MS, WAIT_SECONDS } from "../release/rollout.js";
-import { findRunningTomcat, processesOf, type RunningTomcat } from "../release/running-tomcat.js";
-import { followLog } from "../release/tomcat-log.js";
+import { findRunningTomcat, processesOf, type RunningTomcat } from "../local/running-tomcat.js";
+import { followLog } from "../local/tomcat-log.js";
 import { Adoption, amount, removePacked } from "./adoption.js";
 import { INTERRUPTED, Keeper, type Listed, MESH_MANAGER } from "./keeper.js";
 

@@ -13,16 +13,16 @@ import {
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isMeshManager } from "../install/context-xml.js";
+import { isMeshManager } from "../local/context-xml.js";
 import {
   type Application,
   deployedManager,
   isRootsChoice,
   KEEPER_PREFIX,
   newApplications,
-} from "../release/application.js";
-import { asUser, canChange, openFolder } from "../release/rights.js";
-import type { RunningTomcat } from "../release/running-tomcat.js";
+} from "../local/application.js";
+import { asUser, canChange, openFolder } from "../local/rights.js";
+import type { RunningTomcat } from "../local/running-tomcat.js";
 
 const POLL_MS = 50;
 const ANSWER_MS = 30_000;

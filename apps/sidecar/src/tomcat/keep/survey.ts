@@ -2,14 +2,14 @@
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { isMeshManager } from "../install/context-xml.js";
-import { findVersion } from "../install/find.js";
+import { isMeshManager } from "../local/context-xml.js";
+import { findVersion } from "../local/find.js";
 import { readJar } from "../install/install.js";
-import { applicationsOf, deployedManager, findApplication } from "../release/application.js";
+import { applicationsOf, deployedManager, findApplication } from "../local/application.js";
 import { type CheckFlags, EXIT } from "../release/check.js";
-import { lock } from "../release/lock.js";
+import { lock } from "../local/lock.js";
 import { WAIT_SECONDS } from "../release/rollout.js";
-import { findRunningTomcat, type RunningTomcat } from "../release/running-tomcat.js";
+import { findRunningTomcat, type RunningTomcat } from "../local/running-tomcat.js";
 import { namesWithOwnManager } from "./keep-sessions.js";
 import { Keeper, MESH_MANAGER } from "./keeper.js";
 import {

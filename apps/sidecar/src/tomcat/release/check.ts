@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { isMeshManager } from "../install/context-xml.js";
-import { type Application, defaultName, findApplication, managerOf } from "./application.js";
-import { asUser } from "./rights.js";
+import { isMeshManager } from "../local/context-xml.js";
+import { type Application, defaultName, findApplication, managerOf } from "../local/application.js";
+import { asUser } from "../local/rights.js";
 import { askSpread } from "./spread.js";
-import { findRunningTomcat } from "./running-tomcat.js";
+import { findRunningTomcat } from "../local/running-tomcat.js";
 import { runTrial, type Trial, type TrialLimits } from "./trial.js";
 import { readWar, unpackCode, type War } from "./war.js";
 

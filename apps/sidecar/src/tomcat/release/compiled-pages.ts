@@ -1,7 +1,7 @@
 /** Compiled JSPs that would outlive their release, as after a start of Tomcat by root. */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { asUser, canChange, type User } from "./rights.js";
+import { asUser, canChange, type User } from "../local/rights.js";
 import type { Contents } from "./war.js";
 
 const SOURCE = /\.(jsp|tag)[fx]?$/;

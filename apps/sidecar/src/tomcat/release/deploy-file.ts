@@ -2,7 +2,7 @@
 import { fchmodSync, fchownSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import type { User } from "./rights.js";
+import type { User } from "../local/rights.js";
 
 const LOOK_MS = 20;
 const READ_BYTES = 4_096;

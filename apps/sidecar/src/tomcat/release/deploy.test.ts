@@ -5,14 +5,14 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { deployVerb } from "./deploy.js";
 import { warOf, write } from "./model-tomcat.suite.js";
-import { findRunningTomcat, type RunningTomcat } from "./running-tomcat.js";
+import { findRunningTomcat, type RunningTomcat } from "../local/running-tomcat.js";
 
 vi.mock("../../host/interrupts.js");
-vi.mock("./running-tomcat.js", async (original) => ({
+vi.mock("../local/running-tomcat.js", async (original) => ({
   ...(await original<object>()),
   findRunningTomcat: vi.fn(),
 }));
-vi.mock("./lock.js", () => ({ lock: () => {} }));
+vi.mock("../local/lock.js", () => ({ lock: () => {} }));
 // The first step after the search for the application.
 vi.mock("./layout.js", () => ({
   layoutOf: ({ connectors }: { connectors: string[] }) => {

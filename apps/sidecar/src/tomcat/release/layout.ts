@@ -9,12 +9,12 @@ import {
   applicationsOf,
   compiledPagesOf,
   isRootsChoice,
-} from "./application.js";
+} from "../local/application.js";
 import { KeptFile } from "./kept-file.js";
 import { walk } from "./own-files.js";
 import type { Layout } from "./release-files.js";
-import { asRoot, asUser, canChange, openFolder } from "./rights.js";
-import { realOf, type RunningTomcat } from "./running-tomcat.js";
+import { asRoot, asUser, canChange, openFolder } from "../local/rights.js";
+import { realOf, type RunningTomcat } from "../local/running-tomcat.js";
 import { trackedMsOf } from "./war.js";
 
 const COPIES = "session-mesh-kept";

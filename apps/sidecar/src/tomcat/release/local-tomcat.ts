@@ -1,14 +1,14 @@
 /** The Tomcat of this machine, as a rollout uses it. */
 import { setTimeout as delay } from "node:timers/promises";
 import { say } from "../../host/changes.js";
-import { starterOf, stopTomcat, unitOf } from "../install/processes.js";
-import { type Application, isRootsChoice } from "./application.js";
+import { starterOf, stopTomcat, unitOf } from "../local/processes.js";
+import { type Application, isRootsChoice } from "../local/application.js";
 import { DeployFile } from "./deploy-file.js";
 import { askPage, askAppStatus } from "./probe.js";
-import { openFolder } from "./rights.js";
+import { openFolder } from "../local/rights.js";
 import type { Tomcat } from "./rollout.js";
-import { processesOf } from "./running-tomcat.js";
-import { followLog } from "./tomcat-log.js";
+import { processesOf } from "../local/running-tomcat.js";
+import { followLog } from "../local/tomcat-log.js";
 
 /** A start that hangs keeps Tomcat from ending. This leaves time for the drain. */
 const HUNG_STOP_MS = 30_000;

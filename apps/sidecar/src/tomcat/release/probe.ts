@@ -3,7 +3,7 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { text } from "node:stream/consumers";
 import { setupError } from "../../host/setup-error.js";
-import type { Application } from "./application.js";
+import type { Application } from "../local/application.js";
 import { type PageAnswer, visit } from "./page.js";
 import { stampOf } from "./war.js";
 

@@ -1,6 +1,6 @@
 /** The reasons to refuse a release, as functions of what the command has found. */
 import { setupError } from "../../host/setup-error.js";
-import type { Application } from "./application.js";
+import type { Application } from "../local/application.js";
 import type { Page } from "./page.js";
 import type { AppStatus } from "./probe.js";
 import type { RolloutFlags } from "./rollout.js";

@@ -3,11 +3,11 @@ import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
 import { SetupError } from "../../host/setup-error.js";
-import type { Application } from "./application.js";
+import type { Application } from "../local/application.js";
 import { changesPages, emptyFolder, hasStuckFile } from "./compiled-pages.js";
 import type { KeptFile } from "./kept-file.js";
 import { firstOwnFile } from "./own-files.js";
-import { asUser, type User } from "./rights.js";
+import { asUser, type User } from "../local/rights.js";
 import { UnpackedFolder } from "./unpacked-folder.js";
 import { type Contents, contentsOf, readWar, type War } from "./war.js";
 

@@ -4,14 +4,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { findLocalNodes } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
 import { stoppedNote } from "../install/install.js";
-import { unitOf } from "../install/processes.js";
-import { type Application, applicationsOf } from "./application.js";
+import { unitOf } from "../local/processes.js";
+import { type Application, applicationsOf } from "../local/application.js";
 import { awaitComeback, hasStarted, type AppObservation } from "./comeback.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
 import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { WAIT_SECONDS } from "./rollout.js";
-import { findRunningTomcat, processesOf } from "./running-tomcat.js";
-import { followLog } from "./tomcat-log.js";
+import { findRunningTomcat, processesOf } from "../local/running-tomcat.js";
+import { followLog } from "../local/tomcat-log.js";
 
 /** A sidecar that has just restarted has heard of every application after this long. */
 const REPORT_MS = 3_000;

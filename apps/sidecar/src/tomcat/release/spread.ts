@@ -1,7 +1,7 @@
 /** Asks this machine's sidecar how an application is on all Tomcats. */
 import { applicationRows, askCluster, findLocalNodes } from "session-mesh/internal";
-import { type Application, nameInMesh } from "./application.js";
-import { realOf } from "./running-tomcat.js";
+import { type Application, nameInMesh } from "../local/application.js";
+import { realOf } from "../local/running-tomcat.js";
 import type { Spread } from "./turn.js";
 
 /** Undefined if no sidecar that this user can ask knows the application. */

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { basename, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setupError } from "../../host/setup-error.js";
-import { expand, OPTION_VARIABLES, type RunningTomcat, wordsOf } from "./running-tomcat.js";
+import { expand, OPTION_VARIABLES, type RunningTomcat, wordsOf } from "../local/running-tomcat.js";
 
 const MAIN = "sessionmesh.tomcat.ReleaseCheck";
 const DEFAULT_LOADER = "${catalina.base}/lib,${catalina.base}/lib/*.jar,${catalina.home}/lib/*.jar";

@@ -4,7 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { readCopyList, writeCopyList } from "./copy-list.js";
 import { OwnFiles, pathIn, putCopyBack, walk } from "./own-files.js";
-import { asUser, canChange, type User } from "./rights.js";
+import { asUser, canChange, type User } from "../local/rights.js";
 import { type Contents, isUnpackedFrom, trackedMsOf, unpackAll } from "./war.js";
 
 interface Setting {

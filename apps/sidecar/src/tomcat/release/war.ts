@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSyn
 import { dirname, join } from "node:path";
 import { type UnzipFileInfo, unzipSync } from "fflate";
 import { setupError } from "../../host/setup-error.js";
-import { zipIn } from "../install/archive.js";
+import { zipIn } from "../local/archive.js";
 
 /** Tomcat gives this file the date of the WAR that it has unpacked. */
 export const TRACKER = "META-INF/war-tracker";

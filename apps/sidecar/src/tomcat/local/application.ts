@@ -4,8 +4,8 @@ import { isIPv6 } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
 import type { TomcatFacts } from "session-mesh/internal";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { entriesOf } from "../install/overrides.js";
-import { descendants, type Element } from "../install/xml.js";
+import { entriesOf } from "./overrides.js";
+import { descendants, type Element } from "./xml.js";
 import { asRootWroteIt, readXml, realOf, type RunningTomcat } from "./running-tomcat.js";
 
 /** Begins the name of the application that `install --keep-sessions` deploys for a moment. */

@@ -4,16 +4,16 @@ import { join } from "node:path";
 import { zipSync } from "fflate";
 import { VERSION } from "session-mesh/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { zipIn } from "../install/archive.js";
+import { zipIn } from "./archive.js";
 import { reviewTomcat } from "../install/review.js";
 import { compiledPagesOf, defaultName, findApplication, isRootsChoice } from "./application.js";
-import { layoutOf } from "./layout.js";
-import { warOf, write } from "./model-tomcat.suite.js";
-import { fileOfDoomedVersion } from "./release-files.js";
+import { layoutOf } from "../release/layout.js";
+import { warOf, write } from "../release/model-tomcat.suite.js";
+import { fileOfDoomedVersion } from "../release/release-files.js";
 import type { RunningTomcat } from "./running-tomcat.js";
-import { unpackAll } from "./war.js";
+import { unpackAll } from "../release/war.js";
 
-vi.mock("../install/processes.js", async (original) => ({
+vi.mock("./processes.js", async (original) => ({
   ...(await original<object>()),
   runningTomcats: () => [],
 }));

@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { constants, openSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setupError } from "../../host/setup-error.js";
-import { resolveRootLinks } from "../install/links.js";
-import type { Launch } from "../install/processes.js";
+import { resolveRootLinks } from "./links.js";
+import type { Launch } from "./processes.js";
 
 const STICKY = 0o1000;
 const OWNER_ALL = 0o700;

@@ -3,15 +3,9 @@ import { closeSync, existsSync, fstatSync, openSync, readFileSync, realpathSync 
 import { join } from "node:path";
 import { findLocalNodes, type TomcatFacts } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
-import { accessForTomcat, findBase, FIRST_LOGIN_UID } from "../install/find.js";
-import {
-  type Launch,
-  launchOf,
-  runningTomcats,
-  type TomcatProcess,
-  unitOf,
-} from "../install/processes.js";
-import { type Element, parseRoot } from "../install/xml.js";
+import { accessForTomcat, findBase, FIRST_LOGIN_UID } from "./find.js";
+import { type Launch, launchOf, runningTomcats, type TomcatProcess, unitOf } from "./processes.js";
+import { type Element, parseRoot } from "./xml.js";
 
 /** A JVM takes options from these variables too. */
 export const OPTION_VARIABLES: readonly string[] = [

@@ -2,7 +2,7 @@
 import { closeSync, constants, lstatSync, openSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
 import { query } from "../../host/system.js";
-import { entriesOf } from "../install/overrides.js";
+import { entriesOf } from "./overrides.js";
 import type { RunningTomcat } from "./running-tomcat.js";
 
 const BYTES_MAX = 1 << 20;
