@@ -2,13 +2,13 @@ import { realpathSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
-import { earlyReporter } from "./test/kit/early-reporter.js";
-import { gapsReporter } from "./test/kit/gaps-reporter.js";
-import { isInRun } from "./test/kit/parts.js";
-import { plainExports } from "./test/kit/plain-exports.js";
+import { earlyReporter } from "./test/kit/runner/early-reporter.js";
+import { gapsReporter } from "./test/kit/runner/gaps-reporter.js";
+import { isInRun } from "./test/kit/runner/parts.js";
+import { plainExports } from "./test/kit/runner/plain-exports.js";
 import { sources } from "./test/kit/sources.js";
-import { QUICK, tiersReporter } from "./test/kit/tiers.js";
-import { timesReporter } from "./test/kit/times-reporter.js";
+import { QUICK, tiersReporter } from "./test/kit/runner/tiers.js";
+import { timesReporter } from "./test/kit/runner/times-reporter.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const run = process.env["SESSION_MESH_TESTS"] || undefined;
@@ -41,7 +41,11 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
   return {
     extends: true,
     test: {
-      setupFiles: ["test/kit/patience.ts", "test/kit/no-retry.ts", "test/kit/no-proc.ts"],
+      setupFiles: [
+        "test/kit/runner/patience.ts",
+        "test/kit/runner/no-retry.ts",
+        "test/kit/runner/no-proc.ts",
+      ],
       // After the simulations, which use every core.
       sequence: { groupOrder: 1 },
       ...test,
@@ -55,7 +59,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["session-mesh-source"] } },
   test: {
     exclude: ["**/node_modules/**", ...leftOut.map(({ path }) => path)],
-    setupFiles: ["test/kit/properties.ts", "test/kit/after-each.ts"],
+    setupFiles: ["test/kit/runner/properties.ts", "test/kit/runner/after-each.ts"],
     tags: [
       { name: "unsampled", description: "counts what its inputs cover, so it needs them all" },
     ],

@@ -78,7 +78,11 @@ export class MutantRunner {
           testTimeout: 60_000,
           hookTimeout: 60_000,
           execArgv: ["--no-warnings"],
-          setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts", "test/kit/after-each.ts"],
+          setupFiles: [
+            "test/kit/runner/patience.ts",
+            "test/kit/runner/properties.ts",
+            "test/kit/runner/after-each.ts",
+          ],
           strictTags: false,
         },
         plugins: [{ name: "mutant", enforce: "pre", transform }],

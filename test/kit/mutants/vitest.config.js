@@ -13,7 +13,11 @@ export default {
     testTimeout: 60_000,
     hookTimeout: 60_000,
     execArgv: ["--no-warnings"],
-    setupFiles: ["test/kit/patience.ts", "test/kit/properties.ts", "test/kit/after-each.ts"],
+    setupFiles: [
+      "test/kit/runner/patience.ts",
+      "test/kit/runner/properties.ts",
+      "test/kit/runner/after-each.ts",
+    ],
     provide: { isSample: true },
     strictTags: false,
   },

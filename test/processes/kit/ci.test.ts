@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../kit/index.js";
-import { RUNS } from "../../kit/parts.js";
+import { RUNS } from "../../kit/runner/parts.js";
 import { ROOT } from "../../kit/sources.js";
 
 /** Fails if its environment's part, its name and its words contain FAILING. */

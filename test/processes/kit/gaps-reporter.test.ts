@@ -12,12 +12,12 @@ async function run(tests: string, folder = ".") {
   writeFileSync(
     join(cwd, folder, "a.test.js"),
     `import { afterAll, describe, test, expect } from "vitest";
-    import { retryIfBusy } from "${join(ROOT, "test/kit/retry.ts")}"; ${tests}`,
+    import { retryIfBusy } from "${join(ROOT, "test/kit/runner/retry.ts")}"; ${tests}`,
   );
   writeFileSync(
     join(cwd, "vitest.config.mjs"),
-    `import { gapsReporter } from "${join(ROOT, "test/kit/gaps-reporter.ts")}";
-    const setupFiles = ["${join(ROOT, "test/kit/no-retry.ts")}"];
+    `import { gapsReporter } from "${join(ROOT, "test/kit/runner/gaps-reporter.ts")}";
+    const setupFiles = ["${join(ROOT, "test/kit/runner/no-retry.ts")}"];
     export default { test: { cache: false, setupFiles, reporters: [gapsReporter] } };`,
   );
   const file = join(cwd, "gaps");

@@ -9,7 +9,7 @@ import { scratchDirectory } from "../../kit/folders.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";
 import { SidecarProcess } from "../../kit/sidecars.js";
-import { sharedSetup } from "../../kit/shared-setup.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { exchange, openMemcached } from "../../quick/sidecar/memcached-door.js";
 import { ask, placeOf, RawClient } from "../../quick/sidecar/raw-client.js";
 

@@ -8,7 +8,7 @@ import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/front-door
 import { until } from "../../kit/index.js";
 import { type Address, RespConnection } from "../../kit/resp-connection.js";
 import { encodeCommand, encodeFrame } from "../../kit/resp-frame.js";
-import { retryIfBusy } from "../../kit/retry.js";
+import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const redis = await startRedis();
 afterAll(() => redis?.stop());

@@ -10,7 +10,7 @@ import type { Fact } from "../../../apps/visualizer/src/model/fact.js";
 import { live } from "../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../apps/visualizer/src/sources/live-address.js";
 import { Browser, Program, runNode, until, whenOver } from "../../kit/index.js";
-import { retryIfBusy } from "../../kit/retry.js";
+import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";

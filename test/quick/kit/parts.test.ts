@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { GATE, isInRun, PARTS, RUNS } from "../../kit/parts.js";
+import { GATE, isInRun, PARTS, RUNS } from "../../kit/runner/parts.js";
 import { ROOT, sources } from "../../kit/sources.js";
-import { isQuick } from "../../kit/tiers.js";
+import { isQuick } from "../../kit/runner/tiers.js";
 
 const tests = sources(".test.ts");
 const paths = tests.map(({ path }) => path);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sharedSetup } from "../../kit/shared-setup.js";
-import { retryIfBusy } from "../../kit/retry.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
+import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const calls: string[] = [];
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
-import { sharedSetup } from "../../kit/shared-setup.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { frame, RawClient } from "./raw-client.js";
 
 let doors: [FrontDoor, FrontDoor];

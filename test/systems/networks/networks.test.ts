@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
-import { sharedSetup } from "../../kit/shared-setup.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { Browser } from "../../kit/blackbox/browser.js";
 import { Lab } from "./lab.js";
 import { whyNoNamespaces } from "../../kit/namespaces.js";

@@ -18,8 +18,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { writeMavenRepository } from "../../../scripts/maven.js";
 import { scratchDirectory } from "../../kit/folders.js";
-import { oneAtATime } from "../../kit/one-at-a-time.js";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
 import { PACKAGES } from "../repo/package/packing.js";
 

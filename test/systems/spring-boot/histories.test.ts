@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
 import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
 import { BOOTS, Builder } from "./build.js";

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until, whenOver } from "../../kit/index.js";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { BOOT_3, BOOT_4, Builder } from "./build.js";
 import { type App, MINUTES, missing, READY, Shopper, Site } from "./site.js";
 

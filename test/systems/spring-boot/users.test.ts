@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/linked-sidecars.js";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
 import { BOOTS, Builder, starter } from "./build.js";
 import { type Action, admin, Device, play } from "./devices.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { missing } from "../../kit/debian.js";
-import { sharedSetup } from "../../kit/shared-setup.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { ROOT } from "../../kit/sources.js";
 import { alertsFiredBy, RULES } from "../session-mesh/admin/alert-rules.js";
 import { type Name, TroubledCluster } from "../session-mesh/admin/troubled-cluster.js";

@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Browser, tempFolder } from "../../kit/index.js";
-import { oneAtATime } from "../../kit/one-at-a-time.js";
+import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
 import { writeBase } from "./catalina.js";
 import { MINUTES, prepareMachines } from "./proxies/machines.js";
 import { jarsOf, missingFor } from "./tomcats.js";

@@ -1,7 +1,7 @@
 /** Long leases on real Tomcats, while a sidecar or a Tomcat is frozen and thawed. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars.js";

@@ -1,7 +1,7 @@
 /** Runs all suites on one release of Tomcat. */
 import { describe } from "vitest";
-import { IS_EXHAUSTIVE } from "../../kit/repetition.js";
-import { sharedSetup } from "../../kit/shared-setup.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { accessor } from "./accessor.suite.js";
 import { attributes } from "./attributes.suite.js";
 import { type Cluster, startTomcats } from "./cluster.js";

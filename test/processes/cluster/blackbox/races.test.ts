@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { Browser, until } from "../../../kit/index.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { Cluster, type ClusterOptions } from "../../../kit/blackbox/cluster.js";
 import { inParallel } from "../../../kit/blackbox/in-parallel.js";
 

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import type { Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { startCluster, startNode, until, whenOver } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { ask, follow, samples, startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 
 /** Each causes one event and no other work. */

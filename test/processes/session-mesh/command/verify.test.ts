@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { listen, runNode, startApps, dataOf, tempFolder } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
 const deploy = (then = ""): string[] => [

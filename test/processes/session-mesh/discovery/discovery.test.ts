@@ -17,7 +17,7 @@ import {
   untilLinked,
   whenOver,
 } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { DnsServer } from "./dns-server.js";
 
 let dns: DnsServer;

@@ -9,7 +9,7 @@ import { expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
 import { type Failure, failEachCall, tried } from "./calls.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 vi.mock("ws", async (load) => {
   const { failMethods, throws } = await import("./calls.js");

@@ -4,7 +4,7 @@ import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { webRtc } from "session-mesh/webrtc";
 import { expect, test, vi } from "vitest";
 import { peersOf, SECRET, startNode } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const WITHIN_MS = 30_000;
 

@@ -7,7 +7,7 @@ import { createObservers, type Observers } from "session-mesh/observers";
 import { observe, webRtc } from "session-mesh/webrtc";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { listenOnLoopback, startNode, untilLinked } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const SECRET = "a secret that all nodes share";
 const TOKEN = "an-observers-own-token";

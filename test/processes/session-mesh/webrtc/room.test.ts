@@ -6,7 +6,7 @@ import { WebSocket } from "ws";
 import { passOf } from "../../../../apps/visualizer/src/room/pass.js";
 import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 import { startNode, whenOver } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
 
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };

@@ -9,7 +9,7 @@ import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { expect, test as anyTest, vi } from "vitest";
 import { listenOnLoopback } from "../../../kit/index.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, SECRET, type TwoVersions } from "./two-versions.js";
 

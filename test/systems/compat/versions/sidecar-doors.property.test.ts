@@ -5,7 +5,7 @@
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
 import { expect, test as anyTest } from "vitest";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { keyIdOf, MEMCACHED_DB } from "../../../../apps/sidecar/src/keyspace/key.js";
 import type { MeshKey } from "../../../../apps/sidecar/src/keyspace/mesh-key.js";
 import { Keyspace, type KeyspaceOptions } from "../../../../apps/sidecar/src/keyspace/keyspace.js";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { TestProject } from "vitest/node";
-import { oneAtATime } from "../../../kit/one-at-a-time.js";
+import { oneAtATime } from "../../../kit/runner/one-at-a-time.js";
 import { ROOT } from "../../../kit/sources.js";
 
 declare module "vitest" {

@@ -4,8 +4,8 @@ import type { Browser as Chromium } from "playwright-core";
 import { beforeEach, expect, test, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { Browser } from "../../../kit/index.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import {
   expectInAllViews,
   problemsOf,

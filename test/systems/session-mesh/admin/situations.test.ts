@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser as Chromium } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import {
   expectInAllViews,
   expectOnPage,

@@ -10,7 +10,7 @@ import { PageTransport } from "./page-transport.js";
 import { Pages } from "./pages.js";
 import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
 import { transportSuite } from "../../../quick/session-mesh/compliance/transport.suite.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const TIMEOUT_MS = 120_000;
 

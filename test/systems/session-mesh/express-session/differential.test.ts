@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { createPrng } from "@session-mesh/core";
 import { createClient } from "redis";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { startRedis } from "../../../bench/redis.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { missing } from "../../../kit/debian.js";

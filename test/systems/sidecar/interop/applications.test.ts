@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
 import { missing } from "../../../kit/debian.js";
 import { type Machines, sidecarsWith, TARGETS } from "./machines.js";

@@ -4,7 +4,7 @@ import { startRedis } from "../../../bench/redis.js";
 import { Program, freePort, scratchDirectory, until } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars.js";
 import { RawClient } from "../../../quick/sidecar/raw-client.js";
 import { missing } from "../../../kit/debian.js";

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { missing } from "../../../kit/debian.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { LEFT_OUT } from "./redis-suite/left-out.js";
 
 const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/redis-suite");

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 

@@ -10,7 +10,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { encodeFrame } from "../../../kit/resp-frame.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
 import { type Machines, TARGETS } from "./machines.js";
 import { recipeBlocks } from "./recipe.js";

@@ -2,7 +2,7 @@
 import { expect, test, vi } from "vitest";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
-import { sharedSetup } from "../../../kit/shared-setup.js";
+import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 

@@ -2,7 +2,7 @@
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, vi } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { think } from "../../../kit/thinking.js";
 import { Browser, scratchDirectory } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars.js";

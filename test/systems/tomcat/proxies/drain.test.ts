@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { until, whenOver } from "../../../kit/index.js";
 import { missingFor, type Release } from "../tomcats.js";
 import { MINUTES, prepareMachines, READY } from "./machines.js";

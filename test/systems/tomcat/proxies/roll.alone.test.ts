@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { Browser, until, whenOver } from "../../../kit/index.js";
 import { missingFor, type Release } from "../tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";

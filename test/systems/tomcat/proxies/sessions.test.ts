@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { Browser } from "../browser.js";
 import { missingFor, type Release } from "../tomcats.js";

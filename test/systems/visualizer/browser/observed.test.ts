@@ -7,7 +7,7 @@ import { createObservers } from "session-mesh/observers";
 import { webRtc } from "session-mesh/webrtc";
 import { describe, expect, test } from "vitest";
 import { listenOnLoopback, startNode, whenOver } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
 

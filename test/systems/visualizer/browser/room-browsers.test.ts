@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
 import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
 import { startNode } from "../../../kit/index.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { hasChromium } from "./chromium.js";
 import { DRAWN_SELDOM } from "./room-tab.js";
 import { startVisit } from "./visit.js";

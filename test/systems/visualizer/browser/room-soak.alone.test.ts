@@ -6,7 +6,7 @@
  * It tells what was done and measured. `SESSION_MESH_FUZZ_SEED` does the same again, as far as a browser lets it.
  */
 import { describe, expect, test } from "vitest";
-import { IS_EXHAUSTIVE } from "../../../kit/repetition.js";
+import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { hasChromium } from "./chromium.js";
 import { AT_FIRST, soakRoom, TABS_MAX } from "./room-soak.js";
 import { startVisit } from "./visit.js";

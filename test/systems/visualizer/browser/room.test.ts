@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, test, vi } from "vitest";
 import { hasChromium } from "./chromium.js";
 import { noteComplaints, startVisit } from "./visit.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 /** For a machine that is busy with other tests. */
 const TIMEOUT_MS = 400_000;

@@ -13,7 +13,7 @@ import { Recording } from "../../../simulation/recording.js";
 import { type BuiltPage, serveBuiltPage } from "./built-page.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 import { noteComplaints } from "./visit.js";
-import { retryIfBusy } from "../../../kit/retry.js";
+import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const TIMEOUT_MS = 120_000;
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");

@@ -1,7 +1,7 @@
 /** `npm test [-- PATHS...]`: runs Vitest. A path may leave out the tier, as in test/tomcat/deploy. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { ROOT, sources } from "./sources.js";
+import { ROOT, sources } from "../sources.js";
 import { filesNamedBy } from "./tiers.js";
 
 const words = process.argv.slice(2);

@@ -3,7 +3,7 @@
 # Runs a command as on a newcomer's machine: in a copy without git, in a path with a space, and with
 # a temporary folder behind a link.
 set -eu
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 copy="$scratch/My Projects/session-mesh"

@@ -1,5 +1,5 @@
 /** As a set-up file, this runs anew for each test file, also where files share their modules. */
 import { afterEach } from "vitest";
-import { closeAll } from "./cleanup.js";
+import { closeAll } from "../cleanup.js";
 
 afterEach(closeAll);

@@ -25,7 +25,9 @@ export const gapsReporter: Reporter = {
     const unlisted = skipped.filter((test) => !isListed(test));
     // A test that lacks a tool must not pass for a green run.
     if (unlisted.length > 0) {
-      lines.push(`Failed: ${unlisted.length} skips are not listed in test/kit/gaps-reporter.ts.`);
+      lines.push(
+        `Failed: ${unlisted.length} skips are not listed in test/kit/runner/gaps-reporter.ts.`,
+      );
       process.exitCode = 1;
     }
     appendFileSync(file, lines.map((line) => `${line}\n`).join(""));

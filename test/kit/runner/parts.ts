@@ -1,7 +1,7 @@
 /** Which test files a run has: plain `npm test`, the gate, or a part of CI. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "./sources.js";
+import { ROOT } from "../sources.js";
 import { isForNewcomers, isQuick } from "./tiers.js";
 
 /** The lines of a file in .ci, each as its first word and the rest. */
