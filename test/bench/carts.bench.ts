@@ -10,7 +10,7 @@ import { Reaper } from "../../apps/demo/src/tomcat/reaper.js";
 import type { ManagerName } from "../../apps/demo/src/tomcat/session-managers.js";
 import { Site } from "../../apps/demo/src/tomcat/site.js";
 import { scratchDirectory } from "../kit/folders.js";
-import { whyNoNamespaces } from "../kit/namespaces.js";
+import { whyNoNamespaces } from "../kit/networks/namespaces.js";
 import { TomcatFactory } from "../systems/tomcat/tomcats.js";
 import { informative, type Result } from "./result.js";
 

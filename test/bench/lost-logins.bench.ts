@@ -1,9 +1,9 @@
 /** The logins that polls and double clicks undo with stock Spring Security, beside a plain server. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "session-mesh/testing";
-import { freePort } from "../kit/ports.js";
+import { freePort } from "../kit/networks/ports.js";
 import { type Sidecar, startSidecar } from "../kit/sidecars.js";
-import { TcpLink } from "../kit/tcp-link.js";
+import { TcpLink } from "../kit/networks/tcp-link.js";
 import { BOOT_4, Builder } from "../systems/spring-boot/build.js";
 import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
 import { Site } from "../systems/spring-boot/site.js";

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
-import { freePort } from "../kit/ports.js";
+import { freePort } from "../kit/networks/ports.js";
 import type { RedisServer } from "./redis.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, startPair } from "./set-ups.js";

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMesh, type Mesh } from "session-mesh";
 import { untilJoined } from "../kit/links.js";
-import { freePort } from "../kit/ports.js";
-import { TcpLink } from "../kit/tcp-link.js";
+import { freePort } from "../kit/networks/ports.js";
+import { TcpLink } from "../kit/networks/tcp-link.js";
 import { informative, type Result } from "./result.js";
 import { sampleSession } from "./workload.js";
 

@@ -6,7 +6,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { tomcatLibraries } from "@session-mesh/tomcat";
-import { freePort } from "../kit/ports.js";
+import { freePort } from "../kit/networks/ports.js";
 import { Program } from "../kit/program.js";
 import { ROOT } from "../kit/sources.js";
 import {

@@ -11,7 +11,7 @@ import {
 import type { TestCluster, TestNodeOptions } from "session-mesh/testing";
 import { whenOver } from "./cleanup.js";
 import { recordEvents, startCluster } from "./nodes.js";
-import { listenOnLoopback } from "./ports.js";
+import { listenOnLoopback } from "./networks/ports.js";
 
 export const SECRET = "a secret that all nodes share";
 

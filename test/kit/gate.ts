@@ -1,6 +1,6 @@
 /** Holds requests back, so that they overlap whatever the machine's speed. */
 import { createServer } from "node:http";
-import { listenOnLoopback } from "./ports.js";
+import { listenOnLoopback } from "./networks/ports.js";
 import { until } from "./until.js";
 
 export class Gate {

@@ -5,8 +5,8 @@ import { createTestCluster } from "session-mesh/testing";
 import { vi } from "vitest";
 import { whenOver } from "./cleanup.js";
 import { untilJoined } from "./links.js";
-import { listenOnLoopback } from "./ports.js";
-import { TcpLink } from "./tcp-link.js";
+import { listenOnLoopback } from "./networks/ports.js";
+import { TcpLink } from "./networks/tcp-link.js";
 
 /** A stalled node is not suspected, and a write waits for its acknowledgement, as long as a test lasts. */
 export const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ChildNode, startChild } from "../children.js";
-import { PortBlock } from "../port-block.js";
+import { PortBlock } from "../networks/port-block.js";
 import { until } from "../until.js";
 import { ask } from "./browser.js";
 import type { Server } from "./crowd.js";

@@ -18,7 +18,7 @@ import {
   whenOver,
 } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
-import { PortBlock } from "../../kit/port-block.js";
+import { PortBlock } from "../../kit/networks/port-block.js";
 import { ROOT } from "../../kit/sources.js";
 
 const samplesOf = (heading: string): string[] =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, test, vi } from "vitest";
 import { Browser, Program } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
-import { PortBlock } from "../../kit/port-block.js";
+import { PortBlock } from "../../kit/networks/port-block.js";
 import { ROOT } from "../../kit/sources.js";
 
 const started: Program[] = [];

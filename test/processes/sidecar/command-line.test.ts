@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { doctor } from "../../../packages/session-mesh/src/command/doctor.js";
 import { bundled } from "../../kit/bundled.js";
 import { tempFolder } from "../../kit/cleanup.js";
-import { freePort } from "../../kit/ports.js";
+import { freePort } from "../../kit/networks/ports.js";
 import { Program } from "../../kit/program.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../../kit/cleanup.js";
 import { SidecarProcess, type SidecarStart, startPatientSidecars } from "../../kit/sidecars.js";
-import { createAuthority } from "../../quick/security/certificates.js";
+import { createAuthority } from "../../kit/networks/certificates.js";
 import { ask, placeOf, RawClient } from "../../quick/sidecar/raw-client.js";
 
 const PATIENCE = { timeout: 60_000 };

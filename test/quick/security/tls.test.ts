@@ -12,7 +12,7 @@ import {
   startNode,
   untilLinked,
 } from "../../kit/index.js";
-import { createAuthority } from "./certificates.js";
+import { createAuthority } from "../../kit/networks/certificates.js";
 
 const authority = createAuthority("mesh authority");
 const stranger = createAuthority("another authority");

@@ -16,7 +16,7 @@ import {
   MESH_PORT,
   type NodeSettings,
 } from "./machine-nodes.js";
-import { NamespaceNetwork } from "../../kit/namespaces.js";
+import { NamespaceNetwork } from "../../kit/networks/namespaces.js";
 
 /** Short, so that a cut of some seconds outlasts every suspicion. */
 const LIMITS = {

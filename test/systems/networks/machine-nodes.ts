@@ -12,7 +12,7 @@ import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
 import { ChildNode, nextMessage, startChild, stopChild } from "../../kit/children.js";
 import { ask, type Place } from "../../kit/blackbox/browser.js";
 import type { Server } from "../../kit/blackbox/crowd.js";
-import type { Machine } from "../../kit/namespaces.js";
+import type { Machine } from "../../kit/networks/namespaces.js";
 
 /** Everything that a node holds, in plain data. */
 interface Picture {

@@ -8,7 +8,7 @@ import { describe, expect, test, vi } from "vitest";
 import { Program } from "../../kit/program.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
-import { type Machine, NamespaceNetwork, whyNoNamespaces } from "../../kit/namespaces.js";
+import { type Machine, NamespaceNetwork, whyNoNamespaces } from "../../kit/networks/namespaces.js";
 import { HOME, type Nat, putBehindNat, removeHome } from "./nat.js";
 
 const SLOW_MACHINE_MS = 180_000;

@@ -5,7 +5,7 @@
  *   sm-PID-N-1-home ── veth ── sm-PID-N-1 (masquerade) ── the network of namespaces.ts
  */
 import { ip } from "../../../apps/demo/src/tomcat/namespaces.js";
-import type { Machine } from "../../kit/namespaces.js";
+import type { Machine } from "../../kit/networks/namespaces.js";
 
 const ROUTER = "192.168.7.1";
 /** The address of every machine behind a router. */

@@ -10,7 +10,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { Browser } from "../../kit/blackbox/browser.js";
 import { Lab } from "./lab.js";
-import { whyNoNamespaces } from "../../kit/namespaces.js";
+import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
 
 const CUT_MS = 4_000;
 const SLOW_MACHINE_MS = 180_000;

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { whyNoNamespaces } from "../../kit/namespaces.js";
+import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
 import { tempFolder, whenOver } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../repo/package/machines.js";
 import { BOOT_4, Builder, QUICK_JVM } from "./build.js";

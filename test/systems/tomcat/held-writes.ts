@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { freePort } from "../../kit/ports.js";
+import { freePort } from "../../kit/networks/ports.js";
 import { until } from "../../kit/until.js";
 
 /** Three writes change the id, and the fourth saves the login. */

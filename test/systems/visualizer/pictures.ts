@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { scratchDirectory } from "../../kit/folders.js";
-import { freePort } from "../../kit/ports.js";
+import { freePort } from "../../kit/networks/ports.js";
 import { Program } from "../../kit/program.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { ROOT } from "../../kit/sources.js";

@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Discovery } from "../../../../packages/session-mesh/src/transports/discovery.js";
 import { createNameLookup } from "../../../../packages/session-mesh/src/transports/discovery-lookup.js";
 import { checkOptions } from "../../../../packages/session-mesh/src/settings/options.js";
-import { createAuthority } from "../../../quick/security/certificates.js";
+import { createAuthority } from "../../../kit/networks/certificates.js";
 import {
   freePort,
   peersOf,

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Transport } from "session-mesh";
 import { createWebSocketTransport } from "../../../../packages/session-mesh/src/transports/ws.js";
-import { createAuthority } from "../../security/certificates.js";
+import { createAuthority } from "../../../kit/networks/certificates.js";
 import { listenOnLoopback } from "../../../kit/index.js";
 import { transportSuite } from "./transport.suite.js";
 

@@ -10,7 +10,7 @@ import { gzipSync } from "node:zlib";
 import type { Mesh } from "session-mesh";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { peersOf } from "../../../kit/links.js";
-import { freePort } from "../../../kit/ports.js";
+import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/program.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { ROOT } from "../../../kit/sources.js";

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Program, scratchDirectory, until } from "../../../kit/index.js";
-import { whyNoNamespaces } from "../../../kit/namespaces.js";
+import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 import { copyPackages, guide, openSite, type Server, type Site } from "./machines.js";
 import { liveThrough } from "./recovery.suite.js";

@@ -11,7 +11,7 @@ import { load, loadAll } from "js-yaml";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadConfig } from "../../../../apps/sidecar/src/config/load.js";
 import { type Program, scratchDirectory, tempFolder, whenOver } from "../../../kit/index.js";
-import { whyNoNamespaces } from "../../../kit/namespaces.js";
+import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 import { copyPackages, openSite, type Server } from "./machines.js";
 

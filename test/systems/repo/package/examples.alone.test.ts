@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vites
 import { WebSocket } from "ws";
 import { Browser, listen, Program, scratchDirectory, until } from "../../../kit/index.js";
 import { copyProject } from "../../../kit/pinned.js";
-import { PortBlock } from "../../../kit/port-block.js";
+import { PortBlock } from "../../../kit/networks/port-block.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import {
   build,

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Program, scratchDirectory, until } from "../../../kit/index.js";
-import { whyNoNamespaces } from "../../../kit/namespaces.js";
+import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
 import { missingFor } from "../../tomcat/tomcats.js";
 import { copyPackages, openSite, type Server, type Site } from "./machines.js";
 import { BASE, PlainTomcat } from "./plain-tomcat.js";

@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { inject } from "vitest";
 import { Program, scratchDirectory } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { type Machine, NamespaceNetwork } from "../../../kit/namespaces.js";
+import { type Machine, NamespaceNetwork } from "../../../kit/networks/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
 
 export const ENVIRONMENT = {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { configText } from "../../../../apps/sidecar/src/machine/config-text.js";
 import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/host/layout.js";
 import { Program, scratchDirectory } from "../../../kit/index.js";
-import { PortBlock } from "../../../kit/port-block.js";
+import { PortBlock } from "../../../kit/networks/port-block.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { BARE_ENVIRONMENT, BUILT } from "../../../kit/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { build } from "esbuild";
 import type { Browser } from "playwright-core";
 import { type WebSocket, WebSocketServer } from "ws";
-import { listenOnLoopback } from "../../../kit/ports.js";
+import { listenOnLoopback } from "../../../kit/networks/ports.js";
 
 const SCRIPT = "/script.js";
 const PAGE = `<!doctype html><title>A transport</title><script src="${SCRIPT}"></script>`;

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type AppCommand, type AppProcess, startApp } from "../../../kit/app-process.js";
-import { freePort } from "../../../kit/ports.js";
+import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/program.js";
 import { ROOT } from "../../../kit/sources.js";
 

@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/local/processes.js";
 import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/local/running-tomcat.js";
-import { freePort } from "../../../kit/ports.js";
+import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/program.js";
 import { BUILT } from "../../../kit/sidecars.js";
 import { until } from "../../../kit/until.js";

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
-import { type Host, ip, Namespaces } from "../../apps/demo/src/tomcat/namespaces.js";
+import { type Host, ip, Namespaces } from "../../../apps/demo/src/tomcat/namespaces.js";
 
 export type { Host as Machine };
 
