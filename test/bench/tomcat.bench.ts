@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { tomcatLibraries } from "@session-mesh/tomcat";
 import { freePort } from "../kit/networks/ports.js";
-import { Program } from "../kit/program.js";
+import { Program } from "../kit/processes/program.js";
 import { ROOT } from "../kit/sources.js";
 import {
   catalinaArguments,

@@ -1,9 +1,9 @@
 /** Closes what a test opened. */
 import type { SpawnOptions } from "node:child_process";
 import type { TestContext } from "vitest";
-import { takeChildOutput } from "./children.js";
+import { takeChildOutput } from "./processes/children.js";
 import { scratchDirectory } from "./folders.js";
-import { Program } from "./program.js";
+import { Program } from "./processes/program.js";
 
 const closers: (() => unknown)[] = [];
 

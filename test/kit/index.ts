@@ -5,14 +5,14 @@
 export { type Answer, Browser, type TestCluster } from "session-mesh/testing";
 export { CuttableNetwork } from "../../packages/session-mesh/src/testing/cuttable-network.js";
 export * from "./apps.js";
-export * from "./children.js";
+export * from "./processes/children.js";
 export * from "./cleanup.js";
 export * from "./folders.js";
 export * from "./gate.js";
 export * from "./links.js";
 export * from "./nodes.js";
 export * from "./networks/ports.js";
-export * from "./program.js";
+export * from "./processes/program.js";
 export * from "./sessions.js";
 export * from "./networks/tcp-link.js";
 export * from "./until.js";

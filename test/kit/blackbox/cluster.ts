@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { ChildNode, startChild } from "../children.js";
+import { ChildNode, startChild } from "../processes/children.js";
 import { PortBlock } from "../networks/port-block.js";
 import { until } from "../until.js";
 import { ask } from "./browser.js";

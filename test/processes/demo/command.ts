@@ -1,6 +1,6 @@
 /** Runs the built demo. */
 import { fileURLToPath } from "node:url";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 
 const MAIN = fileURLToPath(new URL("../../../apps/demo/dist/main.js", import.meta.url));
 export const SLOW_MACHINE_MS = 600_000;

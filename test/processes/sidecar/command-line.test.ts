@@ -5,10 +5,10 @@ import { join } from "node:path";
 import type { MeshOptions } from "session-mesh";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { doctor } from "../../../packages/session-mesh/src/command/doctor.js";
-import { bundled } from "../../kit/bundled.js";
+import { bundled } from "../../kit/processes/bundled.js";
 import { tempFolder } from "../../kit/cleanup.js";
 import { freePort } from "../../kit/networks/ports.js";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 
 const BINARIES = {

@@ -3,7 +3,7 @@
  */
 import type { ChildProcess } from "node:child_process";
 import type { MeshOptions } from "session-mesh";
-import { bundled } from "../../kit/bundled.js";
+import { bundled } from "../../kit/processes/bundled.js";
 import {
   Browser,
   ChildNode,

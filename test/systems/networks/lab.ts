@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { difference } from "@session-mesh/sim";
-import { bundled } from "../../kit/bundled.js";
+import { bundled } from "../../kit/processes/bundled.js";
 import { until } from "../../kit/until.js";
 import { Chance } from "../../kit/blackbox/chance.js";
 import { Crowd } from "../../kit/blackbox/crowd.js";

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
-import { ChildNode, nextMessage, startChild, stopChild } from "../../kit/children.js";
+import { ChildNode, nextMessage, startChild, stopChild } from "../../kit/processes/children.js";
 import { ask, type Place } from "../../kit/blackbox/browser.js";
 import type { Server } from "../../kit/blackbox/crowd.js";
 import type { Machine } from "../../kit/networks/namespaces.js";

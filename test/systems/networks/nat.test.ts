@@ -5,7 +5,7 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { describe, expect, test, vi } from "vitest";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
 import { type Machine, NamespaceNetwork, whyNoNamespaces } from "../../kit/networks/namespaces.js";

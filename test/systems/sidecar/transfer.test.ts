@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
 import { startRedis } from "../../bench/redis.js";
-import { missing } from "../../kit/debian.js";
+import { missing } from "../../kit/processes/debian.js";
 import { freePort, runNode, tempFolder, until, whenOver } from "../../kit/index.js";
 import { BUILT, startPatientSidecars } from "../../kit/sidecars.js";
 

@@ -6,7 +6,7 @@ import { type Answer, Browser } from "session-mesh/testing";
 import { scratchDirectory } from "../../kit/folders.js";
 import type { LinkedSidecars } from "../../kit/linked-sidecars.js";
 import { freePort } from "../../kit/networks/ports.js";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 import { type Sidecar, startPatientSidecars } from "../../kit/sidecars.js";
 import { QUICK_JVM } from "./build.js";
 

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { missing } from "../../kit/debian.js";
+import { missing } from "../../kit/processes/debian.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { ROOT } from "../../kit/sources.js";
 import { alertsFiredBy, RULES } from "../session-mesh/admin/alert-rules.js";

@@ -17,7 +17,7 @@ import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 import { ROOT } from "../../kit/sources.js";
 import { builtOnce } from "./built-once.js";
 import { catalinaArguments, START_DEADLINE_MS, untilStarted } from "./catalina.js";

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { scratchDirectory } from "../../kit/folders.js";
 import { freePort } from "../../kit/networks/ports.js";
-import { Program } from "../../kit/program.js";
+import { Program } from "../../kit/processes/program.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { ROOT } from "../../kit/sources.js";
 import { serveBuiltPage } from "./browser/built-page.js";

@@ -2,7 +2,7 @@
 import cluster from "node:cluster";
 import { createServer } from "node:http";
 import { describe, expect, test } from "vitest";
-import { handlesOf } from "../../../../test/kit/open-handles.js";
+import { handlesOf } from "../../../../test/kit/processes/open-handles.js";
 import { createMesh } from "../node/create-mesh.js";
 import { MeshError } from "../messages/mesh-error.js";
 import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";

@@ -13,7 +13,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { MeshError } from "../messages/mesh-error.js";
 import { listenOnLoopback } from "../../../../test/kit/index.js";
-import { handlesOf } from "../../../../test/kit/open-handles.js";
+import { handlesOf } from "../../../../test/kit/processes/open-handles.js";
 import type { Closing, Connection, Transport } from "./transport.js";
 import { createWebSocketTransport } from "./ws.js";
 

@@ -1,6 +1,6 @@
 /** The table over processes, with real sockets, signals and LMDB. */
 import { vi } from "vitest";
-import { bundled } from "../../../kit/bundled.js";
+import { bundled } from "../../../kit/processes/bundled.js";
 import { httpRequests } from "../../../quick/cluster/scenarios/drivers/http.js";
 import { processMachines } from "./drivers/processes.js";
 import { playTable } from "../../../quick/cluster/scenarios/play.js";

@@ -10,7 +10,7 @@ import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
 import { startRedis } from "../../../bench/redis.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import {
   Browser,
   dataOf,

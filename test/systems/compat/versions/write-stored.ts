@@ -11,7 +11,7 @@ import type { Mesh } from "session-mesh";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { peersOf } from "../../../kit/links.js";
 import { freePort } from "../../../kit/networks/ports.js";
-import { Program } from "../../../kit/program.js";
+import { Program } from "../../../kit/processes/program.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { ROOT } from "../../../kit/sources.js";
 import { until } from "../../../kit/until.js";

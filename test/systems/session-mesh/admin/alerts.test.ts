@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { PROBLEM_IDS } from "../../../../packages/session-mesh/src/messages/finding.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { startNode, tempFolder } from "../../../kit/index.js";
 import { alertOf, alertsFiredBy, NAMED_ALERTS, RULES } from "./alert-rules.js";
 import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";

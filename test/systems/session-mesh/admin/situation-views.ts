@@ -2,7 +2,7 @@
 import type { Browser as Chromium } from "playwright-core";
 import type { Problem } from "session-mesh";
 import { expect, vi } from "vitest";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { whenOver } from "../../../kit/index.js";
 import { alertOf, alertsFiredBy } from "./alert-rules.js";
 import type { Name, TroubledCluster } from "./troubled-cluster.js";

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { startRedis } from "../../../bench/redis.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { type Action, type Door, randomAction } from "./differential-draws.js";
 
 const APP = fileURLToPath(new URL("differential-app.ts", import.meta.url));

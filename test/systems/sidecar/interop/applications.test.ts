@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { type Machines, sidecarsWith, TARGETS } from "./machines.js";
 
 const PROGRAMS = [

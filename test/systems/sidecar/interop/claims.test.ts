@@ -7,7 +7,7 @@ import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars.js";
 import { RawClient } from "../../../quick/sidecar/raw-client.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 
 const ROUNDS = 12;
 const CONFIG = {

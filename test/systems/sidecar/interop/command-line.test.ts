@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { type Machines, TARGETS } from "./machines.js";
 
 const run = promisify(execFile);

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RedisServer, startRedis } from "../../../bench/redis.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { campaign } from "./differential/campaign.js";
 import { DIFFERENCES } from "./differential/differences.js";
 import { shrink } from "./differential/shrink.js";

@@ -1,13 +1,13 @@
 /** Unmodified memcached session clients over two sidecars, set up by the code of their recipes. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import type { AppProcess } from "../../../kit/app-process.js";
+import type { AppProcess } from "../../../kit/processes/app-process.js";
 import { startGate } from "../../../kit/gate.js";
 import { Browser } from "../../../kit/index.js";
 import type { Address } from "../../../kit/resp-connection.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
 import { askMemcached, type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress, startPhp, startPython, startRails } from "./apps.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import type { Target } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
 

@@ -9,10 +9,10 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type FrontDoor, openPatientDoors } from "../../../kit/front-door.js";
-import { Program } from "../../../kit/program.js";
+import { Program } from "../../../kit/processes/program.js";
 import { exchange, openMemcached } from "../../../quick/sidecar/memcached-door.js";
 import type { Place } from "../../../quick/sidecar/raw-client.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import {
   BINARY,
   type Command,

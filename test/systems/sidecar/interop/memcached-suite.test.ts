@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");

@@ -10,7 +10,7 @@ import { LinkedSidecars } from "../../../kit/linked-sidecars.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { sidecarsWith, TARGETS } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
 

@@ -5,7 +5,7 @@
 import { describe, expect, test } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";
 import { startRails } from "./apps.js";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { Browser, freePort, startGate, whenOver } from "../../../kit/index.js";
 import { startPatientSidecars, startSidecar } from "../../../kit/sidecars.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";

@@ -1,7 +1,7 @@
 /** P7 for PHP and Django: users go on while each sidecar restarts, with the default delays. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { missing } from "../../../kit/debian.js";
+import { missing } from "../../../kit/processes/debian.js";
 import { Browser, startGate, whenOver } from "../../../kit/index.js";
 import { ask } from "../../../quick/sidecar/raw-client.js";
 import { APPS, hasServers, Machine, startBalancer } from "./site.js";

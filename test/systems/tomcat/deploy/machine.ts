@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/local/processes.js";
 import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/local/running-tomcat.js";
 import { freePort } from "../../../kit/networks/ports.js";
-import { Program } from "../../../kit/program.js";
+import { Program } from "../../../kit/processes/program.js";
 import { BUILT } from "../../../kit/sidecars.js";
 import { until } from "../../../kit/until.js";
 import { ROOT } from "../../../kit/sources.js";

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { bundled } from "../../../kit/bundled.js";
+import { bundled } from "../../../kit/processes/bundled.js";
 import { freePort, Program, tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/resp-connection.js";
 import { BUILT, type Sidecar } from "../../../kit/sidecars.js";

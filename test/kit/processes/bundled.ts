@@ -2,7 +2,7 @@
 import { renameSync, statSync } from "node:fs";
 import { join, parse } from "node:path";
 import { buildSync } from "esbuild";
-import { ROOT } from "./sources.js";
+import { ROOT } from "../sources.js";
 
 const built = new Set<string>();
 

@@ -1,6 +1,6 @@
 /** Any program as a process: its output, the wait for its start, and its end. */
 import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
-import { type Look, until } from "./until.js";
+import { type Look, until } from "../until.js";
 
 /** Only this much of the latest output is kept, so that a long benchmark cannot fill the memory. */
 const OUTPUT_LENGTH_MAX = 262_144;

@@ -1,5 +1,5 @@
 /** An app server in any language, as a process on a free port of loopback. */
-import { freePort } from "./networks/ports.js";
+import { freePort } from "../networks/ports.js";
 import { Program } from "./program.js";
 
 /** How an application is started. */
