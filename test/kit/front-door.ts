@@ -9,7 +9,7 @@ import {
 } from "../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import type { Connection } from "../../apps/sidecar/src/protocols/resp/connection.js";
 import { RedisServer } from "../../apps/sidecar/src/protocols/resp/server.js";
-import { untilLinked } from "./links.js";
+import { untilLinked } from "./nodes/links.js";
 
 /** An open front door. */
 export interface FrontDoor {

@@ -4,15 +4,15 @@
  */
 export { type Answer, Browser, type TestCluster } from "session-mesh/testing";
 export { CuttableNetwork } from "../../packages/session-mesh/src/testing/cuttable-network.js";
-export * from "./apps.js";
+export * from "./nodes/apps.js";
 export * from "./processes/children.js";
 export * from "./cleanup.js";
 export * from "./folders.js";
-export * from "./gate.js";
-export * from "./links.js";
-export * from "./nodes.js";
+export * from "./nodes/gate.js";
+export * from "./nodes/links.js";
+export * from "./nodes/nodes.js";
 export * from "./networks/ports.js";
 export * from "./processes/program.js";
-export * from "./sessions.js";
+export * from "./nodes/sessions.js";
 export * from "./networks/tcp-link.js";
 export * from "./until.js";

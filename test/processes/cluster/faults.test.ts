@@ -1,7 +1,7 @@
 /** What real processes keep of the promises when they are killed or paused. */
 import { expect, test } from "vitest";
 import { Browser, until } from "../../kit/index.js";
-import { type AppNode, joinedTo, startAppNodes } from "../../quick/cluster/app-nodes.js";
+import { type AppNode, joinedTo, startAppNodes } from "../../kit/nodes/app-nodes.js";
 
 /** Short, so that what only an audit repairs is repaired while a test lasts. */
 const MESH = { ackDeadlineMs: 2_000, limits: { auditIntervalMs: 500, redialDelayMsMax: 500 } };

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { Browser, freePort, runNode, whenOver } from "../../kit/index.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
 import { ROOT } from "../../kit/sources.js";
-import { startAppNodes } from "../../quick/cluster/app-nodes.js";
+import { startAppNodes } from "../../kit/nodes/app-nodes.js";
 import { exchange } from "../../quick/sidecar/memcached-door.js";
 import { ask } from "../../quick/sidecar/raw-client.js";
 

@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:http";
 import { once } from "node:events";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { Browser, startNode, until } from "../../kit/index.js";
-import { APP_NODE, type AppNode, listening, startAppNode } from "../../quick/cluster/app-nodes.js";
+import { APP_NODE, type AppNode, listening, startAppNode } from "../../kit/nodes/app-nodes.js";
 
 const PORTS = 16;
 const HOST = "127.0.0.1";

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from "vitest";
 import { Balancer } from "../../../apps/demo/src/balancer.js";
 import type { Upstream } from "../../../apps/demo/src/upstream.js";
 import { Browser, until } from "../../kit/index.js";
-import { type AppNode, joinedTo, startAppNodes } from "./app-nodes.js";
+import { type AppNode, joinedTo, startAppNodes } from "../../kit/nodes/app-nodes.js";
 
 const OPTIONS = { readinessDelayMs: 1_000 };
 const USERS = 12;

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { LOG_LINES } from "../../../packages/session-mesh/src/messages/log-lines.js";
 import { startNode } from "../../kit/index.js";
 import { sectionOf } from "../../kit/manual.js";
-import { startAdmin, ask } from "../session-mesh/admin/reader.js";
+import { startAdmin, ask } from "../../kit/nodes/admin-reader.js";
 import { sources } from "../../kit/sources.js";
 
 const read = (path: string): string =>

@@ -10,7 +10,7 @@ import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
 import { RespConnection } from "../../kit/resp-connection.js";
-import { samples, startAdmin } from "../session-mesh/admin/reader.js";
+import { samples, startAdmin } from "../../kit/nodes/admin-reader.js";
 
 async function machineOf(door: FrontDoor) {
   whenOver(() => door.close());

@@ -5,7 +5,7 @@ import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
 import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
-import { largeDisk } from "../../kit/large-disk.js";
+import { largeDisk } from "../../kit/nodes/large-disk.js";
 import { startRedis } from "../../simulation/apps/doors/connections.js";
 
 const MINUTE_MS = 60_000;

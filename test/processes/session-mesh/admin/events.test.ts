@@ -5,7 +5,7 @@ import type { Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { startCluster, startNode, until, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
-import { ask, follow, samples, startAdmin } from "../../../quick/session-mesh/admin/reader.js";
+import { ask, follow, samples, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 /** Each causes one event and no other work. */
 async function makeEvents(mesh: Mesh, count: number): Promise<void> {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../../../kit/index.js";
-import { type StoredNode, startStoredNode } from "./stored-nodes.js";
+import { type StoredNode, startStoredNode } from "../../../kit/nodes/stored-nodes.js";
 
 const NAMES = ["a", "b", "c"];
 

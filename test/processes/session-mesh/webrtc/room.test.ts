@@ -4,7 +4,7 @@ import { sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { passOf } from "../../../../apps/visualizer/src/room/pass.js";
-import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
+import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 import { startNode, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";

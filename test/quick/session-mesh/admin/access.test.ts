@@ -9,7 +9,7 @@ import { MeshError } from "session-mesh";
 import { type AdminOptions, createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { startNode, whenOver } from "../../../kit/index.js";
-import { ask, startAdmin, TOKEN } from "./reader.js";
+import { ask, startAdmin, TOKEN } from "../../../kit/nodes/admin-reader.js";
 
 async function statusWith(
   headers: Readonly<Record<string, string>>,

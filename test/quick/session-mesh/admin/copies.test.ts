@@ -6,7 +6,7 @@ import { live } from "../../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../../apps/visualizer/src/sources/live-address.js";
 import { agreementOf } from "../../../../apps/visualizer/src/views/live-page/agreement.js";
 import { CuttableNetwork, startNode, untilLinked, whenOver } from "../../../kit/index.js";
-import { ask, startAdmin } from "./reader.js";
+import { ask, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 const SOON = { timeout: 20_000 };
 

@@ -7,7 +7,7 @@ import { MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { listen, startCluster, startNode, until, whenOver } from "../../../kit/index.js";
-import { ask, askJson, startAdmin } from "./reader.js";
+import { ask, askJson, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 describe("health", () => {
   test("a node alone is alive and ready", async () => {

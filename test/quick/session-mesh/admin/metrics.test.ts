@@ -4,7 +4,7 @@ import { createMemoryNetwork, createMemoryStorage, type Event, type Mesh } from 
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { recordEvents, startCluster, startNode, until } from "../../../kit/index.js";
-import { ask, samples, startAdmin } from "./reader.js";
+import { ask, samples, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 type EventOf<Type extends Event["type"]> = Extract<Event, { type: Type }>;
 

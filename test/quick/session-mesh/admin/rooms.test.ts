@@ -4,7 +4,7 @@ import type { AdminOptions } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { startNode, whenOver } from "../../../kit/index.js";
-import { startAdmin, TOKEN } from "./reader.js";
+import { startAdmin, TOKEN } from "../../../kit/nodes/admin-reader.js";
 
 const PLACE = "0123456789abcdef".repeat(2);
 const ELSEWHERE = "fedcba9876543210".repeat(2);

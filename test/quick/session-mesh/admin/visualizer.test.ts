@@ -8,7 +8,7 @@ import { createMesh, type Mesh, MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { listen, startNode, tempFolder, untilJoined, whenOver } from "../../../kit/index.js";
-import { ask, startAdmin, TOKEN } from "./reader.js";
+import { ask, startAdmin, TOKEN } from "../../../kit/nodes/admin-reader.js";
 
 /** A page as the builder leaves it, beside a file that is not its own. */
 async function builtPage(): Promise<string> {

@@ -8,10 +8,7 @@ import { describe, expect, test, vi } from "vitest";
 import { journalOf } from "../../../../packages/session-mesh/src/storage/session-storage.js";
 import { startNode, tempFolder, whenOver } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import {
-  startStoredNode,
-  type StoredNode,
-} from "../../../processes/session-mesh/storage/stored-nodes.js";
+import { startStoredNode, type StoredNode } from "../../../kit/nodes/stored-nodes.js";
 import { buildPrevious, buildRelease } from "./build-release.js";
 
 /** Version 0.6 has no journal. A clone without history has no release to build. */

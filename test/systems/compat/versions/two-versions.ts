@@ -3,7 +3,7 @@
  */
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { expect, vi } from "vitest";
-import { untilLinked } from "../../../kit/links.js";
+import { untilLinked } from "../../../kit/nodes/links.js";
 import type { Release } from "./build-release.js";
 
 /** What proves membership, and signs cookies. */

@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Mesh } from "session-mesh";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { peersOf } from "../../../kit/links.js";
+import { peersOf } from "../../../kit/nodes/links.js";
 import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/processes/program.js";
 import { RespConnection } from "../../../kit/resp-connection.js";

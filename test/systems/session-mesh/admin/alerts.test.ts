@@ -8,7 +8,7 @@ import { PROBLEM_IDS } from "../../../../packages/session-mesh/src/messages/find
 import { missing } from "../../../kit/processes/debian.js";
 import { startNode, tempFolder } from "../../../kit/index.js";
 import { alertOf, alertsFiredBy, NAMED_ALERTS, RULES } from "./alert-rules.js";
-import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
+import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");

@@ -10,7 +10,7 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { AppProcess } from "../../../kit/processes/app-process.js";
-import { startGate } from "../../../kit/gate.js";
+import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser } from "../../../kit/index.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";
 import { type Machines, ONE_TARGET, type Target } from "./machines.js";

@@ -1,7 +1,7 @@
 /** Unmodified memcached session clients over two sidecars, set up by the code of their recipes. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { AppProcess } from "../../../kit/processes/app-process.js";
-import { startGate } from "../../../kit/gate.js";
+import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser } from "../../../kit/index.js";
 import type { Address } from "../../../kit/resp-connection.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";

@@ -4,7 +4,7 @@
  * against two sidecars and against a redis-server.
  */
 import { describe, expect, test } from "vitest";
-import { startGate } from "../../../kit/gate.js";
+import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser, whenOver } from "../../../kit/index.js";
 import { LinkedSidecars } from "../../../kit/linked-sidecars.js";
 import { type Address, RespConnection } from "../../../kit/resp-connection.js";

@@ -2,7 +2,7 @@
 import { sessionIdOf } from "@session-mesh/sim";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { startAdmin } from "../../../quick/session-mesh/admin/reader.js";
+import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
 import { startNode } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";

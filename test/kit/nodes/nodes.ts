@@ -3,10 +3,10 @@ import { createServer } from "node:http";
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { vi } from "vitest";
-import { whenOver } from "./cleanup.js";
+import { whenOver } from "../cleanup.js";
 import { untilJoined } from "./links.js";
-import { listenOnLoopback } from "./networks/ports.js";
-import { TcpLink } from "./networks/tcp-link.js";
+import { listenOnLoopback } from "../networks/ports.js";
+import { TcpLink } from "../networks/tcp-link.js";
 
 /** A stalled node is not suspected, and a write waits for its acknowledgement, as long as a test lasts. */
 export const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };

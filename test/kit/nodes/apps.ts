@@ -9,9 +9,9 @@ import {
   sessionOf,
 } from "session-mesh/express";
 import type { TestCluster, TestNodeOptions } from "session-mesh/testing";
-import { whenOver } from "./cleanup.js";
+import { whenOver } from "../cleanup.js";
 import { recordEvents, startCluster } from "./nodes.js";
-import { listenOnLoopback } from "./networks/ports.js";
+import { listenOnLoopback } from "../networks/ports.js";
 
 export const SECRET = "a secret that all nodes share";
 

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Mesh } from "session-mesh";
 import { type Admin, type AdminOptions, createAdmin } from "session-mesh/admin";
-import { whenOver } from "../../../kit/index.js";
+import { whenOver } from "../cleanup.js";
 
 export const TOKEN = "a token of more than sixteen characters".replaceAll(" ", "-");
 

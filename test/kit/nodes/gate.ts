@@ -1,7 +1,7 @@
 /** Holds requests back, so that they overlap whatever the machine's speed. */
 import { createServer } from "node:http";
-import { listenOnLoopback } from "./networks/ports.js";
-import { until } from "./until.js";
+import { listenOnLoopback } from "../networks/ports.js";
+import { until } from "../until.js";
 
 export class Gate {
   readonly #waiting: (() => void)[] = [];

@@ -3,16 +3,11 @@
  */
 import type { ChildProcess } from "node:child_process";
 import type { MeshOptions } from "session-mesh";
-import { bundled } from "../../kit/processes/bundled.js";
-import {
-  Browser,
-  ChildNode,
-  nextMessage,
-  startChild,
-  stopChild,
-  until,
-  whenOver,
-} from "../../kit/index.js";
+import { Browser } from "session-mesh/testing";
+import { whenOver } from "../cleanup.js";
+import { bundled } from "../processes/bundled.js";
+import { ChildNode, nextMessage, startChild, stopChild } from "../processes/children.js";
+import { until } from "../until.js";
 
 /** What `/read` shows of a session. */
 export interface Shown {
@@ -41,7 +36,7 @@ interface Listening {
 }
 
 /** The program. */
-export const APP_NODE = bundled("test", "quick/cluster/app-node.js");
+export const APP_NODE = bundled("test", "kit/nodes/app-node.js");
 
 /** A running app server. */
 export class AppNode extends ChildNode {

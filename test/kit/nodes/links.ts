@@ -1,6 +1,6 @@
 /** Which nodes are linked. */
 import type { Mesh } from "session-mesh";
-import { until } from "./until.js";
+import { until } from "../until.js";
 
 type Node = Pick<Mesh, "node" | "status">;
 
