@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { freePort } from "../kit/networks/ports.js";
 import { ROOT } from "../kit/sources.js";
 import { Child } from "./children.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMostTimes, informative, median, type Result } from "./result.js";
 import { type Action, homeOf, reportFaults, Site } from "./site.js";
 import type { Collections, Settings } from "./site-app.js";

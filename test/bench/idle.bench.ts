@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { commandText, Lines } from "./lines.js";
 import { startNodes } from "./nodes.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, DEFAULTS, startPair } from "./set-ups.js";
 import { cpuMicrosOf, flatOut } from "./workload.js";

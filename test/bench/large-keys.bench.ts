@@ -1,5 +1,5 @@
 /** A sidecar's processor time for small changes to large keys, also while it is full. */
-import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars.js";
+import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, Line } from "./lines.js";

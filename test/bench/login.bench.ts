@@ -4,7 +4,7 @@ import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
 import { startNodes } from "./nodes.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMostTimes, informative, median, type Result } from "./result.js";
 import { cpuMicrosOf, interleave, sampleSession } from "./workload.js";
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "session-mesh/testing";
 import { freePort } from "../kit/networks/ports.js";
-import { type Sidecar, startSidecar } from "../kit/sidecars.js";
+import { type Sidecar, startSidecar } from "../kit/sidecars/sidecars.js";
 import { TcpLink } from "../kit/networks/tcp-link.js";
 import { BOOT_4, Builder } from "../systems/spring-boot/build.js";
 import { withoutStarter } from "../systems/spring-boot/histories/servers.js";

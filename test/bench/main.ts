@@ -17,7 +17,7 @@ import { memorySiteBench } from "./memory-site.bench.js";
 import { memoryBench } from "./memory.bench.js";
 import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
-import { type RedisServer, startRedis } from "./redis.js";
+import { type RedisServer, startRedis } from "../kit/sidecars/redis.js";
 import { printResults, type Result } from "./result.js";
 import { loadRuns, saveRun, tableOf } from "./runs.js";
 import { saveBench } from "./save.bench.js";

@@ -1,5 +1,5 @@
 /** A sidecar's highest resident memory under writes at full speed, with the packages' flag and without. */
-import { BUILT } from "../kit/sidecars.js";
+import { BUILT } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, Lines } from "./lines.js";

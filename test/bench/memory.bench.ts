@@ -13,7 +13,7 @@ import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
 import { freePort } from "../kit/networks/ports.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, startPair } from "./set-ups.js";
 import { memoryOf, sampleSession } from "./workload.js";

@@ -1,7 +1,7 @@
 /** Reading a session that was not used for ten seconds, and is therefore packed. */
 import { setTimeout as pause } from "node:timers/promises";
 import { Child } from "./children.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import { informative, type Result } from "./result.js";
 import { cpuMicrosOf } from "./workload.js";
 

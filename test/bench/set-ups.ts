@@ -1,12 +1,12 @@
 /** Sidecars as `session-mesh init` sets them up, and Redis with the same guarantee. */
 import { scratchDirectory } from "../kit/folders.js";
-import { RespConnection } from "../kit/resp-connection.js";
-import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars.js";
+import { RespConnection } from "../kit/sidecars/resp-connection.js";
+import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { until } from "../kit/until.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, type Request } from "./lines.js";
-import { type RedisServer, startRedis } from "./redis.js";
+import { type RedisServer, startRedis } from "../kit/sidecars/redis.js";
 
 export const PASSWORD = "the password of the benchmarks";
 export const AUTH: Request = { text: commandText("AUTH", PASSWORD), reply: /^\+OK\r\n$/ };

@@ -1,13 +1,13 @@
 /** A stock Spring Boot application on two servers: with the starter, with Spring Session, and plain. */
 import { randomUUID } from "node:crypto";
-import { startSidecars } from "../kit/sidecars.js";
+import { startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { BOOT_3, Builder, starter, type Variant } from "../systems/spring-boot/build.js";
 import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
 import { Site as Machines, missing } from "../systems/spring-boot/site.js";
 import { sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";
-import type { RedisServer } from "./redis.js";
+import type { RedisServer } from "../kit/sidecars/redis.js";
 import type { Result } from "./result.js";
 import { AS_INIT, DEFAULTS, JAVA, PASSWORD } from "./set-ups.js";
 import { type Browsing, reportFaults, Site, type SiteOptions } from "./site.js";

@@ -5,11 +5,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Browser, freePort, runNode, whenOver } from "../../kit/index.js";
-import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../kit/sources.js";
 import { startAppNodes } from "../../kit/nodes/app-nodes.js";
-import { exchange } from "../../quick/sidecar/memcached-door.js";
-import { ask } from "../../quick/sidecar/raw-client.js";
+import { exchange } from "../../kit/sidecars/memcached-door.js";
+import { ask } from "../../kit/sidecars/raw-client.js";
 
 interface Server {
   /** Reads the user's count, and writes and returns the next one. */

@@ -9,7 +9,7 @@ import { bundled } from "../../kit/processes/bundled.js";
 import { tempFolder } from "../../kit/cleanup.js";
 import { freePort } from "../../kit/networks/ports.js";
 import { Program } from "../../kit/processes/program.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const BINARIES = {
   sidecar: bundled("apps/sidecar", "src/main.ts"),

@@ -3,9 +3,9 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { command } from "../../../apps/sidecar/src/protocols/resp/command.js";
 import { bulk, OK } from "../../../apps/sidecar/src/protocols/reply.js";
 import type { Connection } from "../../../apps/sidecar/src/protocols/resp/connection.js";
-import { type FrontDoor, openDoor } from "../../kit/front-door.js";
+import { type FrontDoor, openDoor } from "../../kit/sidecars/front-door.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
-import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
+import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const MEBIBYTE = 1024 * 1024;
 

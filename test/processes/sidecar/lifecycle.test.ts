@@ -5,9 +5,13 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../../kit/cleanup.js";
-import { SidecarProcess, type SidecarStart, startPatientSidecars } from "../../kit/sidecars.js";
+import {
+  SidecarProcess,
+  type SidecarStart,
+  startPatientSidecars,
+} from "../../kit/sidecars/sidecars.js";
 import { createAuthority } from "../../kit/networks/certificates.js";
-import { ask, placeOf, RawClient } from "../../quick/sidecar/raw-client.js";
+import { ask, placeOf, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const PATIENCE = { timeout: 60_000 };
 const ANY = { redis: { listen: "127.0.0.1:0" } };

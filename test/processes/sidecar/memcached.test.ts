@@ -4,14 +4,14 @@ import type {
   MemcachedServer,
   MemcachedSettings,
 } from "../../../apps/sidecar/src/protocols/memcached/server.js";
-import { packet } from "../../quick/sidecar/draws/memcached-commands.js";
+import { packet } from "../../kit/sidecars/draws/memcached-commands.js";
 import { scratchDirectory } from "../../kit/folders.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";
-import { SidecarProcess } from "../../kit/sidecars.js";
+import { SidecarProcess } from "../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
-import { exchange, openMemcached } from "../../quick/sidecar/memcached-door.js";
-import { ask, placeOf, RawClient } from "../../quick/sidecar/raw-client.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
+import { ask, placeOf, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const WAIT = { timeout: 20_000 };
 let network: CuttableNetwork;

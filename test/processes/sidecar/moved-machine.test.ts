@@ -6,8 +6,8 @@ import type { ClusterReport } from "session-mesh/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { scratchDirectory } from "../../kit/folders.js";
 import { freePort, until } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { type SidecarConfig, startSidecar } from "../../kit/sidecars.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { type SidecarConfig, startSidecar } from "../../kit/sidecars/sidecars.js";
 
 const TIMEOUT = { timeout: 180_000 };
 

@@ -3,8 +3,8 @@ import { cpSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePort, runNode, tempFolder, until } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { BUILT, startSidecar } from "../../kit/sidecars.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { BUILT, startSidecar } from "../../kit/sidecars/sidecars.js";
 
 const TIMEOUT = { timeout: 180_000 };
 

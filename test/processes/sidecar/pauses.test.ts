@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, test } from "vitest";
 import { whenOver } from "../../kit/index.js";
-import { type Sidecar, startPatientSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 
 const PORTS = [
   {

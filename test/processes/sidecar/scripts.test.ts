@@ -3,11 +3,11 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Interpreter } from "../../../apps/sidecar/src/protocols/lua/interpreter.js";
 import { parseScript, type Script } from "../../../apps/sidecar/src/protocols/lua/script-cache.js";
 import { OK, type Reply } from "../../../apps/sidecar/src/protocols/reply.js";
-import { startRedis } from "../../bench/redis.js";
-import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/front-door.js";
+import { startRedis } from "../../kit/sidecars/redis.js";
+import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { until } from "../../kit/index.js";
-import { type Address, RespConnection } from "../../kit/resp-connection.js";
-import { encodeCommand, encodeFrame } from "../../kit/resp-frame.js";
+import { type Address, RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { encodeCommand, encodeFrame } from "../../kit/sidecars/resp-frame.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const redis = await startRedis();

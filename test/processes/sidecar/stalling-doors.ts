@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMemoryNetwork, createMesh, type Transport } from "session-mesh";
 import { onTestFinished } from "vitest";
-import { type FrontDoor, openDoorOf } from "../../kit/front-door.js";
+import { type FrontDoor, openDoorOf } from "../../kit/sidecars/front-door.js";
 import { untilJoined } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { encodeCommand, valueOf } from "../../kit/resp-frame.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { encodeCommand, valueOf } from "../../kit/sidecars/resp-frame.js";
 
 type Dial = Parameters<Transport["dial"]>[1];
 type Listener = ReturnType<Dial["opened"]>;

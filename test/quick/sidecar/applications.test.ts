@@ -8,8 +8,8 @@ import {
 import { expect, test, vi } from "vitest";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { samples, startAdmin } from "../../kit/nodes/admin-reader.js";
 
 async function machineOf(door: FrontDoor) {

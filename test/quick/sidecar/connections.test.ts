@@ -1,7 +1,7 @@
 /** How a connection to the Redis port begins and ends, and what it can do without the password. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openDoor } from "../../kit/front-door.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { openDoor } from "../../kit/sidecars/front-door.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 async function start(settings = {}) {
   const door = await openDoor(settings);

@@ -8,12 +8,18 @@ import type { Mesh } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/records";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createCommandTable } from "../../../apps/sidecar/src/protocols/resp/commands/table.js";
-import { type CommandStep, encodeStep, printStep, quoted, readSteps } from "./transcript.js";
-import type { Step } from "./transcript.js";
-import { openDoorOf } from "../../kit/front-door.js";
+import {
+  type CommandStep,
+  encodeStep,
+  printStep,
+  quoted,
+  readSteps,
+} from "../../kit/sidecars/transcript.js";
+import type { Step } from "../../kit/sidecars/transcript.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { encodeFrame, type Frame } from "../../kit/resp-frame.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { encodeFrame, type Frame } from "../../kit/sidecars/resp-frame.js";
 
 const START_MS = Date.UTC(2030, 0, 1);
 const TICK_MS = 250;

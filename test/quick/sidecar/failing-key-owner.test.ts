@@ -2,9 +2,9 @@
 import { expect, test, vi } from "vitest";
 import { decide } from "../../../apps/sidecar/src/protocols/resp/forwarding.js";
 import { decideTransaction } from "../../../apps/sidecar/src/protocols/resp/transaction.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { untilJoined, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const fail = (): never => {
   throw new Error("a bug");

@@ -1,8 +1,8 @@
 /** P14 for a login that creates its session with SET NX, which another sidecar may decide. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode, until, untilJoined } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("P14: Django's logins succeed on full sidecars, and visitors are refused", async () => {
   const network = new CuttableNetwork();

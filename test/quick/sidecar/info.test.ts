@@ -1,8 +1,8 @@
 /** The keyspace lines of INFO, which monitoring tools read. */
 import { expect, onTestFinished, test } from "vitest";
-import { openDoor } from "../../kit/front-door.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { encodeCommand } from "../../kit/resp-frame.js";
+import { openDoor } from "../../kit/sidecars/front-door.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { encodeCommand } from "../../kit/sidecars/resp-frame.js";
 
 async function connect(): Promise<RespConnection> {
   const door = await openDoor();

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { openPatientDoors } from "../../kit/front-door.js";
+import { openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 /** Two nodes with the session `s`, and a watcher at the near one. */
 async function start(ttlMs = 1_800_000) {

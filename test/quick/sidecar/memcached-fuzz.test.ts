@@ -4,9 +4,9 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { binaryRequests } from "../../../apps/sidecar/src/protocols/memcached/binary.js";
 import { Input } from "../../../apps/sidecar/src/protocols/memcached/input.js";
 import { textRequests } from "../../../apps/sidecar/src/protocols/memcached/text.js";
-import { BINARY, META, TEXT } from "./draws/memcached-commands.js";
-import { openDoor } from "../../kit/front-door.js";
-import { exchange, openMemcached } from "./memcached-door.js";
+import { BINARY, META, TEXT } from "../../kit/sidecars/draws/memcached-commands.js";
+import { openDoor } from "../../kit/sidecars/front-door.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
 import { FUZZ_SEED } from "../security/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;

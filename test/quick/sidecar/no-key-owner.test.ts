@@ -1,8 +1,8 @@
 /** An exclusive command is answered even if the sidecars cannot agree on its key owner. */
 import { expect, test, vi } from "vitest";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("a command that finds no key owner in time gets TRYAGAIN, and never runs", async () => {
   // The silent peer stays in reach, but does not confirm that the door's node decides.

@@ -3,9 +3,9 @@
  * Redis would, whatever happens to the key, on this node or on another.
  */
 import { expect, test } from "vitest";
-import { type FrontDoor, openPatientDoors } from "../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
-import { frame, RawClient } from "./raw-client.js";
+import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 let doors: [FrontDoor, FrontDoor];
 let here: RawClient;

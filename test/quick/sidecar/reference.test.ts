@@ -10,7 +10,7 @@ import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../../apps/sidecar/src/config/keys.js";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
 import { registerDoorMetrics } from "../../../apps/sidecar/src/protocols/door/door-metrics.js";
-import { openDoor } from "../../kit/front-door.js";
+import { openDoor } from "../../kit/sidecars/front-door.js";
 import { ROOT } from "../../kit/sources.js";
 
 const guide = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");

@@ -2,9 +2,9 @@
 import { createAdmin } from "session-mesh/admin";
 import { expect, onTestFinished, test } from "vitest";
 import { registerDoorMetrics } from "../../../apps/sidecar/src/protocols/door/door-metrics.js";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 async function start() {
   const lines: string[] = [];

@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchCrashes } from "../../../apps/sidecar/src/daemon/crashes.js";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode, tempFolder } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const start = () => startNode({ transport: new CuttableNetwork().transport("a"), log: () => {} });
 

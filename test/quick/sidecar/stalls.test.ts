@@ -2,9 +2,9 @@
 import type { Mesh } from "session-mesh";
 import { expect, test } from "vitest";
 import type { MeshKey } from "../../../apps/sidecar/src/keyspace/mesh-key.js";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, recordEvents, startNodes, until, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 /** Above half of the default `suspectFloorMs`, plus a tick. */
 const STALL_MS = 1_400;

@@ -4,10 +4,15 @@ import { expect, test, vi } from "vitest";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
 import { defaultReadinessDelayMs } from "../../../packages/session-mesh/src/deploy/drain-on-signal.js";
 import { createMemoryStorage } from "../../../packages/session-mesh/src/storage/memory.js";
-import { type FrontDoor, openDoor, openDoorOf, openPatientDoors } from "../../kit/front-door.js";
+import {
+  type FrontDoor,
+  openDoor,
+  openDoorOf,
+  openPatientDoors,
+} from "../../kit/sidecars/front-door.js";
 import { startNode, until, whenOver } from "../../kit/index.js";
-import { exchange, openMemcached } from "./memcached-door.js";
-import { ask, RawClient } from "./raw-client.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
+import { ask, RawClient } from "../../kit/sidecars/raw-client.js";
 
 function closedLater(door: FrontDoor): FrontDoor {
   whenOver(door.close);

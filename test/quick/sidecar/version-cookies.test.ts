@@ -1,8 +1,8 @@
 /** The version cookies that a sidecar gives Tomcat's users. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openPatientDoors } from "../../kit/front-door.js";
+import { openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("P5: after ten parallel writes in a cut, only the side that lacks them is stale", async () => {
   const network = new CuttableNetwork();

@@ -1,8 +1,8 @@
 /** What a connection says of itself: the same bytes as a real Redis 7.0 answers, command by command. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { startRedis, type RedisServer } from "../../bench/redis.js";
-import { type FrontDoor, openDoor } from "../../kit/front-door.js";
-import { frame, RawClient } from "../../quick/sidecar/raw-client.js";
+import { startRedis, type RedisServer } from "../../kit/sidecars/redis.js";
+import { type FrontDoor, openDoor } from "../../kit/sidecars/front-door.js";
+import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const redis: RedisServer | undefined = await startRedis();
 const reason = redis ? "" : " (left out: needs the package redis-server)";

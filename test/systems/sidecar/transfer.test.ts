@@ -3,10 +3,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
-import { startRedis } from "../../bench/redis.js";
+import { startRedis } from "../../kit/sidecars/redis.js";
 import { missing } from "../../kit/processes/debian.js";
 import { freePort, runNode, tempFolder, until, whenOver } from "../../kit/index.js";
-import { BUILT, startPatientSidecars } from "../../kit/sidecars.js";
+import { BUILT, startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 
 const BYTES = Buffer.from([0, 255, 13, 10, 200]);
 const skipped = missing("redis-server");

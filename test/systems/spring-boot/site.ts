@@ -4,10 +4,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Answer, Browser } from "session-mesh/testing";
 import { scratchDirectory } from "../../kit/folders.js";
-import type { LinkedSidecars } from "../../kit/linked-sidecars.js";
+import type { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { freePort } from "../../kit/networks/ports.js";
 import { Program } from "../../kit/processes/program.js";
-import { type Sidecar, startPatientSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 import { QUICK_JVM } from "./build.js";
 
 export const READY = "/META-INF/session-mesh/ready";

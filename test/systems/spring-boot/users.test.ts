@@ -1,7 +1,7 @@
 /** Spring Security's ways to end a user's sessions, and the readiness, on two copies of an app. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
-import { LinkedSidecars } from "../../kit/linked-sidecars.js";
+import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
 import { BOOTS, Builder, starter } from "./build.js";

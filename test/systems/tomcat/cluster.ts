@@ -2,7 +2,7 @@
  * Three sidecars in a mesh, with a Tomcat each: two that run version 1 of the application, and one that
  * runs version 2 and keeps what cannot be carried to itself.
  */
-import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { type Release, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 /** What the suites run against. */

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Sidecar } from "../../kit/sidecars.js";
+import type { Sidecar } from "../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../kit/sources.js";
 import { Browser } from "./browser.js";
 import { DEBIAN_SCENARIOS } from "./differential/debian.suite.js";

@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { mkdtempSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { freePort } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import {
   type Sidecar,
   type SidecarConfig,
   startPatientSidecars,
   startSidecars,
-} from "../../kit/sidecars.js";
+} from "../../kit/sidecars/sidecars.js";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
 

@@ -3,8 +3,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { until, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/resp-connection.js";
-import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { Browser, type Page } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import { openDoorOf } from "../../kit/front-door.js";
+import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";

@@ -1,13 +1,13 @@
 /** The probe's scenarios on one Tomcat 9 and one Tomcat 11, which share their sessions. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Sidecar } from "../../kit/sidecars.js";
+import type { Sidecar } from "../../kit/sidecars/sidecars.js";
 import { Browser } from "./browser.js";
 import { meshManager, SIDECAR_PASSWORD, startTwoSidecars } from "./differential/mesh-site.js";
 import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { text } from "./differential/scenario.js";
 import { otherHost, PASSWORD, type Site, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const START_DEADLINE_MS = 600_000;
 

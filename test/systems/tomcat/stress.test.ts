@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createPrng, type Prng } from "@session-mesh/core";
-import type { Sidecar } from "../../kit/sidecars.js";
+import type { Sidecar } from "../../kit/sidecars/sidecars.js";
 import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
 import { Browser } from "./browser.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";

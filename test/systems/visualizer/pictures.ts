@@ -10,7 +10,7 @@ import type { Page } from "playwright-core";
 import { scratchDirectory } from "../../kit/folders.js";
 import { freePort } from "../../kit/networks/ports.js";
 import { Program } from "../../kit/processes/program.js";
-import { RespConnection } from "../../kit/resp-connection.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { ROOT } from "../../kit/sources.js";
 import { serveBuiltPage } from "./browser/built-page.js";
 import { launchChromium } from "./browser/chromium.js";

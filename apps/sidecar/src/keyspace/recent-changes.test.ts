@@ -2,8 +2,8 @@
 import type { SessionId } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
 import { RecentChanges } from "./recent-changes.js";
-import { openPatientDoors } from "../../../../test/kit/front-door.js";
-import { RespConnection } from "../../../../test/kit/resp-connection.js";
+import { openPatientDoors } from "../../../../test/kit/sidecars/front-door.js";
+import { RespConnection } from "../../../../test/kit/sidecars/resp-connection.js";
 
 test("names each session that a peer has changed, logged out or given another id", async () => {
   const doors = await openPatientDoors();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { SidecarProcess } from "../../../kit/sidecars.js";
+import { SidecarProcess } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { startNode, stored, whenOver } from "../../../kit/index.js";
 

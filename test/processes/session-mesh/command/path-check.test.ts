@@ -2,7 +2,7 @@
 import { checkPaths } from "session-mesh/records";
 import { expect, test, vi } from "vitest";
 import { freePort, SECRET, whenOver } from "../../../kit/index.js";
-import { startPatientSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 
 test("a seed that answers is enough, and a wrong secret or clock is told apart", async () => {
   const [sidecar] = await startPatientSidecars(1, { secret: SECRET });

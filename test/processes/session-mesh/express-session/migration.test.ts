@@ -9,7 +9,7 @@ import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
-import { startRedis } from "../../../bench/redis.js";
+import { startRedis } from "../../../kit/sidecars/redis.js";
 import { missing } from "../../../kit/processes/debian.js";
 import {
   Browser,

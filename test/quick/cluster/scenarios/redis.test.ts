@@ -1,7 +1,7 @@
 /** The table through the sidecar's Redis port, on nodes in memory. */
-import { type FrontDoor, openDoorOf } from "../../../kit/front-door.js";
+import { type FrontDoor, openDoorOf } from "../../../kit/sidecars/front-door.js";
 import { startCluster, until, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { memoryMachines } from "./drivers/memory.js";
 import { redisRequests } from "./drivers/redis.js";
 import { playTable } from "./play.js";

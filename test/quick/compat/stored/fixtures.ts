@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { createMemoryNetwork, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { freezeDate } from "../../../kit/frozen-date.js";
-import { type FrontDoor, openDoorOf } from "../../../kit/front-door.js";
+import { type FrontDoor, openDoorOf } from "../../../kit/sidecars/front-door.js";
 import { PATIENT, startNode, tempFolder, whenOver } from "../../../kit/index.js";
 import { type About, CLUSTER } from "./content.js";
 

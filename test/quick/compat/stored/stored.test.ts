@@ -5,9 +5,9 @@ import { createGunzip } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { KnownPeers } from "../../../../apps/sidecar/src/daemon/known-peers.js";
 import { MachinesFile } from "../../../../apps/sidecar/src/daemon/machines-file.js";
-import type { FrontDoor } from "../../../kit/front-door.js";
+import type { FrontDoor } from "../../../kit/sidecars/front-door.js";
 import { tempFolder, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { fieldsOf, NOTED, READS, SESSIONS } from "./content.js";
 import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "./fixtures.js";
 

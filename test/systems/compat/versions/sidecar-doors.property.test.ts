@@ -13,8 +13,8 @@ import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/
 import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 import { someBlob } from "../../../quick/security/fuzz/honest-blobs.js";
-import { exchange, openMemcached } from "../../../quick/sidecar/memcached-door.js";
-import { frame, RawClient } from "../../../quick/sidecar/raw-client.js";
+import { exchange, openMemcached } from "../../../kit/sidecars/memcached-door.js";
+import { frame, RawClient } from "../../../kit/sidecars/raw-client.js";
 import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, type TwoVersions } from "./two-versions.js";
 import * as fc from "fast-check";

@@ -7,7 +7,7 @@ import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/
 import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
 import { tempFolder } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { buildPrevious } from "./build-release.js";
 import { READS, WRITES } from "../../../quick/compat/stored/content.js";
 

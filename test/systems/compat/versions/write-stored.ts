@@ -12,7 +12,7 @@ import { scratchDirectory } from "../../../kit/folders.js";
 import { peersOf } from "../../../kit/nodes/links.js";
 import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/processes/program.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { ROOT } from "../../../kit/sources.js";
 import { until } from "../../../kit/until.js";
 import * as content from "../../../quick/compat/stored/content.js";

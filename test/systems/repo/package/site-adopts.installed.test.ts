@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Browser, runNode, until } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,

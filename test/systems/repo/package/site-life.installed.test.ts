@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Browser, runNode } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,

@@ -8,8 +8,8 @@ import { configText } from "../../../../apps/sidecar/src/machine/config-text.js"
 import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/host/layout.js";
 import { Program, scratchDirectory } from "../../../kit/index.js";
 import { PortBlock } from "../../../kit/networks/port-block.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { BARE_ENVIRONMENT, BUILT } from "../../../kit/sidecars.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { BARE_ENVIRONMENT, BUILT } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const TROUBLES = join(ROOT, "test/systems/session-mesh/admin/troubles.js");

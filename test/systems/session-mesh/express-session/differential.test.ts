@@ -11,7 +11,7 @@ import { createPrng } from "@session-mesh/core";
 import { createClient } from "redis";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { startRedis } from "../../../bench/redis.js";
+import { startRedis } from "../../../kit/sidecars/redis.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { type Action, type Door, randomAction } from "./differential-draws.js";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Browser, freePort, Program, scratchDirectory, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { copyProject } from "../../../kit/pinned.js";
-import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars.js";
+import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { type Project, PROJECTS, SITE } from "./projects.js";
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });

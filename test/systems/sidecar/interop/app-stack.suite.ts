@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { AppProcess } from "../../../kit/processes/app-process.js";
 import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser } from "../../../kit/index.js";
-import { type Address, RespConnection } from "../../../kit/resp-connection.js";
+import { type Address, RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { type Machines, ONE_TARGET, type Target } from "./machines.js";
 import { shop } from "./shoppers.js";
 

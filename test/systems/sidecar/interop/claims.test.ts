@@ -1,12 +1,12 @@
 /** P15: ways to claim something have one winner through three sidecars, as on the real servers. */
 import { describe, expect, onTestFinished, test } from "vitest";
-import { startRedis } from "../../../bench/redis.js";
+import { startRedis } from "../../../kit/sidecars/redis.js";
 import { Program, freePort, scratchDirectory, until } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { encodeCommand, valueOf } from "../../../kit/sidecars/resp-frame.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
-import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars.js";
-import { RawClient } from "../../../quick/sidecar/raw-client.js";
+import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
+import { RawClient } from "../../../kit/sidecars/raw-client.js";
 import { missing } from "../../../kit/processes/debian.js";
 
 const ROUNDS = 12;

@@ -3,15 +3,15 @@
  * that are listed with a reason (differential/differences.ts).
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type RedisServer, startRedis } from "../../../bench/redis.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
+import { type RedisServer, startRedis } from "../../../kit/sidecars/redis.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { campaign } from "./differential/campaign.js";
 import { DIFFERENCES } from "./differential/differences.js";
 import { shrink } from "./differential/shrink.js";
-import { streamOf } from "../../../quick/sidecar/draws/streams.js";
+import { streamOf } from "../../../kit/sidecars/draws/streams.js";
 import { compare, type TwoServers } from "./differential/two-servers.js";
-import { printSteps, readSteps, type Step } from "../../../quick/sidecar/transcript.js";
+import { printSteps, readSteps, type Step } from "../../../kit/sidecars/transcript.js";
 import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
 
 const COMMANDS = 6_000;

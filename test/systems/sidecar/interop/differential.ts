@@ -6,11 +6,11 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { startRedis } from "../../../bench/redis.js";
-import { startPatientSidecars } from "../../../kit/sidecars.js";
+import { startRedis } from "../../../kit/sidecars/redis.js";
+import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { campaign } from "./differential/campaign.js";
 import { compare, printFailure, type TwoServers } from "./differential/two-servers.js";
-import { readSteps } from "../../../quick/sidecar/transcript.js";
+import { readSteps } from "../../../kit/sidecars/transcript.js";
 
 const { values: options } = parseArgs({
   options: {

@@ -1,9 +1,9 @@
 /** P15 through three sidecars: races of locks and tokens, while each sidecar is replaced too. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { until } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
-import { RawClient } from "../../../quick/sidecar/raw-client.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
+import { RawClient } from "../../../kit/sidecars/raw-client.js";
 
 /** On a busy machine, a sidecar must not be taken for cut off. */
 const CONFIG = { limits: { suspectFloorMs: 20_000 }, drain: { readinessDelayMs: 0 } };

@@ -8,8 +8,8 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { startPatientSidecars } from "../../../kit/sidecars.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { npmPackage } from "../../repo/package/packing.js";
 

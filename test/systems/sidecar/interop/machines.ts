@@ -3,9 +3,9 @@
  * real redis-server that is both (which shows that a suite asks for nothing that Redis does not do).
  */
 import { spawnSync } from "node:child_process";
-import { startRedis } from "../../../bench/redis.js";
-import type { Address } from "../../../kit/resp-connection.js";
-import { type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars.js";
+import { startRedis } from "../../../kit/sidecars/redis.js";
+import type { Address } from "../../../kit/sidecars/resp-connection.js";
+import { type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 
 /** Two machines. */
 export interface Machines {

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { AppProcess } from "../../../kit/processes/app-process.js";
 import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser } from "../../../kit/index.js";
-import type { Address } from "../../../kit/resp-connection.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
+import type { Address } from "../../../kit/sidecars/resp-connection.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { askMemcached, type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress, startPhp, startPython, startRails } from "./apps.js";
 import { missing } from "../../../kit/processes/debian.js";

@@ -8,17 +8,17 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type FrontDoor, openPatientDoors } from "../../../kit/front-door.js";
+import { type FrontDoor, openPatientDoors } from "../../../kit/sidecars/front-door.js";
 import { Program } from "../../../kit/processes/program.js";
-import { exchange, openMemcached } from "../../../quick/sidecar/memcached-door.js";
-import type { Place } from "../../../quick/sidecar/raw-client.js";
+import { exchange, openMemcached } from "../../../kit/sidecars/memcached-door.js";
+import type { Place } from "../../../kit/sidecars/raw-client.js";
 import { missing } from "../../../kit/processes/debian.js";
 import {
   BINARY,
   type Command,
   META,
   TEXT,
-} from "../../../quick/sidecar/draws/memcached-commands.js";
+} from "../../../kit/sidecars/draws/memcached-commands.js";
 import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 

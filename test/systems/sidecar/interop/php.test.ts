@@ -6,8 +6,8 @@
 import { describe, expect, test } from "vitest";
 import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser, whenOver } from "../../../kit/index.js";
-import { LinkedSidecars } from "../../../kit/linked-sidecars.js";
-import { type Address, RespConnection } from "../../../kit/resp-connection.js";
+import { LinkedSidecars } from "../../../kit/sidecars/linked-sidecars.js";
+import { type Address, RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
 import { missing } from "../../../kit/processes/debian.js";

@@ -7,7 +7,7 @@ import { stackSuite } from "./app-stack.suite.js";
 import { startRails } from "./apps.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { Browser, freePort, startGate, whenOver } from "../../../kit/index.js";
-import { startPatientSidecars, startSidecar } from "../../../kit/sidecars.js";
+import { startPatientSidecars, startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
 
 const lacking = missing("ruby-redis-actionpack", "ruby-railties", "puma", "ruby-dalli");

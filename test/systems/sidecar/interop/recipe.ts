@@ -4,7 +4,7 @@
  * What a test runs is what the document says: nothing is copied.
  */
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import type { Address } from "../../../kit/resp-connection.js";
+import type { Address } from "../../../kit/sidecars/resp-connection.js";
 
 /** The ports of the sidecar in every recipe: where Redis clients connect, and its admin's. */
 const RECIPE_PORT = "6379";

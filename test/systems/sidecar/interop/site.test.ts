@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { missing } from "../../../kit/processes/debian.js";
 import { Browser, startGate, whenOver } from "../../../kit/index.js";
-import { ask } from "../../../quick/sidecar/raw-client.js";
+import { ask } from "../../../kit/sidecars/raw-client.js";
 import { APPS, hasServers, Machine, startBalancer } from "./site.js";
 
 const lacking = hasServers

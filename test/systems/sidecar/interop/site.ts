@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort, Program, tempFolder, until, whenOver } from "../../../kit/index.js";
-import { BUILT, SidecarProcess } from "../../../kit/sidecars.js";
+import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";
 import { NGINX_ARGS, nginxConf, PROGRAMS } from "./apps.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
 

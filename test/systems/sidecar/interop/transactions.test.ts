@@ -1,8 +1,8 @@
 /** Transactions where a sidecar is more than one Redis server: peers, slices and bounds. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { encodeCommand, valueOf } from "../../../kit/resp-frame.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { encodeCommand, valueOf } from "../../../kit/sidecars/resp-frame.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -8,8 +8,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { encodeFrame } from "../../../kit/resp-frame.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { encodeFrame } from "../../../kit/sidecars/resp-frame.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
 import { type Machines, TARGETS } from "./machines.js";
@@ -20,7 +20,7 @@ import {
   quoted,
   readSteps,
   type Step,
-} from "../../../quick/sidecar/transcript.js";
+} from "../../../kit/sidecars/transcript.js";
 
 for (const target of TARGETS) {
   describe(target.name, () => {

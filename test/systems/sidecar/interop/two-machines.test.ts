@@ -1,7 +1,7 @@
 /** Two sidecar processes as Redis clients see them: a race, a crash and a join. */
 import { expect, test, vi } from "vitest";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { freePort, Program, whenOver } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { type Machine, PATIENCE_MS, ROUTE, USER } from "./machine.js";
 import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 

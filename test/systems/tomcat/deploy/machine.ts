@@ -6,7 +6,7 @@ import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/local/proces
 import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/local/running-tomcat.js";
 import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/processes/program.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { until } from "../../../kit/until.js";
 import { ROOT } from "../../../kit/sources.js";
 import { catalinaArguments, connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, vi } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { think } from "../../../kit/thinking.js";
 import { Browser, scratchDirectory } from "../../../kit/index.js";
-import { startPatientSidecars } from "../../../kit/sidecars.js";
+import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { portOf } from "../cluster.js";
 import { missingFor, type Release } from "../tomcats.js";
 import { answerOf, Machine, PATIENCE_MS } from "./machine.js";

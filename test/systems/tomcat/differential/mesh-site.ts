@@ -1,5 +1,9 @@
 /** A site whose sessions are in the mesh, set up as the guide says. */
-import { type Sidecar, type SidecarConfig, startPatientSidecars } from "../../../kit/sidecars.js";
+import {
+  type Sidecar,
+  type SidecarConfig,
+  startPatientSidecars,
+} from "../../../kit/sidecars/sidecars.js";
 import { portOf } from "../cluster.js";
 import { realmOf, type Sharing } from "./site.js";
 

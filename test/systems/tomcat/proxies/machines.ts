@@ -9,7 +9,7 @@ import {
   startPatientSidecars,
   startSidecar,
   startSidecars,
-} from "../../../kit/sidecars.js";
+} from "../../../kit/sidecars/sidecars.js";
 import { connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";

@@ -5,7 +5,7 @@ import { createServer, get, type IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { Browser, freePort, until, whenOver } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { MINUTES, READY } from "./machines.js";
 import { missingProxy, startApache } from "./proxies.js";
 

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { Browser, runNode, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { BUILT } from "../../../kit/sidecars.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { missingFor } from "../tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { Browser, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { startSidecar } from "../../../kit/sidecars.js";
+import { startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { think } from "../../../kit/thinking.js";
 import { portOf } from "../cluster.js";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { configText } from "../../../../apps/sidecar/src/machine/config-text.js";
 import { freePort, runNode, tempFolder, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/resp-connection.js";
-import { BUILT, SidecarProcess } from "../../../kit/sidecars.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 
 const SOON = { timeout: 60_000 };

@@ -1,6 +1,6 @@
 /** A Redis client that keeps each session in a hash, with one field of JSON for each attribute. */
 import type { JsonObject } from "@session-mesh/core";
-import type { RespConnection } from "../../../../kit/resp-connection.js";
+import type { RespConnection } from "../../../../kit/sidecars/resp-connection.js";
 import { type Edit, IDLE_MS, type Requests } from "../steps.js";
 
 export function redisRequests(connections: ReadonlyMap<string, RespConnection>): Requests {

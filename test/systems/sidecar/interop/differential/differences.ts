@@ -4,10 +4,10 @@
  * Each is a sentence for users, in docs/reference/REDIS-AND-MEMCACHED.md too, and must be met by
  * the streams of CI: what no longer happens is to be removed.
  */
-import type { Frame } from "../../../../kit/resp-frame.js";
-import type { CommandStep } from "../../../../quick/sidecar/transcript.js";
-import { nameOf } from "../../../../quick/sidecar/draws/comparison.js";
-import { ABSENT } from "../../../../quick/sidecar/draws/other-commands.js";
+import type { Frame } from "../../../../kit/sidecars/resp-frame.js";
+import type { CommandStep } from "../../../../kit/sidecars/transcript.js";
+import { nameOf } from "../../../../kit/sidecars/draws/comparison.js";
+import { ABSENT } from "../../../../kit/sidecars/draws/other-commands.js";
 
 /** One known difference. */
 export interface Difference {

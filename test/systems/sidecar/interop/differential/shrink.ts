@@ -1,7 +1,7 @@
 /**
  * Makes a failing stream short: leaves out what it fails without (delta debugging, Zeller 1999).
  */
-import type { Step } from "../../../../quick/sidecar/transcript.js";
+import type { Step } from "../../../../kit/sidecars/transcript.js";
 
 /** A shorter stream that still fails, after at most `attemptsMax` trials. */
 export async function shrink(

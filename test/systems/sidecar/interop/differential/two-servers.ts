@@ -5,16 +5,16 @@
  * Both begin empty.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Address, RespConnection } from "../../../../kit/resp-connection.js";
-import { encodeFrame, type Frame } from "../../../../kit/resp-frame.js";
+import { type Address, RespConnection } from "../../../../kit/sidecars/resp-connection.js";
+import { encodeFrame, type Frame } from "../../../../kit/sidecars/resp-frame.js";
 import {
   type CommandStep,
   encodeStep,
   printStep,
   quoted,
   type Step,
-} from "../../../../quick/sidecar/transcript.js";
-import { isSame } from "../../../../quick/sidecar/draws/comparison.js";
+} from "../../../../kit/sidecars/transcript.js";
+import { isSame } from "../../../../kit/sidecars/draws/comparison.js";
 import { DIFFERENCES, type Difference } from "./differences.js";
 
 /** A real redis-server, and a sidecar. */

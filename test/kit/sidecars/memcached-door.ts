@@ -4,7 +4,7 @@ import {
   MemcachedServer,
 } from "../../../apps/sidecar/src/protocols/memcached/server.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import type { FrontDoor } from "../../kit/front-door.js";
+import type { FrontDoor } from "./front-door.js";
 import { type Place, RawClient } from "./raw-client.js";
 
 export async function openMemcached(

@@ -3,7 +3,7 @@
  * leaves open: the order of sets and maps, what a random choice is, how a value is kept, and the
  * milliseconds of a life.
  */
-import { encodeFrame, type Frame } from "../../../kit/resp-frame.js";
+import { encodeFrame, type Frame } from "../resp-frame.js";
 import type { CommandStep } from "../transcript.js";
 
 /** How far two servers' times may be apart: a busy machine lets one of them wait for seconds. */

@@ -12,7 +12,7 @@
  * `{now+N}` and `{nowms+N}` in a command stand for absolute times that many seconds or milliseconds
  * ahead. Bytes are latin1.
  */
-import { encodeCommand } from "../../kit/resp-frame.js";
+import { encodeCommand } from "./resp-frame.js";
 
 /** A command on a connection. */
 export interface CommandStep {
