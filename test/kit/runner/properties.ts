@@ -11,7 +11,7 @@ declare module "vitest" {
 vi.mock("fast-check", async (original) => {
   const [SAMPLED_SHARE, RUNS_MIN, DEFAULT_RUNS] = [0.1, 10, 100];
   const fc = await original<typeof import("fast-check")>();
-  const { FUZZ_SEED } = await import("../../quick/security/fuzz/seeds.js");
+  const { FUZZ_SEED } = await import("../fuzz/seeds.js");
   fc.configureGlobal({ seed: FUZZ_SEED });
   if (!inject("isSample")) return fc;
   const assert = (...[property, parameters]: Parameters<typeof fc.assert>) => {

@@ -6,7 +6,7 @@ import { createCredentials } from "../../../packages/session-mesh/src/transports
 import { nodeCrypto } from "../../../packages/session-mesh/src/transports/node-crypto.js";
 import { Links } from "../../../packages/session-mesh/src/transports/links.js";
 import { createWebSocketTransport } from "../../../packages/session-mesh/src/transports/ws.js";
-import { pack } from "./fuzz/message-pack.js";
+import { pack } from "../../kit/fuzz/message-pack.js";
 import { SECRET, startNode } from "../../kit/index.js";
 
 const FRAME_BYTES_MAX = 1_048_576;

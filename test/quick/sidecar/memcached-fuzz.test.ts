@@ -7,7 +7,7 @@ import { textRequests } from "../../../apps/sidecar/src/protocols/memcached/text
 import { BINARY, META, TEXT } from "../../kit/sidecars/draws/memcached-commands.js";
 import { openDoor } from "../../kit/sidecars/front-door.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
-import { FUZZ_SEED } from "../security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;
 const numRuns = Number(process.env.MEMCACHED_RUNS ?? 400);

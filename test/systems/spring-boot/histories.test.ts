@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
-import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";
 import { BOOTS, Builder } from "./build.js";
 import { type Allowance, ALLOWANCES, compare, show } from "./histories/compare.js";
 import { draw, SETUPS } from "./histories/history.js";

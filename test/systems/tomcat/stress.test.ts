@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createPrng, type Prng } from "@session-mesh/core";
 import type { Sidecar } from "../../kit/sidecars/sidecars.js";
-import { FUZZ_SEED } from "../../quick/security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";
 import { Browser } from "./browser.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { text } from "./differential/scenario.js";

@@ -11,7 +11,7 @@ import type { Mesh } from "session-mesh";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { SECRET, startNode, untilLinked } from "../../../kit/index.js";
 import { Saboteur } from "./saboteurs.js";
-import { fuzzSeeds } from "../../../quick/security/fuzz/seeds.js";
+import { fuzzSeeds } from "../../../kit/fuzz/seeds.js";
 import { sendAsStrangers } from "./strangers.js";
 
 const STRANGER_FRAMES = 5_000;

@@ -14,8 +14,8 @@ import { createCredentials } from "../../../../packages/session-mesh/src/transpo
 import { nodeCrypto } from "../../../../packages/session-mesh/src/transports/node-crypto.js";
 import { Links } from "../../../../packages/session-mesh/src/transports/links.js";
 import { createWebSocketTransport } from "../../../../packages/session-mesh/src/transports/ws.js";
-import { helloOf } from "../../../quick/security/fuzz/honest-frames.js";
-import { createMessageFuzz } from "../../../quick/security/fuzz/hostile-frames.js";
+import { helloOf } from "../../../kit/fuzz/honest-frames.js";
+import { createMessageFuzz } from "../../../kit/fuzz/hostile-frames.js";
 
 /** How long to wait for an answer: without a hello there is none. */
 const PATIENCE_MS = 10;

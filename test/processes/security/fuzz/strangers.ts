@@ -6,7 +6,7 @@ import {
   Handshake,
 } from "../../../../packages/session-mesh/src/transports/handshake.js";
 import { nodeCrypto } from "../../../../packages/session-mesh/src/transports/node-crypto.js";
-import { changeBytes, noise } from "../../../quick/security/fuzz/hostile-frames.js";
+import { changeBytes, noise } from "../../../kit/fuzz/hostile-frames.js";
 
 const UPGRADE =
   "GET /session-mesh HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" +

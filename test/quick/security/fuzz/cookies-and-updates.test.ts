@@ -13,8 +13,8 @@ import {
   decodeRevisions,
   encodeRevisions,
 } from "../../../../packages/session-mesh/src/request/version-cookies.js";
-import { changeBytes, noise } from "./hostile-frames.js";
-import { fuzzSeeds } from "./seeds.js";
+import { changeBytes, noise } from "../../../kit/fuzz/hostile-frames.js";
+import { fuzzSeeds } from "../../../kit/fuzz/seeds.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 500);
 const SECRETS = ["a secret of this test"];

@@ -20,10 +20,10 @@ import {
 } from "../../../../apps/sidecar/src/protocols/resp/command-decoder.js";
 import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
 import { writeConfig } from "./config-texts.js";
-import { someBlob } from "./honest-blobs.js";
-import { changeBytes } from "./hostile-frames.js";
+import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
+import { changeBytes } from "../../../kit/fuzz/hostile-frames.js";
 import { encodeCommand, inPieces, someCommand } from "./redis-bytes.js";
-import { fuzzSeeds } from "./seeds.js";
+import { fuzzSeeds } from "../../../kit/fuzz/seeds.js";
 
 const { cacheable } = createCommandTable();
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 500);

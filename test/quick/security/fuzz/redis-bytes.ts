@@ -2,7 +2,7 @@
  * What Redis clients send: commands as arrays of bulk strings and as typed lines, and the bytes of both.
  */
 import type { Prng } from "@session-mesh/core";
-import { noise } from "./hostile-frames.js";
+import { noise } from "../../../kit/fuzz/hostile-frames.js";
 
 const WORDS = ["GET", "SET", "key", "", "\r\n", "0", "-1", "$3\r\n", "*2\r\n", '"', "\\x4", "'"];
 

@@ -1,7 +1,7 @@
 /** Sites that follow a recipe keep merging, through busy pages, event streams and restarts. */
 import { createPrng, type Prng } from "../../../../packages/core/src/context.js";
 import { expect, test } from "vitest";
-import { FUZZ_SEED } from "../../security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";
 import { type Connection, type Session, type Site, startSite, withoutZeros } from "./site.js";
 
 const USERS = 24;

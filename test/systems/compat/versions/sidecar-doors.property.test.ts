@@ -12,7 +12,7 @@ import { Keyspace, type KeyspaceOptions } from "../../../../apps/sidecar/src/key
 import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
-import { someBlob } from "../../../quick/security/fuzz/honest-blobs.js";
+import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
 import { exchange, openMemcached } from "../../../kit/sidecars/memcached-door.js";
 import { frame, RawClient } from "../../../kit/sidecars/raw-client.js";
 import { buildPrevious } from "./build-release.js";

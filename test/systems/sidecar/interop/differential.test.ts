@@ -12,7 +12,7 @@ import { shrink } from "./differential/shrink.js";
 import { streamOf } from "../../../kit/sidecars/draws/streams.js";
 import { compare, type TwoServers } from "./differential/two-servers.js";
 import { printSteps, readSteps, type Step } from "../../../kit/sidecars/transcript.js";
-import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";
 
 const COMMANDS = 6_000;
 

@@ -19,7 +19,7 @@ import {
   META,
   TEXT,
 } from "../../../kit/sidecars/draws/memcached-commands.js";
-import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;
 const numRuns = Number(process.env.MEMCACHED_RUNS ?? 400);

@@ -10,7 +10,7 @@ import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { hasChromium } from "./chromium.js";
 import { AT_FIRST, soakRoom, TABS_MAX } from "./room-soak.js";
 import { startVisit } from "./visit.js";
-import { FUZZ_SEED } from "../../../quick/security/fuzz/seeds.js";
+import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";
 
 const { ROOM_SOAK_MINUTES = "0.5" } = process.env;
 const forMs = Number(ROOM_SOAK_MINUTES) * 60_000;
