@@ -3,7 +3,7 @@
  *
  * A transport opens connections and moves frames; it neither knows the peer's identity nor looks
  * into a frame. Frames on one connection arrive whole and in order, or the connection closes.
- * test/quick/session-mesh/compliance/transport.suite.ts says what every transport must do.
+ * test/kit/transports/transport.suite.ts says what every transport must do.
  */
 
 /** How a connection ended. */

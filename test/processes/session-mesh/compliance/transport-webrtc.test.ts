@@ -3,8 +3,8 @@ import wrtc from "@roamhq/wrtc";
 import type { Closing, Transport } from "session-mesh";
 import { createWebRtcTransport } from "session-mesh/webrtc";
 import { expect, test } from "vitest";
-import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
-import { transportSuite } from "../../../quick/session-mesh/compliance/transport.suite.js";
+import { createSwitchboard } from "../../../kit/transports/switchboard.js";
+import { transportSuite } from "../../../kit/transports/transport.suite.js";
 
 transportSuite("WebRTC, Node to Node,", () => {
   const switchboard = createSwitchboard();

@@ -7,7 +7,7 @@ import { createAdmin } from "session-mesh/admin";
 import { createWebRtcTransport } from "session-mesh/webrtc";
 import { expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
+import { createSwitchboard } from "../../../kit/transports/switchboard.js";
 import { type Failure, failEachCall, tried } from "./calls.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 

@@ -4,7 +4,7 @@ import { createPrng } from "@session-mesh/core";
 import type { Connection, Transport } from "session-mesh";
 import { createWebRtcTransport, type Signalling } from "session-mesh/webrtc";
 import { afterEach, expect, test, vi } from "vitest";
-import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
+import { createSwitchboard } from "../../../kit/transports/switchboard.js";
 
 const OFFERS = 40;
 const SEED = 7;

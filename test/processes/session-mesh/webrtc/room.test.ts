@@ -7,7 +7,7 @@ import { passOf } from "../../../../apps/visualizer/src/room/pass.js";
 import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 import { startNode, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
-import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
+import { enterRoom } from "../../../kit/transports/room-visitor.js";
 
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
 const SESSION = sessionIdOf("ada");

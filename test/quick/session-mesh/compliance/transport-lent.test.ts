@@ -1,7 +1,7 @@
 /** A transport that is used through a port, as a worker uses its page's, is like any other. */
 import { borrowTransport, lendTransport, type Port } from "session-mesh/browser";
 import { createMemoryNetwork } from "session-mesh";
-import { transportSuite } from "./transport.suite.js";
+import { transportSuite } from "../../../kit/transports/transport.suite.js";
 
 transportSuite("lent", () => {
   const network = createMemoryNetwork();

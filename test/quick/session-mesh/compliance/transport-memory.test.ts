@@ -1,6 +1,6 @@
 /** The memory transport keeps to the rules of every transport. */
 import { createMemoryNetwork } from "session-mesh";
-import { transportSuite } from "./transport.suite.js";
+import { transportSuite } from "../../../kit/transports/transport.suite.js";
 
 transportSuite("memory", () => {
   const network = createMemoryNetwork();

@@ -5,7 +5,7 @@ import type { Transport } from "session-mesh";
 import { createWebSocketTransport } from "../../../../packages/session-mesh/src/transports/ws.js";
 import { createAuthority } from "../../../kit/networks/certificates.js";
 import { listenOnLoopback } from "../../../kit/index.js";
-import { transportSuite } from "./transport.suite.js";
+import { transportSuite } from "../../../kit/transports/transport.suite.js";
 
 /** Port 9 is "discard": nothing listens there. */
 const deadAddress = "ws://127.0.0.1:9";

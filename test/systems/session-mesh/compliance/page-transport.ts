@@ -6,7 +6,7 @@ import type { WebSocket } from "ws";
 import type { Connection, ConnectionListener, Dial, Transport } from "session-mesh";
 import type { Held, Order, Report } from "./page-end.js";
 import type { Pages } from "./pages.js";
-import type { SwitchboardEnd } from "../../../quick/session-mesh/compliance/switchboard.js";
+import type { SwitchboardEnd } from "../../../kit/transports/switchboard.js";
 
 type Accept = (connection: Connection) => ConnectionListener;
 

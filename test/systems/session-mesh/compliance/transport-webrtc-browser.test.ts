@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { PageTransport } from "./page-transport.js";
 import { Pages } from "./pages.js";
-import { createSwitchboard } from "../../../quick/session-mesh/compliance/switchboard.js";
-import { transportSuite } from "../../../quick/session-mesh/compliance/transport.suite.js";
+import { createSwitchboard } from "../../../kit/transports/switchboard.js";
+import { transportSuite } from "../../../kit/transports/transport.suite.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const TIMEOUT_MS = 120_000;

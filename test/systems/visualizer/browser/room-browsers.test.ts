@@ -3,7 +3,7 @@ import { sessionIdOf } from "@session-mesh/sim";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { startAdmin } from "../../../kit/nodes/admin-reader.js";
-import { enterRoom } from "../../../quick/session-mesh/webrtc/room-visitor.js";
+import { enterRoom } from "../../../kit/transports/room-visitor.js";
 import { startNode } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { hasChromium } from "./chromium.js";

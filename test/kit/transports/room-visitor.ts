@@ -7,11 +7,11 @@ import wrtc from "@roamhq/wrtc";
 import { lendTransport, type Port } from "session-mesh/browser";
 import { createWebRtcTransport } from "session-mesh/webrtc";
 import { WebSocket } from "ws";
-import { channelAtNode } from "../../../../apps/visualizer/src/room/channels.js";
-import { meetIn } from "../../../../apps/visualizer/src/room/meeting.js";
-import { passOf, type Room } from "../../../../apps/visualizer/src/room/pass.js";
-import { RoomHost } from "../../../../apps/visualizer/src/room/room-host.js";
-import { whenOver } from "../../../kit/cleanup.js";
+import { channelAtNode } from "../../../apps/visualizer/src/room/channels.js";
+import { meetIn } from "../../../apps/visualizer/src/room/meeting.js";
+import { passOf, type Room } from "../../../apps/visualizer/src/room/pass.js";
+import { RoomHost } from "../../../apps/visualizer/src/room/room-host.js";
+import { whenOver } from "../cleanup.js";
 
 const FRAME_BYTES_MAX = 1_048_576 + 16;
 
