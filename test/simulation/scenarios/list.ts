@@ -1,6 +1,6 @@
 /** The shared table, and the scenarios that need the simulator's faults or a look inside a node. */
-import { scriptOf } from "../../quick/cluster/scenarios/drivers/simulator.js";
-import { TABLE } from "../../quick/cluster/scenarios/table.js";
+import { scriptOf } from "./drivers/simulator.js";
+import { TABLE } from "../../kit/scenarios/table.js";
 import { CLOCKS } from "./clocks.js";
 import { COOKIES } from "./cookies.js";
 import { DEPLOYS } from "./deploys.js";

@@ -1,9 +1,9 @@
 /** The table over processes, with real sockets, signals and LMDB. */
 import { vi } from "vitest";
 import { bundled } from "../../../kit/processes/bundled.js";
-import { httpRequests } from "../../../quick/cluster/scenarios/drivers/http.js";
+import { httpRequests } from "../../../kit/scenarios/drivers/http.js";
 import { processMachines } from "./drivers/processes.js";
-import { playTable } from "../../../quick/cluster/scenarios/play.js";
+import { playTable } from "../../../kit/scenarios/play.js";
 
 const program = bundled("test", "processes/cluster/scenarios/drivers/app-process.ts");
 

@@ -4,7 +4,7 @@ import { startCluster, until, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { memoryMachines } from "./drivers/memory.js";
 import { redisRequests } from "./drivers/redis.js";
-import { playTable } from "./play.js";
+import { playTable } from "../../../kit/scenarios/play.js";
 
 playTable("Redis", async (row) => {
   const doors = new Map<string, FrontDoor>();

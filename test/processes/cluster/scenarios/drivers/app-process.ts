@@ -2,7 +2,7 @@
 import { createServer } from "node:http";
 import { createMesh, drainOnSignal, type MeshOptions } from "session-mesh";
 import { listenOnLoopback } from "../../../../kit/networks/ports.js";
-import { createApp } from "../../../../quick/cluster/scenarios/drivers/app.js";
+import { createApp } from "../../../../kit/scenarios/drivers/app.js";
 
 export interface Settings {
   readonly mesh: MeshOptions;

@@ -13,7 +13,7 @@ import {
   TcpLink,
   until,
 } from "../../../../kit/index.js";
-import { IDLE_MS, type Machines, type Row } from "../../../../quick/cluster/scenarios/steps.js";
+import { IDLE_MS, type Machines, type Row } from "../../../../kit/scenarios/steps.js";
 import type { Settings } from "./app-process.js";
 
 /** A slow process misses no deadline, and a closed link is given up and dialled again quickly. */

@@ -1,7 +1,7 @@
 /** Nodes in the test's own process, on the kit's network and clock. */
 import { createMemoryStorage, type Mesh, type SessionStorage } from "session-mesh";
 import type { TestCluster } from "../../../../kit/index.js";
-import { IDLE_MS, type Machines, type Row } from "../steps.js";
+import { IDLE_MS, type Machines, type Row } from "../../../../kit/scenarios/steps.js";
 
 /** `serve` puts an app or a Redis port on each node that starts. */
 export function memoryMachines(

@@ -1,7 +1,7 @@
 /** A Redis client that keeps each session in a hash, with one field of JSON for each attribute. */
 import type { JsonObject } from "@session-mesh/core";
 import type { RespConnection } from "../../../../kit/sidecars/resp-connection.js";
-import { type Edit, IDLE_MS, type Requests } from "../steps.js";
+import { type Edit, IDLE_MS, type Requests } from "../../../../kit/scenarios/steps.js";
 
 export function redisRequests(connections: ReadonlyMap<string, RespConnection>): Requests {
   const at = (node: string) => connections.get(node) as RespConnection;

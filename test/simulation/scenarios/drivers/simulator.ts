@@ -1,8 +1,15 @@
 /** Plays a row on simulated nodes. Its users carry no version cookie, so writes wait for all peers. */
 import { isSafeEnd, type Scenario } from "@session-mesh/sim";
-import type { Script } from "../../../../simulation/scenarios/script.js";
-import { type Driver, type Edit, failureText, IDLE_MS, mismatchOf, type Row } from "../steps.js";
-import { applyEdit } from "./edits.js";
+import type { Script } from "../script.js";
+import {
+  type Driver,
+  type Edit,
+  failureText,
+  IDLE_MS,
+  mismatchOf,
+  type Row,
+} from "../../../kit/scenarios/steps.js";
+import { applyEdit } from "../../../kit/scenarios/drivers/edits.js";
 
 export function scriptOf(row: Row): Script {
   return {

@@ -1,5 +1,5 @@
 /** Users with browsers, who visit the table's app. */
-import { Browser, until } from "../../../../kit/index.js";
+import { Browser, until } from "../../index.js";
 import type { Requests } from "../steps.js";
 
 export function httpRequests(origins: ReadonlyMap<string, string>): Requests {
