@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder, whenOver } from "../../kit/index.js";
-import { TOMCAT_KEY } from "../../quick/compat/stored/content.js";
-import { FIXTURES, goBackTo, startOn, unpack } from "../../quick/compat/stored/fixtures.js";
+import { TOMCAT_KEY } from "../../kit/compat/content.js";
+import { FIXTURES, goBackTo, startOn, unpack } from "../../kit/compat/fixtures.js";
 import { Browser } from "./browser.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
 

@@ -8,8 +8,8 @@ import { MachinesFile } from "../../../../apps/sidecar/src/daemon/machines-file.
 import type { FrontDoor } from "../../../kit/sidecars/front-door.js";
 import { tempFolder, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
-import { fieldsOf, NOTED, READS, SESSIONS } from "./content.js";
-import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "./fixtures.js";
+import { fieldsOf, NOTED, READS, SESSIONS } from "../../../kit/compat/content.js";
+import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "../../../kit/compat/fixtures.js";
 
 const DAY_MS = 86_400_000;
 

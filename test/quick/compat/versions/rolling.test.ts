@@ -3,7 +3,7 @@ import { DIGEST_VERSION } from "@session-mesh/core";
 import { CODES, NEXT_MESSAGE, nextVersion, scenario, type Scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
 
-import { Rollout } from "./rollout.js";
+import { Rollout } from "../../../kit/compat/rollout.js";
 
 /** Few live documents: most sessions are bytes most of the time. */
 const limits = { hotSessionsMax: 2, coldDeltasMax: 3 };

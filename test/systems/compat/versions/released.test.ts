@@ -5,7 +5,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { startNode, untilLinked } from "../../../kit/index.js";
 import { withReplacedCopy } from "../../../simulation/replaced-copy.js";
 import { buildRelease, dialectOf, PREVIOUS } from "./build-release.js";
-import { Rollout } from "../../../quick/compat/versions/rollout.js";
+import { Rollout } from "../../../kit/compat/rollout.js";
 
 const previous = await buildRelease(PREVIOUS);
 

@@ -9,7 +9,7 @@ import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.
 import { tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { buildPrevious } from "./build-release.js";
-import { READS, WRITES } from "../../../quick/compat/stored/content.js";
+import { READS, WRITES } from "../../../kit/compat/content.js";
 
 const today = { createMesh, createLmdbStorage, Keyspace, RedisServer, createCommandTable };
 

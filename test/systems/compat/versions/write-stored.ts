@@ -15,7 +15,7 @@ import { Program } from "../../../kit/processes/program.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { ROOT } from "../../../kit/sources.js";
 import { until } from "../../../kit/until.js";
-import * as content from "../../../quick/compat/stored/content.js";
+import * as content from "../../../kit/compat/content.js";
 import { Browser } from "../../tomcat/browser.js";
 import { TomcatFactory } from "../../tomcat/tomcats.js";
 

@@ -1,5 +1,5 @@
 /** What every release's fixture holds. The fixtures are never written again, so only add to it. */
-import type { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import type { RespConnection } from "../sidecars/resp-connection.js";
 
 export const CLUSTER = {
   cluster: "shop",

@@ -1,23 +1,27 @@
-/** Opens what the releases have stored. Each folder here is named after the release that wrote it. */
+/** Opens what the releases have stored. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { createMemoryNetwork, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
-import { freezeDate } from "../../../kit/frozen-date.js";
-import { type FrontDoor, openDoorOf } from "../../../kit/sidecars/front-door.js";
-import { PATIENT, startNode, tempFolder, whenOver } from "../../../kit/index.js";
+import { freezeDate } from "../frozen-date.js";
+import { type FrontDoor, openDoorOf } from "../sidecars/front-door.js";
+import { PATIENT, startNode, tempFolder, whenOver } from "../index.js";
+import { ROOT } from "../sources.js";
 import { type About, CLUSTER } from "./content.js";
+
+/** Each folder there is named after the release that wrote it. */
+const STORED = join(ROOT, "test/quick/compat/stored");
 
 export interface Fixture extends About {
   readonly version: string;
   readonly folder: string;
 }
 
-export const FIXTURES: readonly Fixture[] = readdirSync(import.meta.dirname)
+export const FIXTURES: readonly Fixture[] = readdirSync(STORED)
   .filter((name) => /^\d/.test(name))
   .map((version) => {
-    const folder = join(import.meta.dirname, version);
+    const folder = join(STORED, version);
     return { version, folder, ...JSON.parse(readFileSync(join(folder, "about.json"), "utf8")) };
   });
 
