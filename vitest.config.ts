@@ -110,7 +110,7 @@ export default defineConfig({
       inRealTime({
         name: "installed",
         include: [INSTALLED],
-        globalSetup: ["test/systems/repo/package/packing.ts"],
+        globalSetup: ["test/kit/packed/packing.ts"],
       }),
       inRealTime({ name: "packed", include: [PACKED], sequence: { groupOrder: 2 } }),
       inRealTime({ name: "alone", include: [ALONE], maxWorkers: 1, sequence: { groupOrder: 3 } }),

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../../kit/index.js";
-import { copyProject } from "../../kit/pinned.js";
+import { copyProject } from "../../kit/packed/pinned.js";
 import { ROOT, sources } from "../../kit/sources.js";
 
 const read = (...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8"));

@@ -21,7 +21,7 @@ import { scratchDirectory } from "../../kit/folders.js";
 import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
-import { PACKAGES } from "../repo/package/packing.js";
+import { PACKAGES } from "../../kit/packed/packing.js";
 
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Answer, Browser } from "../../../kit/index.js";
-import { copyProject } from "../../../kit/pinned.js";
+import { copyProject } from "../../../kit/packed/pinned.js";
 import { ROOT } from "../../../kit/sources.js";
 
 export const run = promisify(execFile);

@@ -12,7 +12,7 @@ import express from "express";
 import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vitest";
 import { WebSocket } from "ws";
 import { Browser, listen, Program, scratchDirectory, until } from "../../../kit/index.js";
-import { copyProject } from "../../../kit/pinned.js";
+import { copyProject } from "../../../kit/packed/pinned.js";
 import { PortBlock } from "../../../kit/networks/port-block.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import {
@@ -25,7 +25,7 @@ import {
   logIn,
   run,
 } from "./example-apps.js";
-import { npmPackage } from "./packing.js";
+import { npmPackage } from "../../../kit/packed/packing.js";
 
 const MINUTES = 60_000;
 const NAMES = Object.keys(EXAMPLES) as Example[];

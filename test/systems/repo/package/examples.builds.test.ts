@@ -14,11 +14,11 @@ import {
   startNode,
   whenOver,
 } from "../../../kit/index.js";
-import { copyProject } from "../../../kit/pinned.js";
+import { copyProject } from "../../../kit/packed/pinned.js";
 import { ROOT } from "../../../kit/sources.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { canRunExamples, environment, EXAMPLES, install, run } from "./example-apps.js";
-import { npmPackage } from "./packing.js";
+import { npmPackage } from "../../../kit/packed/packing.js";
 
 const MINUTES = 60_000;
 vi.setConfig({ testTimeout: 10 * MINUTES, hookTimeout: 15 * MINUTES });

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 import { repositoryFields } from "../../../../scripts/repository-fields.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
-import { npmPackage } from "./packing.js";
+import { npmPackage } from "../../../kit/packed/packing.js";
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { scratchDirectory } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 import { install, run } from "./example-apps.js";
-import { npmPackage } from "./packing.js";
+import { npmPackage } from "../../../kit/packed/packing.js";
 
 const { path: cwd, remove } = scratchDirectory();
 

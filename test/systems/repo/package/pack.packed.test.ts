@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { checkRuntime, endOfLifeWarning } from "../../../../scripts/runtime.js";
 import { tempFolder } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { inTurnToPack, RUNTIME } from "./packing.js";
+import { inTurnToPack, RUNTIME } from "../../../kit/packed/packing.js";
 
 /** Packs on a machine that has only the basic programs and these. */
 async function packWith(programs: readonly string[], ...options: string[]) {

@@ -7,7 +7,7 @@ import { componentsOf } from "../../../../scripts/components.js";
 import { SYSROOT } from "../../../../scripts/portable-lmdb.js";
 import { freePort, Program, tempFolder, whenOver } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { pack } from "./packing.js";
+import { pack } from "../../../kit/packed/packing.js";
 
 test(
   "under glibc 2.28, the portable sidecar keeps a key through a crash, and npm's lmdb is refused",

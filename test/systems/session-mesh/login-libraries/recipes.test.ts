@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Browser, freePort, Program, scratchDirectory, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { copyProject } from "../../../kit/pinned.js";
+import { copyProject } from "../../../kit/packed/pinned.js";
 import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { type Project, PROJECTS, SITE } from "./projects.js";
 

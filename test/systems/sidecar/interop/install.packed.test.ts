@@ -11,7 +11,7 @@ import { scratchDirectory } from "../../../kit/folders.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { npmPackage } from "../../repo/package/packing.js";
+import { npmPackage } from "../../../kit/packed/packing.js";
 
 const scratch = scratchDirectory();
 afterAll(() => scratch.remove());

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { ROOT } from "./sources.js";
+import { ROOT } from "../sources.js";
 
 const manifestOf = (...folder: string[]) =>
   JSON.parse(readFileSync(join(...folder, "package.json"), "utf8"));

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { TestProject } from "vitest/node";
-import { oneAtATime } from "../../../kit/runner/one-at-a-time.js";
-import { ROOT } from "../../../kit/sources.js";
+import { oneAtATime } from "../runner/one-at-a-time.js";
+import { ROOT } from "../sources.js";
 
 declare module "vitest" {
   interface ProvidedContext {
