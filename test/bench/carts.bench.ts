@@ -11,7 +11,7 @@ import type { ManagerName } from "../../apps/demo/src/tomcat/session-managers.js
 import { Site } from "../../apps/demo/src/tomcat/site.js";
 import { scratchDirectory } from "../kit/folders.js";
 import { whyNoNamespaces } from "../kit/networks/namespaces.js";
-import { TomcatFactory } from "../systems/tomcat/tomcats.js";
+import { TomcatFactory } from "../kit/sites/tomcats.js";
 import { informative, type Result } from "./result.js";
 
 /** The users begin this far apart, so that their clicks do not queue. */

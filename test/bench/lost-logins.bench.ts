@@ -4,9 +4,9 @@ import { Browser } from "session-mesh/testing";
 import { freePort } from "../kit/networks/ports.js";
 import { type Sidecar, startSidecar } from "../kit/sidecars/sidecars.js";
 import { TcpLink } from "../kit/networks/tcp-link.js";
-import { BOOT_4, Builder } from "../systems/spring-boot/build.js";
-import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
-import { Site } from "../systems/spring-boot/site.js";
+import { BOOT_4, Builder } from "../kit/sites/spring-boot/build.js";
+import { withoutStarter } from "../kit/sites/spring-boot/servers.js";
+import { Site } from "../kit/sites/spring-boot/site.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, PASSWORD, untilLinked } from "./set-ups.js";
 

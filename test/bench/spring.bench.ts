@@ -2,9 +2,9 @@
 import { randomUUID } from "node:crypto";
 import { startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
-import { BOOT_3, Builder, starter, type Variant } from "../systems/spring-boot/build.js";
-import { withoutStarter } from "../systems/spring-boot/histories/servers.js";
-import { Site as Machines, missing } from "../systems/spring-boot/site.js";
+import { BOOT_3, Builder, starter, type Variant } from "../kit/sites/spring-boot/build.js";
+import { withoutStarter } from "../kit/sites/spring-boot/servers.js";
+import { Site as Machines, missing } from "../kit/sites/spring-boot/site.js";
 import { sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";

@@ -15,8 +15,8 @@ import {
   serverXml,
   untilStarted,
   writeBase,
-} from "../systems/tomcat/catalina.js";
-import { missingFor, TomcatFactory } from "../systems/tomcat/tomcats.js";
+} from "../kit/sites/catalina.js";
+import { missingFor, TomcatFactory } from "../kit/sites/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";
 import type { Result } from "./result.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { freePort, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { writeTools } from "./shipped-scripts.js";
+import { writeTools } from "../../kit/sites/shipped-scripts.js";
 
 const ANSIBLE = "/usr/bin/ansible-playbook";
 const isMissing = !existsSync(ANSIBLE);

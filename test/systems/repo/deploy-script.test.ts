@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { writeTools } from "./shipped-scripts.js";
+import { writeTools } from "../../kit/sites/shipped-scripts.js";
 
 const ODD_WAR = "-it's a:shop##2 $HOME.war";
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort, listen, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { writeTools } from "./shipped-scripts.js";
+import { writeTools } from "../../kit/sites/shipped-scripts.js";
 
 const SITE = "shop.example.com";
 const asked: string[] = [];

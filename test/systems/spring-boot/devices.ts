@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { Browser } from "session-mesh/testing";
 import type { Provider } from "./provider.js";
-import type { App } from "./site.js";
+import type { App } from "../../kit/sites/spring-boot/site.js";
 
 export const admin = async (app: App, path: string): Promise<string> =>
   (await fetch(`${app.url}/admin/${path}`)).text();

@@ -8,12 +8,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
 import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";
-import { BOOTS, Builder } from "./build.js";
+import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { type Allowance, ALLOWANCES, compare, show } from "./histories/compare.js";
 import { draw, SETUPS } from "./histories/history.js";
 import { Play } from "./histories/play.js";
-import { type Servers, startServers } from "./histories/servers.js";
-import { MINUTES, missing, Site } from "./site.js";
+import { type Servers, startServers } from "../../kit/sites/spring-boot/servers.js";
+import { MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? (IS_EXHAUSTIVE ? 500 : 50));
 

@@ -2,9 +2,22 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { freePort, whenOver } from "../../kit/index.js";
 import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
-import { BOOT_3, BOOT_4, Builder, starter, type Variant } from "./build.js";
+import {
+  BOOT_3,
+  BOOT_4,
+  Builder,
+  starter,
+  type Variant,
+} from "../../kit/sites/spring-boot/build.js";
 import { Provider } from "./provider.js";
-import { type App, missing, MINUTES, PASSWORD, Shopper, Site } from "./site.js";
+import {
+  type App,
+  missing,
+  MINUTES,
+  PASSWORD,
+  Shopper,
+  Site,
+} from "../../kit/sites/spring-boot/site.js";
 
 const CLICKS = 6;
 

@@ -2,9 +2,9 @@
 import { Browser } from "session-mesh/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HeldWrites, WRITES } from "../tomcat/held-writes.js";
-import { BOOTS, Builder } from "./build.js";
-import { PROPERTIES } from "./histories/servers.js";
-import { type App, MINUTES, missing, Site } from "./site.js";
+import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
+import { PROPERTIES } from "../../kit/sites/spring-boot/servers.js";
+import { type App, MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 /** A browser on the pages of one of the set-ups in variants/histories. */
 class Visitor {

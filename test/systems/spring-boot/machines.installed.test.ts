@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
 import { tempFolder, whenOver } from "../../kit/index.js";
-import { copyPackages, openSite, type Server } from "../repo/package/machines.js";
-import { BOOT_4, Builder, QUICK_JVM } from "./build.js";
-import { missing, MINUTES } from "./site.js";
+import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
+import { BOOT_4, Builder, QUICK_JVM } from "../../kit/sites/spring-boot/build.js";
+import { missing, MINUTES } from "../../kit/sites/spring-boot/site.js";
 
 const whyNot = missing ? undefined : await whyNoNamespaces();
 if (whyNot) process.stderr.write(`Spring Boot is not tested with the .deb: ${whyNot}\n`);

@@ -3,7 +3,7 @@ import { createHash, generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { listenOnLoopback } from "../../kit/index.js";
-import { type App, type Properties, Shopper } from "./site.js";
+import { type App, type Properties, Shopper } from "../../kit/sites/spring-boot/site.js";
 
 const CLIENT = "shop";
 const LOGOUT = { "http://schemas.openid.net/event/backchannel-logout": {} };

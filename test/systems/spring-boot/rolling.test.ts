@@ -3,8 +3,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until, whenOver } from "../../kit/index.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
-import { BOOT_3, BOOT_4, Builder } from "./build.js";
-import { type App, MINUTES, missing, READY, Shopper, Site } from "./site.js";
+import { BOOT_3, BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
+import {
+  type App,
+  MINUTES,
+  missing,
+  READY,
+  Shopper,
+  Site,
+} from "../../kit/sites/spring-boot/site.js";
 
 /** One user stays through the whole deploy, and others come and go. */
 function startUsers(url: string) {

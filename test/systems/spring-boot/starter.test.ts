@@ -4,8 +4,15 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { Browser, until, whenOver } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { BOOT_3, BOOT_4, Builder, starter } from "./build.js";
-import { missing, MINUTES, PASSWORD, READY, Shopper, Site } from "./site.js";
+import { BOOT_3, BOOT_4, Builder, starter } from "../../kit/sites/spring-boot/build.js";
+import {
+  missing,
+  MINUTES,
+  PASSWORD,
+  READY,
+  Shopper,
+  Site,
+} from "../../kit/sites/spring-boot/site.js";
 
 interface Health {
   readonly components: { readonly sessionMesh: { readonly status: string } };

@@ -4,10 +4,18 @@ import { until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
-import { BOOTS, Builder, starter } from "./build.js";
+import { BOOTS, Builder, starter } from "../../kit/sites/spring-boot/build.js";
 import { type Action, admin, Device, play } from "./devices.js";
 import { Provider } from "./provider.js";
-import { type App, MINUTES, missing, type Properties, READY, Shopper, Site } from "./site.js";
+import {
+  type App,
+  MINUTES,
+  missing,
+  type Properties,
+  READY,
+  Shopper,
+  Site,
+} from "../../kit/sites/spring-boot/site.js";
 
 let links: LinkedSidecars;
 let site: Site;

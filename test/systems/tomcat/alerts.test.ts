@@ -9,7 +9,7 @@ import { ROOT } from "../../kit/sources.js";
 import { alertsFiredBy, RULES } from "../session-mesh/admin/alert-rules.js";
 import { type Name, TroubledCluster } from "../session-mesh/admin/troubled-cluster.js";
 import { Browser, type Page } from "./browser.js";
-import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const whyNot = missingFor("10") ?? missing("prometheus");
 if (whyNot) process.stderr.write(`No alert is tested with Tomcat: ${whyNot}\n`);

@@ -1,6 +1,6 @@
 /** The kit's browser, with the paths and the session cookie of the Tomcat test app. */
 import { Browser as AnyBrowser } from "session-mesh/testing";
-import type { Tomcat } from "./tomcats.js";
+import type { Tomcat } from "../../kit/sites/tomcats.js";
 
 /** What came back. */
 export interface Page {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Browser, tempFolder } from "../../kit/index.js";
 import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
-import { writeBase } from "./catalina.js";
+import { writeBase } from "../../kit/sites/catalina.js";
 import { MINUTES, prepareMachines } from "./proxies/machines.js";
-import { jarsOf, missingFor } from "./tomcats.js";
+import { jarsOf, missingFor } from "../../kit/sites/tomcats.js";
 
 const missing = missingFor("10");
 if (missing) process.stderr.write(`CDI is not tested: ${missing}\n`);

@@ -3,7 +3,7 @@
  * runs version 2 and keeps what cannot be carried to itself.
  */
 import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
-import { type Release, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { type Release, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 /** What the suites run against. */
 export interface Cluster {

@@ -11,7 +11,7 @@ import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { SlowBrowser } from "./differential/scenario.js";
 import { missingDebianApps, type Site, startDeltaSite, startTomcat } from "./differential/site.js";
-import { missingFor, TomcatFactory } from "./tomcats.js";
+import { missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const START_DEADLINE_MS = 600_000;
 const SCENARIOS = [...PROBE_SCENARIOS, ...DEBIAN_SCENARIOS];

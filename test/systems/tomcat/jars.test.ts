@@ -12,7 +12,7 @@ import {
   tomcatLibraries,
 } from "@session-mesh/tomcat";
 import { ROOT } from "../../kit/sources.js";
-import { missingFor } from "./tomcats.js";
+import { missingFor } from "../../kit/sites/tomcats.js";
 
 const missing = missingFor("9") ?? missingFor("10");
 if (missing !== undefined) process.stderr.write(`the jars for Tomcat are not made: ${missing}\n`);

@@ -6,7 +6,7 @@ import { until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { Browser, type Page } from "./browser.js";
-import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 /** With the default of 100 ms, a busy machine would rarely use a lease, or confirm a write. */
 const ACK_DEADLINE_MS = IS_EXHAUSTIVE ? undefined : 600;

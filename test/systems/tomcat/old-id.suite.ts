@@ -5,7 +5,7 @@ import { WebSocket } from "ws";
 import { Browser } from "./browser.js";
 import { type Cluster, portOf } from "./cluster.js";
 import { HeldWrites, untilWaiting, WRITES } from "./held-writes.js";
-import type { Tomcat } from "./tomcats.js";
+import type { Tomcat } from "../../kit/sites/tomcats.js";
 
 export function oldId(cluster: () => Cluster): void {
   describe("while a login waits for the mesh", () => {

@@ -11,7 +11,7 @@ import { ROOT } from "../../kit/sources.js";
 import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
 import { openTwoVersions } from "../compat/versions/two-versions.js";
 import { Browser } from "./browser.js";
-import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const START_DEADLINE_MS = 600_000;
 const SOURCES = "packages/tomcat/src/main/java";

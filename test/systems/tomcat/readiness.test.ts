@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { freePort, until, whenOver } from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars/sidecars.js";
-import { connectorXml, EAGER, serverXml, writeBase } from "./catalina.js";
+import { connectorXml, EAGER, serverXml, writeBase } from "../../kit/sites/catalina.js";
 import { portOf } from "./cluster.js";
-import { missingFor, type Release, TomcatFactory } from "./tomcats.js";
+import { missingFor, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const ROUTE = "/META-INF/session-mesh/ready";
 const MINUTES = 60_000;

@@ -9,7 +9,7 @@ import { failures } from "./failures.suite.js";
 import { oldId } from "./old-id.suite.js";
 import { responses } from "./responses.suite.js";
 import { sessions } from "./sessions.suite.js";
-import { missingFor, type Release } from "./tomcats.js";
+import { missingFor, type Release } from "../../kit/sites/tomcats.js";
 
 const START_DEADLINE_MS = 600_000;
 

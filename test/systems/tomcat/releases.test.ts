@@ -6,7 +6,7 @@ import { meshManager, SIDECAR_PASSWORD, startTwoSidecars } from "./differential/
 import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { text } from "./differential/scenario.js";
 import { otherHost, PASSWORD, type Site, startTomcat } from "./differential/site.js";
-import { missingFor, TomcatFactory } from "./tomcats.js";
+import { missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const START_DEADLINE_MS = 600_000;

@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
-import type { Tomcat } from "./tomcats.js";
+import type { Tomcat } from "../../kit/sites/tomcats.js";
 
 /** Ways to make headers leave, and how the response begins. */
 const WAYS = [

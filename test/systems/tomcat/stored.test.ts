@@ -6,7 +6,7 @@ import { tempFolder, whenOver } from "../../kit/index.js";
 import { TOMCAT_KEY } from "../../kit/compat/content.js";
 import { FIXTURES, goBackTo, startOn, unpack } from "../../kit/compat/fixtures.js";
 import { Browser } from "./browser.js";
-import { missingFor, TomcatFactory } from "./tomcats.js";
+import { missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 test.for(FIXTURES.filter(({ tomcat }) => tomcat))(
   "P11: a sealed session of $version keeps its objects and its login",

@@ -12,7 +12,7 @@ import { Browser } from "./browser.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { text } from "./differential/scenario.js";
 import { type Site, startDeltaSite, startTomcat } from "./differential/site.js";
-import { JAVA_21, missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { JAVA_21, missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const RUN_MS = 1_000 * Number(process.env["TOMCAT_STRESS_SECONDS"] ?? 60);
 const START_DEADLINE_MS = 600_000;

@@ -7,7 +7,7 @@ import { ask, LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { BUILT, type Sidecar } from "../../kit/sidecars/sidecars.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
-import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
+import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const [IN, OUT] = ["hello ada true", "log in, please"];
 

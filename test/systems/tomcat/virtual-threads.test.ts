@@ -6,7 +6,7 @@ import { Browser } from "./browser.js";
 import { whilePaused } from "./cluster.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { startTomcat } from "./differential/site.js";
-import { JAVA_21, missingFor, TomcatFactory } from "./tomcats.js";
+import { JAVA_21, missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 const missing = existsSync(JAVA_21.command) ? missingFor("10") : "set JAVA21 to a `java` 21";
 if (missing) process.stderr.write(`Virtual threads are left out: ${missing}\n`);

@@ -17,7 +17,7 @@ import { ROOT } from "../../../kit/sources.js";
 import { until } from "../../../kit/until.js";
 import * as content from "../../../kit/compat/content.js";
 import { Browser } from "../../tomcat/browser.js";
-import { TomcatFactory } from "../../tomcat/tomcats.js";
+import { TomcatFactory } from "../../../kit/sites/tomcats.js";
 
 if (!process.argv[2]) throw new Error("Name the folder of a release that is installed and built.");
 const checkout = resolve(process.argv[2]);

@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { Program } from "../../../kit/index.js";
-import { inClone } from "../shipped-scripts.js";
+import { inClone } from "../../../kit/sites/shipped-scripts.js";
 import { blocks } from "./guide-site.js";
-import { ENVIRONMENT, type Result, type Server } from "./machines.js";
+import { ENVIRONMENT, type Result, type Server } from "../../../kit/sites/machines.js";
 
 export const ANSIBLE = "/usr/bin/ansible-playbook";
 

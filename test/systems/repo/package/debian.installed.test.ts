@@ -8,7 +8,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Program, scratchDirectory, until } from "../../../kit/index.js";
 import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
-import { copyPackages, guide, openSite, type Server, type Site } from "./machines.js";
+import {
+  copyPackages,
+  guide,
+  openSite,
+  type Server,
+  type Site,
+} from "../../../kit/sites/machines.js";
 import { liveThrough } from "./recovery.suite.js";
 
 const MINUTES = 60_000;

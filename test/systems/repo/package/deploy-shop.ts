@@ -4,8 +4,8 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { think } from "../../../kit/thinking.js";
-import { guideBlock, type Site } from "./machines.js";
+import { think } from "../../../kit/sites/thinking.js";
+import { guideBlock, type Site } from "../../../kit/sites/machines.js";
 
 const USER_COUNT = 8;
 const THINKING_MS = 100;

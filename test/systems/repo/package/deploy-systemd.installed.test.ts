@@ -13,10 +13,14 @@ import { type Program, scratchDirectory, until, whenOver } from "../../../kit/in
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { ROOT } from "../../../kit/sources.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
-import { copyPackages, guide, type Site } from "./machines.js";
+import { copyPackages, guide, type Site } from "../../../kit/sites/machines.js";
 import { PREVIOUS_VERSION } from "../../compat/versions/build-release.js";
 import { previousPackage } from "./previous-package.js";
-import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
+import {
+  openSystemdSite,
+  type SystemdServer,
+  whyNoSystemd,
+} from "../../../kit/sites/machines-systemd.js";
 import {
   expectFailedRestartsMended,
   expectLeaveToLast,

@@ -13,7 +13,7 @@ import { loadConfig } from "../../../../apps/sidecar/src/config/load.js";
 import { type Program, scratchDirectory, tempFolder, whenOver } from "../../../kit/index.js";
 import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
 import { ROOT } from "../../../kit/sources.js";
-import { copyPackages, openSite, type Server } from "./machines.js";
+import { copyPackages, openSite, type Server } from "../../../kit/sites/machines.js";
 
 interface Variable {
   readonly name: string;

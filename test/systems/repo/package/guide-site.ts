@@ -6,11 +6,15 @@ import { text } from "node:stream/consumers";
 import { expect } from "vitest";
 import { listen, Program, scratchDirectory, until } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { inClone, writeTools } from "../shipped-scripts.js";
+import { inClone, writeTools } from "../../../kit/sites/shipped-scripts.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
 import { linesMissing } from "../../../kit/shown-output.js";
-import { copyPackages, guide, type Result, type Site } from "./machines.js";
-import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
+import { copyPackages, guide, type Result, type Site } from "../../../kit/sites/machines.js";
+import {
+  openSystemdSite,
+  type SystemdServer,
+  whyNoSystemd,
+} from "../../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
 export const MINUTES = 60_000;

@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { type Program, until } from "../../../kit/index.js";
 import { sectionOf } from "../../../kit/manual.js";
 import { ROOT } from "../../../kit/sources.js";
-import { openSite, type Server } from "./machines.js";
+import { openSite, type Server } from "../../../kit/sites/machines.js";
 
 const PATIENCE_MS = 120_000;
 const TOKEN = "/etc/session-mesh/join-token";

@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder, whenOver } from "../../../kit/index.js";
-import { copyPackages } from "./machines.js";
-import { openSystemdSite, whyNoSystemd } from "./machines-systemd.js";
+import { copyPackages } from "../../../kit/sites/machines.js";
+import { openSystemdSite, whyNoSystemd } from "../../../kit/sites/machines-systemd.js";
 
 const whyNot = existsSync("/usr/bin/rpmbuild") ? await whyNoSystemd() : "rpm is not installed";
 const REDIS = "REDISCLI_AUTH=$(cat /etc/session-mesh/redis-password) redis-cli";

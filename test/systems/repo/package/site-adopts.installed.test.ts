@@ -21,8 +21,8 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "./machines.js";
-import type { SystemdServer } from "./machines-systemd.js";
+import { guide } from "../../../kit/sites/machines.js";
+import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
 
 const LIVE = "TOMCAT-LIVE-SITE";
 const HELD_STEP = "4. Restart each Tomcat with the new session manager";

@@ -20,8 +20,8 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "./machines.js";
-import type { SystemdServer } from "./machines-systemd.js";
+import { guide } from "../../../kit/sites/machines.js";
+import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
 
 const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The growth of the guide's site is not tested: ${whyNot}\n`);

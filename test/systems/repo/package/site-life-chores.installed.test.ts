@@ -21,7 +21,7 @@ import {
   untilPasses,
   whyNoSite,
 } from "./guide-site.js";
-import type { SystemdServer } from "./machines-systemd.js";
+import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
 import { hasHistory } from "./previous-package.js";
 
 const KEY = "/etc/session-mesh/tomcat-key";

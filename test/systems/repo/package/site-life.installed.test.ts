@@ -21,8 +21,8 @@ import {
   untilPasses,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "./machines.js";
-import type { SystemdServer } from "./machines-systemd.js";
+import { guide } from "../../../kit/sites/machines.js";
+import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
 import { hasHistory } from "./previous-package.js";
 
 const KEY_FILE = "/var/lib/tomcat10/conf/session-mesh-key";

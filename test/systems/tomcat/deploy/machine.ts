@@ -9,8 +9,14 @@ import { Program } from "../../../kit/processes/program.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { until } from "../../../kit/until.js";
 import { ROOT } from "../../../kit/sources.js";
-import { catalinaArguments, connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
-import { jarsOf, type Release } from "../tomcats.js";
+import {
+  catalinaArguments,
+  connectorXml,
+  EAGER,
+  serverXml,
+  writeBase,
+} from "../../../kit/sites/catalina.js";
+import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
 
 export const ROUTE = "/META-INF/session-mesh/ready";
 export const PATIENCE_MS = 300_000;

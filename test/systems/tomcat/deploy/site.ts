@@ -3,11 +3,11 @@ import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, vi } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { think } from "../../../kit/thinking.js";
+import { think } from "../../../kit/sites/thinking.js";
 import { Browser, scratchDirectory } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { portOf } from "../cluster.js";
-import { missingFor, type Release } from "../tomcats.js";
+import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
 import { answerOf, Machine, PATIENCE_MS } from "./machine.js";
 import { Wars } from "./wars.js";
 

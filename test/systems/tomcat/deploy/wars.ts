@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { jarsOf, type Release } from "../tomcats.js";
+import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
 
 const run = promisify(execFile);
 const QUICK = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];

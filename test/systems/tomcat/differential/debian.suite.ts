@@ -1,6 +1,6 @@
 /** Scenarios for Debian's tomcat10-examples and tomcat10-admin. */
 import { Browser } from "../browser.js";
-import type { Tomcat } from "../tomcats.js";
+import type { Tomcat } from "../../../kit/sites/tomcats.js";
 import { heardAfter, openSocket, type Scenario, text } from "./scenario.js";
 import { PASSWORD } from "./site.js";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { until } from "../../../kit/index.js";
 import { Browser } from "../browser.js";
-import type { Tomcat } from "../tomcats.js";
+import type { Tomcat } from "../../../kit/sites/tomcats.js";
 import { type Scenario, text } from "./scenario.js";
 import { otherHost, type Site } from "./site.js";
 

@@ -11,7 +11,7 @@ import { BUILT, type Sidecar } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { Browser } from "../browser.js";
 import { portOf, whilePaused } from "../cluster.js";
-import type { Tomcat, TomcatFactory } from "../tomcats.js";
+import type { Tomcat, TomcatFactory } from "../../../kit/sites/tomcats.js";
 import { deploy, isDeployed, redeploy, UNDEPLOY_MS } from "./deploys.suite.js";
 import { KEY, managerLine, SIDECAR_PASSWORD } from "./mesh-site.js";
 import { heardAfter, openSocket, text, whileHeld } from "./scenario.js";

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { until } from "../../../kit/index.js";
 import { Browser, type Page } from "../browser.js";
-import type { Tomcat } from "../tomcats.js";
+import type { Tomcat } from "../../../kit/sites/tomcats.js";
 import type { Site } from "./site.js";
 
 export interface Scenario {

@@ -13,8 +13,8 @@ import { cpSync, existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "../../../kit/index.js";
-import { writeBase } from "../catalina.js";
-import { JAVA_21, type Tomcat, type TomcatFactory } from "../tomcats.js";
+import { writeBase } from "../../../kit/sites/catalina.js";
+import { JAVA_21, type Tomcat, type TomcatFactory } from "../../../kit/sites/tomcats.js";
 
 /** Where test/systems/tomcat/fetch.sh unpacks Debian's applications. */
 const DEBIAN = process.env.TOMCAT_APPS ?? join(homedir(), ".cache/session-mesh/tomcat10-apps");

@@ -5,7 +5,7 @@ import { describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { until, whenOver } from "../../../kit/index.js";
-import { missingFor, type Release } from "../tomcats.js";
+import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
 import { MINUTES, prepareMachines, READY } from "./machines.js";
 
 const CART = "/shop/do/cart";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Browser } from "../../../kit/index.js";
-import { JAVA_21, missingFor } from "../tomcats.js";
+import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
 import { MINUTES, prepareMachines } from "./machines.js";
 import { missingProxy, PROXIES } from "./proxies.js";
 

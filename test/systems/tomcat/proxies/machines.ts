@@ -10,10 +10,15 @@ import {
   startSidecar,
   startSidecars,
 } from "../../../kit/sidecars/sidecars.js";
-import { connectorXml, EAGER, serverXml, writeBase } from "../catalina.js";
+import { connectorXml, EAGER, serverXml, writeBase } from "../../../kit/sites/catalina.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
-import { type JAVA_21, type Release, type Tomcat, TomcatFactory } from "../tomcats.js";
+import {
+  type JAVA_21,
+  type Release,
+  type Tomcat,
+  TomcatFactory,
+} from "../../../kit/sites/tomcats.js";
 
 export const MINUTES = 60_000;
 export const READY = "/META-INF/session-mesh/ready";

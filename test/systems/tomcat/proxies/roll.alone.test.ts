@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { Browser, until, whenOver } from "../../../kit/index.js";
-import { missingFor, type Release } from "../tomcats.js";
+import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";
 import { missingProxy, PROXIES } from "./proxies.js";
 

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { Browser } from "../browser.js";
-import { missingFor, type Release } from "../tomcats.js";
+import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";
 import { missingProxy, PROXIES } from "./proxies.js";
 

@@ -7,7 +7,7 @@ import { Browser, runNode, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { missingFor } from "../tomcats.js";
+import { missingFor } from "../../../kit/sites/tomcats.js";
 import { type Machine, MINUTES, prepareMachines } from "./machines.js";
 import { missingProxy, serveNginx, startHaproxy } from "./proxies.js";
 

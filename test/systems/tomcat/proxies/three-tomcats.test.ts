@@ -9,10 +9,10 @@ import { Browser, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { think } from "../../../kit/thinking.js";
+import { think } from "../../../kit/sites/thinking.js";
 import { portOf } from "../cluster.js";
 import { Machine, PATIENCE_MS } from "../deploy/machine.js";
-import { missingFor, TomcatFactory } from "../tomcats.js";
+import { missingFor, TomcatFactory } from "../../../kit/sites/tomcats.js";
 import { missingProxy, startHaproxy } from "./proxies.js";
 
 const missing = missingProxy ?? missingFor("10");

@@ -6,10 +6,10 @@ import { execFile, execFileSync } from "node:child_process";
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { inject } from "vitest";
-import { Program, scratchDirectory } from "../../../kit/index.js";
-import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { type Machine, NamespaceNetwork } from "../../../kit/networks/namespaces.js";
-import { ROOT } from "../../../kit/sources.js";
+import { Program, scratchDirectory } from "../index.js";
+import { blocksOf, sectionOf } from "../manual.js";
+import { type Machine, NamespaceNetwork } from "../networks/namespaces.js";
+import { ROOT } from "../sources.js";
 
 export const ENVIRONMENT = {
   PATH: "/usr/sbin:/usr/bin:/sbin:/bin",

@@ -3,11 +3,11 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Answer, Browser } from "session-mesh/testing";
-import { scratchDirectory } from "../../kit/folders.js";
-import type { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
-import { freePort } from "../../kit/networks/ports.js";
-import { Program } from "../../kit/processes/program.js";
-import { type Sidecar, startPatientSidecars } from "../../kit/sidecars/sidecars.js";
+import { scratchDirectory } from "../../folders.js";
+import type { LinkedSidecars } from "../../sidecars/linked-sidecars.js";
+import { freePort } from "../../networks/ports.js";
+import { Program } from "../../processes/program.js";
+import { type Sidecar, startPatientSidecars } from "../../sidecars/sidecars.js";
 import { QUICK_JVM } from "./build.js";
 
 export const READY = "/META-INF/session-mesh/ready";

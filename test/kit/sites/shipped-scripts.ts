@@ -1,7 +1,7 @@
 /** What it takes to run the files of deploy/ as the guides call them. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../kit/sources.js";
+import { ROOT } from "../sources.js";
 
 /** Where the .deb and the .rpm put them. */
 export const INSTALLED = "/usr/lib/session-mesh/deploy";

@@ -1,6 +1,6 @@
 /** One server without the starter, and two with it. */
-import type { Builder } from "../build.js";
-import type { Site } from "../site.js";
+import type { Builder } from "./build.js";
+import type { Site } from "./site.js";
 
 export interface Servers {
   readonly plain: readonly string[];

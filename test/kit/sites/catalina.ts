@@ -1,7 +1,7 @@
 /** A CATALINA_BASE, and the Tomcat that runs from it. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Program } from "../../kit/processes/program.js";
+import type { Program } from "../processes/program.js";
 
 export const START_DEADLINE_MS = 300_000;
 

@@ -16,12 +16,12 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { writeMavenRepository } from "../../../scripts/maven.js";
-import { scratchDirectory } from "../../kit/folders.js";
-import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
-import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
-import { ROOT } from "../../kit/sources.js";
-import { PACKAGES } from "../../kit/packed/packing.js";
+import { writeMavenRepository } from "../../../../scripts/maven.js";
+import { scratchDirectory } from "../../folders.js";
+import { oneAtATime } from "../../runner/one-at-a-time.js";
+import { IS_EXHAUSTIVE } from "../../runner/repetition.js";
+import { ROOT } from "../../sources.js";
+import { PACKAGES } from "../../packed/packing.js";
 
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";

@@ -11,7 +11,7 @@ import {
   rmSync,
 } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../kit/sources.js";
+import { ROOT } from "../sources.js";
 
 const CACHE = join(ROOT, "test/node_modules/.cache/java");
 

@@ -15,14 +15,13 @@ import {
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
-import { Program } from "../../kit/processes/program.js";
-import { ROOT } from "../../kit/sources.js";
+import { Program } from "../processes/program.js";
+import { ROOT } from "../sources.js";
 import { builtOnce } from "./built-once.js";
 import { catalinaArguments, START_DEADLINE_MS, untilStarted } from "./catalina.js";
 
-const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
+const SOURCES = join(ROOT, "test/systems/tomcat/java");
 
 /** Tomcat 11 runs the jar that is made for 10.1. */
 export type Release = TomcatRelease | "11";
