@@ -95,7 +95,7 @@
               <include>test/systems/spring-boot/variants/**/*.java</include>
               <include>examples/*/src/**/*.java</include>
               <include>apps/demo/tomcat-shop/**/*.java</include>
-              <include>test/systems/repo/package/shop/*.java</include>
+              <include>test/systems/site/shop/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>1.24.0</version>

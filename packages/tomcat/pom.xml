@@ -98,7 +98,7 @@
             <root>${project.basedir}/src/test/java</root>
             <root>${project.basedir}/../../test/systems/tomcat/java</root>
             <root>${project.basedir}/../../apps/demo/tomcat-shop</root>
-            <root>${project.basedir}/../../test/systems/repo/package/shop</root>
+            <root>${project.basedir}/../../test/systems/site/shop</root>
           </testSourceRoots>
         </configuration>
       </plugin>

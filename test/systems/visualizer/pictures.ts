@@ -152,7 +152,7 @@ async function live(): Promise<void> {
 /** This test deploys to Tomcats on two machines. */
 async function deploy(): Promise<void> {
   const env = { ...process.env, SESSION_MESH_SCREENSHOTS: scratch.path };
-  const test = "test/systems/repo/package/watch.installed.test.ts";
+  const test = "test/systems/site/watch.installed.test.ts";
   execFileSync("npm", ["test", "--", test], { cwd: ROOT, env, stdio: "inherit" });
   copyFileSync(join(scratch.path, "deploy-light.png"), join(IMAGES, "deploy.png"));
 }

@@ -22,7 +22,7 @@ const COPIES: readonly Copy[] = [
   {
     pattern: /(?<![.#])\b(fork|spawn)\([^)]/,
     use: "startChild, runNode or Program",
-    except: /^test\/\w+\/(repo\/package|compat\/versions)\//,
+    except: /^test\/\w+\/(repo\/package|site|compat\/versions)\//,
   },
   {
     pattern: /(= await|return) createMesh\(/,

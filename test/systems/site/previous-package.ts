@@ -4,10 +4,10 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from "no
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { scratchDirectory } from "../../../kit/index.js";
-import { ROOT } from "../../../kit/sources.js";
-import { PREVIOUS } from "../../compat/versions/build-release.js";
-import { pack } from "../../../kit/packed/packing.js";
+import { scratchDirectory } from "../../kit/index.js";
+import { ROOT } from "../../kit/sources.js";
+import { PREVIOUS } from "../compat/versions/build-release.js";
+import { pack } from "../../kit/packed/packing.js";
 
 /** No test needs that release's live page or starter. */
 const PREPARE = `

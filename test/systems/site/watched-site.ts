@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Program, tempFolder, whenOver } from "../../../kit/index.js";
-import { copyPackages, openSite, type Server } from "../../../kit/sites/machines.js";
+import { type Program, tempFolder, whenOver } from "../../kit/index.js";
+import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
 
 const START_MS = 180_000;
 const WEBAPPS = "/var/lib/tomcat10/webapps";

@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, runNode, until } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { Browser, runNode, until } from "../../kit/index.js";
+import { BUILT } from "../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
@@ -21,8 +21,8 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "../../../kit/sites/machines.js";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import { guide } from "../../kit/sites/machines.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 
 const LIVE = "TOMCAT-LIVE-SITE";
 const HELD_STEP = "4. Restart each Tomcat with the new session manager";

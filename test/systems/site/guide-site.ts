@@ -4,17 +4,17 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "vitest";
-import { listen, Program, scratchDirectory, until } from "../../../kit/index.js";
-import { blocksOf, sectionOf } from "../../../kit/manual.js";
-import { inClone, writeTools } from "../../../kit/sites/shipped-scripts.js";
+import { listen, Program, scratchDirectory, until } from "../../kit/index.js";
+import { blocksOf, sectionOf } from "../../kit/manual.js";
+import { inClone, writeTools } from "../../kit/sites/shipped-scripts.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
-import { linesMissing } from "../../../kit/shown-output.js";
-import { copyPackages, guide, type Result, type Site } from "../../../kit/sites/machines.js";
+import { linesMissing } from "../../kit/shown-output.js";
+import { copyPackages, guide, type Result, type Site } from "../../kit/sites/machines.js";
 import {
   openSystemdSite,
   type SystemdServer,
   whyNoSystemd,
-} from "../../../kit/sites/machines-systemd.js";
+} from "../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
 export const MINUTES = 60_000;

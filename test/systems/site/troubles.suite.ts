@@ -1,6 +1,6 @@
 /** What the command says and does on two machines whose sidecars run under a real systemd. */
 import { expect } from "vitest";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 
 const outcome = (code: number, output: RegExp) => ({ code, output: expect.stringMatching(output) });
 

@@ -6,8 +6,8 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ROOT } from "../../../kit/sources.js";
-import { INSTALLED } from "../../../kit/sites/shipped-scripts.js";
+import { ROOT } from "../../kit/sources.js";
+import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
 import { Users } from "./deploy-shop.js";
 import {
@@ -22,7 +22,7 @@ import {
   untilPasses,
   whyNoSite,
 } from "./guide-site.js";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
 const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");

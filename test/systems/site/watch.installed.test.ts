@@ -6,9 +6,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
-import { whenOver } from "../../../kit/index.js";
-import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
+import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
+import { whenOver } from "../../kit/index.js";
+import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
 import { openWatchedSite } from "./watched-site.js";
 
 const SOON = { timeout: 120_000, interval: 250 };

@@ -8,19 +8,19 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { type Program, scratchDirectory, until, whenOver } from "../../../kit/index.js";
-import { sharedSetup } from "../../../kit/runner/shared-setup.js";
-import { ROOT } from "../../../kit/sources.js";
+import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
+import { type Program, scratchDirectory, until, whenOver } from "../../kit/index.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
+import { ROOT } from "../../kit/sources.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
-import { copyPackages, guide, type Site } from "../../../kit/sites/machines.js";
-import { PREVIOUS_VERSION } from "../../compat/versions/build-release.js";
+import { copyPackages, guide, type Site } from "../../kit/sites/machines.js";
+import { PREVIOUS_VERSION } from "../compat/versions/build-release.js";
 import { previousPackage } from "./previous-package.js";
 import {
   openSystemdSite,
   type SystemdServer,
   whyNoSystemd,
-} from "../../../kit/sites/machines-systemd.js";
+} from "../../kit/sites/machines-systemd.js";
 import {
   expectFailedRestartsMended,
   expectLeaveToLast,

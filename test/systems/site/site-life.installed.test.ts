@@ -6,8 +6,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, runNode } from "../../../kit/index.js";
-import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { Browser, runNode } from "../../kit/index.js";
+import { BUILT } from "../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
@@ -21,8 +21,8 @@ import {
   untilPasses,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "../../../kit/sites/machines.js";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import { guide } from "../../kit/sites/machines.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { hasHistory } from "./previous-package.js";
 
 const KEY_FILE = "/var/lib/tomcat10/conf/session-mesh-key";

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sectionOf } from "../../../kit/manual.js";
+import { sectionOf } from "../../kit/manual.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
 import { Users } from "./deploy-shop.js";
 import {
@@ -21,7 +21,7 @@ import {
   untilPasses,
   whyNoSite,
 } from "./guide-site.js";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { hasHistory } from "./previous-package.js";
 
 const KEY = "/etc/session-mesh/tomcat-key";

@@ -3,7 +3,7 @@
  * session-mesh. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser } from "../../../kit/index.js";
+import { Browser } from "../../kit/index.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
@@ -20,8 +20,8 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { guide } from "../../../kit/sites/machines.js";
-import type { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import { guide } from "../../kit/sites/machines.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 
 const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The growth of the guide's site is not tested: ${whyNot}\n`);

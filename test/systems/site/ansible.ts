@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { Program } from "../../../kit/index.js";
-import { inClone } from "../../../kit/sites/shipped-scripts.js";
+import { Program } from "../../kit/index.js";
+import { inClone } from "../../kit/sites/shipped-scripts.js";
 import { blocks } from "./guide-site.js";
-import { ENVIRONMENT, type Result, type Server } from "../../../kit/sites/machines.js";
+import { ENVIRONMENT, type Result, type Server } from "../../kit/sites/machines.js";
 
 export const ANSIBLE = "/usr/bin/ansible-playbook";
 

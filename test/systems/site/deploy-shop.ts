@@ -2,15 +2,15 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Browser, freePort, Program } from "../../../kit/index.js";
-import { ROOT } from "../../../kit/sources.js";
-import { think } from "../../../kit/sites/thinking.js";
-import { guideBlock, type Site } from "../../../kit/sites/machines.js";
+import { Browser, freePort, Program } from "../../kit/index.js";
+import { ROOT } from "../../kit/sources.js";
+import { think } from "../../kit/sites/thinking.js";
+import { guideBlock, type Site } from "../../kit/sites/machines.js";
 
 const USER_COUNT = 8;
 const THINKING_MS = 100;
 const PATIENCE_MS = 40_000;
-const SOURCES = ["examples/tomcat/src/main/java/shop", "test/systems/repo/package/shop"];
+const SOURCES = ["examples/tomcat/src/main/java/shop", "test/systems/site/shop"];
 const MISSING_LISTENER = "<listener><listener-class>shop.Missing</listener-class></listener>";
 
 /** Writes shop-1.war, shop-2.war and so on, and shop-broken.war, which fails to start. */
