@@ -79,7 +79,7 @@ import { Server } from "socket.io";
 if (cluster.isPrimary) {
   ${inPrimary}
   const server = createServer();
-  setupPrimary(server, { loadBalancingMethod: "round-robin" });
+  setupPrimary(server);
   cluster.setupPrimary({ serialization: "advanced" });
   const first = cluster.fork();
   first.once("message", () => server.listen(${port}, "127.0.0.1"));
