@@ -27,6 +27,16 @@ test.each<[string, (job: Mesh) => Promise<unknown>]>([
   await expect.poll(() => Promise.all([first.get("one"), second.get("one")])).toEqual([null, null]);
 });
 
+test("P7: close() delivers a logout to the servers that the job's seeds do not list", async () => {
+  const servers = await startNodes(3, OPTIONS);
+  const stores = servers.map((mesh) => new MeshStore(mesh));
+  await stores[0]!.set("one", DATA);
+  const job = await jobOf(servers.slice(0, 1));
+  await job.sessions.destroy("one");
+  expect(await job.close()).toMatchObject({ confirmed: true, peers: 3 });
+  expect(await Promise.all(stores.map((store) => store.get("one")))).toEqual([null, null, null]);
+});
+
 test("sessions.destroy is degraded until the node has reached a seed", async () => {
   const server = await startNode(OPTIONS);
   const job = await jobOf([server]);

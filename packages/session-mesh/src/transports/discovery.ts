@@ -30,6 +30,9 @@ const ADDRESSES_MAX = 256;
 /** How soon a lookup that failed is tried again; doubled each time, up to the interval. */
 const RETRY_MS: Millis = 1_000;
 
+/** A new node waits this long for its first peer when it closes. */
+const FIRST_LOOKUP_MS: Millis = 3_000;
+
 /** How far a wait strays from the interval, so that nodes started together do not ask together. */
 const JITTER = 0.2;
 
@@ -61,6 +64,7 @@ export class Discovery {
   #ownAddress = "";
   #mayBeOutdated = false;
   #lacksIpv6 = false;
+  #firstLookup: Promise<unknown> | undefined;
 
   /** `seeds` are canonical addresses. */
   constructor(seeds: readonly string[], settings: DiscoverySettings) {
@@ -74,6 +78,11 @@ export class Discovery {
     const all = others.flatMap((seed) => this.#found.get(seed) ?? [seed]);
     const own = [this.#ownAddress, ...(this.#found.get(this.#ownAddress) ?? [])];
     return [...new Set(all)].filter((address) => !own.includes(address));
+  }
+
+  /** Resolves when the first lookup's seeds are known, or are overdue. Undefined from then on. */
+  get firstLookup(): Promise<unknown> | undefined {
+    return this.#firstLookup;
   }
 
   /** Whether this node listens only on IPv4, while its address for others is IPv6. */
@@ -113,7 +122,11 @@ export class Discovery {
       (seed) => seed !== ownAddress && this.#settings.namingSelf?.includes(seed),
     );
     if (this.#mayBeOutdated) changed(this.seeds(), true);
-    void this.#keepLookingUp(named, changed);
+    const lookedUp = new Promise<void>((done) => void this.#keepLookingUp(named, changed, done));
+    const overdue = delay(FIRST_LOOKUP_MS, undefined, { ref: false });
+    this.#firstLookup = Promise.race([lookedUp, overdue]).then(
+      () => (this.#firstLookup = undefined),
+    );
   }
 
   /** Ends it for good; `changed` is not called any more. */
@@ -122,7 +135,11 @@ export class Discovery {
     this.#settings.lookup.cancel();
   }
 
-  async #keepLookingUp(named: readonly string[], changed: SeedsListener): Promise<void> {
+  async #keepLookingUp(
+    named: readonly string[],
+    changed: SeedsListener,
+    onLookedUp: () => void,
+  ): Promise<void> {
     const { intervalMs } = this.#settings;
     const { signal } = this.#stop;
     let known = this.seeds().join();
@@ -139,6 +156,7 @@ export class Discovery {
         changed(seeds, this.#mayBeOutdated);
       }
       known = seeds.join();
+      onLookedUp();
       const isFailing = this.#failing.size > 0;
       const waitMs = isFailing || this.#mayBeOutdated ? Math.min(retryMs, intervalMs) : intervalMs;
       retryMs = isFailing && !this.#mayBeOutdated ? retryMs * 2 : RETRY_MS;

@@ -249,3 +249,15 @@ describe("seeds by DNS name", retryIfBusy("lookups have short intervals and time
     expect(dns.questionsAbout("mesh.test")).toBe(asked);
   });
 });
+
+test("P7: a job that closes before its first lookup has ended delivers its logout", async () => {
+  dns.set("mesh.test", "127.0.0.2");
+  const server = await startPod("127.0.0.2");
+  const session = server.sessions.create();
+  session.value["user"] = "ada";
+  await session.commit();
+  const job = await startPod("127.0.0.3");
+  await job.sessions.destroy(session.id);
+  expect(await job.close()).toMatchObject({ confirmed: true });
+  expect(server.sessions.open(session.id).status).not.toBe("found");
+});
