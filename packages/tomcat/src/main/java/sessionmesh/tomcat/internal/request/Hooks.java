@@ -8,22 +8,24 @@ import org.apache.coyote.Response;
 import org.apache.coyote.ajp.AbstractAjpProtocol;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** Reaches the private fields through which a response talks to its protocol. */
+/** Reaches the private fields of Tomcat's request and response. */
 public final class Hooks {
   private static volatile Field hook;
   private static volatile Field outputBuffer;
+  private static volatile Field session;
 
   private Hooks() {}
 
   /** Throws where this Tomcat lacks a field. */
   public static void find() throws ReflectiveOperationException {
     if (hook != null) return;
-    outputBuffer = fieldOf("outputBuffer");
-    hook = fieldOf("hook");
+    session = fieldOf(Request.class, "session");
+    outputBuffer = fieldOf(Response.class, "outputBuffer");
+    hook = fieldOf(Response.class, "hook");
   }
 
-  private static Field fieldOf(String name) throws ReflectiveOperationException {
-    Field field = Response.class.getDeclaredField(name);
+  private static Field fieldOf(Class<?> type, String name) throws ReflectiveOperationException {
+    Field field = type.getDeclaredField(name);
     field.setAccessible(true);
     return field;
   }
@@ -49,6 +51,23 @@ public final class Hooks {
     try {
       return Response.class.getMethod("getWriteListener").invoke(response) != null;
     } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
+    }
+  }
+
+  /** Whether a request has got a session. Asking Tomcat would make it look for one. */
+  static boolean hasSession(Request request) {
+    try {
+      return session.get(request) != null;
+    } catch (IllegalAccessException error) {
+      throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
+    }
+  }
+
+  static void replaceSession(Request request, StoredSession next) {
+    try {
+      session.set(request, next);
+    } catch (IllegalAccessException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }
   }
