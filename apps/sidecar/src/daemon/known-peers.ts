@@ -120,14 +120,19 @@ export class KnownPeers {
     );
   }
 
-  /** The remembered addresses whose node is connected at another, and that no other node has. */
+  /** The remembered addresses whose node has connected at another, and that no other node has. */
   vacated(members: readonly Member[], listed: readonly Listed[]): string[] {
     const here = members.filter(({ isLinked, isSelf }) => isLinked || isSelf);
     const expected = listed.filter(({ state }) => state !== "retired");
+    // Only a machine itself changes its address on the list, and a peer may pass that on.
+    const latest = [
+      ...here,
+      ...expected.filter((it) => !here.some(({ node }) => node === it.node)),
+    ];
     const known = [...expected, ...members];
     this.#noteNodes([...expected, ...here]);
     return [...this.#nodeAt]
-      .filter(([at, name]) => here.some(({ node, address }) => node === name && address !== at))
+      .filter(([at, name]) => latest.some(({ node, address }) => node === name && address !== at))
       .filter(([at, name]) => !known.some(({ node, address }) => node !== name && address === at))
       .map(([address]) => address);
   }
