@@ -230,7 +230,7 @@ class Examination {
     const { listen } = this.#options;
     // Port 0 gives another address at each start.
     if (!("port" in listen) || listen.port === 0 || addressOf(report) === this.#address) return [];
-    const text = `This node runs at ${addressOf(report)}, but its configuration says ${this.#address}. Restart it to apply the configuration.`;
+    const text = `This node runs at ${addressOf(report)}, but its configuration says ${this.#address}. Restart it to apply the configuration. If this machine has moved, \`session-mesh confirm moved\` does that for a sidecar.`;
     return [{ result: "warning", text }];
   }
 

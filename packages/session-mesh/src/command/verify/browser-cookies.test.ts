@@ -41,6 +41,7 @@ describe.each([
     ["a~ID.web.one", "b~ID~web~one~.web.two"],
     ["web1.example.com~ID", "web2.example.com~ID~.two"],
     ["shop-production-eu-west-1-tomcat-01~ID.one", "shop-production-eu-west-1-tomcat-02~ID.one"],
+    ["shop_production_frankfurt_tomcat_01~ID", "shop_production_frankfurt_tomcat_02~ID"],
   ])("%s and %s are one session, unless the id differs", (first, second) => {
     const other = id.replace(/(?<=^.{20})./, "C");
     expect(isLost(first.replace("ID", id), second.replace("ID", id))).toBe(false);
