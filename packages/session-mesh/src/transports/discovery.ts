@@ -80,9 +80,17 @@ export class Discovery {
     return [...new Set(all)].filter((address) => !own.includes(address));
   }
 
-  /** Resolves when the first lookup's seeds are known, or are overdue. Undefined from then on. */
-  get firstLookup(): Promise<unknown> | undefined {
-    return this.#firstLookup;
+  /** Whether the first lookup has neither ended nor become overdue. */
+  get isStarting(): boolean {
+    return this.#firstLookup !== undefined;
+  }
+
+  /** Waits while `isStarting`, and resolves with what is left of `deadlineMs`. */
+  async awaitFirstLookup(deadlineMs: Millis, signal: AbortSignal): Promise<Millis> {
+    const startMs = performance.now();
+    const limit = delay(Math.min(deadlineMs, FIRST_LOOKUP_MS), undefined, { ref: false, signal });
+    await Promise.race([this.#firstLookup, limit.catch(() => {})]);
+    return Math.max(0, Math.floor(deadlineMs - (performance.now() - startMs)));
   }
 
   /** Whether this node listens only on IPv4, while its address for others is IPv6. */

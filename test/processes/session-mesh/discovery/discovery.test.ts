@@ -2,6 +2,8 @@
  * Nodes that find each other by one DNS name, as pods behind a headless service do: same port, an
  * address each, and records that come and go.
  */
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import type { Mesh, MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Discovery } from "../../../../packages/session-mesh/src/transports/discovery.js";
@@ -261,3 +263,21 @@ test("P7: a job that closes before its first lookup has ended delivers its logou
   expect(await job.close()).toMatchObject({ confirmed: true });
   expect(server.sessions.open(session.id).status).not.toBe("found");
 });
+
+test.each(["its deadline", "a second close"])(
+  "%s ends a job's wait for a silent DNS",
+  async (how) => {
+    const silent = createSocket("udp4").bind(0, "127.0.0.1");
+    whenOver(() => void silent.close());
+    await once(silent, "listening");
+    const waits = vi.spyOn(Discovery.prototype, "awaitFirstLookup");
+    whenOver(() => waits.mockRestore());
+    const discovery = { servers: [`127.0.0.1:${silent.address().port}`] };
+    const job = await startPod("127.0.0.3", { seeds: ["dns:mesh.test:7946"], discovery });
+    await job.sessions.destroy("an-id");
+    const closing = job.close(how === "its deadline" ? { deadlineMs: 1 } : {});
+    if (how === "a second close") await job.close({ drain: false });
+    expect(await closing).toMatchObject({ confirmed: false });
+    expect(waits.mock.contexts).toMatchObject([{ isStarting: true }]);
+  },
+);
