@@ -28,7 +28,8 @@
     <embedded.version>${tomcat10.version}</embedded.version>
     <servlet.package>jakarta.servlet</servlet.package>
     <!-- The tests that depend on the internals of Tomcat's protocols and sessions. -->
-    <test>FirstByteTest,FlushTest,LateLossTest,OtherThreadsTest,ResponseTest</test>
+    <protocol.tests>FirstByteTest,FlushTest,LateLossTest,OtherThreadsTest,ResponseTest</protocol.tests>
+    <test>${protocol.tests}</test>
   </properties>
 
   <dependencies>

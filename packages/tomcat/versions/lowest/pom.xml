@@ -13,6 +13,8 @@
   <properties>
     <embedded.version>9.0.48</embedded.version>
     <servlet.package>javax.servlet</servlet.package>
+    <!-- This release has no early hints. -->
+    <test>${protocol.tests},!FirstByteTest#earlyHints*</test>
   </properties>
 
   <build>

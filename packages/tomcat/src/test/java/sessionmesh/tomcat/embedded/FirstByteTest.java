@@ -3,11 +3,9 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -196,10 +194,6 @@ class FirstByteTest {
 
   @Test
   void earlyHintsLeaveBeforeTheSaveAndTheResponseAfterIt() throws Exception {
-    assumeTrue(
-        Arrays.stream(org.apache.catalina.connector.Response.class.getMethods())
-            .anyMatch(each -> "sendEarlyHints".equals(each.getName())),
-        "The lowest supported Tomcat has no early hints");
     start(Protocol.HTTP_1_1);
     // Over HTTP/1.1, Tomcat keeps the hints until the buffer of the socket is full.
     Browser user = arrive(Visitor.KNOWN);

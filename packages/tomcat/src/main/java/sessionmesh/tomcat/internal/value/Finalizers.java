@@ -58,7 +58,7 @@ final class Finalizers {
 
     @Override
     protected Class<?> resolveProxyClass(String[] names) throws ClassNotFoundException {
-      throw new ClassNotFoundException("a proxy");
+      throw new ClassNotFoundException();
     }
   }
 }
