@@ -55,7 +55,7 @@ export function withFigures(readme = readFileSync(README, "utf8")): string {
     ["a partition, one click at a time", cells, additions("a network partition")],
     ["failed requests\\*", cells, losses("requests failed")],
     ["undone logouts\\*", cells, losses("logouts undone")],
-    ["peaks at", memory, cell(BENCHMARKS, "Memory", "10,000 of 4 KB", "highest")],
+    ["peaks at", memory, cell(SIZING, "Sizing", "10,000 of 4 KB", "highest")],
     ["Redis holds them in", memory, cell(SIZING, "Sizing", "10,000 of 4 KB", "Redis")],
   ] as const;
   return figures.reduce((text, [words, form, figure]) => {

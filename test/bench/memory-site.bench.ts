@@ -1,12 +1,12 @@
-/** The steady and the highest resident memory of a sidecar with an ordinary site's sessions, beside Redis. */
+/** The highest resident memory of a sidecar with an ordinary site's sessions, beside Redis. */
 import { setTimeout as pause } from "node:timers/promises";
 import { commandText, Lines, type Request } from "./lines.js";
-import { informative, median, type Result } from "./result.js";
+import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, PASSWORD, startPair, startPlainRedis, type Store } from "./set-ups.js";
 import { memoryOf } from "./workload.js";
 
 const CLIENTS = 32;
-const SECONDS = 60;
+const SECONDS = 30;
 const BURSTS_PER_SECOND = 10;
 /** A prime, so that steps of this size visit all sessions before any again. */
 const STRIDE = 7_919;
@@ -25,33 +25,20 @@ const SITES: readonly Site[] = [
 ];
 
 /** `share` reduces the number of sessions, and the time. The sites run at once. */
-export async function memorySiteBench(share: number): Promise<Result[]> {
+export function memorySiteBench(share: number): Promise<Result[]> {
   const rows = SITES.map(async (full) => {
     const site = { ...full, sessions: Math.ceil(full.sessions * share) };
     const stores = [await startPair(AS_INIT), await startPlainRedis("--requirepass", PASSWORD)];
-    const [ours, redis] = await Promise.all(
-      stores.map((store) => mebibytesOf(store, site, SECONDS * share)),
-    );
-    return (["steady", "peak"] as const).map((kind) =>
-      informative({
-        name: `${kind} resident memory, ${site.sessions} sessions of ${site.bytes} B`,
-        unit: "MiB",
-        ours: ours![kind],
-        peer: { name: "Redis", value: redis![kind] },
-      }),
-    );
+    const peaks = stores.map((store) => peakMebibytes(store, site, SECONDS * share));
+    const [ours = Number.NaN, value = Number.NaN] = await Promise.all(peaks);
+    const name = `highest resident memory, ${site.sessions} sessions of ${site.bytes} B`;
+    return informative({ name, unit: "MiB", ours, peer: { name: "Redis", value } });
   });
-  return (await Promise.all(rows)).flat();
+  return Promise.all(rows);
 }
 
-/**
- * All users log in at full speed, and then write at a steady rate. `steady` is the median of the
- * second half of that time. Stops the store in the end.
- */
-async function mebibytesOf(store: Store, site: Site, seconds: number) {
-  const ofLargest = (field: "VmRSS" | "VmHWM"): number =>
-    Math.max(...store.pids.map((pid) => memoryOf(pid, field))) / 2 ** 20;
-  const samples: number[] = [];
+/** All users log in at full speed, and then write at a steady rate. Stops the store in the end. */
+async function peakMebibytes(store: Store, site: Site, seconds: number): Promise<number> {
   const lines = await Lines.open(store.port, CLIENTS, AUTH);
   let count = 0;
   const write = (): Request => {
@@ -64,9 +51,8 @@ async function mebibytesOf(store: Store, site: Site, seconds: number) {
     for (let left = seconds * BURSTS_PER_SECOND; left > 0; left--) {
       const burst = lines.send(site.writesPerSecond / BURSTS_PER_SECOND, write);
       await Promise.all([burst, pause(1_000 / BURSTS_PER_SECOND)]);
-      samples.push(ofLargest("VmRSS"));
     }
-    return { steady: median(samples.slice(samples.length / 2)), peak: ofLargest("VmHWM") };
+    return Math.max(...store.pids.map((pid) => memoryOf(pid, "VmHWM"))) / 2 ** 20;
   } finally {
     lines.close();
     await store.stop();
