@@ -88,7 +88,9 @@ export class Discovery {
   /** Waits while `isStarting`, and resolves with what is left of `deadlineMs`. */
   async awaitFirstLookup(deadlineMs: Millis, signal: AbortSignal): Promise<Millis> {
     const startMs = performance.now();
-    const limit = delay(Math.min(deadlineMs, FIRST_LOOKUP_MS), undefined, { ref: false, signal });
+    // Another seed may have answered, and the drain needs time too.
+    const waitMs = Math.min(deadlineMs / 2, FIRST_LOOKUP_MS);
+    const limit = delay(waitMs, undefined, { ref: false, signal });
     await Promise.race([this.#firstLookup, limit.catch(() => {})]);
     return Math.max(0, Math.floor(deadlineMs - (performance.now() - startMs)));
   }
