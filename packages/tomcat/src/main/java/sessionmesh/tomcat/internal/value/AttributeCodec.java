@@ -22,9 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -81,9 +79,6 @@ public final class AttributeCodec {
   private final ClassLoader loader;
   private final Tolerance tolerance;
 
-  /** The classes with {@link Finalizers} that it has written. The application bounds them. */
-  private final Set<String> finalizedNames = ConcurrentHashMap.newKeySet();
-
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
 
@@ -124,13 +119,6 @@ public final class AttributeCodec {
   /** Whether a value cannot be changed in place, so that only setting it can change it. */
   public static boolean isImmutable(Object value) {
     return value instanceof Enum || IMMUTABLE.contains(value.getClass());
-  }
-
-  /** Whether stored bytes name a class with a finalizer of which this Tomcat has had an object. */
-  public boolean namesFinalizer(byte[] stored) {
-    if (finalizedNames.isEmpty()) return false;
-    String text = new String(stored, StandardCharsets.UTF_8);
-    return finalizedNames.stream().anyMatch(text::contains);
   }
 
   /** Whether the outermost class may be written at all; the inner ones are seen when it is. */
@@ -371,10 +359,7 @@ public final class AttributeCodec {
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
-      if (Finalizers.isIn(type)) {
-        hasFinalizer = true;
-        finalizedNames.add(type.getName());
-      }
+      hasFinalizer |= Finalizers.isIn(type);
       if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
       hasRefused = true;
       throw notAllowed(type.getName());
