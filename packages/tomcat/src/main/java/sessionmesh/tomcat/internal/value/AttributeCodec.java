@@ -110,7 +110,7 @@ public final class AttributeCodec {
 
   /**
    * A codec for the check of a release. It also tells of elements which do not fit their field, and
-   * reads a value with {@link Finalizers} as null, once it has compared its classes.
+   * reads a value that {@link Finalizers may own a file} as null, once it has compared its classes.
    */
   public AttributeCodec reporting(String application, Consumer<Unreadable> onMisfit) {
     return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
@@ -152,8 +152,8 @@ public final class AttributeCodec {
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
    * notice that and write a wrong count, so bytes that differ from `before` are read back, unless
-   * they have {@link Finalizers}. If other requests have the value, two passes in a row must also
-   * agree.
+   * they {@link Finalizers may own a file}. If other requests have the value, two passes in a row
+   * must also agree.
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     return snapshot(value, before, isShared, null);
@@ -172,9 +172,8 @@ public final class AttributeCodec {
         boolean isSteady = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
         if (!isSteady) continue;
-        if (!written.hasFinalizer) return readBack(bytes, before);
-        Finalizers.checkLimits(bytes);
-        return bytes;
+        boolean mayOwnFile = written.hasFinalizer && Finalizers.namesFile(bytes);
+        return mayOwnFile ? bytes : readBack(bytes, before);
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException
@@ -373,6 +372,7 @@ public final class AttributeCodec {
 
   /** Loads nothing that is not allowed, and what it loads it takes from the web application. */
   private final class AllowedInput extends TolerantInput {
+    private final byte[] bytes;
     private final boolean isTrusted;
 
     /** Java reads on after a missing class, so a later failure would hide it. */
@@ -383,6 +383,7 @@ public final class AttributeCodec {
 
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
       super(bytes, 1, tolerance);
+      this.bytes = bytes;
       this.isTrusted = isTrusted;
     }
 
@@ -391,7 +392,8 @@ public final class AttributeCodec {
         throws IOException, ClassNotFoundException {
       Class<?> primitive = PRIMITIVES.get(description.getName());
       Class<?> type = primitive != null ? primitive : load(description.getName());
-      if (!tolerance.isCheck() || !Finalizers.isIn(type)) return type;
+      if (!tolerance.isCheck() || !Finalizers.isIn(type) || !Finalizers.namesFile(bytes))
+        return type;
       // With another number, Java refuses the class before it makes an object.
       ObjectStreamClass local = ObjectStreamClass.lookup(type);
       if (local == null || local.getSerialVersionUID() != description.getSerialVersionUID())

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of an object with a finalizer can delete what the original owns, as an upload's file. */
@@ -22,6 +23,9 @@ class FinalizerTest {
 
   private Path folder;
   private Path file;
+
+  /** The type of the field in which an Upload names its file. */
+  private String pathType = "File";
 
   @BeforeEach
   void upload(@TempDir Path temporary) throws IOException {
@@ -40,14 +44,18 @@ class FinalizerTest {
         class Base { %s }
         class Upload extends Base implements Serializable {
           %s
-          private void readObject(ObjectInputStream in) { new File("%s").delete(); }
+          Object path = new %s("%s");
+          private void readObject(ObjectInputStream in) throws Exception {
+            in.defaultReadObject();
+            new File(path.toString()).delete();
+          }
         }
         class Note implements Serializable { %s }
         public class Form implements Serializable {
           List<Object> parts = new ArrayList<>(List.of(new int[1], new Upload(), new Note()));
         }
         """
-            .formatted(ofBase, ofUpload, file, ofForm));
+            .formatted(ofBase, ofUpload, pathType, file, ofForm));
   }
 
   private Object form(Release release) throws Exception {
@@ -55,8 +63,9 @@ class FinalizerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aSaveMakesNoCopyOfIt(boolean isInherited) throws Exception {
+  @CsvSource({"false, File", "true, File", "false, String"})
+  void aSaveMakesNoCopyOfIt(boolean isInherited, String type) throws Exception {
+    pathType = type;
     Release release = release(isInherited ? OWN : "", isInherited ? "" : OWN, "");
     release.codec().snapshot(form(release), null, false);
     release.codec().snapshot(form(release), null, true);
@@ -110,6 +119,56 @@ class FinalizerTest {
       assertEquals(Set.of("x"), next.read(stored).hidden.keySet());
     }
     assertTrue(Files.exists(file));
+  }
+
+  /** A small upload names only its folder, and a cart may hold the path of a page. */
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "new File(\".\")", "\"/shop/cart\""})
+  void aSaveRepeatsATornWriteOfAValueThatNamesNoFile(String other) throws Exception {
+    Release release =
+        cart(
+            """
+            Object other = %s;
+            Map<Integer, Object> items = new HashMap<>(Map.of(1, new Item(), 2, "pear"));
+            class Item implements Serializable {
+              // As another thread does, after the map has written its size.
+              private void writeObject(ObjectOutputStream out) throws IOException {
+                items.remove(2);
+                out.defaultWriteObject();
+              }
+            }
+            public String toString() { return items.keySet().toString(); }
+            """
+                .formatted(other));
+    byte[] bytes = release.codec().snapshot(release.create("Cart"), null, false);
+    assertEquals("[1]", release.decode(release.codec().sign("a:x", bytes)).toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "long count; enum Size { S } Size size;",
+        "int count; enum Size { M } Size size;",
+        "int count; enum Size { S } String size;"
+      })
+  void theCheckReadsAllOfAValueThatNamesNoFile(String next) throws Exception {
+    byte[] stored = cart("int count; enum Size { S } Size size = Size.S;").store("Cart");
+    assertEquals(Set.of("x"), cart(next).read(stored).hidden.keySet());
+  }
+
+  private Release cart(String members) throws IOException {
+    return new Release(
+        folder,
+        "Cart",
+        """
+        import java.io.*;
+        import java.util.*;
+        public class Cart implements Serializable {
+          private static final long serialVersionUID = 1;
+          %s %s
+        }
+        """
+            .formatted(OWN, members));
   }
 
   private static Object nested(int levels) {
