@@ -15,7 +15,10 @@ import javax.servlet.http.HttpServletResponse;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpUpgradeHandler;
 import javax.servlet.http.WebConnection;
+import org.apache.catalina.Context;
+import org.apache.catalina.Valve;
 import org.apache.catalina.authenticator.AuthenticatorBase;
+import org.apache.catalina.authenticator.NonLoginAuthenticator;
 import org.apache.catalina.connector.Connector;
 import org.apache.tomcat.util.descriptor.web.ErrorPage;
 import org.junit.jupiter.api.Test;
@@ -95,7 +98,11 @@ class FirstByteTest {
     ErrorPage page = new ErrorPage();
     page.setErrorCode(404);
     page.setLocation("/missing");
-    server.add("").addErrorPage(page);
+    Context context = server.add("");
+    context.addErrorPage(page);
+    // The FORM authenticator asks for the session even without its cache.
+    context.getPipeline().removeValve((Valve) context.getAuthenticator());
+    context.getPipeline().addValve(new NonLoginAuthenticator());
     server.start();
   }
 

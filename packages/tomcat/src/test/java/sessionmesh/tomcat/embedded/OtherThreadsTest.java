@@ -3,20 +3,32 @@ package sessionmesh.tomcat.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import javax.servlet.AsyncContext;
+import javax.servlet.DispatcherType;
+import javax.servlet.ServletRequestEvent;
+import javax.servlet.ServletRequestListener;
+import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionActivationListener;
 import javax.servlet.http.HttpSessionEvent;
 import javax.servlet.http.HttpSessionListener;
-import org.apache.catalina.authenticator.AuthenticatorBase;
+import org.apache.catalina.Valve;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
@@ -83,18 +95,27 @@ class OtherThreadsTest {
   /** Tomcat then leaves the session alone, as it does for a user that Apache has named. */
   private Server startUnsought() throws Exception {
     Server server = site.start();
-    ((AuthenticatorBase) server.context("").getAuthenticator()).setCache(false);
+    // The FORM authenticator asks for the session even without its cache.
+    server.context("").getPipeline().removeValve((Valve) server.context("").getAuthenticator());
     return server;
   }
 
   private static Server.Code onAnotherThread(Server.Code code) {
+    return onAnotherThread(code, AsyncContext::complete);
+  }
+
+  /** It begins once the request has left the valves, so that they do not see its session. */
+  private static Server.Code onAnotherThread(Server.Code code, Consumer<AsyncContext> end) {
     return (request, response) -> {
       AsyncContext async = request.startAsync();
       async.setTimeout(0);
+      Thread first = Thread.currentThread();
       Task.run(
           () -> {
+            Patience.untilEquals(
+                false, () -> Arrays.toString(first.getStackTrace()).contains("EntryValve"));
             code.serve(request, response);
-            async.complete();
+            end.accept(async);
           });
       return null;
     };
@@ -151,6 +172,49 @@ class OtherThreadsTest {
     packing.open();
     page.result();
     assertEquals("step 1", site.start().get(user, "wizard"));
+  }
+
+  @SuppressWarnings("unchecked") // reason: the test has put it there
+  private static List<String> cartOf(HttpSession session) {
+    return (List<String>) session.getAttribute("cart");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLongPollAndALaterRequestEachKeepTheirOwnCart(boolean dispatches) throws Exception {
+    Server server = startUnsought();
+    Server other = site.start();
+    server.set(user, "cart", new ArrayList<>(List.of("tea")));
+    Gate polling = new Gate();
+    Server.Code reading =
+        (request, response) -> {
+          List<String> cart = cartOf(request.getSession());
+          polling.pass();
+          // Spring sets each bean that was read.
+          request.getSession().setAttribute("cart", cart);
+          return null;
+        };
+    Task<Browser.Page> poll = server.begin(user, "/", polling, onAnotherThread(reading));
+    other.use(user, session -> cartOf(session).add("jam"));
+    Server.Code adding = (request, response) -> cartOf(request.getSession()).add("bun");
+    server.serve(user, dispatches ? afterAFlushOnAnotherThread(adding) : onAnotherThread(adding));
+    assertEquals("[tea, jam, bun]", other.get(user, "cart"));
+    polling.open();
+    poll.result();
+    assertEquals("[tea, jam, bun]", server.get(user, "cart"));
+  }
+
+  private static Server.Code afterAFlushOnAnotherThread(Server.Code code) {
+    Server.Code flushing =
+        (request, response) -> {
+          request.getSession();
+          response.flushBuffer();
+          return null;
+        };
+    Server.Code first = onAnotherThread(flushing, AsyncContext::dispatch);
+    return (request, response) ->
+        (request.getDispatcherType() == DispatcherType.ASYNC ? code : first)
+            .serve(request, response);
   }
 
   @Test
@@ -213,6 +277,42 @@ class OtherThreadsTest {
     new Watcher(server);
     site.start().set(user, "x", 1);
     assertEquals(user.id(), server.serve(user, (q, r) -> scopes.current.get()).toString());
+  }
+
+  @Test
+  void aSessionThatARequestListenerAsksForBeginsOnItsThread() throws Exception {
+    Scopes scopes = new Scopes();
+    Server server = startWith(scopes);
+    ServletRequestListener logging =
+        new ServletRequestListener() {
+          @Override
+          public void requestInitialized(ServletRequestEvent event) {
+            ((HttpServletRequest) event.getServletRequest()).getSession(false);
+          }
+        };
+    server.context("").setApplicationEventListeners(new Object[] {logging});
+    new Watcher(server);
+    site.start().set(user, "x", 1);
+    assertEquals(user.id(), server.serve(user, (q, r) -> scopes.current.get()).toString());
+  }
+
+  /** Such a valve may answer by itself, and then no request listener cleans up. */
+  @Test
+  void aValveOfTheHostLeavesNothingOnTheThread() throws Exception {
+    Scopes scopes = new Scopes();
+    Server server = startWith(scopes);
+    ValveBase answering =
+        new ValveBase() {
+          @Override
+          public void invoke(Request request, Response response) throws IOException {
+            Object x = request.getSession().getAttribute("x");
+            response.getWriter().print(x + " " + scopes.current.get());
+          }
+        };
+    server.context("").getParent().getPipeline().addValve(answering);
+    new Watcher(server);
+    site.start().set(user, "x", 1);
+    assertEquals("1 null", user.get(server.url("/")).toString());
   }
 
   private Server startWith(HttpSessionListener listener) throws Exception {
