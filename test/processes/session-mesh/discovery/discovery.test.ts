@@ -264,15 +264,33 @@ test("P7: a job that closes before its first lookup has ended delivers its logou
   expect(server.sessions.open(session.id).status).not.toBe("found");
 });
 
+/** `waits` records each wait of a close for its answer. */
+async function startSilentDns() {
+  const silent = createSocket("udp4").bind(0, "127.0.0.1");
+  whenOver(() => void silent.close());
+  await once(silent, "listening");
+  const waits = vi.spyOn(Discovery.prototype, "awaitFirstLookup");
+  whenOver(() => waits.mockRestore());
+  return { discovery: { servers: [`127.0.0.1:${silent.address().port}`] }, waits };
+}
+
+test("a job that has a peer does not wait for a silent DNS", async () => {
+  const { discovery, waits } = await startSilentDns();
+  const server = await startPod("127.0.0.1");
+  const job = await startPod("127.0.0.3", {
+    seeds: [server.address, "dns:mesh.test:7946"],
+    discovery,
+  });
+  await untilLinked(server, job);
+  await job.sessions.destroy("an-id");
+  expect(await job.close()).toMatchObject({ confirmed: true });
+  expect(waits).not.toHaveBeenCalled();
+});
+
 test.each(["its deadline", "a second close"])(
   "%s ends a job's wait for a silent DNS",
   async (how) => {
-    const silent = createSocket("udp4").bind(0, "127.0.0.1");
-    whenOver(() => void silent.close());
-    await once(silent, "listening");
-    const waits = vi.spyOn(Discovery.prototype, "awaitFirstLookup");
-    whenOver(() => waits.mockRestore());
-    const discovery = { servers: [`127.0.0.1:${silent.address().port}`] };
+    const { discovery, waits } = await startSilentDns();
     const job = await startPod("127.0.0.3", { seeds: ["dns:mesh.test:7946"], discovery });
     await job.sessions.destroy("an-id");
     const closing = job.close(how === "its deadline" ? { deadlineMs: 1 } : {});
