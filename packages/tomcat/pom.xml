@@ -40,6 +40,13 @@
       <version>1.4.1</version>
       <scope>test</scope>
     </dependency>
+    <!-- The last release whose uploads can be deserialized by default. -->
+    <dependency>
+      <groupId>commons-fileupload</groupId>
+      <artifactId>commons-fileupload</artifactId>
+      <version>1.3.2</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The Manager reads Spring Security's users by reflection. -->
     <dependency>
       <groupId>org.springframework.security</groupId>

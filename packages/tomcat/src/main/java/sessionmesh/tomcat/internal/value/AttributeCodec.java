@@ -110,7 +110,7 @@ public final class AttributeCodec {
 
   /**
    * A codec for the check of a release. It also tells of elements which do not fit their field, and
-   * reads a value that {@link Finalizers may own a file} as null, once it has compared its classes.
+   * reads a value with {@link Uploads an upload on disk} as null, once it has compared its classes.
    */
   public AttributeCodec reporting(String application, Consumer<Unreadable> onMisfit) {
     return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
@@ -152,8 +152,8 @@ public final class AttributeCodec {
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
    * notice that and write a wrong count, so bytes that differ from `before` are read back, unless
-   * they {@link Finalizers may own a file}. If other requests have the value, two passes in a row
-   * must also agree.
+   * they have {@link Uploads an upload on disk}. If other requests have the value, two passes in a
+   * row must also agree.
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     return snapshot(value, before, isShared, null);
@@ -172,8 +172,8 @@ public final class AttributeCodec {
         boolean isSteady = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
         if (!isSteady) continue;
-        boolean mayOwnFile = written.hasFinalizer && Finalizers.namesFile(bytes);
-        return mayOwnFile ? bytes : readBack(bytes, before);
+        boolean ownsFile = written.hasUpload && Uploads.namesFile(bytes);
+        return ownsFile ? bytes : readBack(bytes, before);
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException
@@ -339,7 +339,7 @@ public final class AttributeCodec {
     /** The stream then writes the exception itself, whose class must not replace the culprit's. */
     private boolean hasRefused;
 
-    private boolean hasFinalizer;
+    private boolean hasUpload;
     private final ByteArrayOutputStream bytes;
     private final UnaryOperator<Object> guard;
 
@@ -358,7 +358,7 @@ public final class AttributeCodec {
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
-      hasFinalizer |= Finalizers.isIn(type);
+      hasUpload |= Uploads.isUpload(type);
       if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
       hasRefused = true;
       throw notAllowed(type.getName());
@@ -378,7 +378,7 @@ public final class AttributeCodec {
     /** Java reads on after a missing class, so a later failure would hide it. */
     private ClassNotFoundException missing;
 
-    /** A check has passed over an object with a finalizer, so the value is not whole. */
+    /** A check has passed over an upload, so the value is not whole. */
     private boolean hasSkipped;
 
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
@@ -392,8 +392,7 @@ public final class AttributeCodec {
         throws IOException, ClassNotFoundException {
       Class<?> primitive = PRIMITIVES.get(description.getName());
       Class<?> type = primitive != null ? primitive : load(description.getName());
-      if (!tolerance.isCheck() || !Finalizers.isIn(type) || !Finalizers.namesFile(bytes))
-        return type;
+      if (!tolerance.isCheck() || !Uploads.isUpload(type) || !Uploads.namesFile(bytes)) return type;
       // With another number, Java refuses the class before it makes an object.
       ObjectStreamClass local = ObjectStreamClass.lookup(type);
       if (local == null || local.getSerialVersionUID() != description.getSerialVersionUID())

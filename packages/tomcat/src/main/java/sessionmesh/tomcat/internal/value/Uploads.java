@@ -5,43 +5,25 @@ import java.io.File;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
-import java.util.regex.Pattern;
 
 /**
- * A value that has a finalizer and names an existing file may own that file, as an upload does. A
- * copy that is made for a check would take or delete the file, so no check makes one.
+ * Reading an upload of commons-fileupload 1.3 deletes the file of the original, so no check reads
+ * one that is on disk.
  *
- * <p>A finalizer alone is no reason to skip a check: many carts have one that is empty or only
- * logs.
+ * <p>Only its name tells such a class. Many carts have a finalizer too, and need their checks.
  */
-final class Finalizers {
-  /** A user may have typed the text, so it must not make Windows connect to another host. */
-  private static final Pattern LOCAL_PATH = Pattern.compile("/\\w|[A-Za-z]:[/\\\\]");
+final class Uploads {
+  private static final String CLASS_NAME = "org.apache.commons.fileupload.disk.DiskFileItem";
 
-  private static final ClassValue<Boolean> DECLARES =
-      new ClassValue<Boolean>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          Class<?> parent = type.getSuperclass();
-          if (parent == null || type == Enum.class) return false;
-          try {
-            type.getDeclaredMethod("finalize");
-            return true;
-          } catch (NoSuchMethodException | LinkageError none) {
-            return get(parent);
-          }
-        }
-      };
+  private Uploads() {}
 
-  private Finalizers() {}
-
-  static boolean isIn(Class<?> type) {
-    return DECLARES.get(type);
+  static boolean isUpload(Class<?> type) {
+    return type != null && (type.getName().equals(CLASS_NAME) || isUpload(type.getSuperclass()));
   }
 
   /**
-   * Whether a value holds a File or an absolute path at which there is a file. It makes none of the
-   * application's objects, and throws if the value is beyond the {@link StreamLimits}.
+   * Whether a value names an existing file; a small upload names only a folder. It makes none of
+   * the application's objects, and throws if the value is beyond the {@link StreamLimits}.
    */
   static boolean namesFile(byte[] bytes) throws IOException {
     try (FileSearch search = new FileSearch(bytes)) {
@@ -67,10 +49,7 @@ final class Finalizers {
 
     @Override
     protected Object resolveObject(Object next) {
-      boolean isPath =
-          next instanceof File
-              || next instanceof String && LOCAL_PATH.matcher((String) next).lookingAt();
-      if (isPath && !hasFound) hasFound = new File(next.toString()).isFile();
+      hasFound |= next instanceof File && ((File) next).isFile();
       return next;
     }
 
