@@ -189,7 +189,10 @@ class OtherThreadsTest {
     Server.Code reading =
         (request, response) -> {
           List<String> cart = cartOf(request.getSession());
+          // The later request must not save what this one changes only for a moment.
+          cart.add("draft");
           polling.pass();
+          cart.remove("draft");
           // Spring sets each bean that was read.
           request.getSession().setAttribute("cart", cart);
           return null;
@@ -198,10 +201,10 @@ class OtherThreadsTest {
     other.use(user, session -> cartOf(session).add("jam"));
     Server.Code adding = (request, response) -> cartOf(request.getSession()).add("bun");
     server.serve(user, dispatches ? afterAFlushOnAnotherThread(adding) : onAnotherThread(adding));
-    assertEquals("[tea, jam, bun]", other.get(user, "cart"));
     polling.open();
     poll.result();
     assertEquals("[tea, jam, bun]", server.get(user, "cart"));
+    assertEquals("[tea, jam, bun]", other.get(user, "cart"));
   }
 
   private static Server.Code afterAFlushOnAnotherThread(Server.Code code) {
