@@ -1,4 +1,4 @@
-/** The session scope of both CDI containers, through a restart and an expiry. */
+/** The session scope of both CDI containers, through a restart, an expiry and a failover. */
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +55,7 @@ async function build({ libraries, listener }: (typeof CONTAINERS)[number]): Prom
 }
 
 test.skipIf(missing).for(CONTAINERS)(
-  "$name destroys only the beans of the session that has expired",
+  "$name keeps its users' beans apart at an expiry, and when a stream fails over",
   { timeout: 8 * MINUTES },
   async (container) => {
     const application = await build(container);
@@ -79,5 +79,15 @@ test.skipIf(missing).for(CONTAINERS)(
         expect((await browser.get(`${tomcat.url}/cdi/cart`)).text).toBe(`[${item}]`);
       }
     }
+
+    const moving = new Browser();
+    await moving.get(`${restarted.tomcat.url}/cdi/cart?add=secret`);
+    const stream = await moving.fetch(`${one.tomcat.url}/cdi/poll`);
+    expect(stream.status).toBe(200);
+    // Tomcat's ten threads take turns, so one of these gets the thread that opened the stream.
+    for (let left = 40; left > 0; left--)
+      expect((await users[0]!.browser.get(`${one.tomcat.url}/cdi/cart`)).text).toBe("[tea]");
+    expect((await moving.get(`${one.tomcat.url}/cdi/cart`)).text).toBe("[secret]");
+    await stream.body?.cancel();
   },
 );

@@ -23,6 +23,7 @@ public final class Application {
   /** What follows ## in its name, in a parallel deployment. */
   public final String version;
 
+  public final boolean hasOpenWebBeans;
   public final ClassLoader loader;
   public final Context context;
   private final Predicate<Context> usesMesh;
@@ -34,6 +35,8 @@ public final class Application {
     this.name = nameOf(context, name);
     version = context.getWebappVersion();
     loader = context.getLoader().getClassLoader();
+    hasOpenWebBeans =
+        loader.getResource("org/apache/webbeans/config/WebBeansContext.class") != null;
   }
 
   /** An application has its name before it has a class loader. */
