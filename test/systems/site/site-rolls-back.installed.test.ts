@@ -1,0 +1,98 @@
+/**
+ * The guide's site is upgraded and rolled back by the manual's own lines. One machine has
+ * mod_proxy_ajp, and the other mod_jk. The tests build on each other.
+ */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "../../kit/index.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { Customers } from "./customers.js";
+import {
+  blocks,
+  expectWell,
+  GuideSite,
+  MINUTES,
+  NEW_CHECK,
+  READY,
+  setUpByGuide,
+  untilPasses,
+  whyNoSite,
+} from "./guide-site.js";
+import { hasHistory } from "./previous-package.js";
+
+const CONNECTOR =
+  '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secretRequired="false"/>';
+const AJP_LINES = blocks("PROXIES", "AJP and mod_jk", "apache");
+const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
+
+const whyNot = hasHistory
+  ? await whyNoSite("/usr/lib/apache2/modules/mod_jk.so")
+  : "the repository has no history";
+if (whyNot) process.stderr.write(`The rollback of the guide's site is not tested: ${whyNot}\n`);
+
+const site = new GuideSite();
+let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+let url: string;
+let customers: Customers | undefined;
+
+const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
+
+async function arrive(): Promise<Customers> {
+  const arrived = (customers = new Customers(url));
+  await until("the customers have logged in", () => arrived.counts.logins >= 10, MINUTES);
+  return arrived;
+}
+
+/** Afterwards both sidecars and both jars must have the version of this package. */
+async function rollTo(deb: string): Promise<void> {
+  await site.run(UPGRADE.replace(/\S+\.deb/, `./${deb}`));
+  await expectWell(one);
+  const version = (await one.run(`dpkg-deb --field ${deb} Version`)).trim();
+  const status = await one.run("session-mesh status");
+  expect(status.match(/(?<= )\d+\.\d+\.\d+(?=\s)/g), status).toEqual(Array(4).fill(version));
+}
+
+describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }, () => {
+  beforeAll(async () => {
+    [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
+    await onBoth(`sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${CONNECTOR}' /etc/tomcat10/server.xml
+      a2enmod proxy_ajp jk; systemctl start tomcat10 apache2; dpkg -i previous.deb`);
+    await setUpByGuide(one, two);
+    for (const [index, server] of [one, two].entries()) {
+      server.write("/etc/apache2/shop.conf", AJP_LINES[index]!);
+      await server.run("systemctl restart apache2");
+      await untilPasses(server, `curl -fs '${READY}'`);
+      expect((await server.run("curl -fs localhost/shop/?padding=9000")).length).toBeGreaterThan(
+        9_000,
+      );
+    }
+    url = await site.balanceBy(NEW_CHECK);
+    await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
+  }, 15 * MINUTES);
+
+  afterAll(async () => {
+    await customers?.leave();
+    await site.close();
+  }, 2 * MINUTES);
+
+  test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
+    const shopping = await arrive();
+    await rollTo("session-mesh_*.deb");
+    await rollTo("previous.deb");
+    await shopping.leave();
+    process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);
+    expect(shopping.faults.slice(0, 10)).toEqual([]);
+  });
+
+  test("has customers who notice a restart without session-mesh", async () => {
+    const { faults } = await arrive();
+    await one.run(
+      "systemctl stop tomcat10; session-mesh tomcat uninstall; systemctl start tomcat10",
+    );
+    await untilPasses(one, "curl -fs localhost/shop/cart");
+    // Plain Tomcat has no readiness route, so the front page answers the health check.
+    one.write("/etc/apache2/shop.conf", AJP_LINES[0]!.replace(/8009\/META\S+/, "8009/shop/"));
+    await one.run("systemctl reload apache2");
+    await two.run("systemctl stop tomcat10");
+    await until("a login is lost", () => faults.some((it) => it.includes("Log in<")), MINUTES);
+  });
+});
