@@ -124,8 +124,11 @@ const outcomeOf = (node: TableNode): unknown => [digestOf(node), valueOf(node)];
 
 const GENERATIONS: Action[] = ["begin", "begin", "replace", "fill", "thin", "thin"];
 
-test("M11: merging whole copies is commutative, associative and idempotent", () => {
-  const property = fc.property(fc.oneof(stepsOf(), stepsOf(...GENERATIONS)), (steps) => {
+test.each([
+  ["one generation", []],
+  ["several generations", GENERATIONS],
+])("M11: merging copies with %s is commutative, associative and idempotent", (_, more) => {
+  const property = fc.property(stepsOf(...more), (steps) => {
     const [a, b, c] = play(steps).map(copyOf) as [StateItem, StateItem, StateItem];
     const expected = outcomeOf(joined(a, b, c));
     expect(outcomeOf(joined(c, b, a))).toEqual(expected);
@@ -154,18 +157,33 @@ test("a list with two generations does not grow with the number of its changes",
   expect(sizeAfter(400)).toBeLessThan(sizeAfter(40) + 100);
 });
 
+function expectConvergence(steps: readonly Step[]): void {
+  const nodes = play(steps);
+  for (const to of [...nodes, ...nodes, ...nodes]) {
+    for (const from of nodes) if (digestOf(to) !== digestOf(from)) to.integrate(copyOf(from));
+  }
+  for (const node of nodes) expect(outcomeOf(node)).toEqual(outcomeOf(nodes[0]!));
+}
+
 test("M3, P8: nodes that forget deletions at any time converge by exchanging what differs", () => {
   const property = fc.property(
     fc.oneof(stepsOf("forget", "forget"), stepsOf("forget", "forget", ...GENERATIONS)),
-    (steps) => {
-      const nodes = play(steps);
-      for (const to of [...nodes, ...nodes, ...nodes]) {
-        for (const from of nodes) if (digestOf(to) !== digestOf(from)) to.integrate(copyOf(from));
-      }
-      for (const node of nodes) expect(outcomeOf(node)).toEqual(outcomeOf(nodes[0]!));
-    },
+    expectConvergence,
   );
   fc.assert(property, { numRuns: 200 });
+});
+
+// A known hole: the digest does not cover removal ranges, and only some nodes forget them. No
+// integration reaches it, because only the sidecar begins generations, and it writes no lists.
+test.fails("M3, P8: a move in a later generation converges with a forgotten deletion of its list", () => {
+  expectConvergence([
+    ["begin", 0, 0],
+    ["empty", 1, 0],
+    ["set", 0, 0],
+    ["forget", 0, 0],
+    ["move", 0, 0],
+    ["set", 1, 0],
+  ]);
 });
 
 test("M3, P8: digests differ if a late write met its deletion on only one node", () => {
