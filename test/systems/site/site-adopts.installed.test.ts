@@ -87,8 +87,9 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
       printf '[Service]\\nExecStartPre=sh -c "while test -e /run/hold; do sleep 0.2; done"' \\
         >/etc/systemd/system/tomcat10.service.d/hold.conf; systemctl daemon-reload`);
     const installing = one.run(KEEP);
+    // The Tomcat that stops is still a plain one, so it can cut a request off.
     const hasMoved = async (): Promise<boolean> =>
-      (await clicker.get(`${url}/shop/cart`)).text === "0";
+      (await clicker.get(`${url}/shop/cart`).catch(() => undefined))?.text === "0";
     await until("the other Tomcat answers", hasMoved, 3 * MINUTES);
     await one.run("rm /run/hold");
     expect(await installing).toMatch(/\/shop: adopted [\d,]+ of [\d,]+ sessions\.\n$/);
