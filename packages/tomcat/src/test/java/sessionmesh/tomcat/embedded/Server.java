@@ -280,6 +280,8 @@ public final class Server {
     return Thread.getAllStackTraces().values().stream()
         .filter(stack -> isIn(stack, "Carriers") && isIn(stack, "QueuedMonitor"))
         .filter(stack -> isIn(stack, "Sessions"))
+        // Before the valves, Tomcat only asks which version or id a request belongs to.
+        .filter(stack -> isIn(stack, "EntryValve") || !isIn(stack, "CoyoteAdapter"))
         .count();
   }
 
