@@ -2,6 +2,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { type Client, createRig, type Rig } from "./model/rig.suite.js";
 import { freezeDate } from "../../../../test/kit/frozen-date.js";
+import { stopDate, whenOver } from "../../../../test/kit/index.js";
 
 interface Pair {
   readonly rig: Rig;
@@ -140,8 +141,8 @@ describe("expiry", () => {
   });
 
   test("P4: repeating the same time to live does not cause a write each time", async () => {
+    whenOver(stopDate());
     const it = await pair();
-    freezeDate();
     let commits = 0;
     await it.a("SETEX", "k", 1000, "v");
     it.rig.meshes[0]?.on(
