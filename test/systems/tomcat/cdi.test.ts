@@ -13,23 +13,21 @@ const missing = missingFor("10");
 if (missing) process.stderr.write(`CDI is not tested: ${missing}\n`);
 
 const SOURCES = join(import.meta.dirname, "java/cdi/shop");
-const CONTAINERS = [
-  {
-    name: "OpenWebBeans",
-    libraries: [
-      "org.apache.openwebbeans:openwebbeans-web:4.0.3",
-      "jakarta.enterprise:jakarta.enterprise.cdi-api:4.0.1",
-    ],
-    listener: "org.apache.webbeans.servlet.WebBeansConfigurationListener",
-  },
-  {
-    name: "Weld",
-    libraries: ["org.jboss.weld.servlet:weld-servlet-core:5.1.6.Final"],
-    listener: "org.jboss.weld.environment.servlet.Listener",
-  },
-];
+const OPEN_WEB_BEANS = {
+  name: "OpenWebBeans",
+  libraries: [
+    "org.apache.openwebbeans:openwebbeans-web:4.0.3",
+    "jakarta.enterprise:jakarta.enterprise.cdi-api:4.0.1",
+  ],
+  listener: "org.apache.webbeans.servlet.WebBeansConfigurationListener",
+};
+const WELD = {
+  name: "Weld",
+  libraries: ["org.jboss.weld.servlet:weld-servlet-core:5.1.6.Final"],
+  listener: "org.jboss.weld.environment.servlet.Listener",
+};
 
-async function build({ libraries, listener }: (typeof CONTAINERS)[number]): Promise<string> {
+async function build(libraries: string[], listeners: string[]): Promise<string> {
   const cwd = tempFolder();
   const dependencies = libraries.map((each) =>
     each.replace(
@@ -37,11 +35,14 @@ async function build({ libraries, listener }: (typeof CONTAINERS)[number]): Prom
       "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>",
     ),
   );
+  const elements = listeners.map(
+    (each) => `<listener><listener-class>${each}</listener-class></listener>`,
+  );
   writeBase(cwd, {
     "pom.xml": `<project><modelVersion>4.0.0</modelVersion><groupId>shop</groupId><artifactId>shop</artifactId>
       <version>1</version><dependencies>${dependencies.join("")}</dependencies></project>`,
     "WEB-INF/web.xml": `<web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="6.0"><distributable/>
-      <listener><listener-class>${listener}</listener-class></listener></web-app>`,
+      ${elements.join("")}</web-app>`,
     "WEB-INF/classes/META-INF/beans.xml": "",
   });
   const copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
@@ -54,15 +55,19 @@ async function build({ libraries, listener }: (typeof CONTAINERS)[number]): Prom
   return cwd;
 }
 
-test.skipIf(missing).for(CONTAINERS)(
+async function twoTomcatsWith(application: string) {
+  const machines = await prepareMachines(["10", "10"]);
+  for (const each of machines) {
+    each.write("conf/Catalina/localhost/cdi.xml", `<Context docBase="${application}"/>`);
+  }
+  return machines;
+}
+
+test.skipIf(missing).for([OPEN_WEB_BEANS, WELD])(
   "$name keeps its users' beans apart at an expiry, and when a stream fails over",
   { timeout: 8 * MINUTES },
-  async (container) => {
-    const application = await build(container);
-    const [one, restarted] = await prepareMachines(["10", "10"]);
-    for (const each of [one, restarted]) {
-      each.write("conf/Catalina/localhost/cdi.xml", `<Context docBase="${application}"/>`);
-    }
+  async ({ libraries, listener }) => {
+    const [one, restarted] = await twoTomcatsWith(await build(libraries, [listener]));
     await one.start();
     const users = ["tea", "jam"].map((item) => ({ item, browser: new Browser() }));
     for (const { item, browser } of users)
@@ -89,5 +94,37 @@ test.skipIf(missing).for(CONTAINERS)(
       expect((await users[0]!.browser.get(`${one.tomcat.url}/cdi/cart`)).text).toBe("[tea]");
     expect((await moving.get(`${one.tomcat.url}/cdi/cart`)).text).toBe("[secret]");
     await stream.body?.cancel();
+  },
+);
+
+test.skipIf(missing)(
+  "OpenWebBeans gives sessionCreated the request after a failover, and the next user none of its beans",
+  { timeout: 8 * MINUTES },
+  async () => {
+    const { libraries, listener } = OPEN_WEB_BEANS;
+    const application = await build(libraries, [listener, "shop.Welcome$Listener"]);
+    const [one, other] = await twoTomcatsWith(application);
+    await one.start();
+    await other.start();
+    const [moving, staying] = [new Browser(), new Browser()];
+    await moving.get(`${one.tomcat.url}/cdi/cart?add=jam`);
+    await staying.get(`${other.tomcat.url}/cdi/cart?add=tea`);
+
+    const page = await moving.get(`${other.tomcat.url}/cdi/welcome`);
+    expect(page).toMatchObject({ status: 200, text: "welcome [jam]" });
+
+    // A request that ends clears its thread, so each page needs a stream of its own.
+    for (const [path, text] of [
+      ["cart", "[tea]"],
+      ["welcome", "welcome []"],
+    ]) {
+      const streaming = new Browser();
+      await streaming.get(`${one.tomcat.url}/cdi/cart?add=secret`);
+      const stream = await streaming.fetch(`${other.tomcat.url}/cdi/poll`);
+      expect(stream.status).toBe(200);
+      for (let left = 40; left > 0; left--)
+        expect((await staying.get(`${other.tomcat.url}/cdi/${path}`)).text).toBe(text);
+      await stream.body?.cancel();
+    }
   },
 );

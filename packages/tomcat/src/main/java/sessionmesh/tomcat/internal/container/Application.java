@@ -23,7 +23,7 @@ public final class Application {
   /** What follows ## in its name, in a parallel deployment. */
   public final String version;
 
-  public final boolean hasOpenWebBeans;
+  public final OpenWebBeans openWebBeans;
   public final ClassLoader loader;
   public final Context context;
   private final Predicate<Context> usesMesh;
@@ -35,8 +35,7 @@ public final class Application {
     this.name = nameOf(context, name);
     version = context.getWebappVersion();
     loader = context.getLoader().getClassLoader();
-    hasOpenWebBeans =
-        loader.getResource("org/apache/webbeans/config/WebBeansContext.class") != null;
+    openWebBeans = new OpenWebBeans(context, loader);
   }
 
   /** An application has its name before it has a class loader. */

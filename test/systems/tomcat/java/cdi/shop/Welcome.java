@@ -1,0 +1,38 @@
+package shop;
+
+import jakarta.enterprise.inject.spi.CDI;
+import jakarta.servlet.annotation.WebServlet;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSessionEvent;
+import jakarta.servlet.http.HttpSessionListener;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Shows the request's bean, but only to a user whom this Tomcat's listener has registered. */
+@WebServlet("/welcome")
+public class Welcome extends HttpServlet {
+  private static final Set<String> REGISTERED = ConcurrentHashMap.newKeySet();
+
+  /** Uses a bean of each scope, so it needs a request. */
+  public static class Listener implements HttpSessionListener {
+    @Override
+    public void sessionCreated(HttpSessionEvent event) {
+      greeting().items().addAll(CDI.current().select(Cart.class).get().items());
+      REGISTERED.add(event.getSession().getId());
+    }
+  }
+
+  private static Greeting greeting() {
+    return CDI.current().select(Greeting.class).get();
+  }
+
+  @Override
+  protected void service(HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    if (!REGISTERED.contains(request.getSession().getId())) throw new IllegalStateException();
+    response.getWriter().print("welcome " + greeting().items());
+  }
+}
