@@ -23,6 +23,13 @@ test.each([
   for (const id of [ID, OURS]) expect(idsIn(cookie.replace(/\bID\b|(?<=%3A)ID/, id))).toContain(id);
 });
 
+test.each([`~${LONG_NAME}~.two`, `~${LONG_NAME}~example~.two`])(
+  "finds an id of the site's own generator before the longer route %s",
+  (route) => {
+    expect(idsIn(`JSESSIONID=3f2b8c1e7a4d4e9bb6c0${route}`)).toContain("3f2b8c1e7a4d4e9bb6c0");
+  },
+);
+
 test("takes neither a server's name nor the start of a whole key for an id", () => {
   expect(idsIn(`JSESSIONID=${LONG_NAME}~${OURS}.one`)).not.toContain(LONG_NAME);
   expect(idsIn("shop:sessions:john.doe.7")).not.toContain("shop:sessions:john");

@@ -34,10 +34,10 @@ export function idsIn(text: string): string[] {
     const value = pair.slice(pair.indexOf("=") + 1);
     return [pair, value].flatMap((each) => {
       const plain = unescape(each.trim().replace(/^"|"$/g, ""));
-      const bare = withoutRouting(plain);
+      const [bare, ...others] = withoutRouting(plain);
       // A signature follows the last dot, and Tomcat's route the first one.
       const unsigned = [plain, bare].map((it) => it.replace(/^s:/, "").replace(/\.[^.]*$/, ""));
-      return [plain, ...unsigned, /^([\w-]+)\./.exec(bare)?.[1] ?? bare];
+      return [plain, ...unsigned, /^([\w-]+)\./.exec(bare)?.[1] ?? bare, ...others];
     });
   });
   // A short part, such as "dark", could match an unrelated key.

@@ -12,11 +12,18 @@ const TOMCAT_IDS = [/(?:^|~)([\w-]{48})(?:[.~]|$)/, /(?:^|~)([\dA-F]{32,})(?:[.~
 /** A shorter part of a cookie is more likely a name, a setting or a format's version than an id. */
 export const ID_LENGTH_MIN = 16;
 
-/** The value without a balancer's prefix. Of Tomcat's routes, at most the part after a dot stays. */
-export function withoutRouting(value: string): string {
+/**
+ * The value without a balancer's prefix. Of Tomcat's routes, at most the part after a dot stays.
+ * A site's own id can look like a server's name, so there may be two readings, the likelier first.
+ */
+export function withoutRouting(value: string): [string, ...string[]] {
   const ofTomcat = TOMCAT_IDS.map((form) => form.exec(value)?.[1]).find(Boolean);
-  if (ofTomcat) return ofTomcat;
-  if (!value.includes("~.")) return value.slice(value.indexOf("~") + 1);
-  const [first = "", second = ""] = value.split("~");
-  return second.length >= Math.max(first.length, ID_LENGTH_MIN) ? second : first;
+  if (ofTomcat) return [ofTomcat];
+  if (!value.includes("~.")) return [value.slice(value.indexOf("~") + 1)];
+  const [first = "", second = "", ...rest] = value.split("~");
+  const readings = rest.length > 1 ? [second, first] : [first, second];
+  const [likely = first, ...others] = readings.filter(
+    (part) => part.length >= ID_LENGTH_MIN && !part.includes("."),
+  );
+  return [likely, ...others];
 }

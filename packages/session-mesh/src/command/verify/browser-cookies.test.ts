@@ -37,8 +37,10 @@ describe.each([
   test.each([
     ["ID.web.one", "ID~web~one~.web.two"],
     ["ID.web-1", "ID~web-1~.web-2"],
+    [`ID.${"web-".repeat(10)}1`, `ID~${"web-".repeat(10)}1~.web-2`],
     ["ID", "ID~.web.two"],
     ["a~ID.web.one", "b~ID~web~one~.web.two"],
+    [`${"web-".repeat(10)}1~ID.one`, `${"web-".repeat(10)}2~ID~one~.two`],
     ["web1.example.com~ID", "web2.example.com~ID~.two"],
     ["shop-production-eu-west-1-tomcat-01~ID.one", "shop-production-eu-west-1-tomcat-02~ID.one"],
     ["shop_production_frankfurt_tomcat_01~ID", "shop_production_frankfurt_tomcat_02~ID"],

@@ -90,7 +90,7 @@ function isLive({ endMs = Infinity }: Cookie): boolean {
 
 /** Tomcat's route or a signature follows an id after a dot. */
 function idOf({ name, value }: Cookie): string {
-  const bare = withoutRouting(value);
+  const [bare] = withoutRouting(value);
   const [start = ""] = bare.split(".");
   return name === "JSESSIONID" || start.length >= ID_LENGTH_MIN ? start : bare;
 }
