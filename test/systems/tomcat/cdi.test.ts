@@ -98,7 +98,7 @@ test.skipIf(missing).for([OPEN_WEB_BEANS, WELD])(
 );
 
 test.skipIf(missing)(
-  "OpenWebBeans gives sessionCreated the request after a failover, and the next user none of its beans",
+  "OpenWebBeans gives listeners the request after a failover, and the next user none of their beans",
   { timeout: 8 * MINUTES },
   async () => {
     const { libraries, listener } = OPEN_WEB_BEANS;
@@ -106,25 +106,38 @@ test.skipIf(missing)(
     const [one, other] = await twoTomcatsWith(application);
     await one.start();
     await other.start();
-    const [moving, staying] = [new Browser(), new Browser()];
-    await moving.get(`${one.tomcat.url}/cdi/cart?add=jam`);
-    await staying.get(`${other.tomcat.url}/cdi/cart?add=tea`);
+    const [first, second] = [`${one.tomcat.url}/cdi`, `${other.tomcat.url}/cdi`];
+    const [moving, writing, staying] = [new Browser(), new Browser(), new Browser()];
+    await staying.get(`${second}/cart?add=tea`);
 
-    const page = await moving.get(`${other.tomcat.url}/cdi/welcome`);
+    await moving.get(`${first}/cart?add=jam`);
+    await moving.get(`${first}/wizard`);
+    const page = await moving.get(`${second}/welcome?cid=order`);
     expect(page).toMatchObject({ status: 200, text: "welcome [jam]" });
+    for (const step of ["2", "3", "4"])
+      expect.soft((await moving.get(`${second}/wizard?cid=order`)).text).toBe(step);
+
+    await writing.get(`${first}/cart?add=jam`);
+    await writing.get(`${second}/cart?add=honey`);
+    expect.soft((await writing.get(`${first}/cart`)).text).toBe("[jam, honey]");
 
     // A request that ends clears its thread, so each page needs a stream of its own.
-    for (const [path, text] of [
-      ["cart", "[tea]"],
-      ["welcome", "welcome []"],
-    ]) {
-      const streaming = new Browser();
-      await streaming.get(`${one.tomcat.url}/cdi/cart?add=secret`);
-      const stream = await streaming.fetch(`${other.tomcat.url}/cdi/poll`);
-      expect(stream.status).toBe(200);
-      for (let left = 40; left > 0; left--)
-        expect((await staying.get(`${other.tomcat.url}/cdi/${path}`)).text).toBe(text);
-      await stream.body?.cancel();
+    for (const hasLoggedIn of [false, true]) {
+      for (const [path, text] of Object.entries({ cart: "[tea]", welcome: "welcome []" })) {
+        const streaming = new Browser();
+        await streaming.get(`${first}/cart?add=secret`);
+        if (hasLoggedIn) {
+          await streaming.get(`${second}/cart`);
+          await streaming.get(`${first}/cart?login`);
+        }
+        const stream = await streaming.fetch(`${second}/poll`);
+        expect(stream.status).toBe(200);
+        const seen = new Set<string>();
+        for (let left = 40; left > 0; left--)
+          seen.add((await staying.get(`${second}/${path}`)).text);
+        expect.soft([...seen], `after a login: ${hasLoggedIn}`).toEqual([text]);
+        await stream.body?.cancel();
+      }
     }
   },
 );

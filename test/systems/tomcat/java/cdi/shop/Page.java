@@ -7,7 +7,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
-/** Shows the cart. `add` names an item, and `seconds` is the session's idle time. */
+/** Shows the cart. `add` names an item, `seconds` is the idle time, and `login` changes the id. */
 @WebServlet("/cart")
 public class Page extends HttpServlet {
   @Override
@@ -18,6 +18,7 @@ public class Page extends HttpServlet {
     if (item != null) cart.items().add(item);
     String seconds = request.getParameter("seconds");
     if (seconds != null) request.getSession().setMaxInactiveInterval(Integer.parseInt(seconds));
+    if (request.getParameter("login") != null) request.changeSessionId();
     response.getWriter().print(cart.items());
   }
 }

@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSessionEvent;
+import jakarta.servlet.http.HttpSessionIdListener;
 import jakarta.servlet.http.HttpSessionListener;
 import java.io.IOException;
 import java.util.Set;
@@ -17,11 +18,17 @@ public class Welcome extends HttpServlet {
   private static final Set<String> REGISTERED = ConcurrentHashMap.newKeySet();
 
   /** Uses a bean of each scope, so it needs a request. */
-  public static class Listener implements HttpSessionListener {
+  public static class Listener implements HttpSessionListener, HttpSessionIdListener {
     @Override
     public void sessionCreated(HttpSessionEvent event) {
       greeting().items().addAll(CDI.current().select(Cart.class).get().items());
+      Wizard.steps().add(0);
       REGISTERED.add(event.getSession().getId());
+    }
+
+    @Override
+    public void sessionIdChanged(HttpSessionEvent event, String oldId) {
+      sessionCreated(event);
     }
   }
 

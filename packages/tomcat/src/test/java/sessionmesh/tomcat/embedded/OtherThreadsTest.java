@@ -283,6 +283,19 @@ class OtherThreadsTest {
   }
 
   @Test
+  void aRequestsOwnSessionBeginsOnItsThreadIfItsCookieNamesAnotherRoute() throws Exception {
+    Scopes scopes = new Scopes();
+    Server server = site.prepare(manager -> manager.setRebindRoute(true));
+    server.tomcat.getEngine().setJvmRoute("three");
+    server.add("").addApplicationLifecycleListener(scopes);
+    new Watcher(server.start());
+    site.start().set(user, "x", 1);
+    String id = user.id();
+    user.cookies.put("JSESSIONID", id + "~.two");
+    assertEquals(id, server.serve(user, (q, r) -> scopes.current.get()).toString());
+  }
+
+  @Test
   void aSessionThatARequestListenerAsksForBeginsOnItsThread() throws Exception {
     Scopes scopes = new Scopes();
     Server server = startWith(scopes);

@@ -5,16 +5,19 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.catalina.Context;
+import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.internal.jvm.Loaders;
+import sessionmesh.tomcat.internal.report.Problem;
 
 /**
  * OpenWebBeans keeps the beans that a listener has used in ThreadLocals. If the request becomes
- * asynchronous, they stay there for the thread's next user.
+ * asynchronous, they stay there for the thread's next user. And a page that takes them from there
+ * does not ask the session, so its changes are not saved.
  */
 public final class OpenWebBeans {
+  private static final Log LOG = LogFactory.getLog(OpenWebBeans.class);
   private static final String PACKAGE = "org.apache.webbeans.";
-  private static final String[] CONTEXTS = {"sessionContexts", "conversationContexts"};
   private static final String[] CACHES = {
     "intercept.SessionScopedBeanInterceptorHandler", "intercept.RequestScopedBeanInterceptorHandler"
   };
@@ -37,19 +40,23 @@ public final class OpenWebBeans {
     List<Runnable> steps = new ArrayList<>();
     ClassLoader outer = Loaders.use(loader);
     try {
-      if (isRunning()) addCleanUp(steps);
-    } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
-      LogFactory.getLog(OpenWebBeans.class).debug("[session-mesh] unknown OpenWebBeans", error);
-      return false;
-    } finally {
-      Loaders.use(outer);
-    }
-    try {
+      if (isRunning() && !prepare(steps)) return false;
       call.run();
+      return true;
     } finally {
       steps.forEach(Runnable::run);
+      Loaders.use(outer);
     }
-    return true;
+  }
+
+  private boolean prepare(List<Runnable> steps) {
+    try {
+      addCleanUp(steps);
+      return true;
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
+      LOG.debug("[session-mesh] unknown OpenWebBeans", error);
+      return false;
+    }
   }
 
   /** In an application that does not use it, asking OpenWebBeans itself would set it up. */
@@ -67,28 +74,41 @@ public final class OpenWebBeans {
     Object instance = root.getMethod("currentInstance").invoke(null);
     Object service = root.getMethod("getContextsService").invoke(instance);
     // Its public removeThreadLocals would take the request's context away too.
-    for (String name : CONTEXTS) {
-      Field field =
-          loader.loadClass(PACKAGE + "web.context.WebContextsService").getDeclaredField(name);
-      field.setAccessible(true);
-      steps.add(resetOf((ThreadLocal<?>) field.get(service)));
+    ThreadLocal<Object> sessions = threadLocal(service, "sessionContexts");
+    ThreadLocal<Object> conversations = threadLocal(service, "conversationContexts");
+    Object session = sessions.get();
+    if (conversations.get() == null) {
+      // The end of a request does this too. Without it, the conversation stays busy.
+      Class<?> type = loader.loadClass(PACKAGE + "context.ConversationContext");
+      Method release = service.getClass().getMethod("destroyOutdatedConversations", type);
+      steps.add(
+          () -> {
+            if (conversations.get() != null) invoke(release, service, conversations.get());
+          });
+      steps.add(conversations::remove);
     }
+    steps.add(() -> sessions.set(session));
     for (String name : CACHES) {
       Method clear = loader.loadClass(PACKAGE + name).getMethod("removeThreadLocals");
-      steps.add(() -> invoke(clear));
+      steps.add(() -> invoke(clear, null));
     }
   }
 
-  private static <T> Runnable resetOf(ThreadLocal<T> local) {
-    T value = local.get();
-    return () -> local.set(value);
+  @SuppressWarnings("unchecked")
+  private ThreadLocal<Object> threadLocal(Object service, String name)
+      throws ReflectiveOperationException {
+    Field field =
+        loader.loadClass(PACKAGE + "web.context.WebContextsService").getDeclaredField(name);
+    field.setAccessible(true);
+    return (ThreadLocal<Object>) field.get(service);
   }
 
-  private static void invoke(Method method) {
+  /** A bean's PreDestroy method can fail here, and the later steps must still run. */
+  private static void invoke(Method method, Object target, Object... arguments) {
     try {
-      method.invoke(null);
+      method.invoke(target, arguments);
     } catch (ReflectiveOperationException error) {
-      throw new IllegalStateException(error);
+      LOG.error(Problem.SM_TOMCAT_LISTENER.message(), error);
     }
   }
 }
