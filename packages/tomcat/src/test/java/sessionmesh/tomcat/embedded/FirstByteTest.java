@@ -254,7 +254,23 @@ class FirstByteTest {
       Protocol.Head head = askWithHeaderOf(protocol, length);
       assertEquals("200 40000", head.status() + " " + head.body().read(), "with " + length);
     }
-    assertFalse(hasVersionCookie(askWithHeaderOf(protocol, 8_080)));
+  }
+
+  /** Without the cookie, the user's next request can overwrite the change on another Tomcat. */
+  @ParameterizedTest
+  @EnumSource(names = {"HTTP_1_1", "AJP"})
+  void aVersionCookieMayFillTheLastByteOfTheHeaders(Protocol protocol) throws Exception {
+    startCutOff(protocol);
+    int full = 7_600 + 8_192 - askWithHeaderOf(protocol, 7_600).bytes();
+    int mostBytes = 0;
+    // The cookie's own length varies a little.
+    for (int length = full - 8; length <= full + 8; length++) {
+      Protocol.Head head = askWithHeaderOf(protocol, length);
+      assertEquals("200 40000", head.status() + " " + head.body().read(), "with " + length);
+      if (hasVersionCookie(head)) mostBytes = Math.max(mostBytes, head.bytes());
+    }
+    assertTrue(mostBytes > 8_192 - 4, "The largest headers with the cookie: " + mostBytes);
+    assertFalse(hasVersionCookie(askWithHeaderOf(protocol, full + 8)));
   }
 
   private Protocol.Head askWithHeaderOf(Protocol protocol, int length) throws Exception {

@@ -25,8 +25,8 @@ enum Protocol {
     int read() throws IOException;
   }
 
-  /** A response whose headers have arrived. */
-  record Head(int status, List<String> cookies, Body body) {}
+  /** A response whose headers have arrived. `bytes` is their size over HTTP/1.1 or AJP. */
+  record Head(int status, List<String> cookies, int bytes, Body body) {}
 
   private final HttpClient client;
 
@@ -67,9 +67,14 @@ enum Protocol {
     if (!user.cookies.isEmpty()) request.header("Cookie", user.cookieHeader());
     var response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
     assertEquals(client.version(), response.version());
+    StringBuilder lines = new StringBuilder("HTTP/1.1 200 \r\n\r\n");
+    for (var header : response.headers().map().entrySet()) {
+      for (String value : header.getValue()) lines.append(header.getKey() + ": " + value + "\r\n");
+    }
     return new Head(
         response.statusCode(),
         response.headers().allValues("Set-Cookie"),
+        lines.length(),
         () -> response.body().readAllBytes().length);
   }
 }

@@ -20,6 +20,7 @@ import sessionmesh.kit.Patience;
 /** One connection to Tomcat, as a proxy keeps it. */
 final class Wire {
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)");
+  private static final int PACKET_PREFIX_BYTES = 4;
   private static final int SEND_HEADERS = 4;
   private static final int END_RESPONSE = 5;
   private static final int FIRST_CODE = 0xA000;
@@ -92,6 +93,7 @@ final class Wire {
 
   private Protocol.Head readAjpHead() throws IOException {
     DataInputStream packet = nextPacket();
+    int bytes = PACKET_PREFIX_BYTES + packet.available();
     if (packet.read() != SEND_HEADERS) throw new EOFException("The response has no headers");
     int status = packet.readUnsignedShort();
     readText(packet);
@@ -106,7 +108,7 @@ final class Wire {
       if (name == CONTENT_LENGTH) length = Integer.parseInt(value);
     }
     int declared = length;
-    return new Protocol.Head(status, cookies, () -> readAjpBody(declared));
+    return new Protocol.Head(status, cookies, bytes, () -> readAjpBody(declared));
   }
 
   /** A browser has a page when it has its declared length. */
