@@ -40,12 +40,18 @@ export class RespConnection {
   /** Sends bytes as they are, and answers the next `count` replies. */
   async send(bytes: Buffer, count: number): Promise<Frame[]> {
     if (this.#failure) throw this.#failure;
-    const replies = Promise.all(Array.from({ length: count }, () => this.#next()));
-    this.#socket.write(bytes);
     const late = setTimeout(
       () => this.#fail(new Error(`no reply within ${SILENCE_MS} ms to ${shown(bytes)}`)),
       SILENCE_MS,
     );
+    const next = async (): Promise<Frame> => {
+      const frame = await this.#next();
+      // A long pipeline is not silent while its replies arrive.
+      late.refresh();
+      return frame;
+    };
+    const replies = Promise.all(Array.from({ length: count }, next));
+    this.#socket.write(bytes);
     return replies.finally(() => clearTimeout(late));
   }
 
