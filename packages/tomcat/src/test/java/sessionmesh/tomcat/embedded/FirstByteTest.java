@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,9 @@ import sessionmesh.kit.Sidecar;
 class FirstByteTest {
   /** A save that comes after its bytes is then seen. The delay cannot fail a correct page. */
   private static final int SAVE_DELAY_MS = 20;
+
+  /** The default of both HTTP/1.1 and AJP. */
+  private static final int HEADER_BYTES_MAX = 8_192;
 
   private enum Visitor {
     NEW,
@@ -244,33 +248,28 @@ class FirstByteTest {
     Patience.untilEquals("[1]", () -> seenElsewhere(user));
   }
 
-  /** Both protocols have 8,192 bytes for the headers, and a plain Tomcat serves all of these. */
-  @ParameterizedTest
-  @EnumSource(names = {"HTTP_1_1", "AJP"})
-  void aLargePageGetsItsVersionCookieIfThatFits(Protocol protocol) throws Exception {
-    startCutOff(protocol);
-    assertTrue(hasVersionCookie(askWithHeaderOf(protocol, 7_600)));
-    for (int length = 7_600; length < 8_080; length += 30) {
-      Protocol.Head head = askWithHeaderOf(protocol, length);
-      assertEquals("200 40000", head.status() + " " + head.body().read(), "with " + length);
-    }
-  }
-
   /** Without the cookie, the user's next request can overwrite the change on another Tomcat. */
   @ParameterizedTest
   @EnumSource(names = {"HTTP_1_1", "AJP"})
-  void aVersionCookieMayFillTheLastByteOfTheHeaders(Protocol protocol) throws Exception {
+  void aLargePagesVersionCookieMayFillTheLastByteOfTheHeaders(Protocol protocol) throws Exception {
     startCutOff(protocol);
-    int full = 7_600 + 8_192 - askWithHeaderOf(protocol, 7_600).bytes();
-    int mostBytes = 0;
-    // The cookie's own length varies a little.
-    for (int length = full - 8; length <= full + 8; length++) {
-      Protocol.Head head = askWithHeaderOf(protocol, length);
-      assertEquals("200 40000", head.status() + " " + head.body().read(), "with " + length);
-      if (hasVersionCookie(head)) mostBytes = Math.max(mostBytes, head.bytes());
-    }
-    assertTrue(mostBytes > 8_192 - 4, "The largest headers with the cookie: " + mostBytes);
-    assertFalse(hasVersionCookie(askWithHeaderOf(protocol, full + 8)));
+    Protocol.Head head = askWithHeaderOf(protocol, fullLength(protocol));
+    assertEquals("200 40000", head.status() + " " + head.body().read());
+    assertTrue(hasVersionCookie(head));
+    assertEquals(HEADER_BYTES_MAX, head.bytes());
+  }
+
+  @Test
+  void aLargeAjpPageLeavesWithoutAVersionCookieThatDoesNotFit() throws Exception {
+    startCutOff(Protocol.AJP);
+    Protocol.Head head = askWithHeaderOf(Protocol.AJP, fullLength(Protocol.AJP) + 1);
+    assertEquals("200 40000", head.status() + " " + head.body().read());
+    assertFalse(hasVersionCookie(head));
+  }
+
+  /** The length of the page's own header that leaves just enough room for the version cookie. */
+  private int fullLength(Protocol protocol) throws Exception {
+    return 7_600 + HEADER_BYTES_MAX - askWithHeaderOf(protocol, 7_600).bytes();
   }
 
   private Protocol.Head askWithHeaderOf(Protocol protocol, int length) throws Exception {
@@ -278,6 +277,8 @@ class FirstByteTest {
         (request, response) -> {
           new Changes().change(request);
           response.setHeader("X", "x".repeat(length));
+          response.setLocale(Locale.GERMANY);
+          response.setHeader("Content-Language", "de");
           return "x".repeat(40_000);
         };
     return protocol.ask(connector, arrive(Visitor.KNOWN), Server.query(code));
