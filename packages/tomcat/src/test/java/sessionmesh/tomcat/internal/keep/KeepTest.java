@@ -28,6 +28,7 @@ import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sessionmesh.tomcat.internal.attribute.TrialWrite;
 
 /** The survey and the second file, on the sessions of Tomcat's own Manager. */
 class KeepTest {
@@ -158,9 +159,16 @@ class KeepTest {
   @Test
   void theSurveyDoesNotJudgeWhatItCannotMeasure() {
     add("a", deep(1_001));
-    add("b", IntStream.range(0, 600_000).boxed().toArray());
-    add("c", IntStream.range(0, 5_000).boxed().toArray());
-    assertEquals("{a=1 NESTED Object;, b=1 MANY Object;}", findings());
+    add("b", IntStream.range(0, 5_000).boxed().toArray());
+    assertEquals("{a=1 NESTED Object;}", findings());
+  }
+
+  /** On a busy machine, the survey's own deadline for a value would come first. */
+  @Test
+  void aTrialEndsAtTooManyObjects() {
+    TrialWrite trial = new TrialWrite(IntStream.range(0, 600_000).boxed().toArray());
+    trial.run();
+    assertEquals(TrialWrite.Reason.MANY, trial.reason);
   }
 
   @Test
