@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Shows the request's bean, but only to a user whom this Tomcat's listener has registered. */
+/** Shows the request-scoped bean. Fails if the listener has not run for this session here. */
 @WebServlet("/welcome")
 public class Welcome extends HttpServlet {
   private static final Set<String> REGISTERED = ConcurrentHashMap.newKeySet();
