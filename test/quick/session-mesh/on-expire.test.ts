@@ -8,6 +8,7 @@ import { expect, test, vi } from "vitest";
 import { startCluster, until } from "../../kit/index.js";
 
 const MINUTE = 60_000;
+const DAY = 86_400_000;
 const idleMs = 10 * MINUTE;
 /** The idle time, its twentieth, and the two minutes that a call may take. */
 const DUE_MS = idleMs * 1.05 + 2 * MINUTE;
@@ -97,6 +98,8 @@ test("a session that expired while its only node was stopped is reported from th
 test("a logout, a replaced id, a cutoff and a sidecar's key get no call", async () => {
   const mesh = { idleMs, absoluteMs: idleMs };
   const cluster = await startCluster({ nodes: 1, mesh });
+  // A cutoff's life counts from the end of its day, so it is shortest just before midnight UTC.
+  await cluster.clock.advance(DAY - (Math.floor(cluster.clock.now() + MINUTE / 2) % DAY));
   const unmarked = await create(cluster.nodes[0], { user: "eve" });
   const a = await cluster.add({ userAttribute: "user" });
   await cluster.settle();
@@ -109,7 +112,9 @@ test("a logout, a replaced id, a cutoff and a sidecar's key get no call", async 
   const fields = new Map([[KEY_NAME, { join: "max", value: "sealed" } as const]]);
   a.records.commit(a.records.nameOf("key"), { operations: [], fields, birth: {} });
   await create(a, { user: "ada" });
-  await cluster.clock.advance(2 * 86_400_000);
+  // One long advance would pass the ends of the session and of its cutoff in a single step.
+  await cluster.clock.advance(DUE_MS);
+  await cluster.clock.advance(2 * DAY);
   expect([valuesOf(calls), a.records.heldCount]).toEqual([[{ user: "ada" }], 0]);
 });
 
