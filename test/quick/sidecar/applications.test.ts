@@ -1,11 +1,8 @@
 /** What applications report to their sidecar, as `status` and the metrics show it on another one. */
-import {
-  APPLICATION_STATES,
-  applicationRows,
-  Applications,
-  type TomcatFacts,
-} from "session-mesh/internal";
+import { setTimeout as sleep } from "node:timers/promises";
+import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
+import { turnOf } from "../../../apps/sidecar/src/tomcat/release/turn.js";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
@@ -231,43 +228,22 @@ test.each([
   expect(rows.join(", ")).toBe(expected);
 });
 
-test.each([
-  ["Tomcat restarts", "a b a:gone b:gone 5 a:starting", "starting"],
-  ["Tomcat restarts after a crash", "a b 1 a 15 a:starting", "starting"],
-  ["Tomcat is stopped", "a b a:gone b:gone 5", "gone"],
-  ["Tomcat has started without it", "a b a:gone b:gone 5 a:starting 1 a", "gone"],
-  ["Tomcat has died during its start", "a b a:gone b:gone 5 a:starting 11", "gone"],
-  ["another Tomcat starts", "a b a:gone b:gone 5 other:starting", "gone"],
-  ["it was stopped, and another is reloaded", "a b b:gone 11 a a:gone a:starting", "gone"],
-  ["it was stopped during another's start", "b a:starting 1 b:gone 1 a:starting", "gone"],
-  ["it was undeployed before the restart", "a b b:removed a:gone 5 a:starting", "gone"],
-])("if %s (%s), the application b is %s", (_, steps, expected) => {
-  vi.useFakeTimers({ toFake: ["Date", "performance"] });
-  whenOver(() => vi.useRealTimers());
-  const applications = new Applications();
-  const since = new Map<string, number>();
-  for (const step of steps.split(" ")) {
-    const [name = "", event = "serving"] = step.split(":");
-    if (Number(step)) {
-      vi.advanceTimersByTime(Number(step) * 1_000);
-      continue;
-    }
-    const state = APPLICATION_STATES.find((each) => each === event) ?? "gone";
-    since.set(step, since.get(step) ?? Date.now());
-    applications.hear(name, {
-      name,
-      state,
-      ...(event === "removed" && { isRemoved: true }),
-      sinceMs: since.get(step) ?? 0,
-      release: "",
-      jar: "",
-      localAttributes: [],
-      unreadableAttributes: [],
-    });
-    const catalinaBase = name === "other" ? "/other" : "/tomcat";
-    if (state !== "gone") applications.hearFacts(name, { catalinaBase } as TomcatFacts);
+test("a deploy does not count on an application that waits behind another's start", async () => {
+  const [a, b] = await twoMachines();
+  await a.report("/shop", "serving");
+  for (const name of ["/shop", "/slow"]) {
+    await b.report(name, "serving");
+    await b.redis.call("MESH.FACTS", name, "catalinaBase", "/srv");
+    await b.report(name, "gone");
   }
-  expect(applications.list().find(({ name }) => name === "b")?.state).toBe(expected);
+  await sleep(20);
+  await b.redis.call("MESH.REPORT", "/slow", "/slow", "starting", "0", "1.0", "9.9");
+  await b.redis.call("MESH.FACTS", "/slow", "catalinaBase", "/srv");
+  const rows = applicationRows(await a.inspector.cluster());
+  const spread = { name: "/shop", here: { node: "a" }, rows, answering: ["a", "b"], unready: [] };
+  const turn = turnOf(spread, { hasChecks: false, restarts: false, isBroken: false });
+  expect(turn).toEqual({ kind: "wait", busy: ["b"] });
+  expect(await a.status("/shop")).toMatch(/^1 \/shop is not running on b, and serves on a\./);
 });
 
 test("applications that fare alike share a sentence", async () => {

@@ -37,7 +37,7 @@ const warning = (text: string): Check => ({ result: "warning", text });
 export function applicationChecks({ node, rows, facts, tomcats }: CheckedMachine): Check[] {
   const own = rows.filter((row) => row.node === node && row.state !== "unknown");
   const hasOldJar = own.some(
-    (row) => row.state === "serving" && !facts.some(({ name }) => name === row.name),
+    (row) => !hasEnded(row) && !facts.some(({ name }) => name === row.name),
   );
   const bases = new Set([...tomcats, ...facts.map(({ catalinaBase }) => catalinaBase)]);
   const ofTomcats = [...bases].map((base): Check => {
