@@ -59,6 +59,16 @@ class PackagesTest {
         .check(JAR);
   }
 
+  /** One jar runs on Tomcat 9 and on 10.1, which have these types in different packages. */
+  @Test
+  void noClassUsesAServletType() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("javax.servlet..", "jakarta.servlet..")
+        .check(JAR);
+  }
+
   @Test
   void theLowerPackagesUseNothingOfTomcatButItsLog() {
     noClasses()

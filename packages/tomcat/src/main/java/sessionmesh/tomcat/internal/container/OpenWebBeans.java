@@ -40,7 +40,7 @@ public final class OpenWebBeans {
     List<Runnable> steps = new ArrayList<>();
     ClassLoader outer = Loaders.use(loader);
     try {
-      if (isRunning() && !prepare(steps)) return false;
+      if (!prepare(steps)) return false;
       call.run();
       return true;
     } finally {
@@ -51,7 +51,7 @@ public final class OpenWebBeans {
 
   private boolean prepare(List<Runnable> steps) {
     try {
-      addCleanUp(steps);
+      if (isRunning()) addCleanUp(steps);
       return true;
     } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
       LOG.debug("[session-mesh] unknown OpenWebBeans", error);
@@ -60,13 +60,16 @@ public final class OpenWebBeans {
   }
 
   /** In an application that does not use it, asking OpenWebBeans itself would set it up. */
-  private boolean isRunning() {
+  private boolean isRunning() throws ReflectiveOperationException {
     return isOnClassPath && (hasBeanManager("javax") || hasBeanManager("jakarta"));
   }
 
-  private boolean hasBeanManager(String namespace) {
+  /** By reflection, because ServletContext is in `javax` or in `jakarta`. */
+  private boolean hasBeanManager(String namespace) throws ReflectiveOperationException {
     String name = namespace + ".enterprise.inject.spi.BeanManager";
-    return context.getServletContext().getAttribute(name) != null;
+    Method getContext = Context.class.getMethod("getServletContext");
+    Method getAttribute = getContext.getReturnType().getMethod("getAttribute", String.class);
+    return getAttribute.invoke(getContext.invoke(context), name) != null;
   }
 
   private void addCleanUp(List<Runnable> steps) throws ReflectiveOperationException {
