@@ -92,6 +92,11 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     // Plain Tomcat has no readiness route, so the front page answers the health check.
     one.write("/etc/apache2/shop.conf", AJP_LINES[0]!.replace(/8009\/META\S+/, "8009/shop/"));
     await one.run("systemctl reload apache2");
+    // With no server at all, each customer would get a 503 and start anew.
+    await until("the balancer uses the plain Tomcat", async () => {
+      const { headers } = await fetch(`${url}/shop/`, { method: "HEAD" });
+      return headers.getSetCookie().some((it) => it.startsWith("shop-route=one"));
+    });
     await two.run("systemctl stop tomcat10");
     await until("a login is lost", () => faults.some((it) => it.includes("Log in<")), MINUTES);
   });
