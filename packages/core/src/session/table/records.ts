@@ -16,7 +16,7 @@ import type { RecordView } from "../document/bytes.js";
 // Records by session id
 //
 // Each partition is a hash table of addresses with linear probing, so an audit can list one without
-// walking the others. An entry costs its id and twenty bytes, where a Map of objects costs two hundred.
+// walking the others. An entry costs its id and about 23 bytes, where a Map of objects costs 200.
 
 /** A slot contains an address plus one, or 0 if it is empty. */
 interface RecordPartition {
@@ -27,6 +27,8 @@ interface RecordPartition {
   hashes: Uint32Array;
   /** For each slot, the second in which its record falls due. */
   dues: Uint32Array;
+  /** For each slot, the milliseconds within that second, or `NEVER_LIVE`. */
+  dueMillis: Uint16Array;
   /** No record falls due before this second. */
   dueMin: number;
   count: number;
@@ -40,6 +42,7 @@ const SPARE_BYTES_MAX = 256;
 /** A record that grew is likely to grow again, so it gets this share as extra space. */
 const SPARE_SHARE = 1 / 4;
 const NEVER_DUE = 2 ** 32 - 1;
+const NEVER_LIVE = 2 ** 16 - 1;
 
 /** Session → bytes, divided by {@link partitionOf}. */
 export class RecordMap {
@@ -50,6 +53,7 @@ export class RecordMap {
       slots: NO_SLOTS,
       hashes: NO_SLOTS,
       dues: NO_SLOTS,
+      dueMillis: NO_MILLIS,
       dueMin: NEVER_DUE,
       count: 0,
     }),
@@ -76,12 +80,16 @@ export class RecordMap {
     return slot < 0 ? undefined : this.#recordAt(addressIn(partition, slot));
   }
 
-  /** Sets a session's record to a copy of `record`. {@link visitDue} finds it from `dueAtMs` on. */
-  set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0): void {
+  /**
+   * Sets a session's record to a copy of `record`. {@link visitDue} finds it from `dueAtMs` on.
+   * Until then it counts as live, unless it is only a proof.
+   */
+  set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0, isProof = false): void {
     const partition = this.#partition(session);
     const slot = this.#put(partition, session, record);
     const due = secondOf(dueAtMs);
     partition.dues[slot] = due;
+    partition.dueMillis[slot] = isProof ? NEVER_LIVE : Math.max(0, dueAtMs) % 1_000;
     partition.dueMin = Math.min(partition.dueMin, due);
   }
 
@@ -143,6 +151,20 @@ export class RecordMap {
       if (due <= second) visit(this.#recordAt(addressIn(partition, slot)));
     }
     partition.dueMin = dueMin;
+  }
+
+  /** How many records are live at `atMs`. Reads only the index (benchmark: `scrape`). */
+  liveCount(atMs: Millis): number {
+    let count = 0;
+    for (const partition of this.#partitions) count += liveCountIn(partition, atMs);
+    return count;
+  }
+
+  /** Whether {@link liveCount} includes this session. */
+  isLive(session: SessionId, atMs: Millis): boolean {
+    const partition = this.#partition(session);
+    const slot = this.#slotOf(partition, session);
+    return slot >= 0 && liveCountIn(partition, atMs, slot, slot + 1) === 1;
   }
 
   /** The sessions of one partition. */
@@ -213,20 +235,22 @@ export class RecordMap {
   }
 
   #grow(partition: RecordPartition): void {
-    const { slots, hashes, dues } = partition;
+    const { slots, hashes, dues, dueMillis } = partition;
     const length = Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH));
     partition.slots = new Uint32Array(length);
     partition.hashes = new Uint32Array(length);
     partition.dues = new Uint32Array(length);
+    partition.dueMillis = new Uint16Array(length);
     for (let from = 0; from < slots.length; from++) {
       if (slots[from] === 0) continue;
       const slot = occupySlot(partition, hashes[from] as number, (slots[from] as number) - 1);
       partition.dues[slot] = dues[from] as number;
+      partition.dueMillis[slot] = dueMillis[from] as number;
     }
   }
 
   /** Empties a slot, and moves up the entries that probing would no longer reach. */
-  #closeGap({ slots, hashes, dues }: RecordPartition, from: number): void {
+  #closeGap({ slots, hashes, dues, dueMillis }: RecordPartition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
       const first = firstSlot(slots, hashes[slot] as number);
@@ -236,6 +260,7 @@ export class RecordMap {
       slots[gap] = slots[slot] as number;
       hashes[gap] = hashes[slot] as number;
       dues[gap] = dues[slot] as number;
+      dueMillis[gap] = dueMillis[slot] as number;
       gap = slot;
     }
     slots[gap] = 0;
@@ -262,6 +287,22 @@ function sessionIdAt(bytes: Uint8Array, at: number): SessionId {
 }
 
 const NO_SLOTS = new Uint32Array(0);
+const NO_MILLIS = new Uint16Array(0);
+
+function liveCountIn(
+  { slots, dues, dueMillis }: RecordPartition,
+  atMs: Millis,
+  fromInclusive = 0,
+  toExclusive = slots.length,
+): number {
+  let count = 0;
+  for (let slot = fromInclusive; slot < toExclusive; slot++) {
+    const millis = dueMillis[slot] as number;
+    if (slots[slot] === 0 || millis === NEVER_LIVE) continue;
+    if ((dues[slot] as number) * 1_000 + millis > atMs) count += 1;
+  }
+  return count;
+}
 
 function addressIn({ slots }: RecordPartition, slot: number): Address {
   return (slots[slot] as number) - 1;
