@@ -142,6 +142,11 @@ ${spare.join("\n")}
   ProxyPreserveHost On
 </Proxy>
 
+# A cached response must not give one user's cookies to the next.
+<IfModule cache_module>
+  CacheIgnoreHeaders Set-Cookie
+</IfModule>
+
 ProxyPass /.well-known/acme-challenge/ !
 ProxyPass /META-INF/session-mesh/ !
 ProxyPass / balancer://session-mesh/
