@@ -14,6 +14,7 @@
  * stays, it means that the sessions are on this node's disk, or that there were none. A second
  * signal exits at once.
  */
+import cluster from "node:cluster";
 import { type Millis, withoutSecrets } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
@@ -51,7 +52,10 @@ export interface DrainOnSignalOptions {
    * a shortened `deadlineMs`.
    */
   readonly readinessDelayMs?: Millis;
-  /** How long the whole shutdown may take, including the delay. @default 25_000 */
+  /**
+   * How long the whole shutdown may take, including the delay. Default: 25_000, or 1_500 for a node
+   * without peers in development.
+   */
   readonly deadlineMs?: Millis;
   /**
    * Whether a node with the only copy of its sessions, and no storage, waits for a successor within
@@ -81,6 +85,8 @@ const READINESS_DELAY_MS: Millis = 7_000;
 /** The default delay where time is short: under a shortened deadline, or after a late successor. */
 const SHORT_DELAY_MS: Millis = 5_000;
 const DEADLINE_MS: Millis = 25_000;
+/** A file watcher waits for the old process, and an open event stream uses up any deadline. */
+const DEVELOPMENT_DEADLINE_MS: Millis = 1_500;
 const POLL_MS: Millis = 50;
 
 export function defaultReadinessDelayMs(deadlineMs: Millis = DEADLINE_MS): Millis {
@@ -137,7 +143,13 @@ export function drainOnSignal(
     }
     isLeaving = true;
     others.hold();
-    const begin = (): Promise<number> => leave(mesh as Mesh, { closer, others, say }, settled);
+    const begin = (): Promise<number> => {
+      const node = mesh as Mesh;
+      const isWaitWanted = options.deadlineMs !== undefined || settled.awaitSuccessor;
+      const isBrief = !isWaitWanted && isAloneInDevelopment(node);
+      const deadlineMs = isBrief ? DEVELOPMENT_DEADLINE_MS : settled.deadlineMs;
+      return leave(node, { closer, others, say }, { ...settled, deadlineMs });
+    };
     (starting && !mesh ? starting.then(begin) : begin()).then(exit, (error: unknown) => {
       say(logLine("SM_SHUTDOWN_FAILED", { reason: String(error) }));
       exit(1);
@@ -155,6 +167,14 @@ export function drainOnSignal(
     void closed.then(() => isLeaving || release());
   });
   return release;
+}
+
+/** A worker is never alone, because its primary may be starting another one to take over. */
+function isAloneInDevelopment(mesh: Mesh): boolean {
+  // `node --watch` sets the second variable.
+  const { NODE_ENV: environment, WATCH_REPORT_DEPENDENCIES: watched } = process.env;
+  const isDevelopment = watched ? environment !== "production" : environment === "development";
+  return isDevelopment && !cluster.isWorker && !mesh.hasRemotePeers && !hasLivePeers(mesh);
 }
 
 function isOptions(value: unknown): value is DrainOnSignalOptions {

@@ -119,6 +119,21 @@ describe("an app", () => {
     }
   });
 
+  test("is told of NODE_ENV=development when a restart loses its sessions", async () => {
+    const index = pathToFileURL(join(REPOSITORY, "packages/session-mesh/dist/index.js"));
+    const script = `import { drainOnSignal, meshFromEnv } from "${index}";
+      const mesh = await meshFromEnv();
+      await mesh.sessions.createUnder("id").commit();
+      drainOnSignal(mesh);
+      process.kill(process.pid);`;
+    await writeFile(join(folder, "script.mjs"), script);
+    for (const NODE_ENV of ["", "development"]) {
+      const run = runNode(["script.mjs"], { cwd: folder, env: { ...process.env, NODE_ENV } });
+      expect(await run.exited, run.output).toBe(NODE_ENV ? 0 : 1);
+      expect(run.output.includes("set NODE_ENV=development")).toBe(!NODE_ENV);
+    }
+  });
+
   test("writes no files outside development", async () => {
     await start([]);
     expect((await visit()).visits).toBe("1");
