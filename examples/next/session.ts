@@ -11,5 +11,6 @@ declare module "session-mesh/fetch" {
 
 export const { withSession, start, readyz, getMesh } = nextSession({
   secret: process.env.SESSION_SECRET,
+  together: [["user", "roles"]],
   mesh: { userAttribute: "user" },
 });

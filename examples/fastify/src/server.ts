@@ -33,7 +33,11 @@ app.get("/readyz", (_, reply) => {
   return reply.code(state.ready ? 200 : 503).send(state);
 });
 await app.register(formBody);
-await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET });
+await app.register(meshSession, {
+  mesh,
+  secret: process.env.SESSION_SECRET,
+  together: [["passport", "roles"]],
+});
 await app.register(passport.initialize());
 await app.register(passport.secureSession());
 
@@ -42,6 +46,10 @@ app.get("/", async ({ session, user }) => {
   return `Hello, ${user?.name ?? "stranger"}: ${session.get("views")} views`;
 });
 app.post("/login", passport.authenticate("local", { successRedirect: "/" }));
+app.post("/logout", async ({ session }, reply) => {
+  await session.destroy();
+  return reply.redirect("/", 303);
+});
 
 await app.listen({ host: "0.0.0.0", port: Number(process.env.PORT ?? 3000) });
 drainOnSignal(mesh, app.server);

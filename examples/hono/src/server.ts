@@ -15,7 +15,7 @@ const mesh = await meshFromEnv();
 
 const app = new Hono();
 app.get("/readyz", (c) => c.json(mesh.readiness(), mesh.readiness().ready ? 200 : 503));
-app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
+app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET, together: [["user", "roles"]] }));
 
 app.get("/", (c) => {
   const { session } = c.var;
@@ -26,6 +26,10 @@ app.post("/login", async (c) => {
   const { user } = await c.req.parseBody();
   await c.var.session.regenerate();
   c.var.session.user = String(user);
+  return c.redirect("/", 303);
+});
+app.post("/logout", async (c) => {
+  await c.var.session.destroy();
   return c.redirect("/", 303);
 });
 app.get(

@@ -36,6 +36,12 @@ class AppController {
     await req.session.regenerate();
     req.session.user = user;
   }
+
+  @Post("logout")
+  @Redirect("/", 303)
+  async logout(@Session() session: RequestSession): Promise<void> {
+    await session.destroy();
+  }
 }
 
 @Module({ controllers: [AppController] })

@@ -8,6 +8,6 @@ const mesh = await meshFromEnv();
 const app = await NestFactory.create(AppModule);
 app.enableShutdownHooks();
 app.use("/readyz", readiness(mesh));
-app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
+app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET, together: [["user", "roles"]] }));
 await app.listen(Number(process.env.PORT ?? 3000));
 drainOnSignal(mesh, app.getHttpServer());

@@ -18,7 +18,10 @@ export function getMesh() {
 }
 if (import.meta.env.PROD && !isBuilding) drainOnSignal(await getMesh());
 
-const withSession = meshSession(getMesh, { secret: process.env.SESSION_SECRET });
+const withSession = meshSession(getMesh, {
+  secret: process.env.SESSION_SECRET,
+  together: [["user", "roles"]],
+});
 export const sessionContext = createContext<RequestSession>();
 
 export const sessionMiddleware: MiddlewareFunction<Response> = ({ request, context }, next) => {

@@ -7,10 +7,11 @@ import { ROOT } from "../../../kit/sources.js";
 
 const APPS = "processes/repo/readme.test.ts";
 const PARTS = "quick/session-mesh/guides/samples.test.ts";
+const LOGIN = "quick/session-mesh/guides/login.test.ts";
 
 /** For each main section, the number of its samples and the test that runs them. */
 const TESTED: Record<string, Record<string, [number, string]>> = {
-  EXPRESS: { "1. Add the middleware": [1, APPS] },
+  EXPRESS: { "1. Add the middleware": [1, APPS], "3. Use the session": [1, LOGIN] },
   "../reference/EXPRESS-MIDDLEWARE": { "What belongs together": [1, PARTS] },
   "EXPRESS-RECIPES": {
     Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],
@@ -20,6 +21,7 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
   },
   "EXPRESS-SESSION": {
     "Change the store": [1, PARTS],
+    "Turn merging on": [1, LOGIN],
     "With CommonJS": [1, APPS],
     "If your app already calls listen": [1, APPS],
     "End a user's sessions": [1, PARTS],

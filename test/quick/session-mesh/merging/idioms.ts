@@ -149,10 +149,26 @@ interface Limit {
 export const WORSE: readonly Limit[] = [
   {
     sentence: "The user can get rights in the wrong organization",
-    idioms: { "two organizations": [{ org: 0, roles: ["read"] }, set(ADMIN), set(GUEST)] },
-    remedies: {
-      "Assign one object": [{ org: { roles: ["read"] } }, set({ org: ADMIN }), set({ org: GUEST })],
+    idioms: {
+      "roles are loaded lazily": [
+        { org: 1 },
+        (s) => (s.roles ??= [`of ${s.org}`]),
+        (s) => delete s.roles && (s.org = 2),
+      ],
+      "two organizations": [{ org: 0, roles: ["read"] }, set(ADMIN), set(GUEST)],
     },
+    remedies: { 'together: [["user", "org", "roles"]]': { together: [["user", "org", "roles"]] } },
+  },
+  {
+    sentence: "A second factor counts for another account",
+    idioms: {
+      "another user and a second factor": [
+        { user: "eve", verified: false },
+        (s) => (s.verified = s.user === "eve"),
+        set({ user: "ada", verified: false }),
+      ],
+    },
+    remedies: { "the same group": { together: [["user", "verified"]] } },
   },
   {
     sentence: "The total counts only one of the two items",

@@ -67,6 +67,12 @@ export async function logIn(
   return browser.get(origin, { method: "POST", headers, body: form });
 }
 
+/** Posts to `/logout`, which all examples but Next's have. */
+export function logOut(example: Example, browser: Browser, origin: string): Promise<Answer> {
+  const headers = { origin: example === "sveltekit" ? SITE : origin };
+  return browser.get(`${origin}/logout`, { method: "POST", headers });
+}
+
 /** The site's public address, which SvelteKit must be told. */
 const SITE = "http://shop.test";
 

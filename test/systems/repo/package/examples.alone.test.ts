@@ -23,6 +23,7 @@ import {
   EXAMPLES,
   install,
   logIn,
+  logOut,
   run,
 } from "./example-apps.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
@@ -274,6 +275,21 @@ describe.skipIf(!canRunExamples)("the examples", () => {
       context.expect(lines.sort()).toEqual(["from tab a", "from tab b"]);
     }
   });
+
+  // Next's logout is a server action.
+  test.concurrent.for(NAMES.filter((name) => name !== "next"))(
+    "%s: a logout holds on another server, also for a copy of the cookie",
+    async (example, context) => {
+      const [one = "", two = ""] = (await startInstances(example, context)).origins;
+      const browser = new Browser();
+      await logIn(example, browser, one, "ada");
+      context.expect((await browser.get(two)).text).toContain("Hello, ada");
+      context.expect((await logOut(example, browser.copy(), one)).status).toBe(303);
+      await until("ada is logged out", async () =>
+        (await browser.get(two)).text.includes("stranger"),
+      );
+    },
+  );
 
   test.concurrent.for(NAMES)("%s: rolling restarts log nobody out", async (example, context) => {
     const { origins, restartAll } = await startInstances(example, context);

@@ -11,4 +11,7 @@ declare module "session-mesh/fetch" {
 }
 
 export const getMesh = () => meshFromEnv();
-export const withSession = meshSession(getMesh, { secret: SESSION_SECRET });
+export const withSession = meshSession(getMesh, {
+  secret: SESSION_SECRET,
+  together: [["user", "roles"]],
+});
