@@ -22,6 +22,15 @@ if [ ! -e "$apps/usr" ]; then
   for package in tomcat10-*.deb; do dpkg-deb --extract "$package" "$apps"; done
 fi
 
+# Installing ModSecurity would enable it in this machine's Apache.
+firewall=$HOME/.cache/session-mesh/modsecurity
+if [ ! -e "$firewall/usr" ]; then
+  apt update || true
+  apt download libapache2-mod-security2 modsecurity-crs
+  mkdir -p "$firewall"
+  for package in *security*.deb; do dpkg-deb --extract "$package" "$firewall"; done
+fi
+
 # For the stress test on virtual threads, which says so if it is left out.
 java21=$HOME/.cache/session-mesh/java21
 if [ ! -e "${JAVA21:-$java21/bin/java}" ] && command -v micromamba >/dev/null; then

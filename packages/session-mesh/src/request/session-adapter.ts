@@ -8,6 +8,7 @@ import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
+import { drawAcceptedId } from "../values/firewall-rules.js";
 import { requireOptions } from "../values/required.js";
 import { checkCookieLife } from "./long-cookies.js";
 import { STORE_PREFIX } from "../sessions/session-ids.js";
@@ -349,7 +350,8 @@ export class SessionAdapter<Incoming> {
   /** A new session's id. */
   createId(): string {
     // The first 32 characters are random; the rest says when the id was made.
-    return this.mesh.sessions.createId().slice(0, this.settings.idLength);
+    const draw = (): string => this.mesh.sessions.createId().slice(0, this.settings.idLength);
+    return drawAcceptedId(draw, (id) => this.ids.sign(id));
   }
 
   /** Warns once that a handler outside the cookie's path got a session that is not saved. */

@@ -14,7 +14,15 @@ const vectors = fc
     maxLength: 3,
     selector: ([writer]) => writer,
   })
+  // Three long counts leave no room for dots, which has a test of its own.
+  .map((pairs) =>
+    pairs.map(([writer, count]) => [writer, pairs.length < 3 ? count : 1 + (count % 127)] as const),
+  )
   .map((pairs) => pairs.sort(([a], [b]) => a - b).flat());
+
+/** As the first writer of a cookie, it puts these four characters into the value. */
+const writerWith = (text: string): number =>
+  Buffer.from(text, "base64url").readUIntBE(0, 3) * 2 ** 16;
 
 describe("a version cookie", () => {
   test.each(["new", "ß".repeat(40)])(
@@ -43,6 +51,24 @@ describe("a version cookie", () => {
         expect(decoded?.isSignedFor(ID, ["a third"])).toBe(false);
       }),
     );
+  });
+
+  test.each(["A--A", "----", "-0xA"])("has dots in %s, which earlier releases skip", (text) => {
+    const revisions = [writerWith(text), 1];
+    const value = encodeRevisions(revisions, ID, SECRETS) as string;
+    expect(value).not.toMatch(/--|\b0x/i);
+    const undotted = Buffer.from(value, "base64url").toString("base64url");
+    expect(undotted).toContain(text);
+    for (const each of [value, undotted]) {
+      expect(decodeRevisions(each)?.revisions).toEqual(revisions);
+      expect(decodeRevisions(each)?.isSignedFor(ID, SECRETS)).toBe(true);
+    }
+  });
+
+  test("is not encoded when dots would make it too long for earlier releases", () => {
+    const rest = [300, 2 ** 50, 300, 2 ** 51, 300];
+    expect(encodeRevisions([writerWith("A-A-"), ...rest], ID, SECRETS)).toHaveLength(50);
+    expect(encodeRevisions([writerWith("A--A"), ...rest], ID, SECRETS)).toBeUndefined();
   });
 
   test("preserves the largest revision counts", () => {

@@ -14,6 +14,18 @@ test("every node of the cluster can read an id's creation time, to the second", 
   expect(rotated.bornAtMs(id)).toBe(BORN_MS);
 });
 
+// The last three times begin the periods that base64url writes with "--". One is on 21 May 2027.
+test.each([
+  [0x6b00_0000, 0],
+  [0x6b00_3ef8, 4],
+  [0x6b0f_be00, 256],
+  [0x6bef_8000, 16_384],
+])("ids of second %i do not look like SQL, and are dated %i s later", (seconds, skipped) => {
+  const made = Array.from({ length: 1_000 }, () => ids.create(seconds * 1_000));
+  expect(made.filter((id) => /--|\b0x[\da-f]{3}/i.test(id))).toEqual([]);
+  expect(ids.bornAtMs(made[0]!)).toBe((seconds + skipped) * 1_000);
+});
+
 test("generated ids are unique", () => {
   // Leftovers in memory must not pass for randomness.
   const zeroed = vi.spyOn(Buffer, "allocUnsafe").mockImplementation((size) => Buffer.alloc(size));

@@ -129,7 +129,7 @@ describe("the version cookie", () => {
     const { setCookies } = await browser.get(`${a.origin}/set/one`);
     expect(setCookies).toHaveLength(1);
     expect(setCookies[0]).toMatch(
-      /^sm\.sid-0[0-9a-z]{6}=[\w-]+; Max-Age=60; Path=\/; HttpOnly; SameSite=Lax$/,
+      /^sm\.sid-0[0-9a-z]{6}=[\w.-]+; Max-Age=60; Path=\/; HttpOnly; SameSite=Lax$/,
     );
     expect(`${setCookies[0]}; Secure`.length).toBeLessThanOrEqual(120);
   });

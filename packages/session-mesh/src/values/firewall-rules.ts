@@ -1,0 +1,43 @@
+/**
+ * Keeps our cookies clear of the OWASP Core Rule Set, which web application firewalls apply to
+ * cookies too. A user whose cookie matches a rule gets 403 for every request. The jar's
+ * `SessionIds` does the same for Tomcat.
+ */
+
+/**
+ * An SQL comment (rules 942100 and 942440), a hexadecimal literal (942450), and the two names of
+ * system files (930120) that are short enough to begin a signature by chance.
+ */
+const REFUSED = /--|\b0x[\da-f]{3}|\.(?:nsr|pki\/)/i;
+
+/** About one draw in a hundred is refused. */
+const DRAWS_MAX = 16;
+
+/** The twelve bits that base64url writes as "--". */
+const TWO_HYPHENS = 0b111110_111110;
+
+/** Draws random IDs until the cookie of one matches no rule. At the limit, the last one is used. */
+export function drawAcceptedId(draw: () => string, cookieOf = (id: string): string => id): string {
+  let id = draw();
+  for (let draws = 1; draws < DRAWS_MAX && REFUSED.test(cookieOf(id)); draws += 1) id = draw();
+  return id;
+}
+
+/**
+ * The first time from `seconds` on whose four bytes have no "--" in base64url. It is less than 4.6
+ * hours later. An ID's time must never be too early, because it proves that a session is older than
+ * an outage (P9). A later time only withholds that proof.
+ */
+export function acceptedTimestamp(seconds: number): number {
+  let stamp = seconds;
+  for (const shift of [2, 8, 14]) {
+    const leading = stamp >>> shift;
+    if ((leading & 0xfff) === TWO_HYPHENS) stamp = (leading + 1) * 2 ** shift;
+  }
+  return stamp;
+}
+
+/** Puts a dot into each "--" and "0x" of base64url text that cannot be drawn again. */
+export function breakUpSql(text: string): string {
+  return text.replaceAll(/-(?=-)|\b0(?=x)/gi, "$&.");
+}
