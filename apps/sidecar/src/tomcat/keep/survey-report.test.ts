@@ -25,3 +25,17 @@ test.each([
   expect(verdictOf([app])).toBe(verdict);
   expect([...linesOf(app), summaryOf([app])].join("\n")).toMatch(text);
 });
+
+test("a lost inherited field passes with a note, and the last line gives no all-clear", () => {
+  const app = resultOf(SHOP, false, [
+    ["found", "2", "INHERITED", "team", "List", "Customer", "Base.id, Base.version"],
+    "sizes 9 9 1 2 3 true false".split(" "),
+  ]);
+  expect(app).toMatchObject({
+    notJudged: [],
+    lostFields: [{ fields: ["Base.id", "Base.version"] }],
+  });
+  expect(verdictOf([app])).toBe("passed");
+  expect(linesOf(app).join("\n")).toMatch(/Note: "team".*Customer.*Base\.id.*\n +Make that/);
+  expect(summaryOf([app])).toMatch(/^Some values of \/shop will lose inherited [^.]*\. Pages/);
+});

@@ -34,6 +34,10 @@ const LISTENS = "activation";
 const LISTENER_NOTE =
   "is an HttpSessionActivationListener. We call sessionWillPassivate after each request that uses it, so do not clean up there.";
 
+const INHERITS = "inherited";
+const INHERITED_REMEDY =
+  "Make that superclass Serializable, declare the fields in the entity itself, or store only the entity's ID.";
+
 const EFFECTS = {
   lost: "Users lose this value at each restart or deploy, and lack it on another Tomcat. If it holds their login, they are logged out.",
   error:
@@ -53,6 +57,12 @@ interface Finding {
   readonly sessions: number;
 }
 
+/** An object whose superclass is not Serializable. */
+interface LostFields extends Pick<Finding, "attribute" | "type" | "culprit" | "sessions"> {
+  /** Each as `CLASS.NAME`. */
+  readonly fields: readonly string[];
+}
+
 /** One application, as `--json` prints it. */
 export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> {
   readonly hasOwnManager: boolean;
@@ -61,6 +71,7 @@ export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> 
   readonly unshareable: readonly (Finding & { readonly effect: "lost" | "error" | "login" })[];
   readonly notJudged: readonly Finding[];
   readonly activationListeners: readonly Pick<Finding, "attribute" | "type" | "sessions">[];
+  readonly lostFields: readonly LostFields[];
   readonly hasMoreFindings: boolean;
 }
 
@@ -112,10 +123,21 @@ export function resultOf(
     unshareable: findings
       .filter(({ reason }) => FAULTS.has(reason))
       .map((each) => ({ ...each, effect: effectOf(each) })),
-    notJudged: findings.filter(({ reason }) => !FAULTS.has(reason) && reason !== LISTENS),
+    notJudged: findings.filter(
+      ({ reason }) => !FAULTS.has(reason) && reason !== LISTENS && reason !== INHERITS,
+    ),
     activationListeners: findings
       .filter(({ reason }) => reason === LISTENS)
       .map((each) => ({ attribute: each.attribute, type: each.type, sessions: each.sessions })),
+    lostFields: findings
+      .filter(({ reason }) => reason === INHERITS)
+      .map((each) => ({
+        attribute: each.attribute,
+        type: each.type,
+        culprit: each.culprit,
+        fields: each.field?.split(", ") ?? [],
+        sessions: each.sessions,
+      })),
     hasMoreFindings,
   };
 }
@@ -138,6 +160,10 @@ export function linesOf(app: Surveyed): string[] {
       `  ${EFFECTS[each.effect]}`,
     ]),
     ...app.notJudged.map((each) => `Not judged: ${sentenceOf(each)}`),
+    ...app.lostFields.flatMap((each) => [
+      `Note: ${subjectOf(each)}: ${each.culprit} inherits fields from a class that is not Serializable (${each.fields.join(", ")}), so they are lost in a failover or restart.`,
+      `  ${INHERITED_REMEDY}`,
+    ]),
     ...app.activationListeners.map((each) => `Note: ${subjectOf(each)} ${LISTENER_NOTE}`),
     app.hasMoreFindings && "There are more findings. Correct these, and check again.",
     app.hasOwnManager && "It has a <Manager> of its own, and is shared only if you remove that.",
@@ -173,5 +199,10 @@ export function summaryOf(all: readonly Surveyed[]): string {
       manager !== MESH_MANAGER && (tried < sessions || notJudged.length > 0),
   );
   const caveat = open.length > 0 ? ` Some values of ${names(open)} were not judged.` : "";
-  return `Found no value that cannot be shared.${caveat} Pages that these users have not opened may store others.`;
+  const losing = all.filter(({ lostFields }) => lostFields.length > 0);
+  const result =
+    losing.length > 0
+      ? `Some values of ${names(losing)} will lose inherited fields in a failover or restart.`
+      : "Found no value that cannot be shared.";
+  return `${result}${caveat} Pages that these users have not opened may store others.`;
 }

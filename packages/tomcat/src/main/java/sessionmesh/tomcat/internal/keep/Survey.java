@@ -22,6 +22,7 @@ import sessionmesh.tomcat.internal.attribute.TrialWrite.Reason;
 import sessionmesh.tomcat.internal.container.Activation;
 import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
+import sessionmesh.tomcat.internal.value.LostFields;
 
 /** Tries to write the values of one plain Manager's sessions, while users are served. */
 public final class Survey {
@@ -107,7 +108,11 @@ public final class Survey {
         trial = attempt(name, value);
       if (trial == null) {
         found.add(finding(Reason.BUSY, name, value, value.getClass().getName(), ""));
-      } else if (trial.reason == null) {
+        continue;
+      }
+      for (Class<?> type : trial.losingFields)
+        found.add(finding(Reason.INHERITED, name, value, type.getName(), LostFields.of(type)));
+      if (trial.reason == null) {
         shareable += trial.bytes;
         if (trial.bytes > largestBytes) largest = name;
         largestBytes = Math.max(largestBytes, trial.bytes);

@@ -18,10 +18,12 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -31,6 +33,8 @@ import sessionmesh.tomcat.internal.evolution.Tolerance;
 import sessionmesh.tomcat.internal.evolution.TolerantInput;
 import sessionmesh.tomcat.internal.evolution.Unreadable;
 import sessionmesh.tomcat.internal.jvm.Loaders;
+import sessionmesh.tomcat.internal.report.Problem;
+import sessionmesh.tomcat.internal.report.Warnings;
 
 /**
  * One attribute as bytes: a letter, then text for strings and numbers, a JDK stream for all else.
@@ -78,6 +82,7 @@ public final class AttributeCodec {
   private final ValueSigner signer;
   private final ClassLoader loader;
   private final Tolerance tolerance;
+  private Warnings warnings = new Warnings();
 
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
@@ -103,9 +108,16 @@ public final class AttributeCodec {
     trustsSigned = allowed.hasStar && !keys.isEmpty();
   }
 
+  /** Makes a new codec share the application's record of what was logged already. */
+  public AttributeCodec withWarnings(Warnings shared) {
+    warnings = shared;
+    return this;
+  }
+
   /** A codec for the principals of an application, or of a single sign-on. */
   public AttributeCodec forPrincipals(String application) {
-    return new AttributeCodec(allowed.withPrincipals(), keys, application, loader, tolerance);
+    return new AttributeCodec(allowed.withPrincipals(), keys, application, loader, tolerance)
+        .withWarnings(warnings);
   }
 
   /**
@@ -140,6 +152,19 @@ public final class AttributeCodec {
     return stream(value);
   }
 
+  /** Encodes an object that nobody is changing, and warns of what a failover would lose. */
+  public byte[] encodeAndCheck(String name, Object value) throws IOException {
+    AllowedOutput written = write(value, UnaryOperator.identity());
+    byte[] bytes = written.bytes.toByteArray();
+    warnOfLostFields(name, written);
+    try {
+      if (!written.hasUpload) readStream(bytes, trustsSigned);
+    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
+      warnIfUnreadable(name, error);
+    }
+    return bytes;
+  }
+
   /** What is stored for an encoded value. Text needs no MAC, because reading it runs no code. */
   public byte[] sign(String field, byte[] encoded) {
     return encoded[0] == 'j' ? signer.sign(field, encoded) : encoded;
@@ -156,24 +181,29 @@ public final class AttributeCodec {
    * row must also agree.
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
-    return snapshot(value, before, isShared, null);
+    return snapshot(null, value, before, isShared, null);
   }
 
-  /** `guard`, unless it is null, says what to write for each object. */
-  public byte[] snapshot(Object value, Digest before, boolean isShared, UnaryOperator<Object> guard)
+  /**
+   * With the attribute's {@code name}, it also warns of what a failover would lose. {@code guard},
+   * unless it is null, says what to write for each object.
+   */
+  public byte[] snapshot(
+      String name, Object value, Digest before, boolean isShared, UnaryOperator<Object> guard)
       throws IOException {
     Exception cause = null;
     byte[] previous = null;
     for (int tries = 0; tries < TRIES; tries++) {
       try {
-        AllowedOutput written = write(value, guard);
+        AllowedOutput written = write(value, guard == null ? UnaryOperator.identity() : guard);
         byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
         boolean isSteady = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
         if (!isSteady) continue;
+        warnOfLostFields(name, written);
         boolean ownsFile = written.hasUpload && Uploads.namesFile(bytes);
-        return ownsFile ? bytes : readBack(bytes, before);
+        return ownsFile ? bytes : readBack(name, bytes, before);
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException
@@ -229,7 +259,7 @@ public final class AttributeCodec {
    * Throws if the stream is broken, or no server would read it. A difference that does not survive
    * reading is no change: a lock encodes whether it is held, and is always read as free.
    */
-  private byte[] readBack(byte[] bytes, Digest before) throws IOException {
+  private byte[] readBack(String name, byte[] bytes, Digest before) throws IOException {
     try {
       Object copy = readStream(bytes, trustsSigned);
       if (before == null || before.length != bytes.length) return bytes;
@@ -241,9 +271,22 @@ public final class AttributeCodec {
         | EOFException error) {
       throw error;
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-      // Another attempt would not fix a fault of the class. The server that reads it logs it.
+      // Another attempt would not fix a fault of the class.
+      warnIfUnreadable(name, error);
       return bytes;
     }
+  }
+
+  private void warnOfLostFields(String name, AllowedOutput written) {
+    if (name == null) return;
+    for (Class<?> type : written.losingFields) {
+      warnings.once(Problem.SM_TOMCAT_FIELD_LOST, type.getName(), name, LostFields.of(type));
+    }
+  }
+
+  private void warnIfUnreadable(String name, Throwable error) {
+    Unreadable why = name == null ? null : ReadBackFailures.explain(error);
+    if (why != null) warnings.once(Problem.SM_TOMCAT_READ_BACK, why.reason, name, why.remedy);
   }
 
   /**
@@ -339,6 +382,9 @@ public final class AttributeCodec {
     /** The stream then writes the exception itself, whose class must not replace the culprit's. */
     private boolean hasRefused;
 
+    /** Filled for objects, because annotateClass also sees superclasses and Class constants. */
+    private final Set<Class<?>> losingFields = new LinkedHashSet<>();
+
     private boolean hasUpload;
     private final ByteArrayOutputStream bytes;
     private final UnaryOperator<Object> guard;
@@ -353,7 +399,9 @@ public final class AttributeCodec {
     @Override
     protected Object replaceObject(Object value) {
       // A writeReplace may have returned null.
-      return value == null ? null : guard.apply(value);
+      if (value == null) return null;
+      if (!LostFields.of(value.getClass()).isEmpty()) losingFields.add(value.getClass());
+      return guard.apply(value);
     }
 
     @Override

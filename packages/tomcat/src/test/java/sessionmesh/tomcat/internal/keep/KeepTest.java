@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.Principal;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -49,6 +50,21 @@ class KeepTest {
 
     Child() {
       super(1);
+    }
+  }
+
+  static class Entity {
+    Long id;
+  }
+
+  static class Customer extends Entity implements Serializable {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private record Account(Customer customer) implements Principal, Serializable {
+    @Override
+    public String getName() {
+      return "ada";
     }
   }
 
@@ -205,6 +221,17 @@ class KeepTest {
     add("a", listener);
     assertEquals("{a=1 ACTIVATION Cleaning}", findings());
     assertFalse(listener.hasCleaned);
+  }
+
+  @Test
+  void theSurveyNotesALostInheritedFieldInACollectionAndInAPrincipal() {
+    add("a", Arrays.asList(new Customer(), new Customer()))
+        .setPrincipal(new Account(new Customer()));
+    assertEquals("{(principal)=1 INHERITED Customer, a=1 INHERITED Customer}", findings());
+    survey()
+        .findings
+        .keySet()
+        .forEach(each -> assertEquals(Entity.class.getName() + ".id", each.get(4)));
   }
 
   @Test
