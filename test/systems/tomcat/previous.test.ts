@@ -53,7 +53,7 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     const oldPort = await oldDoor.listen({ host: "127.0.0.1", port: 0 });
     [oldJar, newJar] = await Promise.all([
       before.start(door.port, { manager }),
-      today.start(oldPort, { manager }),
+      today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
     ]);
   }, START_DEADLINE_MS);
   afterAll(async () => {
@@ -72,6 +72,17 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
       expect((await user.get(other, "get?name=cart")).text).toBe("cart of version 1");
       await user.get(other, "add?name=l&value=b");
       expect((await user.get(one, "get?name=l")).text).toBe("[a, b]");
+    }
+  });
+
+  test("the old jar reads, changes and renames a session in which the new one wrote a group", async () => {
+    const user = new Browser();
+    await user.get(newJar, "set?name=org&value=1");
+    await user.get(oldJar, "set?name=role&value=admin");
+    await user.get(oldJar, "regenerate");
+    await user.get(newJar, "set?name=org&value=2");
+    for (const tomcat of [oldJar, newJar]) {
+      expect((await user.get(tomcat, "info")).text).toContain(" {org=2, role=admin}");
     }
   });
 

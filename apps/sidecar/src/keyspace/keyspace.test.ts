@@ -63,6 +63,18 @@ describe("two sidecars", () => {
     expect(((await b(...args)) as unknown[])[0]).toBe("gone");
   });
 
+  test("MESH.SAVE writes unchanged fields once for each value of mesh:together", async () => {
+    const a = (await createRig(1)).client(0);
+    const save = async (mode: string, mark: string) => {
+      const fields = ["SET", 2, "org", "1", "mesh:together", mark, "DEL", 1, "role"];
+      return ((await a("MESH.SAVE", "s", 60_000, mode, ...fields)) as unknown[])[0];
+    };
+    expect(await save("create", "x")).toBe("committed");
+    expect(await save("update", "y")).toBe("committed");
+    expect(await save("update", "y")).toBe("unchanged");
+    expect(await a("HLEN", "s")).toBe(2);
+  });
+
   test("MESH.LOAD sends the fields only if the caller has another version", async () => {
     const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];

@@ -9,6 +9,8 @@ import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.web.embedded.tomcat.TomcatContextCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
@@ -51,6 +53,24 @@ class StarterTest {
     logs.await("The property session-mesh.keyfiel is unknown");
     logs.await("SM_BOOT_LEFT_OVER_TIMEOUT");
     logs.await("SM_BOOT_SAME_SITE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "=org,role;role,mfa",
+        "[0]=role [1]=org [2]=role",
+        "[0]=org,role [1]=role,mfa",
+        "[0][0]=org [0][1]=role [1][0]=role [1][1]=mfa"
+      })
+  void togetherAsTextOrListFailsTheStartIfItNamesAnAttributeTwice(String lines) throws Exception {
+    for (String line : lines.split(" ")) {
+      String[] parts = line.split("=");
+      site.properties.put("session-mesh.together" + parts[0], parts[1]);
+    }
+    assertThrows(Exception.class, site::start);
+    assertTrue(logs.await("SM_TOMCAT_TOGETHER").contains("\"role\" twice"));
+    assertEquals(List.of(), logs.with("SM_BOOT_UNKNOWN_PROPERTY"));
   }
 
   @Test

@@ -101,7 +101,7 @@ class SessionContentTest {
     receive("x", "old");
     byte[] old = content.bytesOf("x");
     receive("x", "new");
-    assertFalse(content.addDecoded(new Attribute("x", "old"), old));
+    assertFalse(content.addDecoded(new Attribute("x", "old"), old, null));
   }
 
   @Test
@@ -213,7 +213,7 @@ class SessionContentTest {
       byte[] bytes = content.field("a:" + name);
       Attribute attribute = new Attribute(name, new String(bytes, StandardCharsets.UTF_8));
       attribute.active = new Digest(bytes);
-      content.addDecoded(attribute, bytes);
+      content.addDecoded(attribute, bytes, null);
     }
     return content.find(name, visit, true).value;
   }

@@ -64,6 +64,70 @@ class SetAgainTest {
   }
 
   @Test
+  void settingAnEqualValueDoesNotUndoALaterWriteOnAnotherServer() {
+    for (Object value : List.of("tea", cart("tea"))) {
+      for (Object later : Arrays.asList(null, "jam")) {
+        setElsewhere(value);
+        Copy copy = new Copy(mesh, false);
+        Copy.Call slow = copy.begin();
+        slow.session.put("cart", value);
+        setElsewhere(later);
+        copy.load();
+        slow.send(slow.encode());
+        slow.end();
+        assertEquals(later, saved());
+        assertEquals(later, copy.begin().session.get("cart"));
+      }
+    }
+  }
+
+  @Test
+  void rewrappingAValueIsNoWriteEvenIfItSerializesDifferentlyAfterBeingRead() {
+    // A HashMap writes its capacity, and does not restore it.
+    Map<String, String> roomy = new HashMap<>(1024);
+    roomy.put("item", "tea");
+    setElsewhere(new ArrayList<>(List.of(roomy)));
+    Copy.Call slow = new Copy(mesh, false).begin();
+    for (int pass = 0; pass < 2; pass++) {
+      slow.session.put("cart", new ArrayList<>((List<?>) slow.session.get("cart")));
+    }
+    setElsewhere(null);
+    slow.end();
+    assertEquals(null, saved());
+  }
+
+  @Test
+  void equalObjectIsSavedOnceItIsChangedAndAgainWhenItIsChangedBack() {
+    setElsewhere(cart("tea"));
+    Copy copy = new Copy(mesh, false);
+    Copy.Call slow = copy.begin();
+    List<String> cart = cart("tea");
+    slow.session.put("cart", cart);
+    setElsewhere(cart("milk"));
+    copy.load();
+    cart.add("jam");
+    slow.send(slow.encode());
+    assertEquals(cart("tea", "jam"), saved());
+    setElsewhere(cart("milk"));
+    copy.load();
+    cart.remove("jam");
+    slow.end();
+    assertEquals(cart("tea"), saved());
+  }
+
+  @Test
+  void settingTheOldValueWhileANewOneIsBeingSavedRestoresTheOldValue() {
+    setElsewhere("tea");
+    Copy copy = new Copy(mesh, false);
+    Copy.Call first = copy.begin();
+    Copy.Call second = copy.begin();
+    first.session.put("cart", "jam");
+    first.send(first.encode(), () -> second.session.put("cart", "tea"));
+    second.end();
+    assertEquals("tea", saved());
+  }
+
+  @Test
   void anObjectThatTheRequestHasRemovedCanBePutBack() {
     setElsewhere(cart("tea"));
     Copy.Call call = new Copy(mesh, false).begin();

@@ -1,0 +1,63 @@
+package sessionmesh.tomcat.internal.attribute;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.catalina.LifecycleException;
+import sessionmesh.tomcat.internal.report.Problem;
+
+/** The groups of attribute names in the Manager's option {@code together}. Immutable. */
+public final class AttributeGroups {
+  public static final AttributeGroups NONE = new AttributeGroups();
+
+  /** These indicate a missing separator, JSON or a pattern, which would silently match nothing. */
+  private static final Pattern NOT_IN_NAME =
+      Pattern.compile("(?U)[\\s\"'\\[\\]{}()*\\p{Pi}\\p{Pf}]");
+
+  final List<List<String>> all = new ArrayList<>();
+  private final Map<String, List<String>> byName = new HashMap<>();
+
+  private AttributeGroups() {}
+
+  /**
+   * Reads a value such as {@code org,role;cart,total}.
+   *
+   * @throws LifecycleException if the value is malformed
+   */
+  public static AttributeGroups parse(String option) throws LifecycleException {
+    AttributeGroups groups = new AttributeGroups();
+    for (String group : option.split(";")) {
+      if (!group.trim().isEmpty()) groups.add(Arrays.asList(group.trim().split("\\s*,\\s*", -1)));
+    }
+    return groups;
+  }
+
+  private void add(List<String> group) throws LifecycleException {
+    for (String name : group) {
+      String quoted = "\"" + name + "\"";
+      if (name.isEmpty()) throw malformed("has an empty name");
+      if (NOT_IN_NAME.matcher(name).find()) {
+        throw malformed("has a space, a quote, a bracket or * in " + quoted);
+      }
+      if (group.size() == 1) throw malformed("has a group with only one attribute, " + quoted);
+      if (byName.put(name, group) != null) throw malformed("names " + quoted + " twice");
+    }
+    all.add(group);
+  }
+
+  private static LifecycleException malformed(String reason) {
+    return new LifecycleException(Problem.SM_TOMCAT_TOGETHER.message(reason));
+  }
+
+  public boolean contains(String name) {
+    return byName.containsKey(name);
+  }
+
+  /** Returns null if the attribute is in no group. */
+  List<String> groupOf(String name) {
+    return byName.get(name);
+  }
+}

@@ -1,0 +1,197 @@
+package sessionmesh.tomcat.internal.attribute;
+
+import static sessionmesh.tomcat.internal.attribute.AttributeView.ATTRIBUTE;
+import static sessionmesh.tomcat.internal.attribute.AttributeView.DEFAULT;
+import static sessionmesh.tomcat.internal.attribute.AttributeView.LOCAL;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the attributes of each group in {@code together} from being mixed, within one session.
+ *
+ * <p>Requests share the session's latest view. When another Tomcat changes a group, the requests
+ * that have used the group keep its old fields and objects in an outdated view. Each object records
+ * the view in which it was read or set. So whichever request saves a change, the group is written
+ * as the request that made the change saw it.
+ *
+ * <p>For example, a slow request reads {@code org=1}. Another Tomcat writes {@code org=2,
+ * role=guest}, which new requests get. The slow request then sets {@code role=admin} in its
+ * outdated view. Its save writes {@code org=1, role=admin}, and its view becomes the latest again.
+ *
+ * <p>The monitor of {@link SessionContent} guards it.
+ */
+final class GroupViews {
+  /** A new value in this field makes the sidecar write a save's unchanged and absent fields too. */
+  private static final String GROUP_MARK = "mesh:together";
+
+  private static final String[] PREFIXES = {ATTRIBUTE, LOCAL, DEFAULT};
+
+  private final AttributeGroups groups;
+  private final AttributeView latest;
+  private final List<Visit> visits;
+  private final List<Attribute> dropped;
+  private final List<Attribute> restored;
+
+  /** All fields of one group, as one view has them. A null value removes its field. */
+  static final class Write {
+    final Map<String, byte[]> fields = new LinkedHashMap<>();
+    private final List<String> group;
+    private final AttributeView view;
+
+    private Write(List<String> group, AttributeView view) {
+      this.group = group;
+      this.view = view;
+    }
+  }
+
+  /**
+   * Works on the state of one {@link SessionContent}.
+   *
+   * @param visits the running requests
+   * @param dropped receives the local values that have to be unbound
+   * @param restored receives the objects that may have to be bound again
+   */
+  GroupViews(
+      AttributeGroups groups,
+      AttributeView latest,
+      List<Visit> visits,
+      List<Attribute> dropped,
+      List<Attribute> restored) {
+    this.groups = groups;
+    this.latest = latest;
+    this.visits = visits;
+    this.dropped = dropped;
+    this.restored = restored;
+  }
+
+  /** The view in which a request finds this attribute. Without a request, it is the latest. */
+  AttributeView viewOf(String name, Visit visit) {
+    List<String> group = groups.groupOf(name);
+    return group == null || visit == null ? latest : visit.views.getOrDefault(group, latest);
+  }
+
+  AttributeView viewOf(Attribute attribute) {
+    return attribute.outdatedView == null ? latest : attribute.outdatedView;
+  }
+
+  void put(AttributeView view, Attribute attribute) {
+    attribute.outdatedView = view == latest ? null : view;
+    view.objects.put(attribute.name, attribute);
+  }
+
+  /**
+   * Ties a request to its view of the attribute's group. All requests on that view save the same
+   * objects, or one of them could store half of another's change.
+   */
+  void onUse(String name, Visit visit) {
+    List<String> group = groups.groupOf(name);
+    if (group == null) return;
+    AttributeView view = visit.views.computeIfAbsent(group, first -> latest);
+    List<Visit> sharing = new ArrayList<>(visits);
+    sharing.removeIf(each -> each.isDone || each.views.get(group) != view);
+    for (String member : group) {
+      Attribute attribute = view.objects.get(member);
+      if (sharing.stream().noneMatch(each -> each.used.contains(attribute))) continue;
+      for (Visit each : sharing) {
+        if (!each.used.contains(attribute)) each.use(attribute);
+      }
+    }
+  }
+
+  /** Sets aside each group that differs in the fields that were just loaded. */
+  void beforeLoad(Map<String, byte[]> loaded) {
+    for (List<String> group : groups.all) {
+      if (fieldsOf(group).stream()
+          .anyMatch(field -> !Arrays.equals(latest.stored.get(field), loaded.get(field)))) {
+        setAside(group);
+      }
+    }
+  }
+
+  /** Completes each group that has a field among a view's changes. Defaults are not changes. */
+  List<Write> writesFor(AttributeView view, Map<String, byte[]> changes) {
+    List<Write> writes = new ArrayList<>();
+    for (List<String> group : groups.all) {
+      if (group.stream().noneMatch(name -> AttributeView.isTaken(name, changes))) continue;
+      Write write = new Write(group, view);
+      for (String name : group) addFieldsOf(name, write, changes);
+      write.fields.put(GROUP_MARK, AttributeView.newMark());
+      writes.add(write);
+    }
+    return writes;
+  }
+
+  private void addFieldsOf(String name, Write write, Map<String, byte[]> changes) {
+    Map<String, byte[]> stored = write.view.stored;
+    String value = ATTRIBUTE + name;
+    write.fields.put(value, changes.getOrDefault(value, stored.get(value)));
+
+    // The request saw another Tomcat's local value as absent, so that value's mark is removed.
+    Attribute object = write.view.objects.get(name);
+    byte[] mark = object != null && object.isLocal ? stored.get(LOCAL + name) : null;
+    write.fields.put(LOCAL + name, changes.getOrDefault(LOCAL + name, mark));
+
+    String fallback = DEFAULT + name;
+    if (stored.containsKey(fallback) || latest.stored.containsKey(fallback)) {
+      write.fields.put(fallback, changes.getOrDefault(fallback, stored.get(fallback)));
+    }
+  }
+
+  /** Makes the written view of a group the latest one. */
+  void onSaved(Write write) {
+    if (write.view != latest) {
+      setAside(write.group);
+      for (Attribute each : move(write.group, write.view, latest)) {
+        if (each.value != null) restored.add(each);
+      }
+    }
+    write.fields.forEach(latest::store);
+  }
+
+  /** Copies the fields of a request's outdated views, for another copy of the session. */
+  Map<List<String>, AttributeView> copyOutdatedViews(Visit visit) {
+    Map<List<String>, AttributeView> copies = new HashMap<>(visit.views);
+    copies.values().removeIf(view -> view == latest);
+    copies.replaceAll(GroupViews::copyFields);
+    return copies;
+  }
+
+  /** Moves a group's objects, and the requests that have used it, to a new outdated view. */
+  private void setAside(List<String> group) {
+    for (Attribute each : move(group, latest, copyFields(group, latest))) {
+      if (each.isLocal) dropped.add(each);
+    }
+  }
+
+  /** Returns the objects that it has moved. */
+  private List<Attribute> move(List<String> group, AttributeView from, AttributeView to) {
+    List<Attribute> moved = new ArrayList<>();
+    for (String name : group) {
+      Attribute attribute = from.objects.remove(name);
+      if (attribute == null) continue;
+      put(to, attribute);
+      moved.add(attribute);
+    }
+    for (Visit each : visits) each.views.replace(group, from, to);
+    return moved;
+  }
+
+  private static AttributeView copyFields(List<String> group, AttributeView view) {
+    AttributeView copy = new AttributeView();
+    for (String field : fieldsOf(group)) copy.store(field, view.stored.get(field));
+    return copy;
+  }
+
+  private static List<String> fieldsOf(List<String> group) {
+    List<String> fields = new ArrayList<>();
+    for (String name : group) {
+      for (String prefix : PREFIXES) fields.add(prefix + name);
+    }
+    return fields;
+  }
+}
