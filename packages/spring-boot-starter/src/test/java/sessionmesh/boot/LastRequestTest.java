@@ -52,7 +52,7 @@ class LastRequestTest {
   }
 
   @Test
-  void isTheTimeOfTheLoginOnEveryInstanceUntilItIsRefreshed() throws Exception {
+  void lastRequestIsTheLoginTimeOnEveryInstanceUntilItIsRefreshed() throws Exception {
     App one = site.start(Security.class);
     App two = site.start(Security.class);
     one.get(user, "/set?name=x&value=1");
@@ -74,7 +74,7 @@ class LastRequestTest {
   }
 
   @Test
-  void followsTheRequestsWithoutAWriteUnderMaximumSessions() throws Exception {
+  void lastRequestAdvancesWithoutASaveWhenMaximumSessionsIsSet() throws Exception {
     site.properties.put("limit", 1);
     App app = site.start(Security.class);
     logIn(app);

@@ -30,7 +30,8 @@ class ProbesTest {
   private final Browser user = new Browser();
 
   @Test
-  void bothProbesFollowTheSidecarAndTheApplication() throws Exception {
+  void bothReadinessProbesFailWhenTheSidecarIsDownOrTheApplicationRefusesTraffic()
+      throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     site.properties.put("session-mesh.port", link.port());
     site.properties.put("management.endpoint.health.probes.enabled", true);
@@ -53,7 +54,8 @@ class ProbesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theIndicatorFollowsActuatorsSwitchForAllUnlessItHasItsOwn(boolean hasOwn) throws Exception {
+  void healthIndicatorFollowsActuatorsDefaultUnlessEnabledExplicitly(boolean hasOwn)
+      throws Exception {
     site.properties.put("management.endpoint.health.show-components", "always");
     site.properties.put("management.health.defaults.enabled", false);
     site.properties.put("management.health.ping.enabled", true);
@@ -73,7 +75,7 @@ class ProbesTest {
   }
 
   @Test
-  void aCloseServesWhileTheBalancerNoticesEvenIfEventsAreAsynchronous() throws Exception {
+  void shutdownFailsReadinessButKeepsServingEvenWithAsynchronousEvents() throws Exception {
     site.properties.put("session-mesh.notice-ms", FOREVER_MS);
     App app = site.start(AsyncEvents.class);
     untilEquals("ready", () -> app.get(user, READY));

@@ -59,7 +59,7 @@ class RegistryTest {
   }
 
   @Test
-  void aLoginTooManyEndsTheOldestOnAnyInstance() throws Exception {
+  void exceedingMaximumSessionsExpiresTheOldestLoginOnAnyInstance() throws Exception {
     App one = site.start(Accounts.class, TwoLogins.class);
     App two = site.start(Accounts.class, TwoLogins.class);
     Browser bob = logIn(one, "bob");
@@ -73,7 +73,7 @@ class RegistryTest {
   }
 
   @Test
-  void theRegistryAndMeshUsersEndTheLoginsOfAnotherInstance() throws Exception {
+  void sessionRegistryAndMeshUsersCanLogOutUsersOfAnotherInstance() throws Exception {
     App one = site.start(Accounts.class, Unlimited.class);
     App two = site.start(Accounts.class, Unlimited.class);
     Browser ada = logIn(one, "ada");
@@ -90,7 +90,7 @@ class RegistryTest {
   }
 
   @Test
-  void anApplicationsRegistryInMemoryGetsAWarning() throws Exception {
+  void inMemorySessionRegistryLogsAWarning() throws Exception {
     Logs logs = new Logs();
     site.start(Accounts.class, TwoLogins.class);
     assertEquals(List.of(), logs.with("SM_BOOT_REGISTRY"));

@@ -31,7 +31,7 @@ class StarterTest {
   private final Logs logs = new Logs();
 
   @Test
-  void aSessionOutlivesItsInstanceAndBelongsToItsApplication() throws Exception {
+  void sessionSurvivesARestartAndIsInvisibleToOtherApplications() throws Exception {
     // With this, Boot sets a StandardManager of its own.
     site.properties.put("server.servlet.session.persistent", true);
     App one = site.start();
@@ -43,7 +43,7 @@ class StarterTest {
   }
 
   @Test
-  void aPropertyOverridesTheGrantedFileAndOthersGetWarnings() throws Exception {
+  void propertyOverridesTheDefaultsFileAndUnknownOrIgnoredPropertiesLogWarnings() throws Exception {
     site.properties.put("session-mesh.port", new Link().port());
     site.properties.put("session-mesh.reconnectMs", 0);
     site.properties.put("session-mesh.keyfiel", "x");
@@ -63,7 +63,7 @@ class StarterTest {
         "[0]=org,role [1]=role,mfa",
         "[0][0]=org [0][1]=role [1][0]=role [1][1]=mfa"
       })
-  void togetherAsTextOrListFailsTheStartIfItNamesAnAttributeTwice(String lines) throws Exception {
+  void startupFailsIfTheTogetherPropertyListsAnAttributeTwice(String lines) throws Exception {
     for (String line : lines.split(" ")) {
       String[] parts = line.split("=");
       site.properties.put("session-mesh.together" + parts[0], parts[1]);
@@ -82,7 +82,7 @@ class StarterTest {
   }
 
   @Test
-  void keepsTomcatsSessionsInAnUnconfiguredTest() throws Exception {
+  void unconfiguredSpringBootTestFallsBackToPlainTomcatSessions() throws Exception {
     // As @SpringBootTest marks its applications.
     site.properties.put(
         "org.springframework.boot.test.context.SpringBootTestContextBootstrapper", true);
@@ -96,7 +96,7 @@ class StarterTest {
   }
 
   @Test
-  void whileSwitchedOffSharesNothingAndStillLogsUsersOut() throws Exception {
+  void disabledStarterHasNoReadinessEndpointButStillLogsUsersOut() throws Exception {
     site.properties.put("session-mesh.enabled", false);
     site.properties.put("session-mesh.user-attribute", "user");
     App app = site.start();
@@ -123,7 +123,7 @@ class StarterTest {
   }
 
   @Test
-  void leavesABeansManagerAsItIsAndOnePropertyKeepsItsSessionsWithoutIt() throws Exception {
+  void sessionsOfACustomMeshManagerStayReadableIfTheApplicationPropertyIsSet() throws Exception {
     site.start(OwnMeshManager.class).get(user, "/set?name=x&value=1");
     assertEquals("no session", site.start().get(user, "/get?name=x"));
     site.properties.put("session-mesh.application", "/");
@@ -139,7 +139,7 @@ class StarterTest {
   }
 
   @Test
-  void standsBackFromAnotherManagerAndPretendsNoLogout() throws Exception {
+  void logOutThrowsIfTheApplicationConfiguresAnotherManager() throws Exception {
     MeshUsers users = site.start(OtherManager.class).bean(MeshUsers.class);
     logs.await("SM_BOOT_OTHER_MANAGER");
     Exception error = assertThrows(IllegalStateException.class, () -> users.logOut("ada"));

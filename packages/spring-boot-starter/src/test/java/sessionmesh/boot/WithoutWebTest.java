@@ -27,7 +27,7 @@ class WithoutWebTest {
   private final Logs logs = new Logs();
 
   @Test
-  void aLogoutIsUnconfirmedAListIsIncompleteAndOnlyTheFirstUseWarns() {
+  void meshUsersReportsUnconfirmedResultsAndWarnsOnceInANonWebApplication() {
     MeshUsers users = start(WebApplicationType.NONE, null).getBean(MeshUsers.class);
     assertEquals(List.of(), logs.with("[session-mesh]"));
     assertFalse(users.logOut("ada").isConfirmed());
@@ -37,7 +37,7 @@ class WithoutWebTest {
   }
 
   @Test
-  void theRegistryWarnsToo() {
+  void sessionRegistryWarnsInANonWebApplication() {
     start(WebApplicationType.NONE, null)
         .getBean(SessionRegistry.class)
         .getAllSessions("ada", false);
@@ -52,7 +52,7 @@ class WithoutWebTest {
   }
 
   @Test
-  void aChildWithoutWebUsesThoseOfItsWebApplication() throws Exception {
+  void nonWebChildContextUsesTheBeansOfItsWebParent() throws Exception {
     ConfigurableApplicationContext parent = new App.Site().start().beans();
     ConfigurableApplicationContext child = start(WebApplicationType.NONE, parent);
     for (Class<?> each : BEANS) assertSame(parent.getBean(each), child.getBean(each));

@@ -19,7 +19,7 @@ class ManagerOptionsTest {
   private final MeshManager manager = new MeshManager();
 
   @Test
-  void explicitAttributesTakesAStarOrAnExpressionForWholeNames() throws Exception {
+  void explicitAttributesAcceptsAWildcardOrARegexThatMatchesWholeNames() throws Exception {
     manager.setExplicitAttributes("*");
     manager.checkOptions();
     assertTrue(manager.isExplicit("anything"));
@@ -30,14 +30,14 @@ class ManagerOptionsTest {
   }
 
   @Test
-  void aBrokenExpressionStopsTheStart() {
+  void invalidRegexFailsStartup() {
     manager.setExplicitAttributes("rows(");
     Exception error = assertThrows(LifecycleException.class, manager::checkOptions);
     assertTrue(error.getMessage().contains("SM_TOMCAT_PATTERN"));
   }
 
   @Test
-  void aSecretFileIsReadWhicheverEditorSavedIt(@TempDir Path folder) throws Exception {
+  void secretFileIsReadAsUtf8OrUtf16WithBomAndCrlf(@TempDir Path folder) throws Exception {
     for (String charset : Arrays.asList("UTF-8", "UTF-16LE", "UTF-16BE")) {
       Files.write(folder.resolve("key"), "\ufeffone\r\n\r\ntwo\r\n".getBytes(charset));
       assertEquals(
@@ -46,7 +46,7 @@ class ManagerOptionsTest {
   }
 
   @Test
-  void aSecretFileMustHoldItsSecretAndNothingElse(@TempDir Path folder) throws Exception {
+  void emptyOversizedOrMalformedSecretFileIsRejected(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("secret");
     manager.setContext(new StandardContext());
     manager.setKeyFile(file.toString());
@@ -66,7 +66,7 @@ class ManagerOptionsTest {
   }
 
   @Test
-  void anUnknownWordOrASealWithoutAKeyStopsTheStart() {
+  void unknownOptionValueOrSealingWithoutAKeyFailsStartup() {
     manager.setSealed(true);
     assertRefused("SM_TOMCAT_SEALED_NO_KEY", manager::checkOptions);
     manager.setUnserializable("ignore");

@@ -29,12 +29,12 @@ class PackagesTest {
   private static final DescribedPredicate<JavaClass> NO_LEAF = DescribedPredicate.not(LEAF);
 
   @Test
-  void internalPackagesFormNoCircle() {
+  void internalPackagesHaveNoDependencyCycles() {
     slices().matching(TOP + ".internal.(**)").should().beFreeOfCycles().check(JAR);
   }
 
   @Test
-  void internalPackagesKnowOnlyTheLeavesOfTheTopPackage() {
+  void internalPackagesDependOnlyOnLeafClassesOfThePublicPackage() {
     noClasses()
         .that()
         .resideInAPackage("..internal..")
@@ -49,7 +49,7 @@ class PackagesTest {
   }
 
   @Test
-  void aChangeOfTheIdAndALogoutTouchNoFieldOfTheSession() {
+  void idChangeAndLogoutClassesAccessNoSessionFieldDirectly() {
     DescribedPredicate<JavaClass> isSession = JavaClass.Predicates.assignableTo(Session.class);
     noClasses()
         .that()
@@ -70,7 +70,7 @@ class PackagesTest {
   }
 
   @Test
-  void theLowerPackagesUseNothingOfTomcatButItsLog() {
+  void lowLevelPackagesUseNoTomcatClassesExceptLogging() {
     noClasses()
         .that()
         .resideInAnyPackage("..report", "..jvm", "..value", "..sidecar", "..attribute")

@@ -37,7 +37,7 @@ class ReleaseCheckTest {
   @TempDir Path base;
 
   @Test
-  void readsEachReleaseWithItsOwnClassesAndOptions() throws Exception {
+  void deserializesWithEachReleasesOwnClassesAndOptions() throws Exception {
     Path classes = Files.createDirectories(base.resolve("old/WEB-INF/classes"));
     Path source = Files.writeString(classes.resolve("Size.java"), "public enum Size { SMALL }");
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, source.toString()));
@@ -62,13 +62,13 @@ class ReleaseCheckTest {
 
   @ParameterizedTest
   @CsvSource({"new.onError=never, SM_TOMCAT_OPTION", "sample=some, NumberFormatException"})
-  void saysWhyItCannotCheck(String setting, String reason) throws Exception {
+  void reportsTheReasonWhenTheCheckCannotRun(String setting, String reason) throws Exception {
     String answer = answerOf(start(setting + "&new.port=" + Sidecar.shared(0).port));
     assertTrue(answer.startsWith("failed\t") && answer.contains(reason), answer);
   }
 
   @Test
-  void endsWithItsCommand() throws Exception {
+  void checkProcessExitsWhenItsStandardInputCloses() throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     link.holdAt("MESH.INFO", new Gate());
     Process check = start("new.port=" + link.port());

@@ -91,7 +91,7 @@ class AdoptionTest {
   }
 
   @Test
-  void keepsTheLoginTheTimesAndEveryGoodValue() throws Exception {
+  void importFromPlainTomcatKeepsLoginTimestampsAndSerializableAttributes() throws Exception {
     Logs logs = new Logs();
     plain.set(user, "bad", new ArrayList<>(List.of(new Object())));
     plain.use(user, session -> session.setMaxInactiveInterval(600));
@@ -117,7 +117,7 @@ class AdoptionTest {
   }
 
   @Test
-  void bringsBackNoSessionThatHasExpiredOrWasLoggedOut() throws Exception {
+  void importSkipsExpiredAndInvalidatedSessions() throws Exception {
     Browser idle = plain.logIn("bob");
     // Unlike the login, this returns when Tomcat has noted the request's time.
     plain.get(idle, "cart");
@@ -132,7 +132,7 @@ class AdoptionTest {
   }
 
   @Test
-  void readsTomcatsOwnFileAloneAndKeepsItIfItIsBroken() throws Exception {
+  void importsTomcatsSessionFileAloneAndKeepsItIfItIsCorrupt() throws Exception {
     save();
     assertEquals("ada", adopt(FILES.subList(0, 1)).who(user));
     assertEquals("ended 1 1 0 0 plain", report());
@@ -143,7 +143,7 @@ class AdoptionTest {
   }
 
   @Test
-  void writesEachValueOnceUnlessOneSpoilsTomcatsFile() throws Exception {
+  void exportSerializesEachAttributeOnceIfTomcatsSessionFileIsIntact() throws Exception {
     List<String> writes = new ArrayList<>();
     plain.set(user, "upload", new Probe(() -> writes.add("written")));
     plain.set(user, "error", new NotSerializableException());
@@ -156,7 +156,7 @@ class AdoptionTest {
   }
 
   @Test
-  void finishesTomcatsFileBeforeItWritesAValueAgain() throws Exception {
+  void exportFinishesTomcatsSessionFileBeforeSerializingAnAttributeAgain() throws Exception {
     File first = saved.resolve(FILES.get(0)).toFile();
     List<Long> sizes = new ArrayList<>();
     plain.set(user, "upload", new Probe(() -> sizes.add(first.length())));
@@ -166,7 +166,7 @@ class AdoptionTest {
   }
 
   @Test
-  void aPlainTomcatLoadsWhatItWouldHaveSavedItself() throws Exception {
+  void plainTomcatCanLoadTheExportedSessionFile() throws Exception {
     List<Object> cart = new ArrayList<>();
     cart.addAll(List.of("tea", new Probe(() -> cart.set(0, "spent"))));
     plain.set(user, "cart", cart);
@@ -182,14 +182,14 @@ class AdoptionTest {
   }
 
   @Test
-  void listenersHearOfSessionsThatNoFileKeeps() throws Exception {
+  void listenersGetSessionDestroyedIfNoSessionFileCanBeWritten() throws Exception {
     for (String each : FILES) Files.createDirectories(saved.resolve(each).resolve("taken"));
     save();
     assertEquals(List.of(user.id()), plain.ended);
   }
 
   @Test
-  void aCommandThatGivesUpLeavesTheManagerAsItWas() throws Exception {
+  void cancelledExportRestoresTheManagersSettingsAndWritesNoFile() throws Exception {
     new Saving(plain.tomcat.getServer(), List.of(manager)).close();
     assertFalse(manager.getPersistAuthentication());
     plain.tomcat.getService().stop();

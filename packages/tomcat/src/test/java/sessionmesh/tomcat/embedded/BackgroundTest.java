@@ -33,7 +33,7 @@ class BackgroundTest {
   private final Browser user = new Browser();
 
   @Test
-  void listenersHearOfASessionFromBeforeTheStartAndSeeItsLastState() throws Exception {
+  void listenersLearnOfSessionsCreatedBeforeStartupAndSeeTheirFinalAttributes() throws Exception {
     Server one = site.start();
     one.set(user, "cart", "tea");
     Server two = site.prepare(manager -> {});
@@ -59,7 +59,7 @@ class BackgroundTest {
   }
 
   @Test
-  void anObjectThatStaysLockedIsSavedWhenItIsFree() throws Exception {
+  void lockedAttributeIsSavedOnceItsLockIsReleased() throws Exception {
     Logs logs = new Logs();
     Server one = site.start();
     Server two = site.start();
@@ -101,7 +101,7 @@ class BackgroundTest {
 
   /** HttpSession.Accessor of Tomcat 11 makes these calls. */
   @Test
-  void anAccessOutsideOfRequestsSavesAChangeInPlaceAtItsEnd() throws Exception {
+  void endAccessOutsideARequestSavesAMutatedAttribute() throws Exception {
     Server one = site.start();
     Server two = site.start();
     one.set(user, "text", new StringBuilder("tea"));
@@ -115,7 +115,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aSessionThatCodeMakesIsSavedAtTheEndOfItsAccessOrCountsAsLost() throws Exception {
+  void sessionCreatedOutsideARequestIsSavedAtEndAccessOrCountedAsLost() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     MeshManager manager = site.start(Site.behind(link, "fail")).manager();
     Session session = manager.createSession(null);
@@ -135,7 +135,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aKeptSessionReadsAndWritesUnderTheIdThatAnotherTomcatGaveIt() throws Exception {
+  void retainedSessionReferenceFollowsAnIdChangeOnAnotherTomcat() throws Exception {
     Server one = site.start();
     Server two = site.start();
     new Watcher(one);
@@ -151,7 +151,7 @@ class BackgroundTest {
   }
 
   @Test
-  void theLogSaysWhenTheSidecarFirstAnswers() throws Exception {
+  void logsOnceWhenTheSidecarFirstBecomesReachable() throws Exception {
     Logs logs = new Logs();
     Link link = new Link();
     Watcher watcher = new Watcher(site.start(Site.behind(link, "fail")));
@@ -165,7 +165,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aStopEndsItsThreadsAndNoneWouldKeepTheJvmAlive() throws Exception {
+  void backgroundThreadsAreDaemonsAndEndWhenTheApplicationStops() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     Server server = site.start();
     server.set(user, "text", new StringBuilder("tea"));
@@ -180,7 +180,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aListenerRunsWithItsApplicationsLoaderAndItsFailureIsLogged() throws Exception {
+  void listenerRunsWithTheWebappClassLoaderAndItsExceptionIsLogged() throws Exception {
     Logs logs = new Logs();
     Server two = site.prepare(manager -> {});
     List<ClassLoader> loaders = new ArrayList<>();
@@ -209,7 +209,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aStopKeepsTheInterruptOfItsThread() throws Exception {
+  void stoppingTheApplicationPreservesTheInterruptFlag() throws Exception {
     Server server = site.start();
     server.set(user, "cart", "tea");
     server.get(user, "cart");
@@ -219,7 +219,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aLogoutElsewhereIsHeardBeforeAnyChangeIsRead() throws Exception {
+  void remoteInvalidationsReachListenersBeforeChangedSessionsAreReloaded() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     Server one = site.start(Site.behind(link, "fail"));
     Server two = site.start();
@@ -239,7 +239,7 @@ class BackgroundTest {
   }
 
   @Test
-  void aCopyThatTomcatRemovesIsLoadedAgain() throws Exception {
+  void sessionRemovedFromTheManagerIsReloadedFromTheSidecar() throws Exception {
     Server server = site.start();
     server.set(user, "cart", "tea");
     Session copy = server.manager().findSession(user.id());

@@ -74,7 +74,7 @@ class BindingTest {
   }
 
   @Test
-  void aValueThatWasSetStaysBoundUntilTheSessionEnds() throws Exception {
+  void valueSetDuringARemoteRemovalStaysBoundUntilInvalidation() throws Exception {
     duringRemoval(session -> session.setAttribute("seat", new Seat(2)), session -> {});
     assertEquals(List.of("+1", "+2", "-1"), calls);
     one.use(user, HttpSession::invalidate);
@@ -82,14 +82,14 @@ class BindingTest {
   }
 
   @Test
-  void aValueThatWasSetAgainUnchangedIsUnboundWhenItsRequestEnds() throws Exception {
+  void unchangedValueSetAgainDuringARemoteRemovalIsUnbound() throws Exception {
     duringRemoval(
         session -> session.setAttribute("seat", session.getAttribute("seat")), session -> {});
     assertEquals(List.of("+1", "-1"), calls);
   }
 
   @Test
-  void aValueThatAChangeInPlaceBringsBackIsBoundAgain() throws Exception {
+  void valueMutatedDuringARemoteRemovalIsBoundAgain() throws Exception {
     duringRemoval(
         session -> session.getAttribute("seat"),
         session -> ((Seat) session.getAttribute("seat")).number++);

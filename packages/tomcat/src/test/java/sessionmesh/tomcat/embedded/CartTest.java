@@ -73,7 +73,7 @@ class CartTest {
   }
 
   @Test
-  void theGuideShowsThisRecipe() throws Exception {
+  void cartExampleInTheGuideMatchesTheTestedCode() throws Exception {
     String guide = Files.readString(Path.of("../../docs/guides/TOMCAT-APPLICATION.md"));
     String recipe = guide.split("# A collection that merges")[1].split("```(java)?")[1];
     String own =

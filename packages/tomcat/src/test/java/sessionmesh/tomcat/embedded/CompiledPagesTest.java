@@ -21,7 +21,8 @@ class CompiledPagesTest {
 
   @ParameterizedTest
   @CsvSource({", org/apache/jsp", "com.example.pages, com/example/pages", "'',", "../up,"})
-  void theyFollowJaspersPackage(String name, String folder) throws Exception {
+  void reportedJspDirectoryFollowsJaspersConfiguredPackage(String name, String folder)
+      throws Exception {
     Context context = new Site().start().context("");
     Path work = Cleanup.directory();
     Wrapper jasper = Tomcat.addServlet(context, "jsp", "org.apache.jasper.servlet.JspServlet");

@@ -68,7 +68,7 @@ class DeployTest {
   }
 
   @Test
-  void aProbeLearnsWhetherTheExpectedFilesRun() throws Exception {
+  void probeReportsWhetherTheExpectedWarIsRunning() throws Exception {
     server.start();
     String stamp = Files.size(war) + "-" + war.toFile().lastModified() / 1_000;
     assertEquals("pausable unwatched", probe("/shop", stamp));
@@ -88,7 +88,7 @@ class DeployTest {
   }
 
   @Test
-  void aCheckMayNameAHostAndGetsTheMarkOfEachStart() throws Exception {
+  void readinessCheckAcceptsAHostNameAndIdentifiesEachApplicationStart() throws Exception {
     server.start();
     Browser.Page first = check("x=1&app=LocalHost/shop");
     assertEquals(
@@ -101,7 +101,7 @@ class DeployTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"stop", "start"})
-  void aReloadWaitsWhereTheCommandAsks(String step) throws Exception {
+  void reloadPausesAtTheStepThatTheDeployCommandRequests(String step) throws Exception {
     server.start();
     Path orders =
         Files.write(
@@ -118,7 +118,7 @@ class DeployTest {
   }
 
   @Test
-  void aStopAfterTheCommandHasDiedDetachesLinkedFolders() throws Exception {
+  void stopRemovesSymlinksIfTheDeployCommandHasDied() throws Exception {
     server.start();
     Path link = Files.createSymbolicLink(webapps.resolve("shop/media"), Cleanup.directory());
     Files.write(webapps.resolve(".session-mesh-deploy"), List.of("before=" + mark(), "stop=wait"));
@@ -127,7 +127,7 @@ class DeployTest {
   }
 
   @Test
-  void theSidecarLearnsWhereTheApplicationIs() throws Exception {
+  void reportsTheApplicationsPathsAndOptionsToTheSidecar() throws Exception {
     server.addAjp();
     server.start().check();
     shop.reload();
@@ -164,7 +164,7 @@ class DeployTest {
   }
 
   @Test
-  void theSidecarLearnsOfEachStateUntilTheApplicationIsRemoved() throws Exception {
+  void reportsEachLifecycleStateToTheSidecarUntilUndeployment() throws Exception {
     server.start();
     Patience.untilEquals("serving 1.2", this::report);
     Readiness.drain(shop);
@@ -176,7 +176,7 @@ class DeployTest {
   }
 
   @Test
-  void aManagerThatAFrameworkSetsDuringTheStartReportsTooAndAddsNoSecondValve() throws Exception {
+  void managerSetDuringStartupReportsItsStateAndAddsOnlyOneValve() throws Exception {
     MeshManager manager = new MeshManager();
     manager.setPort(link.port());
     server.tomcat.getHost().removeChild(shop);

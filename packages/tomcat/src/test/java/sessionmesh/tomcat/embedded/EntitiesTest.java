@@ -158,7 +158,7 @@ class EntitiesTest {
   }
 
   @Test
-  void lostFieldIsLoggedOnceForEachClassBeforeAFailover() throws Exception {
+  void fieldOfANonSerializableSuperclassIsLoggedOncePerClassBeforeAnyFailover() throws Exception {
     Server one = site.start();
     for (String name : List.of("team", "team", "other")) {
       assertEquals("ok", one.set(user, name, List.of(new Customer().withId())).toString());
@@ -169,20 +169,20 @@ class EntitiesTest {
   }
 
   @Test
-  void onlyTheDataOfAMappedSuperclassIsNamed() throws Exception {
+  void lostFieldWarningListsOnlyDataFieldsOfAMappedSuperclass() throws Exception {
     site.start().set(user, "order", new Order());
     String base = Audited.class.getName();
     assertLoggedOnce(LOST, "(" + base + ".key, " + base + ".author)");
   }
 
   @Test
-  void activationListenerIsJudgedAfterItHasPackedItsState() throws Exception {
+  void activationListenerIsCheckedForLostFieldsAfterPassivation() throws Exception {
     site.start().set(user, "view", new Packing());
     assertLoggedOnce(LOST, "\"view\"", "$Order");
   }
 
   @Test
-  void entitiesInsideAPrincipalAreLogged() throws Exception {
+  void entitiesInsideAPrincipalGetSerializationWarningsToo() throws Exception {
     Server one = site.start();
     Account account = new Account(List.of(new Customer(), Member.in(EntitiesTest::hashSetOf)));
     one.use(user, session -> one.manager().findSession(session.getId()).setPrincipal(account));
@@ -206,7 +206,7 @@ class EntitiesTest {
 
   @ParameterizedTest
   @MethodSource("unreadableValues")
-  void valueThatNoTomcatCanReadIsLoggedOnce(Object value, String reason) throws Exception {
+  void valueThatCannotBeDeserializedIsLoggedOnce(Object value, String reason) throws Exception {
     Server one = site.start();
     assertEquals("ok", one.set(user, "x", value).toString());
     one.set(new Browser(), "x", value);

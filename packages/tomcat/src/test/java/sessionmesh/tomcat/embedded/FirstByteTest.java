@@ -129,7 +129,7 @@ class FirstByteTest {
 
   @ParameterizedTest
   @EnumSource
-  void theOtherTomcatHasEachChangeAtTheFirstByteAndAfterTheLast(Protocol protocol)
+  void changesReachTheOtherTomcatByTheFirstAndLastBytesOfTheResponse(Protocol protocol)
       throws Exception {
     start(protocol);
     Map<String, String> wrong = new TreeMap<>();
@@ -180,7 +180,7 @@ class FirstByteTest {
   /** Only HTTP/1.1 has upgrades. */
   @ParameterizedTest
   @EnumSource
-  void anUpgradeWaitsForItsSaveAndFailsWithIt(Visitor visitor) throws Exception {
+  void protocolUpgradeWaitsForTheSaveAndReturns503IfItFails(Visitor visitor) throws Exception {
     start(Protocol.HTTP_1_1);
     for (boolean isSidecarLost : List.of(false, true)) {
       Browser user = arrive(visitor);
@@ -204,7 +204,7 @@ class FirstByteTest {
   }
 
   @Test
-  void earlyHintsLeaveBeforeTheSaveAndTheResponseAfterIt() throws Exception {
+  void earlyHintsAreSentBeforeTheSaveAndTheFinalResponseAfterIt() throws Exception {
     start(Protocol.HTTP_1_1);
     // Over HTTP/1.1, Tomcat keeps the hints until the buffer of the socket is full.
     Browser user = arrive(Visitor.KNOWN);
@@ -228,7 +228,7 @@ class FirstByteTest {
   }
 
   @Test
-  void theLastBytesOfADeclaredLengthLeaveBeforeALateChangeIsSavedOverAjp() throws Exception {
+  void ajpResponseWithContentLengthCanCompleteBeforeALateChangeIsSaved() throws Exception {
     start(Protocol.AJP);
     Browser user = arrive(Visitor.KNOWN);
     Changes changes = new Changes();
@@ -251,7 +251,7 @@ class FirstByteTest {
   /** Without the cookie, the user's next request can overwrite the change on another Tomcat. */
   @ParameterizedTest
   @EnumSource(names = {"HTTP_1_1", "AJP"})
-  void aLargePagesVersionCookieMayFillTheLastByteOfTheHeaders(Protocol protocol) throws Exception {
+  void versionCookieIsSentIfItExactlyFitsTheHeaderSizeLimit(Protocol protocol) throws Exception {
     startCutOff(protocol);
     Protocol.Head head = askWithHeaderOf(protocol, fullLength(protocol));
     assertEquals("200 40000", head.status() + " " + head.body().read());
@@ -260,7 +260,7 @@ class FirstByteTest {
   }
 
   @Test
-  void aLargeAjpPageLeavesWithoutAVersionCookieThatDoesNotFit() throws Exception {
+  void largeAjpResponseOmitsAVersionCookieThatExceedsTheHeaderSizeLimit() throws Exception {
     startCutOff(Protocol.AJP);
     Protocol.Head head = askWithHeaderOf(Protocol.AJP, fullLength(Protocol.AJP) + 1);
     assertEquals("200 40000", head.status() + " " + head.body().read());

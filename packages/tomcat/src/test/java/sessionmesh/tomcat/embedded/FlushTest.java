@@ -106,7 +106,7 @@ class FlushTest {
   }
 
   @Test
-  void onlyAFlushThatSendsNothingNewLeavesAChangeToTheEnd() throws Exception {
+  void flushSavesAMutatedAttributeUnlessItHasNothingNewToSend() throws Exception {
     Server one = site.start();
     Server two = site.start();
     StringBuilder seen = new StringBuilder();
@@ -124,7 +124,7 @@ class FlushTest {
   }
 
   @Test
-  void aPageThatFlushesAsSpringDoesSerializesWhatItReadTwice() throws Exception {
+  void repeatedFlushesSerializeAnAttributeOnlyTwice() throws Exception {
     Server server = site.start();
     server.set(user, "x", new Counter());
     PASSES.set(0);
@@ -133,7 +133,7 @@ class FlushTest {
   }
 
   @Test
-  void aLockedObjectDoesNotHoldUpTheOthersOfItsSave() throws Exception {
+  void lockedAttributeDoesNotDelaySavingTheOtherAttributes() throws Exception {
     Server one = site.start();
     Server two = site.start();
     List<List<String>> lists = List.of(new ArrayList<>(), new Vector<>(), new ArrayList<>());

@@ -22,7 +22,7 @@ class LastAccessTest {
       session -> session.setMaxInactiveInterval(session.getMaxInactiveInterval() - 1);
 
   @Test
-  void lastAccessOnOneTomcatIsThePreviousRequest() throws Exception {
+  void lastAccessedTimeIsThatOfThePreviousRequest() throws Exception {
     Server one = site.start();
     for (Server.Use use : new Server.Use[] {write, read, write, countDown, read}) {
       long began = System.currentTimeMillis();

@@ -26,7 +26,7 @@ class LastTomcatTest {
   private final Site site = new Site();
 
   @Test
-  void staysReadyAndHoldsRequestsWithoutWaitingForTheBalancer() throws Exception {
+  void lastTomcatStaysReadyAndHoldsRequestsDuringARedeploy() throws Exception {
     Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     server.add("/shop");
     assertEquals("ready", server.check());
@@ -42,7 +42,7 @@ class LastTomcatTest {
   }
 
   @Test
-  void failsTheChecksIfAnotherTomcatTakesTheUsers() throws Exception {
+  void readinessFailsDuringARedeployIfAnotherTomcatCanServe() throws Exception {
     Server server = site.start();
     server.add("/shop");
     Task<?> command = deploy(server, "/shop", false);
@@ -55,7 +55,7 @@ class LastTomcatTest {
   }
 
   @Test
-  void failsTheChecksWhenTheCommandHasEnded() throws Exception {
+  void readinessFailsIfTheDeployCommandExitsMidRedeploy() throws Exception {
     Server server = site.start();
     server.add("/shop");
     Task<?> command = deploy(server, "/shop", true);
@@ -66,7 +66,7 @@ class LastTomcatTest {
   }
 
   @Test
-  void failsTheChecksForAnotherApplicationAndForOneThatNoRequestWaitsFor() throws Exception {
+  void readinessFailsForAMissingApplicationOrTheRedeployOfAnotherOne() throws Exception {
     Server server = site.start();
     server.add("/wiki");
     Task<?> command = deploy(server, "/shop", true);
@@ -77,7 +77,7 @@ class LastTomcatTest {
   }
 
   @Test
-  void failsTheChecksWithoutItsSidecarAndBeforeAStop() throws Exception {
+  void readinessFailsMidRedeployIfTheSidecarIsDownOrTomcatIsStopping() throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     Server server = site.start(manager -> manager.setPort(link.port()));
     server.add("/shop");

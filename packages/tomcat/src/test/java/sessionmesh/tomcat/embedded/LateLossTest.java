@@ -28,13 +28,13 @@ class LateLossTest {
   }
 
   @Test
-  void aChangeThatIsLostBehindA200IsCountedOnce() throws Exception {
+  void changeLostAfterASuccessfulResponseIsCountedOnce() throws Exception {
     assertEquals("ok", changeInOutage(true));
     Patience.untilEquals(1L, server.manager()::getLostChanges);
   }
 
   @Test
-  void oneThatFailsItsRequestIsNotCounted() throws Exception {
+  void changeWhoseRequestFailsWith503IsNotCountedAsLost() throws Exception {
     assertEquals("503", changeInOutage(false).substring(0, 3));
     assertEquals(0, server.manager().getLostChanges());
   }

@@ -30,7 +30,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void theIdleTimeBeginsAgainAtTheEndOfALongRequest() throws Exception {
+  void idleTimeoutRestartsAtTheEndOfALongRequest() throws Exception {
     new Watcher(server);
     server.use(user, session -> session.setMaxInactiveInterval(20));
     AtomicBoolean isRenewed = new AtomicBoolean();
@@ -47,7 +47,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void aSiblingDoesNotKeepAUserWhomTheOtherSessionHasReplaced() throws Exception {
+  void lateIdChangeDropsAPrincipalThatAConcurrentLoginHasReplaced() throws Exception {
     Server other = site.start();
     Browser ada = server.logIn("ada");
     Browser bob = ada.copy();
@@ -70,7 +70,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void aUsersLogoutEndsTheCallersCopyUnderAnOldId() throws Exception {
+  void logOutInvalidatesTheCallersSessionAfterARemoteIdChange() throws Exception {
     Server other = site.start();
     Browser ada = server.logIn("ada");
     Server.Code late =
@@ -84,7 +84,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void aSessionWhoseNewIdCannotBeFoundIsDroppedWithoutAnEnd() throws Exception {
+  void sessionWhoseNewIdIsUnknownIsDroppedWithoutSessionDestroyed() throws Exception {
     Watcher watcher = new Watcher(server);
     Session kept = server.manager().findSession(user.id());
     server.sidecar.ask("MESH.DESTROY", site.keyOf(user), "REGENERATED");
@@ -103,7 +103,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void aUsersLogoutEndsTheCallersCopyAlthoughTheNewIdHasNoUser() throws Exception {
+  void logOutInvalidatesTheCallersSessionEvenIfItsNewIdHasNoUser() throws Exception {
     Server other = site.start();
     Browser ada = server.logIn("ada");
     Server.Code leave =

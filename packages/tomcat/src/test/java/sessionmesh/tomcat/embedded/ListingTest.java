@@ -43,7 +43,7 @@ class ListingTest {
   }
 
   @Test
-  void aRequestListsOnceAndLeavesOutWhatItHasEnded() throws Exception {
+  void findSessionsIsCachedPerRequestAndOmitsSessionsThatItExpired() throws Exception {
     Server server = site.start();
     server.set(user, "cart", "tea");
     Server.Code admin =
@@ -56,7 +56,7 @@ class ListingTest {
   }
 
   @Test
-  void beyondAHundredASessionIsLoadedOnlyWhenItIsUsed() throws Exception {
+  void findSessionsLoadsSessionsLazilyAfterTheFirstHundred() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     Server server = site.start(Site.behind(link, "fail"));
     new Watcher(server);
@@ -75,7 +75,7 @@ class ListingTest {
   }
 
   @Test
-  void anOutageShowsThisTomcatsSessionsAndAStoppedApplicationHasNone() throws Exception {
+  void listsLocalSessionsDuringAnOutageAndNoneAfterTheApplicationStops() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     Server server = site.start(Site.behind(link, "fail"));
     new Watcher(server);
@@ -94,7 +94,7 @@ class ListingTest {
 
   /** With `undeployOldVersions`, Tomcat deletes a version whose count is 0. */
   @Test
-  void anOldVersionCountsItsOwnSessionsAndNeverGuessesZero() throws Exception {
+  void oldParallelVersionCountsItsOwnSessionsAndNeverReportsZeroDuringAnOutage() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     Server server = site.prepare(Site.behind(link, "fail"));
     Manager old = server.add("##1").getManager();
@@ -112,7 +112,7 @@ class ListingTest {
   }
 
   @Test
-  void anotherTomcatShowsWhenASessionBeganAndCountsItsEnd() throws Exception {
+  void anotherTomcatReportsTheSameCreationTimeAndCountsTheInvalidation() throws Exception {
     Server one = site.start();
     Server two = site.start();
     one.set(user, "cart", "tea");
@@ -123,7 +123,7 @@ class ListingTest {
   }
 
   @Test
-  void aRequestThatHasListedAsksTheSidecarNoMore() throws Exception {
+  void listedSessionsAreReadableWithoutAnotherSidecarCall() throws Exception {
     Link link = Link.to(Sidecar.small().port);
     Server server = site.start(Site.behind(link, "fail"));
     server.set(user, "cart", "tea");
@@ -137,7 +137,7 @@ class ListingTest {
   }
 
   @Test
-  void aListingOfManyKeysIsNotRepeatedAtOnce() throws Exception {
+  void findSessionsReusesARecentResultWhenTheSidecarHasManyKeys() throws Exception {
     Sidecar full = Sidecar.start();
     full.awaitPeers(0);
     for (int part = 0; part < 3; part++) {

@@ -63,7 +63,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void aValueThatIsNotSerializableStaysUntilAnotherTomcatReplacesIt() throws Exception {
+  void unserializableValueStaysLocalUntilAnotherTomcatReplacesIt() throws Exception {
     Logs logs = new Logs();
     Server one = site.start();
     Server two = site.start();
@@ -89,7 +89,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void withoutSkipTheCallThatSetsItThrows() throws Exception {
+  void setAttributeThrowsForAnUnshareableValueWhenConfiguredToFail() throws Exception {
     Server server = site.start(manager -> manager.setUnserializable("fail"));
     Map<String, Object> values =
         Map.of(
@@ -111,8 +111,8 @@ class LocalValuesTest {
 
   @ParameterizedTest
   @CsvSource({"<Manager/>, false", "<!-- <Manager/> -->, true"})
-  void byDefaultOnlyAnApplicationWithoutItsOwnManagerMayKeepIt(String xml, boolean isKept)
-      throws Exception {
+  void unserializableValueIsAcceptedByDefaultUnlessContextXmlDeclaresAManager(
+      String xml, boolean isKept) throws Exception {
     Server server = new Site().prepare(manager -> {});
     server
         .add("")
@@ -121,7 +121,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void aStopUnbindsOnlyTheLocalValues() throws Exception {
+  void reloadUnbindsOnlyUnsharedValues() throws Exception {
     Server server = site.start();
     server.set(user, "x", new Local("a"));
     server.set(user, "y", new Shared("b"));
@@ -131,7 +131,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void atTheLimitIdleCopiesWithoutLocalValuesGoFirst() throws Exception {
+  void localSessionsMaxEvictsSessionsWithoutUnsharedValuesFirst() throws Exception {
     Logs logs = new Logs();
     Server server = site.start(manager -> manager.setLocalSessionsMax(3));
     new Watcher(server);
@@ -149,7 +149,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void ofWhatSessionCreatedSetsOnASecondTomcatOnlyLocalValuesStay() throws Exception {
+  void sessionCreatedOnASecondTomcatCanOnlyAddUnsharedValues() throws Exception {
     site.start().set(user, "cart", "tea");
     Server two = site.prepare(manager -> {});
     Set<String> names = new TreeSet<>();
@@ -177,7 +177,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void itFollowsToANewIdWhileARequestKeepsTheOldOne() throws Exception {
+  void unsharedValueSurvivesARemoteIdChangeWhileARequestUsesTheOldId() throws Exception {
     Server one = site.start();
     one.set(user, "x", new Local("a"));
     Gate gate = new Gate();
@@ -201,7 +201,7 @@ class LocalValuesTest {
   }
 
   @Test
-  void onlyTheValueThatTheSidecarHasNoRoomForStays() throws Exception {
+  void oversizedValueStaysLocalWhileOtherAttributesAreShared() throws Exception {
     Server one = site.start();
     one.set(user, "old", "text");
     one.use(

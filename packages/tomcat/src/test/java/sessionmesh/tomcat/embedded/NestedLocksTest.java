@@ -37,7 +37,7 @@ class NestedLocksTest {
   }
 
   @Test
-  void aFlushUnderThePartsLockSavesAndLeavesItsOwnerFree() throws Exception {
+  void flushWhileHoldingAnInnerLockSavesAndLeavesTheOuterObjectUnlocked() throws Exception {
     Server one = site.start();
     Server two = site.start();
     one.set(user, "order", new Order());
@@ -54,7 +54,7 @@ class NestedLocksTest {
   }
 
   @Test
-  void aSaveDoesNotHoldTheOwnerWhileAnotherRequestHasLockedItsPart() throws Exception {
+  void saveDoesNotHoldTheOuterLockWhileAnotherRequestHoldsTheInnerOne() throws Exception {
     Server server = site.start();
     server.set(user, "order", new Order());
     Server.Code code =

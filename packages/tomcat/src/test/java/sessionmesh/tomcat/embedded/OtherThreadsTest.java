@@ -144,7 +144,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aStreamHoldsNoAttributeThatItNeverGot() throws Exception {
+  void openStreamNeitherSerializesNorDelaysAttributesThatItNeverRead() throws Exception {
     Server server = startUnsought();
     Server other = site.start();
     server.set(user, "name", "ada");
@@ -158,7 +158,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aListenerThatAnotherThreadHasChangedIsPackedBeforeTheResponseEnds() throws Exception {
+  void activationListenerChangedOnAnotherThreadIsSavedBeforeTheResponseEnds() throws Exception {
     Server server = startUnsought();
     server.set(user, "wizard", new Wizard());
     Gate packing = new Gate();
@@ -181,7 +181,8 @@ class OtherThreadsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLongPollAndALaterRequestEachKeepTheirOwnCart(boolean dispatches) throws Exception {
+  void longPollAndLaterRequestUseSeparateInstancesOfARemotelyChangedAttribute(boolean dispatches)
+      throws Exception {
     Server server = startUnsought();
     Server other = site.start();
     server.set(user, "cart", new ArrayList<>(List.of("tea")));
@@ -221,7 +222,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aValueThatIsReplacedIsActivatedOutsideOfTomcatsLock() throws Exception {
+  void activatingAReplacedValueDoesNotBlockOtherRequests() throws Exception {
     site.start().set(user, "wizard", new Wizard());
     Server server = site.start();
     Gate activation = new Gate();
@@ -238,7 +239,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void theEndOfOneSessionIsNotTakenForThatOfAnotherFromBeforeTheStart() throws Exception {
+  void sessionDestroyedIsAttributedToTheRightSessionAfterARestart() throws Exception {
     Server first = site.start();
     first.set(user, "x", 1);
     Scopes scopes = new Scopes();
@@ -253,8 +254,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void lookingAtAnotherSessionLeavesNothingOnTheThreadAndMayHoldTheListenersLock()
-      throws Exception {
+  void findSessionNeitherLeaksThreadLocalsNorDeadlocksOnAListenersLock() throws Exception {
     Scopes scopes = new Scopes();
     Server server = startWith(scopes);
     new Watcher(server);
@@ -274,7 +274,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aRequestsOwnSessionBeginsOnItsThread() throws Exception {
+  void sessionCreatedRunsOnTheRequestThreadAfterFailover() throws Exception {
     Scopes scopes = new Scopes();
     Server server = startWith(scopes);
     new Watcher(server);
@@ -283,7 +283,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aRequestsOwnSessionBeginsOnItsThreadIfItsCookieNamesAnotherRoute() throws Exception {
+  void sessionCreatedRunsOnTheRequestThreadIfTheCookieHasAnotherJvmRoute() throws Exception {
     Scopes scopes = new Scopes();
     Server server = site.prepare(manager -> manager.setRebindRoute(true));
     server.tomcat.getEngine().setJvmRoute("three");
@@ -296,7 +296,7 @@ class OtherThreadsTest {
   }
 
   @Test
-  void aSessionThatARequestListenerAsksForBeginsOnItsThread() throws Exception {
+  void sessionCreatedRunsOnTheRequestThreadIfARequestListenerLoadsTheSession() throws Exception {
     Scopes scopes = new Scopes();
     Server server = startWith(scopes);
     ServletRequestListener logging =
@@ -314,7 +314,7 @@ class OtherThreadsTest {
 
   /** Such a valve may answer by itself, and then no request listener cleans up. */
   @Test
-  void aValveOfTheHostLeavesNothingOnTheThread() throws Exception {
+  void sessionLoadedByAHostValveLeaksNoThreadLocal() throws Exception {
     Scopes scopes = new Scopes();
     Server server = startWith(scopes);
     ValveBase answering =

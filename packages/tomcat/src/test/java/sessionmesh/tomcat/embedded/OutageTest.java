@@ -39,7 +39,7 @@ class OutageTest {
   }
 
   @Test
-  void requestsFailWithoutASidecarAndFindTheirSessionInItsSuccessor() throws Exception {
+  void requestsGet503WhileTheSidecarIsDownAndKeepTheirSessionAfterItsRestart() throws Exception {
     Pair pair = new Pair();
     Server here =
         site.start(
@@ -87,7 +87,7 @@ class OutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theFirstRequestOfEachOutageWaits(boolean hadOutage) throws Exception {
+  void firstRequestOfEachOutageWaitsForReconnectMs(boolean hadOutage) throws Exception {
     int reconnectMs = 500;
     link = Link.to(Sidecar.shared(0).port);
     Server server =
@@ -139,7 +139,7 @@ class OutageTest {
   }
 
   @Test
-  void aResponseThatHasBegunIsAbortedIfItsLaterChangeIsLost() throws Exception {
+  void committedResponseIsAbortedIfALaterChangeCannotBeSaved() throws Exception {
     Logs logs = new Logs();
     Server server = startLinked("fail");
     Server.Code late =
@@ -177,7 +177,8 @@ class OutageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"fail", "empty"})
-  void aLogoutThatWasNotDoneFailsEvenIfTheApplicationSwallowsIt(String onError) throws Exception {
+  void failedInvalidateReturns503EvenIfTheApplicationCatchesTheException(String onError)
+      throws Exception {
     Server server = startLinked(onError);
     server.set(user, "x", 1);
     Server.Use logout =
@@ -190,7 +191,7 @@ class OutageTest {
   }
 
   @Test
-  void withOnErrorEmptyASessionIsEmptyAndItsCookieStays() throws Exception {
+  void onErrorEmptyServesAnEmptySessionAndKeepsTheCookie() throws Exception {
     Server server = startLinked("empty");
     Server healthy = site.start();
     healthy.set(user, "x", 1);
@@ -215,7 +216,7 @@ class OutageTest {
   }
 
   @Test
-  void onlyRequestsThatUseTheirSessionFailIfTheAuthenticatorLooksForNone() throws Exception {
+  void onlyRequestsThatUseTheSessionFailIfTheAuthenticatorCacheIsOff() throws Exception {
     Server server = startLinked("fail");
     server.set(user, "x", 1);
     link.cut();
@@ -229,7 +230,7 @@ class OutageTest {
   }
 
   @Test
-  void aSessionBeyondACutGetsAStandInThatMergesWithIt() throws Exception {
+  void unreachableSessionGetsAProvisionalSessionThatMergesAfterThePartition() throws Exception {
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
@@ -246,7 +247,7 @@ class OutageTest {
   }
 
   @Test
-  void anIdThatItsRequestMadeAndEndedInACutGetsNoStandIn() throws Exception {
+  void invalidatingANewSessionDuringAPartitionLeavesNoProvisionalSession() throws Exception {
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     near.set(user, "x", 1);
@@ -265,7 +266,7 @@ class OutageTest {
   }
 
   @Test
-  void anEmptySessionIsMarkedAsUnknownAndItsOutageIsCounted() throws Exception {
+  void onErrorEmptySetsTheUnknownRequestAttributeAndCountsTheOutage() throws Exception {
     Server server = startLinked("empty");
     server.set(user, "x", 1);
     link.cut();
@@ -279,7 +280,7 @@ class OutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLoginOrALogoutThatMeetsAnOutageIsCounted(boolean isLogin) throws Exception {
+  void idChangeOrInvalidateDuringAnOutageReturns503AndIsCounted(boolean isLogin) throws Exception {
     Server server = startLinked("empty");
     server.set(user, "x", 1);
     Server.Code code =

@@ -61,7 +61,7 @@ class OverlapTest {
   }
 
   @Test
-  void namesAnOverwrittenObjectOnce() throws Exception {
+  void warnsOnceWhenASaveOverwritesAnotherTomcatsChange() throws Exception {
     Server two = site.start();
     for (int round = 0; round < 2; round++) {
       during(ADD, () -> two.use(user, session -> cartOf(session).add("honey")));
@@ -70,7 +70,7 @@ class OverlapTest {
   }
 
   @Test
-  void namesItIfALaterRequestHasLoadedTheOtherChange() throws Exception {
+  void warnsOfAnOverwriteEvenIfALaterRequestLoadedTheRemoteChange() throws Exception {
     Server two = site.start();
     during(
         ADD,
@@ -82,7 +82,7 @@ class OverlapTest {
   }
 
   @Test
-  void namesItIfBothTomcatsHaveMadeTheSameChange() throws Exception {
+  void warnsOfAnOverwriteEvenIfBothTomcatsMadeTheSameChange() throws Exception {
     Server two = site.start();
     during(
         ADD,
@@ -94,7 +94,7 @@ class OverlapTest {
   }
 
   @Test
-  void namesItInTheFirstRequestAfterALogin() throws Exception {
+  void warnsOfAnOverwriteInTheFirstRequestAfterLogin() throws Exception {
     Server two = site.start();
     one.serve(user, (request, response) -> request.changeSessionId());
     during(ADD, () -> two.use(user, session -> cartOf(session).add("honey")));
@@ -102,7 +102,7 @@ class OverlapTest {
   }
 
   @Test
-  void isSilentForReadersAndNewValues() throws Exception {
+  void doesNotWarnForReadsOrWritesToDifferentAttributes() throws Exception {
     Server two = site.start();
     during(session -> session.setAttribute("cart", cartOf(session)), () -> two.use(user, ADD));
     during(ADD, () -> two.get(user, "cart"));
@@ -113,7 +113,7 @@ class OverlapTest {
   }
 
   @Test
-  void isSilentForOverlapsOnOneTomcat() throws Exception {
+  void doesNotWarnForConcurrentRequestsOnOneTomcat() throws Exception {
     during(ADD, () -> one.use(user, ADD));
     during(ADD, () -> one.use(user, session -> session.setMaxInactiveInterval(600)));
     during(ADD, () -> one.sidecar.ask("MESH.LOAD", site.keyOf(user)));
@@ -123,7 +123,7 @@ class OverlapTest {
   }
 
   @Test
-  void isSilentIfASecondClickBecomesTheSiblingOfALogin() throws Exception {
+  void doesNotWarnForADoubleClickedLogin() throws Exception {
     Gate change = new Gate();
     Gate firstGate = new Gate();
     Gate secondGate = new Gate();

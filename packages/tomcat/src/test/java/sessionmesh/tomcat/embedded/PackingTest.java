@@ -61,7 +61,7 @@ class PackingTest {
   }
 
   @Test
-  void itIsPackedOnlyWhenItsLastRequestEnds() throws Exception {
+  void attributeIsPassivatedOnlyWhenTheLastRequestUsingItEnds() throws Exception {
     Server one = site.start();
     one.set(user, "note", new Note());
     Gate gate = new Gate();
@@ -84,7 +84,7 @@ class PackingTest {
   }
 
   @Test
-  void noRequestSeesItWhileItIsPassive() throws Exception {
+  void requestWaitsWhileAnAttributeIsPassivated() throws Exception {
     Server server = site.start();
     server.set(user, "note", new Note());
     AtomicReference<Task<String>> second = new AtomicReference<>();
@@ -99,7 +99,7 @@ class PackingTest {
   }
 
   @Test
-  void itFindsItselfAndItsLoaderWhileItArrivesAndAReadSavesNothing() throws Exception {
+  void activationCallbackSeesItsAttributeAndTheWebappClassLoaderAndCausesNoSave() throws Exception {
     site.start().set(user, "note", new Note());
     Server two = site.start();
     List<Object> seen = new CopyOnWriteArrayList<>();
@@ -119,7 +119,7 @@ class PackingTest {
   }
 
   @Test
-  void aListenerThatThrowsIsLoggedAndSaved() throws Exception {
+  void attributeIsSavedAndTheErrorLoggedIfSessionWillPassivateThrows() throws Exception {
     Logs logs = new Logs();
     ON_PASSIVATE.set(
         session -> {
@@ -131,7 +131,7 @@ class PackingTest {
   }
 
   @Test
-  void aLargeObjectThatIsComparedInVainIsNamed() throws Exception {
+  void warnsWhenALargeUnchangedAttributeIsSerializedToDetectChanges() throws Exception {
     Logs logs = new Logs();
     Server server = site.start();
     server.set(user, "rows", new byte[50_000]);
@@ -141,7 +141,7 @@ class PackingTest {
   }
 
   @Test
-  void anUnreadableValueIsHiddenCountedAndKept() throws Exception {
+  void undeserializableValueIsHiddenAndCountedButNotDeleted() throws Exception {
     Server one = site.start();
     Server two = site.start(manager -> manager.setAllow(""));
     one.set(user, "note", new Note());

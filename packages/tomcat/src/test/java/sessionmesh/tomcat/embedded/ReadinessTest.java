@@ -24,7 +24,7 @@ class ReadinessTest {
   private final Site site = new Site();
 
   @Test
-  void answersWithoutTheApplicationAndOnlyUnderItsExactPath() throws Exception {
+  void readinessEndpointAnswersUncachedAndOnlyAtItsExactPath() throws Exception {
     Server server = site.start();
     Browser.Page page = new Browser().get(server.url(Server.READY));
     assertEquals("ready", page.toString());
@@ -33,7 +33,7 @@ class ReadinessTest {
   }
 
   @Test
-  void failsWhileTheSidecarDrainsAndStillServesRequests() throws Exception {
+  void readinessFailsWhileTheSidecarDrainsButRequestsAreStillServed() throws Exception {
     Pair pair = new Pair("--drain.readinessDelayMs 600000 --drain.deadlineMs 900000");
     Server server = site.start(manager -> manager.setPort(pair.near.port));
     assertEquals("ready", server.check());
@@ -43,7 +43,7 @@ class ReadinessTest {
   }
 
   @Test
-  void followsASidecarThatGoesAndReturns() throws Exception {
+  void readinessFailsWhileTheSidecarIsDownAndRecoversWithIt() throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     Server server = site.start(manager -> manager.setPort(link.port()));
     assertEquals("ready", server.check());
@@ -55,7 +55,7 @@ class ReadinessTest {
 
   /** Without a sidecar to report to, nothing but the Manager's start sets up the route. */
   @Test
-  void ignoresTheSidecarWithOnErrorEmpty() throws Exception {
+  void readinessIgnoresTheSidecarWhenOnErrorIsEmpty() throws Exception {
     Link dead = new Link();
     Server server =
         site.start(
@@ -68,7 +68,7 @@ class ReadinessTest {
   }
 
   @Test
-  void failsWithTheReasonOfAnApplicationUntilThatStops() throws Exception {
+  void customConditionFailsReadinessUntilItsApplicationStops() throws Exception {
     Server server = site.start(manager -> manager.setDrainMs(0));
     StandardContext shop = server.add("/shop##1");
     server.add("/shop##2");
@@ -80,7 +80,7 @@ class ReadinessTest {
   }
 
   @Test
-  void failsForANamedApplicationThatIsNotServed() throws Exception {
+  void readinessFailsIfTheRequestedApplicationIsNotDeployed() throws Exception {
     Server server = site.start();
     String shop = server.url(Server.READY + "?app=/shop");
     assertEquals(503, new Browser().get(shop).status());
@@ -111,7 +111,7 @@ class ReadinessTest {
   }
 
   @Test
-  void answersAlthoughTheOnlyManagerHasNeverStarted() throws Exception {
+  void readinessEndpointAnswersEvenIfTheOnlyManagerNeverStarted() throws Exception {
     Server server = new Site().prepare(manager -> {}).start();
     StandardContext broken = new StandardContext();
     broken.setPath("/shop");
@@ -121,7 +121,7 @@ class ReadinessTest {
   }
 
   @Test
-  void forgetsTheReasonOfAStoppedApplicationThatHasAnotherManager() throws Exception {
+  void customConditionIsDroppedWhenAnApplicationWithAnotherManagerStops() throws Exception {
     Server server = new Site().start();
     StandardContext plain = server.application("/plain");
     plain.setManager(new StandardManager());

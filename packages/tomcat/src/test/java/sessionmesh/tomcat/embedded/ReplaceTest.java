@@ -31,7 +31,7 @@ class ReplaceTest {
   private final Browser user = new Browser();
 
   @Test
-  void aReloadFailsTheRouteAndServesWhileTheBalancerNotices() throws Exception {
+  void reloadFailsReadinessButKeepsServingDuringTheNoticePeriod() throws Exception {
     Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     assertEquals("ready", server.check());
     Task<?> reload = Task.run(server.context("")::reload);
@@ -42,7 +42,7 @@ class ReplaceTest {
   }
 
   @Test
-  void aReloadLetsRunningRequestsEndAndHoldsNewOnesForItsStart() throws Exception {
+  void reloadFinishesRunningRequestsAndHoldsNewOnesUntilRestart() throws Exception {
     Server server = site.start();
     server.set(user, "x", 1);
     Gate gate = new Gate();
@@ -94,7 +94,7 @@ class ReplaceTest {
   }
 
   @Test
-  void theSuccessorServesAHeldRequestWithItsSessionAndAsSecureAsItCame() throws Exception {
+  void redeployedApplicationServesAHeldRequestWithItsSessionAndSecureFlag() throws Exception {
     Server server = site.start();
     server.tomcat.getConnector().setSecure(true);
     server.add("/shop");
@@ -110,7 +110,7 @@ class ReplaceTest {
   }
 
   @Test
-  void otherApplicationsAreNeitherHeldNorWaitedFor() throws Exception {
+  void redeployNeitherHoldsNorWaitsForRequestsOfOtherApplications() throws Exception {
     Server server = site.start();
     server.add("/shop");
     server.add("/shop/admin");
@@ -140,7 +140,7 @@ class ReplaceTest {
   }
 
   @Test
-  void refusesARequestAfterHoldMs() throws Exception {
+  void heldRequestGets503AfterHoldMs() throws Exception {
     Server server = site.start(manager -> manager.setHoldMs(200));
     server.add("/shop");
     replace(server, "/shop");
@@ -161,7 +161,7 @@ class ReplaceTest {
   }
 
   @Test
-  void anOldVersionLeavesWithoutNoticeWhileAnotherServes() throws Exception {
+  void undeployingAnOldParallelVersionKeepsTomcatReady() throws Exception {
     Server server = site.prepare(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     StandardContext old = server.add("/shop##1");
     server.start().serve(user, "/shop/", (request, response) -> request.getSession().getId());
@@ -183,7 +183,7 @@ class ReplaceTest {
   }
 
   @Test
-  void aRemovedApplicationGives404AndTheRouteRecovers() throws Exception {
+  void undeployedApplicationReturns404AndReadinessRecovers() throws Exception {
     Server server = site.prepare(manager -> {});
     StandardContext shop = server.add("/shop");
     server.start();
@@ -195,7 +195,7 @@ class ReplaceTest {
   }
 
   @Test
-  void eachReplacementWarnsOnceWithTheBoundOfASharedExecutor() throws Exception {
+  void holdWarningIsLoggedOncePerRedeployWithTheSharedExecutorsThreadLimit() throws Exception {
     Logs logs = new Logs();
     Server server = site.prepare(manager -> manager.setHoldMs(1));
     StandardThreadExecutor shared = new StandardThreadExecutor();

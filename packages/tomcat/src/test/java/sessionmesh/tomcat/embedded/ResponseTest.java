@@ -46,7 +46,7 @@ class ResponseTest {
   }
 
   @Test
-  void onlyAUserWhoHasSeenAChangeBeyondACutGetsTheStaleMark() throws Exception {
+  void staleHeaderIsSentOnlyToUsersWhoSawAChangeAcrossThePartition() throws Exception {
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
@@ -77,7 +77,7 @@ class ResponseTest {
   }
 
   @Test
-  void theApplicationsCookiesStayWhenTheSessionsIsWithheld() throws Exception {
+  void applicationCookiesAreKeptWhenTheSessionCookieIsSuppressed() throws Exception {
     Server server = startLinked("empty");
     link.cut();
     Server.Code code =
@@ -90,7 +90,7 @@ class ResponseTest {
   }
 
   @Test
-  void aValueThatCannotBeStoredIsA500WithItsStackTrace() throws Exception {
+  void unserializableValueReturns500AndLogsAStackTrace() throws Exception {
     Logs logs = new Logs();
     Server server = site.start(manager -> manager.setUnserializable("fail"));
     Browser.Page page = server.set(user, "x", new ArrayList<>(List.of(new Object())));
@@ -101,7 +101,7 @@ class ResponseTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SMALL_BODY", "LARGE_BODY", "FLUSH", "REDIRECT"})
-  void aLostChangeGetsOneErrorPageAndOneLineInTheLog(Way way) throws Exception {
+  void failedSaveReturnsOneErrorPageAndLogsOneLine(Way way) throws Exception {
     Logs logs = new Logs();
     Server server = startLinked("fail");
     Browser.Page page = server.serve(user, way.after(session -> link.cut()));
@@ -118,7 +118,7 @@ class ResponseTest {
   }
 
   @Test
-  void ifThatChangeIsLostTheResponseIsA503WithoutThePage() throws Exception {
+  void failedSaveOfAnAsynchronousChangeReturns503WithoutTheBody() throws Exception {
     Browser.Page page = changeOnAnotherThread(startLinked("fail"), () -> link.cut());
     assertEquals("503", page.toString());
     assertEquals("close", page.header("Connection"));
@@ -151,7 +151,7 @@ class ResponseTest {
   }
 
   @Test
-  void aLaterFlushSavesToo() throws Exception {
+  void secondFlushSavesChangesMadeAfterTheFirst() throws Exception {
     Server there = site.start();
     there.set(user, "x", 0);
     Gate gate = new Gate();
@@ -168,7 +168,7 @@ class ResponseTest {
   }
 
   @Test
-  void tomcatExpiresNoSessionOnTheGroundsOfAStaleCopy() throws Exception {
+  void expireIsIgnoredForASessionThatIsKnownToBeStale() throws Exception {
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
@@ -186,7 +186,7 @@ class ResponseTest {
   }
 
   @Test
-  void aConnectionOutlivesTheErrorOfALostChangeAndPassesNothingOn() throws Exception {
+  void failedSaveDoesNotAffectTheNextRequestOnTheSameConnection() throws Exception {
     Server server = startLinked("fail");
     Server.Code late =
         (request, response) -> {
@@ -203,7 +203,7 @@ class ResponseTest {
   }
 
   @Test
-  void anObjectIsPackedWhenTheApplicationHasReturnedAndNotAtAFlush() throws Exception {
+  void attributeIsPassivatedAtTheEndOfTheRequestAndNotAtAFlush() throws Exception {
     Packable value = new Packable();
     Server.Code code =
         (request, response) -> {

@@ -39,7 +39,7 @@ class SavingTest {
 
   @ParameterizedTest
   @EnumSource
-  void noByteLeavesBeforeAnotherMachineHasTheChange(Way way) throws Exception {
+  void responseIsNotSentUntilAnotherNodeHasTheChange(Way way) throws Exception {
     two.sidecar.pause();
     CountDownLatch isSet = new CountDownLatch(1);
     Server.Use write =
@@ -59,7 +59,7 @@ class SavingTest {
   }
 
   @Test
-  void aFlushSavesAndSoDoesTheEndAfterIt() throws Exception {
+  void changesAreSavedAtAFlushAndAgainAtTheEndOfTheRequest() throws Exception {
     Gate gate = new Gate();
     Server.Code twice =
         (request, response) -> {
@@ -96,7 +96,7 @@ class SavingTest {
   }
 
   @Test
-  void aSlowRequestHoldsUpNoOtherAndUndoesNothingThatItOnlyRead() throws Exception {
+  void slowRequestNeitherBlocksOthersNorOverwritesAttributesThatItOnlyRead() throws Exception {
     overlap(
         list -> {},
         () -> {
@@ -112,7 +112,7 @@ class SavingTest {
   }
 
   @Test
-  void aSlowChangeInPlaceSurvivesAValueThatHasArrivedMeanwhile() throws Exception {
+  void mutationByASlowRequestWinsOverAnEarlierRemoteWrite() throws Exception {
     overlap(
         list -> list.add("late"),
         () -> {
@@ -160,7 +160,7 @@ class SavingTest {
   }
 
   @Test
-  void aSessionExpiresOnBothTomcatsAndTheirListenersHearIt() throws Exception {
+  void expiryEndsTheSessionAndNotifiesListenersOnBothTomcats() throws Exception {
     two.get(user, "x");
     one.use(user, session -> session.setMaxInactiveInterval(1));
     for (Server each : List.of(one, two)) {
@@ -170,7 +170,7 @@ class SavingTest {
   }
 
   @Test
-  void aListenerMayBeSerializableOnlyWhileItIsPassive() throws Exception {
+  void attributeThatIsSerializableOnlyWhilePassivatedIsShared() throws Exception {
     assertEquals(200, one.set(user, "x", new Connected()).status());
     assertEquals("0 connected", two.get(user, "x"));
     two.use(user, session -> ((Connected) session.getAttribute("x")).uses++);

@@ -34,7 +34,7 @@ class SealingTest {
   }
 
   @Test
-  void theSidecarHoldsNoValueInTheClearAndEachTomcatWithTheKeyReadsIt() throws Exception {
+  void valuesAreEncryptedInTheSidecarAndReadableByAnyTomcatWithTheKey() throws Exception {
     Server sealed = start(true, KEY);
     sealed.set(user, "x", "a secret");
     String stored = sealed.sidecar.ask("HGETALL", site.keyOf(user)).toString();
@@ -44,7 +44,7 @@ class SealingTest {
   }
 
   @Test
-  void aTomcatWithAnotherKeyShowsNothingAndDestroysNothing() throws Exception {
+  void tomcatWithTheWrongKeyNeitherReadsNorDestroysSessionData() throws Exception {
     Server sealed = start(true, KEY);
     Browser ada = sealed.logIn("ada");
     sealed.set(ada, "x", 1);
@@ -76,7 +76,7 @@ class SealingTest {
   }
 
   @Test
-  void aLoginAndAValueAreWorthNothingInAnotherSession() throws Exception {
+  void loginAndValueCopiedIntoAnotherSessionAreRejected() throws Exception {
     Server server = start(true, KEY);
     Browser ada = server.logIn("ada");
     server.set(ada, "x", 1);
@@ -100,7 +100,7 @@ class SealingTest {
   }
 
   @Test
-  void anApplicationDoesNotStartSealedWithoutAKeyOrWithAShortOne() throws Exception {
+  void sealedApplicationFailsToStartWithAMissingOrShortKey() throws Exception {
     Logs logs = new Logs();
     assertFalse(start(true).context("").getState().isAvailable());
     logs.await("SM_TOMCAT_SEALED_NO_KEY");
@@ -111,7 +111,7 @@ class SealingTest {
   }
 
   @Test
-  void aStarWithoutAKeyIsAnErrorInTheLog() throws Exception {
+  void wildcardAllowListWithoutAKeyLogsAnError() throws Exception {
     Logs logs = new Logs();
     new Site().start(manager -> manager.setAllow("*"));
     assertEquals(1, logs.with("SM_TOMCAT_NO_KEY").size());

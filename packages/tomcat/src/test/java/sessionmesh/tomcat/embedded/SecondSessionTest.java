@@ -15,7 +15,8 @@ import sessionmesh.kit.Cleanup;
 class SecondSessionTest {
   @ParameterizedTest
   @CsvSource({"logout, ada", "invalidate, nobody", "logOut, nobody"})
-  void onlyTheContainersLogoutLeavesItLoggedIn(String how, String left) throws Exception {
+  void duplicateSessionSurvivesRequestLogoutButNotInvalidateOrMeshUsersLogOut(
+      String how, String left) throws Exception {
     Site site = new Site();
     Server one = site.start();
     Server two = site.start();

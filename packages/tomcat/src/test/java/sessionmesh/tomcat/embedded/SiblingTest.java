@@ -36,7 +36,7 @@ class SiblingTest {
   }
 
   @Test
-  void itsCallsReachItsOwnSessionAndNotThePolls() throws Exception {
+  void duplicateLoginWritesToItsOwnSessionAndNotToThatOfAConcurrentRequest() throws Exception {
     String polled =
         clickAgain(
             (request, response) -> {
@@ -54,7 +54,7 @@ class SiblingTest {
   }
 
   @Test
-  void soDoTheNotesOfTomcatsAuthenticators() throws Exception {
+  void duplicateLoginKeepsAuthenticatorNotesAndPrincipalInItsOwnSession() throws Exception {
     clickAgain(
         (request, response) -> {
           Session shared = two.manager().sessionOfRequest();
@@ -75,7 +75,7 @@ class SiblingTest {
   }
 
   @Test
-  void itsLogoutEndsBothSessions() throws Exception {
+  void invalidatingAfterADuplicateLoginEndsBothSessions() throws Exception {
     clickAgain(
         (request, response) -> {
           HttpSession session = request.getSession();
@@ -87,7 +87,7 @@ class SiblingTest {
   }
 
   @Test
-  void anotherThreadCannotChangeTheIdForIt() throws Exception {
+  void duplicateIdChangeFromAnotherThreadThrows() throws Exception {
     clickAgain(
         (request, response) -> {
           Exception error =

@@ -109,7 +109,8 @@ class SignOnTest {
 
   @ParameterizedTest
   @CsvSource({",nobody", "/shop,ada", "/plain,ada"})
-  void itIsValidOnlyWhileOneOfItsSessionsLives(String joined, String expected) throws Exception {
+  void signOnIsValidOnlyWhileOneOfItsSessionsIsAlive(String joined, String expected)
+      throws Exception {
     Server server = start();
     Browser ada = server.logIn("ada");
     if (joined != null) assertEquals("ada", join(server, ada, joined));
@@ -120,7 +121,7 @@ class SignOnTest {
 
   @ParameterizedTest
   @CsvSource({"600,900,1800000", "7200,600,7200000", "-1,7200,0"})
-  void itMayBeIdleForAsLongAsAnyOfItsSessions(int first, int second, String idleMs)
+  void signOnUsesTheLongestIdleTimeoutOfItsSessions(int first, int second, String idleMs)
       throws Exception {
     Server server = start();
     Browser ada = server.logIn("ada");
@@ -132,7 +133,8 @@ class SignOnTest {
 
   @ParameterizedTest
   @CsvSource({"fail,503", "empty,200"})
-  void anOutageLetsNobodyInAndKeepsTheCookie(String onError, int status) throws Exception {
+  void outageAuthenticatesNobodyAndKeepsTheSignOnCookie(String onError, int status)
+      throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     Server server = start(Site.behind(link, onError));
     Browser holder = holderOf(server.logIn("ada"));
@@ -155,8 +157,8 @@ class SignOnTest {
 
   @ParameterizedTest
   @CsvSource({"false,false", "true,false", "true,true"})
-  void aDoubleClickSignsOnAndOneLogoutEndsBothLogins(boolean isSimultaneous, boolean endsFirst)
-      throws Exception {
+  void doubleClickedLoginSignsOnAndOneLogoutEndsBothSessions(
+      boolean isSimultaneous, boolean endsFirst) throws Exception {
     Link link = Link.to(Sidecar.shared(1).port);
     Server one = start();
     Server two = start(manager -> manager.setPort(link.port()));
@@ -177,7 +179,7 @@ class SignOnTest {
   }
 
   @Test
-  void aSessionThatJoinedBeyondACutEndsWhenTheLogoutArrives() throws Exception {
+  void sessionThatJoinedDuringAPartitionEndsWhenTheLogoutArrives() throws Exception {
     Pair pair = new Pair();
     Server near = start(manager -> manager.setPort(pair.near.port));
     Server far = start(manager -> manager.setPort(pair.far.port));
@@ -192,7 +194,7 @@ class SignOnTest {
   }
 
   @Test
-  void aSessionThatMayLiveBeyondACutKeepsItValid() throws Exception {
+  void signOnStaysValidIfItsSessionMayBeAliveAcrossAPartition() throws Exception {
     Pair pair = new Pair();
     Server near = start(manager -> manager.setPort(pair.near.port));
     Browser ada = near.logIn("ada");
@@ -239,7 +241,7 @@ class SignOnTest {
   }
 
   @Test
-  void logOutOfManySignOnsWaitsForFewWrites() throws Exception {
+  void logOutEndsManySignOnsWithABoundedNumberOfWrites() throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     Server server = start(manager -> manager.setPort(link.port()));
     List<Browser> devices = new ArrayList<>();
@@ -252,7 +254,7 @@ class SignOnTest {
   }
 
   @Test
-  void theCommandsLogoutOfAUserEndsASignOnThatNoIndexedSessionHas() throws Exception {
+  void commandLineLogoutEndsASignOnWithoutIndexedSessions() throws Exception {
     Pair pair = new Pair();
     Server server = start(manager -> manager.setPort(pair.near.port));
     Browser ada = server.logIn("ada");
@@ -276,7 +278,7 @@ class SignOnTest {
   }
 
   @Test
-  void logOutEndsASignOnFromBeyondACutWhenThatHeals() throws Exception {
+  void logOutEndsASignOnAcrossAPartitionOnceItHeals() throws Exception {
     Pair pair = new Pair();
     Server near = start(manager -> manager.setPort(pair.near.port));
     Server far = start(manager -> manager.setPort(pair.far.port));
@@ -290,7 +292,7 @@ class SignOnTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void logOutIsNotConfirmedIfOneOfItsRevocationsIsNot(int unconfirmed) throws Exception {
+  void logOutIsUnconfirmedIfEitherRevocationIsUnconfirmed(int unconfirmed) throws Exception {
     Pair pair = new Pair();
     Link link = Link.to(pair.near.port);
     Server server = start(manager -> manager.setPort(link.port()));
@@ -323,7 +325,7 @@ class SignOnTest {
   }
 
   @Test
-  void aSignOnWhoseUserWasAlteredLetsNobodyIn() throws Exception {
+  void signOnWithATamperedUserIsRejected() throws Exception {
     Path key = Files.writeString(Cleanup.directory().resolve("key"), "the key of this year");
     Server server = start(manager -> manager.setKeyFile(key.toString()));
     Browser ada = server.logIn("ada");
@@ -334,7 +336,7 @@ class SignOnTest {
   }
 
   @Test
-  void aLoginWhoseSignOnIsLostFailsEvenIfTheApplicationSwallowsThat() throws Exception {
+  void failedSignOnSaveReturns503EvenIfTheApplicationCatchesTheException() throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     Server server = start(Site.behind(link, "fail"));
     link.beforeChunk(
@@ -349,7 +351,7 @@ class SignOnTest {
   }
 
   @Test
-  void theValveSaysWhatItCannotWorkWith() throws Exception {
+  void valveReportsAnUnsupportedManagerAndRejectsRequireReauthentication() throws Exception {
     Logs logs = new Logs();
     Server server = site.prepare(manager -> {});
     server.tomcat.getHost().getPipeline().addValve(new MeshSingleSignOn());
@@ -374,7 +376,7 @@ class SignOnTest {
   }
 
   @Test
-  void aSecondLoginUnderOneSignOnReplacesAUserWhoCameWithoutAPassword() throws Exception {
+  void secondLoginReplacesTheSignOnsUserAfterClientCertButNotAfterFormLogin() throws Exception {
     Server server = start();
     Browser user = new Browser();
     for (String login : List.of("CLIENT_CERT ada", "FORM bob", "FORM ada")) {

@@ -46,7 +46,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void aLoginByCodeIsListedAndTakesNoPlaceOfMaximumSessions() throws Exception {
+  void programmaticLoginIsListedButNotCountedTowardMaximumSessions() throws Exception {
     become(password("ada"));
     assertEquals("ada", finders());
     assertTrue(stored().isUnlimited());
@@ -56,7 +56,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void aRegistrationGoesAlongToANewIdAndEndsWithItsUser() throws Exception {
+  void registrationSurvivesAnIdChangeAndEndsWhenAuthenticationIsCleared() throws Exception {
     logIn(password("ada"), true);
     one.serve(user, NEW_ID);
     assertTrue(stored().isRegisteredAs("ada"));
@@ -68,7 +68,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void aSecondFactorKeepsItsPlaceAndAnotherUserDoesNotInheritIt() throws Exception {
+  void sessionCountsTowardTheLimitAfterASecondFactorButNotAfterAChangeOfUser() throws Exception {
     logIn(openId("ada", "first"), true);
     logIn(password("ada"), false);
     assertFalse(stored().isUnlimited());
@@ -79,7 +79,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void theUserWhoLoggedInFindsTheSessionWhateverHasReplacedTheAuthentication() throws Exception {
+  void sessionStaysListedUnderItsOriginalUserWhenTheAuthenticationIsReplaced() throws Exception {
     logIn(password("ada"), true);
     become(password("bob"));
     one.serve(user, NEW_ID);
@@ -90,7 +90,8 @@ class SpringUsersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aSwitchToAUserWhoWasLoggedOutLivesAndBothUsersFindIt(boolean isRegistered) throws Exception {
+  void switchingToALoggedOutUserKeepsTheSessionAndListsItUnderBothUsers(boolean isRegistered)
+      throws Exception {
     if (isRegistered) logIn(password("ada"), true);
     else become(password("ada"));
     two.users().logOut("bob");
@@ -104,7 +105,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void aProvidersLogoutEndsOnlyTheLoginOfItsSid() throws Exception {
+  void oidcLogoutEndsOnlyTheSessionWithTheMatchingSid() throws Exception {
     logIn(openId("ada", "first"), false);
     // Neither a second factor nor a user who is put aside hides the login from the provider.
     logIn(password("ada"), false);
@@ -115,7 +116,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void aProviderFindsALoginThatSpringHasOnlyLinked() throws Exception {
+  void oidcLogoutFindsASessionThatWasLinkedToTheProviderAfterLogin() throws Exception {
     logIn(password("ada"), true);
     Identity identity = Identity.of("ada", openId("ada", "first").getPrincipal());
     one.use(user, session -> one.manager().sessionOfRequest().register(own -> own.link(identity)));
@@ -126,7 +127,7 @@ class SpringUsersTest {
 
   @ParameterizedTest
   @CsvSource({"ada, true, ended", "bob, true, lives", "ada, false, lives"})
-  void aLogoutEndsItsOwnRequestsNewLoginOnlyIfACookieMadeThat(
+  void logOutEndsALoginFromTheSameRequestOnlyIfItCameFromRememberMe(
       String name, boolean isRemembered, String fate) throws Exception {
     Authentication login =
         isRemembered
@@ -142,7 +143,7 @@ class SpringUsersTest {
   }
 
   @Test
-  void beyondACutNoChangeButANewLoginEscapesALogout() throws Exception {
+  void onlyANewLoginSurvivesALogOutFromAcrossAPartition() throws Exception {
     Pair pair = new Pair();
     one = site.start(manager -> manager.setPort(pair.near.port));
     two = site.start(manager -> manager.setPort(pair.far.port));

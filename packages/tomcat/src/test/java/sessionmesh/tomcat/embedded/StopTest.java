@@ -39,7 +39,7 @@ class StopTest {
   private final Browser user = new Browser();
 
   @Test
-  void turnsTheBalancerAwayAndServesWhileThatNotices() throws Exception {
+  void stopFailsReadinessButKeepsServingDuringTheNoticePeriod() throws Exception {
     Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     assertEquals("ready", server.check());
     Task<?> stop = Task.run(server.tomcat::stop);
@@ -50,7 +50,7 @@ class StopTest {
   }
 
   @Test
-  void endsAfterTheLongestNoticeOfItsApplications() throws Exception {
+  void drainWaitsForTheLongestNoticePeriodOfAllApplications() throws Exception {
     Server server = site.start();
     StandardContext slow = server.application("/slow");
     ((MeshManager) slow.getManager()).setNoticeMs(LONG_MS);
@@ -62,7 +62,7 @@ class StopTest {
   }
 
   @Test
-  void givesNoNoticeIfNoBalancerHasHeardReady() throws Exception {
+  void stopSkipsTheNoticePeriodIfNoLoadBalancerHasSeenTomcatReady() throws Exception {
     Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     // `tomcat deploy` is no balancer.
     assertEquals(200, user.get(server.url(Server.READY), "Session-Mesh-Probe", "1").status());
@@ -72,7 +72,7 @@ class StopTest {
   }
 
   @Test
-  void doesNotWaitAgainAfterAFrameworkHasDrainedIt() throws Exception {
+  void stopDoesNotWaitAgainAfterAnExplicitDrain() throws Exception {
     Server server = site.start(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     server.check();
     Task<?> drain = Task.run(() -> Readiness.drain(server.context("")));
@@ -82,7 +82,7 @@ class StopTest {
   }
 
   @Test
-  void inKubernetesGivesNoticeUnaskedAndEndsKeptConnections() throws Exception {
+  void stopInKubernetesWaitsWithoutHealthChecksAndClosesKeepAliveConnections() throws Exception {
     Server server = site.prepare(manager -> manager.setNoticeMs(Patience.FOREVER_MS));
     Connector ajp = server.addAjp();
     Pod.enclose(server.add(""));
@@ -95,7 +95,7 @@ class StopTest {
   }
 
   @Test
-  void letsARunningRequestSaveAndAnswer() throws Exception {
+  void stopLetsARunningRequestSaveAndRespond() throws Exception {
     Logs logs = new Logs();
     Server server = site.start();
     Gate gate = new Gate();
@@ -133,7 +133,7 @@ class StopTest {
   }
 
   @Test
-  void waitsForLaterRequestsOnlyBehindABalancer() throws Exception {
+  void drainWaitsForNewlyArrivingRequestsOnlyBehindALoadBalancer() throws Exception {
     drainWithALaterRequest(site.start()).result();
 
     Server balanced = site.start();
@@ -151,7 +151,7 @@ class StopTest {
   }
 
   @Test
-  void givesUpAfterDrainMsAndSaysSo() throws Exception {
+  void drainTimesOutAfterDrainMsAndLogsAWarning() throws Exception {
     Logs logs = new Logs();
     Server server = site.start(manager -> manager.setDrainMs(200));
     server.block("/");
@@ -171,7 +171,7 @@ class StopTest {
   }
 
   @Test
-  void closesItsPortsAndAnswersEachKeptConnectionOnceMore() throws Exception {
+  void drainClosesThePortsAndServesALastRequestOnEachKeepAliveConnection() throws Exception {
     Server server = withClosablePort(manager -> {});
     Connector ajp = server.addAjp();
     ajp.setProperty("bindOnInit", "false");
@@ -203,7 +203,7 @@ class StopTest {
   }
 
   @Test
-  void leavesARequestUnrunThatComesAfterTheDrain() throws Exception {
+  void requestArrivingAfterTheDrainIsNotExecuted() throws Exception {
     Server server = withClosablePort(manager -> manager.setDrainMs(1)).start();
     Wire kept = new Wire(server.port());
     kept.get("/");
@@ -221,7 +221,7 @@ class StopTest {
   }
 
   @Test
-  void leavesTheConnectionOfARequestOpenThatOutlastsTheDrain() throws Exception {
+  void requestThatOutlastsTheDrainStillGetsItsResponse() throws Exception {
     Server server = withClosablePort(manager -> manager.setDrainMs(1)).start();
     Gate gate = new Gate();
     Server.Code slow =
@@ -236,7 +236,7 @@ class StopTest {
   }
 
   @Test
-  void waitsForADownloadThatHasLeftTheValves() throws Exception {
+  void stopWaitsForASendfileDownload() throws Exception {
     Server server = withClosablePort(manager -> {}).start();
     long size = 64L << 20;
     File file = server.base.resolve("large").toFile().getCanonicalFile();

@@ -106,7 +106,7 @@ class UsersTest {
   }
 
   @Test
-  void thisTomcatsCopiesHaveEndedWhenALogoutReturns() throws Exception {
+  void logOutInvalidatesLocalSessionsBeforeItReturns() throws Exception {
     Browser phone = one.logIn("ada");
     Browser desk = one.logIn("ada");
     Server.Use logout =
@@ -120,8 +120,8 @@ class UsersTest {
 
   @ParameterizedTest
   @CsvSource({"ada, nobody", "bob, bob"})
-  void aCallerThatHasJustChangedItsIdEndsOnlyIfItIsTheUser(String caller, String left)
-      throws Exception {
+  void logOutAfterAnIdChangeEndsTheCallersSessionOnlyIfItBelongsToThatUser(
+      String caller, String left) throws Exception {
     Browser user = one.logIn(caller);
     Server.Code logout =
         (request, response) -> {
@@ -134,7 +134,7 @@ class UsersTest {
   }
 
   @Test
-  void theIndexFollowsTheUserAttribute() throws Exception {
+  void userIndexIsUpdatedWhenTheUserAttributeChanges() throws Exception {
     Browser user = new Browser();
     one.set(user, "user", "bob");
     assertEquals(List.of(user.id()), listed("bob"));
@@ -146,7 +146,7 @@ class UsersTest {
   }
 
   @Test
-  void aLoginAfterALogoutLivesInASessionFromBeforeIt() throws Exception {
+  void loginAfterLogOutIsValidEvenInAnOlderSession() throws Exception {
     Browser user = new Browser();
     one.set(user, "user", "bob");
     two.users().logOut("ada");
@@ -155,7 +155,7 @@ class UsersTest {
   }
 
   @Test
-  void aValueThatIsNoNameFailsNoRequestAndANumberIsOne() throws Exception {
+  void userAttributeAcceptsANumberAndOnlyWarnsAboutAnUnsupportedType() throws Exception {
     Logs logs = new Logs();
     Browser user = new Browser();
     assertEquals("ok", one.set(user, "user", new ArrayList<>(List.of("ada"))).toString());
@@ -167,7 +167,7 @@ class UsersTest {
   }
 
   @Test
-  void aLoginFromBeforeTheOptionIsIndexedByItsNextRequestOrEndedByIt() throws Exception {
+  void loginPredatingUserAttributeIsIndexedOrLoggedOutOnItsNextRequest() throws Exception {
     Server earlier = site.start(manager -> manager.setUserAttribute(""));
     // In its first round, a watcher reads all sessions, and would index both.
     for (int round = 0; round < 2; round++) {
@@ -190,7 +190,7 @@ class UsersTest {
   }
 
   @Test
-  void aContainersLoginThatLacksItsEntryIsIndexedAgainOrEnded() throws Exception {
+  void unindexedContainerLoginIsIndexedOrLoggedOutOnItsNextRequest() throws Exception {
     Browser active = one.logIn("ada");
     Browser resting = one.logIn("ada");
     for (Browser each : List.of(active, resting)) {
@@ -203,7 +203,7 @@ class UsersTest {
   }
 
   @Test
-  void aLogoutDuringACutSaysSoAndEndsALoginBeyondItWhenThatHeals() throws Exception {
+  void logOutDuringAPartitionIsUnconfirmedAndTakesEffectOnceItHeals() throws Exception {
     Logs logs = new Logs();
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));

@@ -19,7 +19,7 @@ class BindingsTest {
   private record Seat(int number) implements HttpSessionBindingListener {}
 
   @Test
-  void aValueThatWasSetAsideStandsForTheRealOneUnlessThatIsBound() {
+  void discardedListenerValueIsUnboundAtOnceIfTheStoredValueIsAlreadyBound() {
     bindings.onSetAside("x", new Seat(1));
     bindings.onDecoded("x", new Seat(2));
     bindings.onSetAside("x", new Seat(3));
@@ -29,13 +29,13 @@ class BindingsTest {
   }
 
   @Test
-  void aBoundValueIsReplacedEvenIfTheCallerDoesNotSeeIt() {
+  void replacingReturnsTheBoundValueEvenIfTheCallerNeverReadIt() {
     bindings.onSet("x", new Seat(1));
     assertEquals(new Seat(1), bindings.onReplaced("x", null, "text", true));
   }
 
   @Test
-  void aSuccessorAnswersForTheOldValuesAndTheFormerCopyForItsLateOnes() {
+  void afterATakeoverTheNewOwnerUnbindsEarlierValuesAndTheOldOwnerLaterOnes() {
     bindings.onSet("x", new Seat(1));
     Bindings successor = bindingsOf(new SessionContent());
     successor.takeOver(bindings);
@@ -49,7 +49,7 @@ class BindingsTest {
   }
 
   @Test
-  void aCopyThatBecomesASessionBindsWhatItHasAndUnbindsWhatItHasLost() {
+  void bindAllBindsPresentValuesAndUnbindsMissingOnes() {
     bindings.leaveToOther();
     content.set("x", new Seat(1), null);
     bindings.onSet("lost", new Seat(2));
@@ -69,7 +69,7 @@ class BindingsTest {
   }
 
   @Test
-  void aListenerInsideAnotherLeavesTheOuterOneAside() {
+  void nestedListenerCallDoesNotChangeTheOuterListenersTemporaryAttributes() {
     AttributeMap map = new AttributeMap(content, null, bindings, () -> null);
     map.aside(
         new HashMap<>(),

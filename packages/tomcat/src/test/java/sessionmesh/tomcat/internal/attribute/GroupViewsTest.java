@@ -34,12 +34,12 @@ class GroupViewsTest {
   }
 
   @Test
-  void randomOverlapsNeverShowOrStoreAnotherOrganizationsRole() throws Exception {
+  void concurrentRequestsNeverMixTheValuesOfAnAttributeGroup() throws Exception {
     for (int seed = 0; seed < 300; seed++) assertFalse(mixes(seed, "org,role"), "seed " + seed);
   }
 
   @Test
-  void randomOverlapsMixAttributesThatAreInNoGroup() throws Exception {
+  void concurrentRequestsCanMixUngroupedAttributes() throws Exception {
     boolean hasMixed = false;
     for (int seed = 0; seed < 300 && !hasMixed; seed++) hasMixed = mixes(seed, "");
     assertTrue(hasMixed);

@@ -18,7 +18,7 @@ class InterleavingTest {
       SEEDS * Integer.parseInt(System.getenv().getOrDefault("SESSION_MESH_FUZZ_SEED", "0"));
 
   @Test
-  void requestsSeeAndSaveWhatAPlainMapHas() {
+  void interleavedRequestsReadAndSaveTheSameValuesAsAPlainMap() {
     for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) new Run(seed).play();
   }
 

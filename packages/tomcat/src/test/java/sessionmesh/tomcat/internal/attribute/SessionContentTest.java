@@ -29,7 +29,7 @@ class SessionContentTest {
   }
 
   @Test
-  void anUnsavedSetDoesNotHideARemoteValueAndStillIsTheLaterWrite() {
+  void unsavedWriteDoesNotHideARemoteValueButWinsOnceSaved() {
     Visit slow = enter();
     content.set("x", "slow", slow);
     receive("x", "remote");
@@ -39,7 +39,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aSetOnThisTomcatReachesAllRequestsAndEachOfThemSavesIt() {
+  void localWriteIsVisibleToConcurrentRequestsAndSavedByThem() {
     Visit first = enter();
     content.set("x", "first", first);
     content.set("x", "second", enter());
@@ -48,7 +48,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aRequestDoesNotLookAtObjectsThatOnlyAnotherOneHas() {
+  void saveSkipsAttributesThatOnlyAnotherRequestUses() {
     content.set("x", "held", enter());
     assertEquals(Collections.emptyList(), look(enter()));
   }
@@ -66,7 +66,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aValueThatCannotBeSavedYetRemovesTheOneItReplacedAndStaysDue() {
+  void deferredSaveRemovesTheReplacedValueAndStaysPending() {
     receive("x", "ada");
     Visit visit = enter();
     content.set("x", "bob", visit);
@@ -89,7 +89,7 @@ class SessionContentTest {
   }
 
   @Test
-  void removingNothingDoesNotRemoveWhatArrivesLater() {
+  void removingAnAbsentAttributeDoesNotRemoveALaterRemoteValue() {
     Visit visit = enter();
     content.set("x", null, visit);
     receive("x", "later");
@@ -97,7 +97,7 @@ class SessionContentTest {
   }
 
   @Test
-  void anObjectOfOutdatedBytesIsNotTaken() {
+  void objectDeserializedFromOutdatedBytesIsDiscarded() {
     receive("x", "old");
     byte[] old = content.bytesOf("x");
     receive("x", "new");
@@ -105,7 +105,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aValueThatIsReplacedDuringItsSaveDoesNotReturn() {
+  void finishingASaveDoesNotRestoreAValueReplacedMeanwhile() {
     Visit visit = enter();
     content.set("x", "first", visit);
     SessionContent.Draft draft =
@@ -130,7 +130,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aHandOverKeepsAnOutdatedObjectOnlyForItsRequest() {
+  void movingARequestToAnotherSessionKeepsItsOutdatedValuePrivate() {
     Visit visit = enter();
     receive("x", "old");
     get("x", visit);
@@ -145,7 +145,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aDefaultIsAnAttributeUntilItIsRemoved() {
+  void defaultValueIsVisibleAsAnAttributeUntilRemoved() {
     content.rebase(Map.of("d:x", bytesOf("default")));
     assertEquals(Set.of("x"), content.names(null));
     content.set("x", null, null);
@@ -167,7 +167,7 @@ class SessionContentTest {
   }
 
   @Test
-  void theLastRequestWithAnUnpackedListenerLeavesItToTheWatcher() {
+  void lastRequestLeavesPendingPassivationToTheBackgroundSave() {
     receive("x", "listener");
     Visit first = enter();
     Visit last = enter();
@@ -178,7 +178,7 @@ class SessionContentTest {
   }
 
   @Test
-  void anObjectThatAnotherThreadSetsAgainIsDueAfterItsRequest() {
+  void valueSetAgainByAnotherThreadIsSavedByTheNextRequest() {
     Visit visit = enter();
     StringBuilder text = new StringBuilder("a");
     content.set("x", text, visit);
@@ -191,7 +191,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aLocalValueIsTakenOnce() {
+  void takeLocalRemovesOnlyUnsharedValues() {
     content.addLocal("x", "local");
     content.set("y", "shared", null);
     assertEquals(1, content.takeLocal().size());

@@ -38,7 +38,7 @@ class SetAgainTest {
 
   @ParameterizedTest(name = "explicitAttributes: {0}")
   @ValueSource(booleans = {false, true})
-  void aChangedObjectIsTheLaterWriteAlthoughAReaderHasSetANewerCopy(boolean isExplicit) {
+  void mutatedObjectWinsEvenIfAReaderHasSetANewerInstanceAgain(boolean isExplicit) {
     setElsewhere(cart("tea", "jam"));
     Copy copy = new Copy(mesh, isExplicit);
     Copy.Call slow = copy.begin();
@@ -53,7 +53,7 @@ class SetAgainTest {
   }
 
   @Test
-  void anImmutableValueOverwritesANewerOne() {
+  void settingAnImmutableValueAgainOverwritesANewerRemoteValue() {
     setElsewhere("old");
     Copy copy = new Copy(mesh, false);
     Runnable ending = read(copy, false);

@@ -117,7 +117,7 @@ class ClassChangeTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void onlyAHarmlessChangeIsRead(Row row) throws Exception {
+  void valueIsDeserializedOnlyAfterACompatibleClassChange(Row row) throws Exception {
     Unreadable why = next.read(old.store("Shop$C" + ROWS.indexOf(row))).hidden.get("x");
     assertEquals(row.reason.isEmpty(), why == null);
     if (why == null) return;
@@ -127,7 +127,7 @@ class ClassChangeTest {
   }
 
   @Test
-  void aValueWithTheDeclaredNumberIsReadAfterAnotherWasRefused(@TempDir Path folder)
+  void matchingSerialVersionUidIsAcceptedAfterAMismatchWasRejected(@TempDir Path folder)
       throws Exception {
     String source =
         "public class Cart implements java.io.Serializable { static final long serialVersionUID = %d; %s n; }";
@@ -139,7 +139,7 @@ class ClassChangeTest {
   }
 
   @Test
-  void findsASuperclassThatTheStreamHasDescribedEarlier() throws Exception {
+  void resolvesASuperclassDescriptorThatAppearedEarlierInTheStream() throws Exception {
     assertEquals(Map.of(), next.read(old.store("Shop$Both")).hidden);
   }
 }

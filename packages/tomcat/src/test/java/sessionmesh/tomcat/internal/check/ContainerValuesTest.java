@@ -22,23 +22,23 @@ class ContainerValuesTest {
   @TempDir Path folder;
 
   @Test
-  void theSameFailureInBothReleasesDoesNotCount() throws Exception {
+  void deserializationFailureCommonToBothReleasesIsNotReported() throws Exception {
     assertEquals("", finding(SOURCE, SOURCE));
   }
 
   @Test
-  void aChangedClassCounts() throws Exception {
+  void changedClassIsReportedDespiteAFailureCommonToBothReleases() throws Exception {
     assertEquals("Item has a new field \"coupon\"", finding(SOURCE, CHANGED));
     assertTrue(finding(SOURCE, SOURCE.replace("NEW", "FRESH")).startsWith("enum constant NEW"));
   }
 
   @Test
-  void aMissingClassCountsAlthoughJavaReadsOnToTheLaterFailure() throws Exception {
+  void missingClassIsReportedDespiteALaterDeserializationFailure() throws Exception {
     assertEquals("the class Item is missing", finding(SOURCE, SOURCE.replace("Item", "Article")));
   }
 
   @Test
-  void neitherCountsIfTheDeployedReleaseFailsOnAClassToo() throws Exception {
+  void classProblemIsNotReportedIfTheDeployedReleaseHasOneToo() throws Exception {
     assertEquals("", finding(CHANGED, CHANGED));
     assertEquals("", finding(CHANGED, SOURCE.replace("Item", "Article")));
   }

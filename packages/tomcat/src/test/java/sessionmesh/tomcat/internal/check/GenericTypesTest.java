@@ -58,7 +58,7 @@ class GenericTypesTest {
   };
 
   @TestFactory
-  List<DynamicTest> aChangedGenericTypeIsJudgedByTheElements(@TempDir Path folder)
+  List<DynamicTest> changedGenericTypeIsCheckedAgainstTheStoredElements(@TempDir Path folder)
       throws Exception {
     Release first = compile(folder, "Integer");
     Release second = compile(folder, "Long");
@@ -73,7 +73,8 @@ class GenericTypesTest {
   }
 
   @Test
-  void theAdviceKeepsAValueThatNeverFitted(@TempDir Path folder) throws Exception {
+  void suggestedFixWorksForAValueThatNeverMatchedItsGenericType(@TempDir Path folder)
+      throws Exception {
     String source =
         SHARED.replace("#", "Integer")
             + "class Role extends Base { /*Role*/ }"

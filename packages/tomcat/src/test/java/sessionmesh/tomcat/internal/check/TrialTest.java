@@ -44,7 +44,7 @@ class TrialTest {
   }
 
   @Test
-  void countsWhatOnlyTheNewReleaseLosesWithoutShowingAnId() throws Exception {
+  void countsValuesThatOnlyTheNewReleaseCannotReadAndRedactsSessionIds() throws Exception {
     for (String id : List.of("one", "two")) {
       byte[] sealed = new Sealer(KEYS, true).seal(prefix + id, "a:of\n" + id, READABLE.get("a:x"));
       Clients.create(client, id, Map.of("a:of\n" + id, sealed));
@@ -62,7 +62,7 @@ class TrialTest {
   }
 
   @Test
-  void aLoginThatTheNewReleaseWouldRefuseCounts() throws Exception {
+  void reportsALoginThatTheNewReleaseWouldReject() throws Exception {
     Clients.create(client, "one", Map.of("p", "FORM\0ada".getBytes(UTF_8)));
     assertEquals(
         "unreadable 1 (principal) the login has no valid signature",
@@ -70,7 +70,7 @@ class TrialTest {
   }
 
   @Test
-  void aReleaseUnderAnotherNameLosesEachSessionOfTheSample() throws Exception {
+  void reportsEverySampledSessionIfTheApplicationNameChanges() throws Exception {
     for (String id : List.of("one", "two", "three")) Clients.create(client, id, READABLE);
     assertEquals(
         List.of(
@@ -82,7 +82,7 @@ class TrialTest {
   }
 
   @Test
-  void aSessionThatEndsMeanwhileDoesNotCount() throws Exception {
+  void skipsASessionThatEndsDuringTheCheck() throws Exception {
     Clients.create(client, "one", READABLE);
     link.beforeChunk(
         chunk -> {
@@ -93,7 +93,7 @@ class TrialTest {
   }
 
   @Test
-  void noReleasePassesWithoutAReadySidecar() throws Exception {
+  void checkFailsUnlessTheSidecarIsReady() throws Exception {
     link.cut();
     assertThrows(MeshUnavailableException.class, () -> run(null, 10));
     client = Cleanup.whenOver(new ScriptedSidecar(words -> List.of(0, 0, 0, 0)).open(false)).client;

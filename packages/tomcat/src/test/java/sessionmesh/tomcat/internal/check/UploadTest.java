@@ -33,7 +33,7 @@ class UploadTest {
   }
 
   @Test
-  void aSaveMakesNoCopyOfIt() throws Exception {
+  void savingAnUploadDoesNotDeleteItsTempFile() throws Exception {
     Release release = cart("");
     release.codec().snapshot(formWith(upload, release), null, false);
     release.codec().snapshot(formWith(upload, release), null, true);
@@ -41,7 +41,7 @@ class UploadTest {
   }
 
   @Test
-  void aSaveStillRefusesAValueBeyondTheLimits() throws Exception {
+  void valueWithAnUploadIsStillRejectedIfNestedTooDeeply() throws Exception {
     Release release = cart("");
     FutureTask<String> deep =
         new FutureTask<>(
@@ -58,7 +58,7 @@ class UploadTest {
   }
 
   @Test
-  void theCheckOfAReleaseMakesNoCopyOfIt() throws Exception {
+  void releaseCheckDoesNotDeleteAnUploadsTempFile() throws Exception {
     Release release = cart("int count;");
     byte[] stored = save(upload, release);
     assertEquals(Set.of(), release.read(stored).hidden.keySet());
@@ -69,7 +69,7 @@ class UploadTest {
   }
 
   @Test
-  void aSaveRepeatsATornWriteOfAnyOtherValue() throws Exception {
+  void valueWithoutAnUploadIsSerializedAgainAfterAConcurrentModification() throws Exception {
     Release release =
         cart(
             """
@@ -96,7 +96,7 @@ class UploadTest {
         "int count; enum Size { M } Size size;",
         "int count; enum Size { S } String size;"
       })
-  void theCheckReadsAllOfAnyOtherValue(String members) throws Exception {
+  void releaseCheckFullyDeserializesValuesWithoutAnUpload(String members) throws Exception {
     Release release = cart("int count; enum Size { S } Size size = Size.S;");
     Release next = cart(members);
     for (Object other : harmlessParts())

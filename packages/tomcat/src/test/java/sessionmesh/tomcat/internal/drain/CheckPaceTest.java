@@ -22,7 +22,8 @@ class CheckPaceTest {
     "a single request since, 0 2 4 6 8 60, 61, 53",
     "checks that are back, 0 2 4 6 8 600 602, 603, 0",
   })
-  void tellsSinceWhenRegularChecksAreMissing(String name, String checks, long now, long expected) {
+  void reportsHowLongRegularHealthChecksHaveBeenMissing(
+      String name, String checks, long now, long expected) {
     CheckPace pace = new CheckPace();
     for (String each : checks.split(" ")) {
       pace.note(Long.parseLong(each.replace("!", "")) * 1_000, !each.endsWith("!"));
@@ -31,7 +32,7 @@ class CheckPaceTest {
   }
 
   @Test
-  void followsABalancerThatAsksMoreOftenThanBefore() {
+  void adaptsWhenTheLoadBalancerShortensItsCheckInterval() {
     CheckPace pace = new CheckPace();
     for (long atMs = 0; atMs <= 70_000; atMs += atMs < 60_000 ? 10_000 : 1_000)
       pace.note(atMs, true);

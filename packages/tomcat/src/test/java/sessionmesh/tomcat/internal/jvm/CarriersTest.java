@@ -15,7 +15,7 @@ import sessionmesh.kit.Task;
 @ExtendWith(Cleanup.class)
 class CarriersTest {
   @Test
-  void anotherThreadMakesTheCallAndHandsItsOutcomeBack() throws Exception {
+  void callRunsOnAnotherThreadAndPropagatesItsResultOrException() throws Exception {
     assertEquals("session-mesh caller", call(() -> Thread.currentThread().getName()));
     Exception error =
         assertThrows(ExecutionException.class, () -> call(() -> Integer.valueOf("x")));

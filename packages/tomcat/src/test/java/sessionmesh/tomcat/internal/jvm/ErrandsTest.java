@@ -32,7 +32,7 @@ class ErrandsTest {
   }
 
   @Test
-  void workIsAwaitedBeyondThePatienceForLocks() {
+  void lockTimeoutDoesNotApplyToATaskThatIsMerelySlow() {
     Errand<String> errand =
         new Errand<>(
             () -> {
@@ -45,7 +45,7 @@ class ErrandsTest {
   }
 
   @Test
-  void aLockOfTheWaitingThreadIsRecognized() {
+  void detectsThatATaskNeedsALockHeldByTheWaitingThread() {
     Object lock = new Object();
     synchronized (lock) {
       Errand<Object> errand = needing(lock);
@@ -55,7 +55,7 @@ class ErrandsTest {
   }
 
   @Test
-  void aLockOfAnotherThreadIsAwaitedOnlyForAWhile() throws Exception {
+  void waitTimesOutIfATaskNeedsAnotherThreadsLock() throws Exception {
     Object lock = new Object();
     synchronized (lock) {
       assertFalse(others.submit(() -> needing(lock).await(50)).get());
@@ -73,7 +73,7 @@ class ErrandsTest {
   }
 
   @Test
-  void aHelperDoesNotInheritTheUserOfTheRequestThatStartsIt() {
+  void workerThreadDoesNotInheritThreadLocals() {
     ThreadLocal<String> user = new InheritableThreadLocal<>();
     user.set("ada");
     Errand<String> errand = new Errand<>(user::get);
@@ -93,7 +93,7 @@ class ErrandsTest {
   }
 
   @Test
-  void aRequestThatOutlastsItsApplicationRunsItsErrandItself() {
+  void taskRunsOnTheCallingThreadAfterTheExecutorIsClosed() {
     Errands closed = new Errands("closed");
     closed.close();
     Errands.Errand<Thread> errand = new Errands.Errand<>(Thread::currentThread);
@@ -103,7 +103,7 @@ class ErrandsTest {
   }
 
   @Test
-  void aHelperDoesNotKeepTheLoaderOfAnApplication() {
+  void workerThreadDoesNotRetainTheWebappClassLoader() {
     Errand<ClassLoader> errand = new Errand<>(() -> Thread.currentThread().getContextClassLoader());
     ClassLoader outer = Loaders.use(new ClassLoader() {});
     errands.start(errand);

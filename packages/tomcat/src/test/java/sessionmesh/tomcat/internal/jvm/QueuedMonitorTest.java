@@ -13,13 +13,13 @@ class QueuedMonitorTest {
   private final QueuedMonitor lock = new QueuedMonitor();
 
   @Test
-  void isReentrantAndFreeAfterAFailure() {
+  void lockIsReentrantAndReleasedAfterAnException() {
     assertThrows(NumberFormatException.class, () -> lock.call(() -> Integer.valueOf("none")));
     assertEquals("inner", lock.call(() -> lock.call(() -> "inner")));
   }
 
   @Test
-  void anotherThreadWaitsInsteadOfBlockingAndKeepsItsInterrupt() throws Exception {
+  void contendingThreadParksAndKeepsItsInterruptFlag() throws Exception {
     FutureTask<Boolean> other =
         new FutureTask<>(
             () -> {

@@ -173,7 +173,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyDoesNotJudgeWhatItCannotMeasure() {
+  void surveyReportsExcessiveNestingButNotALongFlatArray() {
     add("a", deep(1_001));
     add("b", IntStream.range(0, 5_000).boxed().toArray());
     assertEquals("{a=1 NESTED Object;}", findings());
@@ -181,14 +181,14 @@ class KeepTest {
 
   /** On a busy machine, the survey's own deadline for a value would come first. */
   @Test
-  void aTrialEndsAtTooManyObjects() {
+  void trialSerializationStopsAtTheObjectLimit() {
     TrialWrite trial = new TrialWrite(IntStream.range(0, 600_000).boxed().toArray());
     trial.run();
     assertEquals(TrialWrite.Reason.MANY, trial.reason);
   }
 
   @Test
-  void theSurveyNamesTheClassAtFault() {
+  void surveyReportsTheClassThatPreventsSerialization() {
     add("a", Arrays.asList(new Base(1)));
     add("b", Arrays.asList(new Child()));
     add("c", Arrays.asList(new Tolerant[0], new Throwing()));
@@ -207,7 +207,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyNamesOnlyAFieldThatHoldsTheObjectAtFault() {
+  void surveyReportsAFieldOnlyIfItHoldsTheUnserializableObject() {
     add("a", Arrays.asList(new Bean("tea"), new SubBean(new Object())));
     add("b", Arrays.asList(new Bean("tea"), new Object()));
     Map<String, String> fields = new TreeMap<>();
@@ -235,7 +235,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyPassesWhatCanBeShared() {
+  void surveyReportsNothingForShareableAttributes() {
     add("a", new Tolerant());
     add("b", Collections.synchronizedMap(Collections.singletonMap(TimeUnit.DAYS, new Vector<>())));
     add("org.apache.tomcat.websocket.server.WsHttpSessionBindingListener", new Object());
@@ -243,7 +243,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyDoesNotJudgeALockedValueButGoesOn() {
+  void surveyReportsALockedValueAsBusyAndContinues() {
     Locking held = new Locking();
     for (int count = 0; count < 5; count++) add("a", held).setAttribute("b", new Base(1));
     add("c", new Locking());
@@ -253,7 +253,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyHidesANameThatWasMadeForOneSessionEvenInASecondRun() {
+  void surveyRedactsDynamicallyBuiltAttributeNamesEvenOnASecondRun() {
     String ofCode = Base.class.getSimpleName() + ".KEY";
     for (int count = 0; count < 2; count++)
       add(ofCode, new Child()).setAttribute(String.join("@", "ada", "example.com"), new Base(1));
@@ -271,14 +271,14 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyBoundsItsFindings() {
+  void surveyReportsAtMostFiftyFindings() {
     for (int count = 0; count < 60; count++) add(("bean" + count).intern(), new Object());
     assertEquals(50, survey().findings.size());
     assertTrue(survey().hasMore);
   }
 
   @Test
-  void aBadValueCostsOnlyItself() throws Exception {
+  void exportOmitsAnUnserializableAttributeAndKeepsTheRestOfTheSession() throws Exception {
     Map<String, String> types = new TreeMap<>();
     for (Object bad :
         Arrays.asList(
@@ -305,7 +305,7 @@ class KeepTest {
   }
 
   @Test
-  void eachKindOfBadValueIsNoticedAlone() throws Exception {
+  void exportDetectsEachKindOfSerializationFailureOnItsOwn() throws Exception {
     for (Object bad :
         Arrays.asList(
             new Base(1), new Bean(new Base(1)), new Child(), new Throwing(), deep(100_000))) {
@@ -321,7 +321,7 @@ class KeepTest {
   }
 
   @Test
-  void theSecondFileOfAnotherStopIsDeletedUnread() throws IOException {
+  void fallbackSessionFileFromAnotherShutdownIsDeletedUnread() throws IOException {
     add("cart", "tea");
     stop();
     Files.setLastModifiedTime(plain, FileTime.fromMillis(0));
@@ -334,7 +334,7 @@ class KeepTest {
   }
 
   @Test
-  void aSecondFileThatAKillLeavesUnfinishedIsDeletedUnread() throws IOException {
+  void truncatedFallbackSessionFileIsDeletedUnread() throws IOException {
     Witness witness = new Witness(PackedFile.beside(plain));
     add("cart", new Bean(new Base(1)));
     add("cart", Arrays.asList(new byte[100_000], witness));

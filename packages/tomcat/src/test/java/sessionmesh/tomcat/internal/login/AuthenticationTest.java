@@ -80,7 +80,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void theNotesOfAFormLoginArriveAndLeave() {
+  void formLoginNotesAreReplicatedAndCleared() {
     SavedRequest request = new SavedRequest();
     request.setRequestURI("/secure");
     one.session.setNote(Constants.FORM_REQUEST_NOTE, request);
@@ -98,7 +98,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aSecondLoadDoesNotHideALogoutThatIsNotShownYet() {
+  void secondLoadDoesNotDiscardAPendingRemoteLogout() {
     two.load(loginOf("ada"));
     assertEquals(new Member("ada"), two.session.getPrincipal());
     two.receive(Map.of());
@@ -115,7 +115,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aSaveDoesNotUndoALogoutThatIsNotShownYet() {
+  void saveDoesNotUndoAPendingRemoteLogout() {
     two.load(loginOf("ada"));
     Authentication.Fields before = two.login.fields();
     assertTrue(two.login.isCurrent(before));
@@ -125,14 +125,14 @@ class AuthenticationTest {
   }
 
   @Test
-  void aLoginDuringASaveOutdatesItsFields() {
+  void loginDuringASaveMarksTheCapturedFieldsAsOutdated() {
     Authentication.Fields before = one.login.fields();
     one.session.setPrincipal(new Member("ada"));
     assertFalse(one.login.isCurrent(before));
   }
 
   @Test
-  void anUnsavedLoginOutlastsAnotherChangeButNotAnUndo() {
+  void unsavedLoginSurvivesARemoteChangeButNotARollback() {
     one.session.setNote(SignOn.NOTE, "sso");
     two.session.setPrincipal(new Member("bob"));
     two.load(one.save());
@@ -143,14 +143,14 @@ class AuthenticationTest {
   }
 
   @Test
-  void aNoteUnderAnotherKeyIsHiddenAndNotRemoved() {
+  void noteEncryptedWithAnotherKeyIsHiddenButNotRemoved() {
     two.load(Map.of("s", new Sealer(List.of("another key"), true).seal("key", "s", new byte[1])));
     assertNull(two.session.getNote(SignOn.NOTE));
     assertFalse(two.login.fields().bytes.containsKey("s"));
   }
 
   @Test
-  void aSavedRequestThatCannotTravelIsDroppedWithAWarning() {
+  void unserializableOrCorruptSavedRequestIsDroppedWithAWarning() {
     Logs logs = new Logs();
     SavedRequest request = new SavedRequest();
     request.addCookie(new ForeignCookie());

@@ -54,7 +54,7 @@ class LoginCodecTest {
   }
 
   @Test
-  void anUnsignedLoginCountsOnlyWhereThatIsAllowed() {
+  void unsignedLoginIsAcceptedOnlyInLenientMode() {
     Logs logs = new Logs();
     Map<String, byte[]> fields = stored(keyless, ada);
     assertEquals("ada", userIn(lenient, fields, "old").getName());
@@ -75,7 +75,7 @@ class LoginCodecTest {
   }
 
   @Test
-  void aSignedLoginCountsOnlyUnderTheIdThatItWasMovedTo() {
+  void signedLoginIsValidOnlyUnderItsCurrentSessionId() {
     Map<String, byte[]> fields = stored(strict, ada);
     assertNull(userIn(strict, fields, "new"));
     strict.move(fields, "old", "new");
@@ -84,7 +84,7 @@ class LoginCodecTest {
   }
 
   @Test
-  void anAlteredLoginIsRefusedBeforeAndAfterANewId() {
+  void tamperedLoginIsRejectedBeforeAndAfterAnIdChange() {
     Map<String, byte[]> fields = stored(lenient, ada);
     fields.put("p", "FORM\0ada\0admin".getBytes(StandardCharsets.UTF_8));
     assertNull(userIn(lenient, fields, "old"));
@@ -110,13 +110,13 @@ class LoginCodecTest {
   }
 
   @Test
-  void anApplicationsPrincipalReturnsWhole() {
+  void customPrincipalSurvivesARoundTrip() {
     Member member = new Member("ada", 7);
     assertEquals(member, userIn(strict, stored(strict, member), "old"));
   }
 
   @Test
-  void aWrappedPrincipalReturnsWithoutThePassword() {
+  void wrappedPrincipalIsStoredWithoutThePassword() {
     Member member = new Member("ada", 7);
     Map<String, byte[]> fields = stored(strict, Principals.generic("ada", member, "user"));
     assertEquals(member, ((GenericPrincipal) userIn(strict, fields, "old")).getUserPrincipal());
@@ -142,7 +142,7 @@ class LoginCodecTest {
   }
 
   @Test
-  void aLogoutByAJarThatKnowsOnlyTheTextEndsTheObjectToo() {
+  void logoutByAnOlderJarAlsoHidesTheSerializedPrincipal() {
     Map<String, byte[]> fields = stored(keyless, Principals.generic("ada", new Member("ada", 7)));
     fields.remove("p");
     assertNull(userIn(keyless, fields, "old"));

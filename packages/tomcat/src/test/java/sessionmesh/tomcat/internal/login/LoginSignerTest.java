@@ -15,7 +15,7 @@ class LoginSignerTest {
   private final byte[] signature = signer.sign("here", USER, null);
 
   @Test
-  void eachKeyIsAccepted() {
+  void signatureFromAnyConfiguredKeyIsAccepted() {
     LoginSigner rotated = new LoginSigner(Arrays.asList("new key", "old key"));
     assertEquals(Verdict.SIGNED, rotated.check("here", USER, null, signature));
     assertEquals(
@@ -23,14 +23,14 @@ class LoginSignerTest {
   }
 
   @Test
-  void aChangeOfEitherFieldIsNoticed() {
+  void tamperingWithEitherSignedFieldIsDetected() {
     assertEquals(Verdict.ALTERED, signer.check("here", new byte[] {1, 2, 3}, null, signature));
     assertEquals(Verdict.ALTERED, signer.check("here", USER, new byte[0], signature));
     assertEquals(Verdict.ALTERED, signer.check("here", null, USER, signature));
   }
 
   @Test
-  void aSignatureSaysNothingAboutAnotherSession() {
+  void signatureIsNotValidForAnotherSession() {
     assertEquals(Verdict.UNSIGNED, signer.check("there", USER, null, signature));
     assertEquals(Verdict.UNSIGNED, signer.check("here", USER, null, new byte[0]));
   }

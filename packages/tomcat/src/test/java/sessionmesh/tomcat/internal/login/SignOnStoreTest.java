@@ -49,7 +49,7 @@ class SignOnStoreTest {
   }
 
   @Test
-  void aLogoutBetweenItsReadAndItsWriteEndsItForThatRequest() {
+  void joiningASignOnDetectsALogoutSinceItWasRead() {
     SignOn slow = read();
     assertTrue(slow.isFound());
     read().logOut(null);
@@ -69,7 +69,7 @@ class SignOnStoreTest {
   }
 
   @Test
-  void itMovesToItsNewUserAlsoInTheIndex() {
+  void changingTheSignOnsUserUpdatesTheIndex() {
     SignOnIndex index = new SignOnIndex(client);
     assertEquals(List.of("sso"), index.idsOf("ada"));
     read().setUser(Principals.generic("bob", null), "BASIC");
@@ -80,7 +80,7 @@ class SignOnStoreTest {
 
   /** A new date would let it escape a logout that this machine has yet to hear of. */
   @Test
-  void onlyANewUserIsDated() {
+  void indexEntryIsNotRewrittenForTheSameOrAnEmptyUser() {
     byte[] entry = client.field("sso", OpenFields.USER);
     Change change = new Change();
     for (String user : Arrays.asList("ada", "", null))
@@ -89,12 +89,12 @@ class SignOnStoreTest {
   }
 
   @Test
-  void itIsMarkedForTheReserveOfAFullSidecar() {
+  void signOnIsMarkedToUseTheReservedMemoryOfAFullSidecar() {
     Assertions.assertNotNull(client.field("sso", Renames.FORMER_IDS));
   }
 
   @Test
-  void itDropsEndedSessionsOnlyWhenItFindsALiveOne() {
+  void endedSessionsArePrunedOnlyWhenALiveOneIsFound() {
     List<String> names = List.of("a", "b", "c", "d", "e", "f");
     for (String each : names) join(each, false);
     assertFalse(read().hasLiveSession());
@@ -117,7 +117,7 @@ class SignOnStoreTest {
   }
 
   @Test
-  void aSecondJoinWritesOnlyALongerIdleTime() throws Exception {
+  void joiningAgainWritesOnlyIfTheIdleTimeoutGrew() throws Exception {
     join("a", true);
     session.setMaxInactiveInterval(7_200);
     read().join(session, prefix + "a");
@@ -129,7 +129,7 @@ class SignOnStoreTest {
   }
 
   @Test
-  void anOutageFailsTheRequestOrLeavesItUnknown() throws Exception {
+  void outageThrowsOrReportsAnUnknownSignOnDependingOnTheErrorMode() throws Exception {
     SignOn known = read();
     link.cut();
     assertThrows(MeshUnavailableException.class, this::read);

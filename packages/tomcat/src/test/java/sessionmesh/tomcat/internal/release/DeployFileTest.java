@@ -30,13 +30,13 @@ class DeployFileTest {
   }
 
   @Test
-  void ordersEndWhenTheCommandStopsWriting() throws IOException {
+  void instructionsExpireWhenTheDeployCommandStopsUpdatingTheFile() throws IOException {
     assertEquals("go", written(0, "stop=wait", "", "stop=go").orders().get("stop"));
     assertTrue(written(60_000, "context=/shop").orders().isEmpty());
   }
 
   @Test
-  void anOldVersionStaysOnlyWhileALaterOneIsTested() throws IOException {
+  void oldVersionIsKeptOnlyWhileANewerOneIsBeingDeployed() throws IOException {
     StandardHost host =
         new StandardHost() {
           @Override
@@ -59,7 +59,7 @@ class DeployFileTest {
   }
 
   @Test
-  void detachesLinksOnlyAtTheStopThatADeadCommandWasWaitingFor() throws IOException {
+  void removesSymlinksOnlyAtTheStopThatAnAbandonedDeployWasWaitingFor() throws IOException {
     Path shop = Files.createDirectory(webapps.resolve("shop"));
     Path outside = Files.createDirectories(webapps.resolve("outside/photos"));
     Path link = Files.createSymbolicLink(shop.resolve("media"), outside.getParent());
@@ -72,12 +72,12 @@ class DeployFileTest {
   }
 
   @Test
-  void aHugeFileOrdersNothing() throws IOException {
+  void oversizedDeployFileIsIgnored() throws IOException {
     assertTrue(written(0, "context=/shop", "#".repeat(1 << 20)).orders().isEmpty());
   }
 
   @Test
-  void anInterruptEndsAPauseAndIsKept() throws Exception {
+  void interruptEndsAPauseAndPreservesTheInterruptFlag() throws Exception {
     DeployFile file = written(0, "context=/shop", "stop=wait");
     Task<Boolean> stop =
         Task.call(
@@ -91,7 +91,7 @@ class DeployFileTest {
   }
 
   @Test
-  void warnsIfItCannotLookForLinks() throws IOException {
+  void warnsIfTheSearchForSymlinksFails() throws IOException {
     Logs logs = new Logs();
     written(60_000, "before=a", "stop=wait")
         .detachLinksIfAbandoned("a", webapps.resolve("missing").toFile());

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class OverlapsTest {
   @Test
-  void keepsTheEightNamesThatOverlappedLast() {
+  void keepsTheEightMostRecentlyConflictingAttributeNames() {
     Overlaps overlaps = new Overlaps();
     overlaps.add(List.of("a", "b", "c", "d", "e", "f", "g", "h"));
     overlaps.add(List.of("a", "i"));

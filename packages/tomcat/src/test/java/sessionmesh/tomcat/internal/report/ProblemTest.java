@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ProblemTest {
   @Test
-  void noValueBreaksTheLineOfAnyMessage() {
+  void argumentsCannotInjectControlCharactersIntoAnyMessage() {
     Object[] values = new Object[10];
     Arrays.fill(values, new IOException("a\r\nSEVERE\u0085\u2028\u2029\u001b[2K"));
     for (Problem each : Problem.values()) {
@@ -17,7 +17,7 @@ class ProblemTest {
   }
 
   @Test
-  void aNameStaysRecognizable() {
+  void attributeNameIsEscapedButOtherwisePrintedLiterally() {
     String message = Problem.SM_TOMCAT_NOT_SERIALIZABLE.message("größe\n%s {reason} $1", null);
     assertTrue(message.contains("\"größe\\n%s {reason} $1\": null"), message);
   }

@@ -17,7 +17,7 @@ class UsageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aRequestThatOnlyFoundTheSessionHoldsItUntilItEnds(boolean asksForOthers) {
+  void sessionIsInUseUntilTheRequestThatLookedItUpEnds(boolean asksForOthers) {
     BooleanSupplier isHeld = asksForOthers ? () -> usage.isHeldByOthers(null) : usage::isHeld;
     usage.addUncounted(visit);
     assertTrue(isHeld.getAsBoolean());

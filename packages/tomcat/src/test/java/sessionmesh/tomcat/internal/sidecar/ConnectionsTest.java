@@ -58,7 +58,7 @@ class ConnectionsTest {
     "HTTP, not a RESP2 reply",
     "'', closed the connection"
   })
-  void aBrokenReplyIsRefused(String reply, String reason) throws Exception {
+  void malformedReplyIsRejected(String reply, String reason) throws Exception {
     RespConnection connection = Cleanup.whenOver(new RespConnection(address, PATIENT));
     Task<?> call = Task.call(() -> connection.call(PING, MS, () -> 0));
     answer(accept(), "PING", reply.replace("LONG", "x".repeat(66_000))).shutdownOutput();
@@ -66,7 +66,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aConnectionLogsInOnceAndIsKeptUntilThePoolCloses() throws Exception {
+  void connectionAuthenticatesOnceAndIsReusedUntilThePoolCloses() throws Exception {
     RespPool pool = new RespPool(address, "sesame", PATIENT);
     Task<?> calls = Task.call(() -> Arrays.asList(pool.call(PING), pool.call(PING)));
     Socket socket = answer(accept(), "AUTH sesame", "+OK|");
@@ -89,7 +89,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aConnectionThatSaysTooMuchOrNonsenseIsReplaced() throws Exception {
+  void connectionIsReplacedAfterAnExtraOrMalformedReply() throws Exception {
     RespPool pool = new RespPool(address, "", PATIENT);
     Cleanup.whenOver(pool::close);
     Task<?> calls = Task.call(() -> List.of(pool.call(PING), pool.call(PING)));
@@ -105,7 +105,8 @@ class ConnectionsTest {
     "ERR unknown command, 1, SM_TOMCAT_OLD_SIDECAR",
     "TOOLATE, 2, SM_TOMCAT_BUSY"
   })
-  void eachRefusalHasItsOwnProblem(String refusal, int tries, String problem) throws Exception {
+  void eachErrorReplyMapsToItsOwnErrorCode(String refusal, int tries, String problem)
+      throws Exception {
     RespPool pool = new RespPool(address, "", PATIENT);
     Cleanup.whenOver(pool::close);
     Task<?> call = Task.call(() -> pool.call(PING));
@@ -115,7 +116,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void theSocketForSignalsLogsInOnceAndNeverBlocks() throws Exception {
+  void notificationSocketAuthenticatesOnceAndNeverBlocks() throws Exception {
     SignalSocket signals = new SignalSocket(address, "sesame");
     Patience.until("it is connected", signals::connect);
     assertTrue(signals.connect());
@@ -128,7 +129,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void anApplicationsStopClosesBothOfItsPools() throws Exception {
+  void closingTheClientClosesBothConnectionPools() throws Exception {
     Sidecar sidecar = new Sidecar(address, "", PATIENT, "", ScriptedSidecar.NO_SEAL, false);
     List<Socket> sockets = new ArrayList<>();
     for (MeshClient each : List.of(sidecar.client, sidecar.impatient)) {
@@ -161,7 +162,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void anInterruptEndsTheWaitForARestartAndIsKept() throws Exception {
+  void interruptEndsTheReconnectWaitAndPreservesTheInterruptFlag() throws Exception {
     InetSocketAddress closing = new InetSocketAddress(address.getAddress(), new Link().port());
     RespPool pool = new RespPool(closing, "", new Timeouts(MS, MS, MS));
     Thread.currentThread().interrupt();

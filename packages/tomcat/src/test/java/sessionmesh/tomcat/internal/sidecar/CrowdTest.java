@@ -49,7 +49,7 @@ class CrowdTest {
   }
 
   @Test
-  void aBusySidecarFailsNoCallAndGetsFewConnections() throws Exception {
+  void slowSidecarServesAllConcurrentCallsOverFewConnections() throws Exception {
     ExecutorService loop = Executors.newSingleThreadExecutor();
     listen(
         command ->
@@ -65,14 +65,14 @@ class CrowdTest {
   }
 
   @Test
-  void aCallIsToldOfItsTurnBeforeTheSidecarGetsIt() throws Exception {
+  void sendCallbackRunsBeforeTheSidecarReceivesTheCommand() throws Exception {
     AtomicInteger turns = new AtomicInteger();
     listen(command -> ":" + turns.get());
     assertEquals(1L, pool.send(List.of(new byte[] {'X'}), false, turns::incrementAndGet));
   }
 
   @Test
-  void callsThatWaitForAPeerHoldNoOthersUpAndOutlastTheTimeout() throws Exception {
+  void callsWaitingForAPeerNeitherBlockOthersNorTimeOut() throws Exception {
     CountDownLatch arrived = new CountDownLatch(THREADS);
     listen(
         command -> {
@@ -92,7 +92,7 @@ class CrowdTest {
   }
 
   @Test
-  void aLoneCallOutlastsTheTimeoutWhileTheSidecarAnswersBackgroundWork() throws Exception {
+  void slowCallDoesNotTimeOutWhileTheSidecarAnswersBackgroundCalls() throws Exception {
     listen(
         command -> {
           if ("LOAD".equals(command)) released.await();
@@ -110,7 +110,7 @@ class CrowdTest {
   }
 
   @Test
-  void aFrozenSidecarCostsEachCallOneTimeout() throws Exception {
+  void concurrentCallsToAFrozenSidecarTimeOutTogether() throws Exception {
     listen(
         command -> {
           released.await();
@@ -127,7 +127,7 @@ class CrowdTest {
   }
 
   @Test
-  void aWriteThatCameTooLateIsSentOnceMore() throws IOException {
+  void writeRejectedAsTooLateIsRetriedOnce() throws IOException {
     AtomicInteger count = new AtomicInteger();
     listen(command -> count.incrementAndGet() == 2 ? ":1" : "-TOOLATE");
     assertEquals("1", call("SAVE"));

@@ -79,13 +79,14 @@ class LeasesTest {
         "the list has another type      | change; say *1 $100 | false",
         "the application has stopped    | close | false",
       })
-  void holdsOnlyWithoutDoubt(String name, String steps, boolean holds) {
+  void leaseIsValidOnlyWhileNoRevocationCanHaveBeenMissed(
+      String name, String steps, boolean holds) {
     play(steps);
     assertEquals(holds, holds(lease), name);
   }
 
   @Test
-  void trustCountsFromWhenTheCommandLeavesTheQueue() {
+  void leaseTrustPeriodStartsWhenTheCommandLeavesTheQueue() {
     Lease queued = leases.next(null, NO_COOKIES);
     play("pass 500");
     queued.noteAsking();
@@ -116,7 +117,7 @@ class LeasesTest {
         "say -ERR; poll; pass 60000              | 2",
         "close; pass 60000                       | 1",
       })
-  void asksForTheListOnlyWhenItIsDue(String steps, int count) {
+  void requestsForRevokedLeasesAreRateLimited(String steps, int count) {
     play(steps + "; poll");
     assertEquals(Collections.nCopies(count, "MESH.WATCH 4711 LONG"), signals.sent);
   }
@@ -131,7 +132,7 @@ class LeasesTest {
     "a1, b1, false",
     "a1, a1 b1, false"
   })
-  void coversOnlyTheVersionCookiesThatTheSidecarHasChecked(
+  void leaseCoversOnlyVersionCookiesThatTheSidecarHasChecked(
       String checked, String brought, boolean holds) {
     Lease own = leases.next(null, cookies(checked));
     own.grant(1_000);
@@ -140,7 +141,8 @@ class LeasesTest {
 
   @ParameterizedTest(name = "{1} ms, granted after {0} ms: {2}")
   @CsvSource({"0, 0, false", "49, 50, true", "50, 50, false", "99, 1000, true", "100, 1000, false"})
-  void aGrantCountsFromTheQuestion(long answerMs, long durationMs, boolean holds) {
+  void leaseDurationIsMeasuredFromTheRequestNotTheReply(
+      long answerMs, long durationMs, boolean holds) {
     Lease own = leases.next(null, NO_COOKIES);
     assertFalse(holds(own));
     clock.pass(answerMs);
@@ -149,7 +151,7 @@ class LeasesTest {
   }
 
   @Test
-  void aFirstLeaseThatIsRefusedDoesNotHold() {
+  void refusedFirstLeaseIsNotValid() {
     try (Sidecar sidecar = new ScriptedSidecar(this::onReport).open(true)) {
       Lease first = sidecar.leases.next(null, NO_COOKIES);
       first.grant(0);
@@ -158,7 +160,7 @@ class LeasesTest {
   }
 
   @Test
-  void aLeaseThatEndsBeforeItsGrantArrivesStaysEnded() {
+  void leaseRevokedBeforeItsGrantArrivesStaysInvalid() {
     lease = leases.next(null, NO_COOKIES);
     play("change; say *2 :100 :OWN; poll");
     lease.grant(1_000);
@@ -166,7 +168,7 @@ class LeasesTest {
   }
 
   @Test
-  void aGrantDoesNotVouchForSignalsThatWereReadBeforeIt() {
+  void grantOfAnotherLeaseDoesNotHideAnUnreadChangeNotification() {
     clock.pass(100);
     Lease other = leases.next(null, NO_COOKIES);
     signals.afterRead =
@@ -190,7 +192,7 @@ class LeasesTest {
   }
 
   @Test
-  void theOldestLeaseEndsAtTheLimit() {
+  void oldestLeaseIsEvictedAtTheLimit() {
     for (int count = 1; count < 65_536; count++) granted(1_000);
     assertTrue(holds(lease));
     assertTrue(holds(granted(1_000)));
@@ -198,7 +200,7 @@ class LeasesTest {
   }
 
   @Test
-  void aLeaseNamesItsConnectionAndTheOneThatItReplaces() {
+  void leaseCarriesItsConnectionsPortAndThePreviousLeaseNumber() {
     Lease next = leases.next(lease, NO_COOKIES);
     assertEquals(ScriptedSignals.PORT, next.port);
     assertEquals(lease.number, next.previous);
@@ -238,13 +240,13 @@ class LeasesTest {
         "down; poll; report; up; report    | 1",
         "useDuringReport; poll; report; close | 2",
       })
-  void noUseGoesUnreported(String steps, int count) {
+  void everyLeaseUseIsReportedDespiteAnOutageOrShutdown(String steps, int count) {
     play(steps);
     assertEquals(count, reported.size());
   }
 
   @Test
-  void aUseThatCannotBeReportedAsksTheSidecar() {
+  void leaseIsNotUsedWhenTheReportQueueIsFullOrStopped() {
     synchronized (reports) {
       for (int id = 0; id < 65_536; id++) assertTrue(leases.use("s" + id, lease, NO_COOKIES));
       assertFalse(holds(lease));

@@ -37,7 +37,7 @@ class MeshClientTest {
   }
 
   @Test
-  void aReplyOfAnotherShapeIsAnOutageButAFaultOfOursIsNot() {
+  void malformedReplyCountsAsAnOutageButAnInternalExceptionDoesNot() {
     assertThrows(MeshUnavailableException.class, () -> logOut("*2\r\n:1\r\n$-1\r\n"));
     MeshClient broken = new MeshClient(null, "tomcat:/:", null);
     assertThrows(NullPointerException.class, () -> broken.destroy("id", false));

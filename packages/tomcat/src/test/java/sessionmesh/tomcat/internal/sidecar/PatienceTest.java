@@ -24,7 +24,8 @@ class PatienceTest {
         "it was back before it restarted   | 2000 | down answer gone | 12000",
         "there is no time-out              | 0    | 60000 | 2147483647",
       })
-  void waitsWhileTheSidecarMakesProgress(String name, int timeoutMs, String steps, int leftMs) {
+  void timeoutIsExtendedWhileTheSidecarMakesProgress(
+      String name, int timeoutMs, String steps, int leftMs) {
     ManualClock clock = new ManualClock();
     Patience patience = new Patience(new Timeouts(500, timeoutMs, 10_000), clock);
     clock.pass(60_000);

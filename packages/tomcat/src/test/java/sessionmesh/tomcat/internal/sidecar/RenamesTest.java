@@ -15,12 +15,12 @@ import sessionmesh.kit.Cleanup;
 @ExtendWith(Cleanup.class)
 class RenamesTest {
   @Test
-  void aListHasEachIdOnceAndTheNewestFirst() {
+  void idListHasNoDuplicatesAndPutsTheNewestFirst() {
     assertEquals(List.of("b", "a"), Renames.idsIn(Renames.withId("a b".getBytes(UTF_8), "b")));
   }
 
   @Test
-  void twoSessionsFromOneIdNameOnlyEachOther() throws Exception {
+  void twoSessionsRenamedFromTheSameIdReferenceEachOther() throws Exception {
     MeshClient client = Clients.at(sessionmesh.kit.Sidecar.shared(0).port, UUID.randomUUID() + ":");
     for (String id : List.of("a", "b")) {
       Clients.create(client, id, Map.of());

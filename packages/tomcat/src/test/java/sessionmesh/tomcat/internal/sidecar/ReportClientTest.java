@@ -33,7 +33,7 @@ class ReportClientTest {
   }
 
   @Test
-  void anotherRefusalIsNotBlamedOnItsAge() throws IOException {
+  void otherErrorsAreNotReportedAsAnOutdatedSidecar() throws IOException {
     assertTrue(reportTwice("-ERR no such instance").contains("SM_TOMCAT_REFUSED"));
     assertEquals(List.of(), logs.with(CODE));
   }

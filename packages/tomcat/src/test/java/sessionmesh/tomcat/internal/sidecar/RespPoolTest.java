@@ -21,7 +21,7 @@ class RespPoolTest {
   }
 
   @Test
-  void aSidecarThatIsOnlySilentGetsNoMoreThanTheTimeout() {
+  void callToAnUnresponsiveSidecarFailsAfterTheTimeout() {
     assertThrows(MeshUnavailableException.class, () -> callLateSidecar(false));
   }
 

@@ -29,7 +29,7 @@ class TurnsTest {
   }
 
   @Test
-  void furtherCallsGoInTheOrderOfTheirArrival() throws Exception {
+  void queuedCallsProceedInArrivalOrder() throws Exception {
     FutureTask<Boolean> first = queue(Assertions::fail, false);
     FutureTask<Boolean> second = queue(Assertions::fail, true);
     assertFalse(first.isDone());
@@ -42,8 +42,8 @@ class TurnsTest {
 
   @ParameterizedTest(name = "calls of {0} ms, a ping of {1} ms: {2}")
   @CsvSource({"10, 1, true", "100, 10, true", "60, 10, false", "1000, 500, false"})
-  void callsLoseTheirTurnsUnlessTheSidecarItselfIsSlow(int callMs, int pingMs, boolean isFreed)
-      throws Exception {
+  void slowCallsReleaseTheirPermitsUnlessTheSidecarItselfIsSlow(
+      int callMs, int pingMs, boolean isFreed) throws Exception {
     clock.pass(callMs);
     FutureTask<Boolean> next = queue(() -> clock.pass(pingMs), false);
     assertEquals(isFreed, next.isDone());
@@ -52,7 +52,7 @@ class TurnsTest {
   }
 
   @Test
-  void aCallWhosePingFailsLeavesTheLine() throws Exception {
+  void callLeavesTheQueueIfItsPingFails() throws Exception {
     clock.pass(10);
     assertThrows(
         IOException.class,

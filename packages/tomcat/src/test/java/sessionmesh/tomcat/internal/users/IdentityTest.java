@@ -21,7 +21,7 @@ import org.springframework.security.web.authentication.switchuser.SwitchUserGran
 
 class IdentityTest {
   @Test
-  void aNameIsATextANumberOrAUuid() {
+  void userNameMayBeAStringANumberOrAUuid() {
     for (Object each : List.of("ann", 42, new UUID(1, 2))) {
       assertEquals(each.toString(), Identity.nameOf(each));
     }
@@ -30,19 +30,19 @@ class IdentityTest {
   }
 
   @Test
-  void anEmptyOrMissingNameIsNobody() {
+  void emptyOrNullNameMeansNoUser() {
     assertNull(Identity.of("", null).user);
     assertNull(Identity.of(null, null).user);
     assertEquals("bob", bobSwitchedFrom("").actor.user);
   }
 
   @Test
-  void withoutTheOptionNoAttributeNamesTheUser() {
+  void attributesAreIgnoredUnlessUserAttributeIsConfigured() {
     assertEquals("ann", Identity.of(name -> "bob", "", () -> "ann").user);
   }
 
   @Test
-  void findsTheActingUserBehindOtherAuthorities() {
+  void findsTheImpersonatingUserAmongOtherAuthorities() {
     assertEquals("ann", bobSwitchedFrom("ann").actor.user);
   }
 
@@ -59,19 +59,19 @@ class IdentityTest {
   }
 
   @Test
-  void aTokenForSeveralClientsAndWithoutASidHasOneAliasAtItsAuthorizedParty() {
+  void oidcTokenWithSeveralAudiencesAndNoSidIsIndexedUnderItsAuthorizedParty() {
     Map<String, Object> claims =
         Map.of("iss", "provider", "aud", List.of("api", "shop"), "azp", "shop", "sub", "ann");
     assertAliasAtShop(claims);
   }
 
   @Test
-  void aTokenForOneClientHasItsAliasAtThatClient() {
+  void oidcTokenWithOneAudienceIsIndexedUnderThatClient() {
     assertAliasAtShop(Map.of("iss", "provider", "aud", List.of("shop"), "sub", "ann"));
   }
 
   @Test
-  void readsAContextThatHasInterfacesOfItsOwn() {
+  void readsASecurityContextSubclassWithAdditionalInterfaces() {
     class OwnContext extends SecurityContextImpl implements EventListener {}
     OwnContext context = new OwnContext();
     context.setAuthentication(new TestingAuthenticationToken("ann", null));

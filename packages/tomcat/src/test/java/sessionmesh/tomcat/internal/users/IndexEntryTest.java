@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class IndexEntryTest {
   @Test
-  void itHasEveryNameOfTheLoginWithTheCurrentUserLast() {
+  void entryListsEveryNameOfTheLoginWithTheCurrentUserLast() {
     Names ann = new Names(List.of("ann"), List.of("sid1"));
     Names bob = new Names(List.of("bob"), List.of("sid2"));
     Names cid = new Names(List.of("cid"), List.of("sid3"));

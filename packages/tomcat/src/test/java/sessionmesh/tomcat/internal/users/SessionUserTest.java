@@ -63,7 +63,12 @@ class SessionUserTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvFileSource(resources = "/session-user.csv", delimiter = '|')
-  void decides(String name, String steps, String facts) {
+  void eachLoginScenarioProducesTheExpectedRegistrationAndIndexEntry(
+      String name, String steps, String facts) {
+    assertScenario(name, steps, facts);
+  }
+
+  private void assertScenario(String name, String steps, String facts) {
     session.setId("s1", false);
     session.setCreationTime(1);
     for (String step : steps.split("; ")) {
@@ -80,12 +85,12 @@ class SessionUserTest {
   @ValueSource(strings = {"nodeFull", "sessionFull"})
   void warnsOfALoginThatItCannotIndex(String reason) {
     Logs logs = new Logs();
-    decides(reason, "user ann; oldSave; load " + reason, "indexed=false");
+    assertScenario(reason, "user ann; oldSave; load " + reason, "indexed=false");
     assertEquals(1, logs.with("SM_TOMCAT_USER_UNLISTED").size());
   }
 
   @Test
-  void warnsOfAUserAttributeThatIsNoName() {
+  void warnsIfTheUserAttributeHasAnUnsupportedType() {
     Logs logs = new Logs();
     assertNull(
         new SessionUser(index, session, content, name -> List.of(), new Warnings())
@@ -95,8 +100,8 @@ class SessionUserTest {
   }
 
   @Test
-  void aSiblingKeepsItsUserOnlyIfTheOtherSessionHasThatUser() {
-    decides("a login", "set a:x 1; login ann", "asAnn=true");
+  void duplicateSessionKeepsItsUserOnlyIfTheOtherSessionHasTheSameUser() {
+    assertScenario("a login", "set a:x 1; login ann", "asAnn=true");
     Map<String, byte[]> fields = new HashMap<>(stored);
     assertFalse(user.dropUnlessIn(stored, fields));
     assertEquals(stored, fields);
@@ -106,14 +111,14 @@ class SessionUserTest {
 
   @Test
   void aLoginWhoseSaveHasFailedIsForgotten() {
-    decides("a login", "register ann", "asAnn=true");
+    assertScenario("a login", "register ann", "asAnn=true");
     user.onUndone();
     assertFalse(user.isRegistered());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"register ann", "provider ann,sid1"})
-  void aLoginAfterARequestsLastSaveNeedsAnother(String step) {
+  void loginAfterARequestsFinalSaveRequiresAnotherSave(String step) {
     Visit visit = new Visit(() -> false);
     content.enter(visit);
     visit.isDone = true;
@@ -122,9 +127,9 @@ class SessionUserTest {
   }
 
   @Test
-  void tomcatsOwnLoginIsIndexed() {
+  void containerManagedLoginIsIndexed() {
     session.setPrincipal(() -> "ann");
-    decides("a principal", "set p ann; save", "index=ann@2");
+    assertScenario("a principal", "set p ann; save", "index=ann@2");
   }
 
   private void play(String step) {

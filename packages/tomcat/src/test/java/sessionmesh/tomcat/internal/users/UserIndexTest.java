@@ -26,7 +26,7 @@ class UserIndexTest {
   }
 
   @Test
-  void warnsOfUnconfirmedLogoutsOnceInEachCut() {
+  void warnsOfUnconfirmedLogoutsOncePerPartition() {
     Logs logs = new Logs();
     for (boolean each : List.of(false, false, true, false)) {
       isConfirmed = each;
@@ -53,7 +53,7 @@ class UserIndexTest {
   }
 
   @Test
-  void aUserHasOneNameInThisApplicationAndOneInAll() {
+  void userHasAPerApplicationAndAGlobalIndexName() {
     List<String> here = index.namesOf(Logins.identityOf("ann")).user;
     List<String> there =
         new UserIndex(sidecar.client, "blog", "").namesOf(Logins.identityOf("ann")).user;

@@ -35,14 +35,14 @@ class AttributeCodecTest {
   }
 
   @Test
-  void valuesReturnAsTheyWere() throws Exception {
+  void valuesSurviveARoundTrip() throws Exception {
     for (Object value : Arrays.asList("", "ü", "\ud800", 1, 2L, 0.1, true, Arrays.asList(1, "a"))) {
       assertEquals(value, codec.decode("a:x", codec.sign("a:x", codec.encode(value))));
     }
   }
 
   @Test
-  void anyClassIsReadOnlyUnderTheSignatureOfItsFieldAndApplication() throws Exception {
+  void wildcardAllowListRequiresASignatureForTheSameAttributeAndApplication() throws Exception {
     byte[] signed = codec.sign("a:x", codec.encode(new Restless()));
     assertEquals(Restless.class, codec.decode("a:x", signed).getClass());
     assertThrows(AttributeCodec.NotAllowedException.class, () -> codec.decode("a:y", signed));
@@ -51,13 +51,13 @@ class AttributeCodecTest {
   }
 
   @Test
-  void aListInAllowAdmitsPackagesButNotTheirPrefixes() {
+  void allowListMatchesWholePackageNamesOnly() {
     assertTrue(codecOf("sessionmesh", "shop").allows(new Restless()));
     assertFalse(codecOf("session", "shop").allows(new Restless()));
   }
 
   @Test
-  void holdingALockIsNoChange() throws Exception {
+  void holdingAReentrantLockDoesNotCountAsAModification() throws Exception {
     ReentrantLock lock = new ReentrantLock();
     byte[] free = codec.encode(lock);
     lock.lock();
@@ -66,7 +66,7 @@ class AttributeCodecTest {
   }
 
   @Test
-  void aSharedObjectThatKeepsChangingIsBusy() {
+  void constantlyChangingObjectThrowsBusyException() {
     assertThrows(
         AttributeCodec.BusyException.class, () -> codec.snapshot(new Restless(), null, true));
   }
@@ -80,7 +80,7 @@ class AttributeCodecTest {
   }
 
   @Test
-  void saysWhetherAValueLacksItsKeyOrALaterJar() {
+  void decodeErrorDistinguishesAMissingKeyFromANewerFormat() {
     byte[] sealed = new Sealer(List.of("another key"), true).seal("id", "a:x", new byte[1]);
     assertTrue(
         assertThrows(IOException.class, () -> codec.decode("a:x", sealed))
@@ -93,7 +93,7 @@ class AttributeCodecTest {
   }
 
   @Test
-  void aFaultOfTheClassIsNotTakenForAnotherThreadsChange() {
+  void serializationBugIsNotMistakenForAConcurrentModification() {
     assertThrows(NullPointerException.class, () -> codec.snapshot(new Faulty(null), null, false));
     assertThrows(EOFException.class, () -> codec.snapshot(new Faulty(""), null, false));
     assertThrows(
@@ -101,7 +101,7 @@ class AttributeCodecTest {
   }
 
   @Test
-  void onlyAChangedValueIsReadBack() throws Exception {
+  void onlyAChangedValueIsVerifiedByDeserializingIt() throws Exception {
     Digest before = codec.digestOf(new Watched("tea"));
     Watched.CALLS.clear();
     codec.snapshot(new Watched("tea"), before, true);
@@ -112,7 +112,7 @@ class AttributeCodecTest {
   }
 
   @Test
-  void aValuesCodeRunsWithTheApplicationsLoader() throws Exception {
+  void serializationRunsWithTheWebappClassLoader() throws Exception {
     ClassLoader outer = Thread.currentThread().getContextClassLoader();
     ClassLoader own = new ClassLoader(getClass().getClassLoader()) {};
     Watched.CALLS.clear();

@@ -54,12 +54,12 @@ class ClassAllowListTest {
     "shopping.Cart, false",
     "blog.Poster, false"
   })
-  void judgesANameBeforeItsClassIsLoaded(String name, boolean isAllowed) {
+  void checksAClassNameWithoutLoadingTheClass(String name, boolean isAllowed) {
     assertEquals(isAllowed, new ClassAllowList("shop.*, blog.Post *", false).allows(name));
   }
 
   @Test
-  void anInnerClassIsRefusedByItsNameInBothDirections() throws Exception {
+  void disallowedElementClassIsRejectedWhenSerializingAndDeserializing() throws Exception {
     List<Cart> carts = new ArrayList<>(List.of(new Cart()));
     byte[] bytes = open.encode(carts);
     assertEquals(carts, open.decode("x", bytes));
@@ -68,19 +68,19 @@ class ClassAllowListTest {
   }
 
   @Test
-  void aRefusedClassIsNotEvenLookedFor() {
+  void disallowedClassIsRejectedBeforeClassLoading() {
     AttributeCodec without = codecOf("", false, ClassLoader.getPlatformClassLoader());
     assertRefuses(Cart.class, () -> without.decode("x", open.encode(new Cart())));
   }
 
   @Test
-  void aStarWithoutAKeyAllowsNothing() {
+  void wildcardWithoutAKeyAllowsNoAdditionalClass() {
     assertRefuses(
         Cart.class, () -> codecOf("*", false, LOADER).decode("x", open.encode(new Cart())));
   }
 
   @Test
-  void theApplicationsClassesAreThoseOfItsOwnLoader() throws Exception {
+  void onlyClassesOfTheWebappClassLoaderCountAsApplicationClasses() throws Exception {
     byte[] bytes = open.encode(new Cart());
     assertEquals(new Cart(), codecOf("", true, LOADER).decode("x", bytes));
     assertRefuses(
@@ -88,7 +88,7 @@ class ClassAllowListTest {
   }
 
   @Test
-  void aLoginMayHaveAnyPrincipalButNotWhatThatHolds() throws Exception {
+  void anyPrincipalClassIsAllowedInALoginButItsFieldsAreStillChecked() throws Exception {
     AttributeCodec logins = closed.forPrincipals("shop");
     assertEquals(new Member("ada", 7), logins.copy(new Member("ada", 7)));
     assertRefuses(Member.class, () -> closed.encode(new Member("ada", 7)));
@@ -96,7 +96,7 @@ class ClassAllowListTest {
   }
 
   @Test
-  void aProxyIsJudgedByItsInterfaces() throws Exception {
+  void proxyIsAllowedOnlyIfItsInterfacesAre() throws Exception {
     Object proxy = Proxy.newProxyInstance(LOADER, new Class<?>[] {Service.class}, new Handler());
     assertTrue(open.allows(proxy));
     assertEquals("served", codecOf(OWN, false, new ClassLoader(LOADER) {}).copy(proxy).toString());

@@ -19,7 +19,7 @@ class DigestTest {
   }
 
   @Test
-  void storedBytesDoNotChangeWhatItStandsFor() {
+  void digestMatchesOnlyItsOriginalBytesWhateverIsStoredLater() {
     for (byte[] stored : new byte[][] {{1}, {1, 2}, {1, 2, 9}, {1, 3, 9}}) {
       Digest digest = new Digest(new byte[] {1, 2});
       digest.noteStored(stored);
@@ -29,7 +29,7 @@ class DigestTest {
   }
 
   @Test
-  void keepsNoBytesAndWorksWithoutThem() {
+  void digestStillWorksAfterItsBytesAreGarbageCollected() {
     byte[][] held = {{1, 2}};
     WeakReference<byte[]> bytes = new WeakReference<>(held[0]);
     Digest digest = new Digest(held[0]);

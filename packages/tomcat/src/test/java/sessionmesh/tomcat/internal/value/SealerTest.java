@@ -17,13 +17,13 @@ class SealerTest {
   private final byte[] sealed = sealer.seal("session", "f", COOKIE);
 
   @Test
-  void aSealedValueHidesItsTextAndDiffersEachTime() {
+  void ciphertextHidesThePlaintextAndDiffersEachTime() {
     assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("1234"));
     assertFalse(Arrays.equals(sealed, sealer.seal("session", "f", COOKIE)));
   }
 
   @Test
-  void aManagerThatDoesNotSealReadsBothFormsWithAnyOfItsKeys() {
+  void withSealingOffPlainAndEncryptedValuesAreBothReadable() {
     Sealer other = new Sealer(Arrays.asList("next year's key", "this year's key"), false);
     assertArrayEquals(COOKIE, other.open("session", "f", sealed));
     assertArrayEquals(COOKIE, other.open("session", "f", COOKIE));
@@ -31,7 +31,7 @@ class SealerTest {
   }
 
   @Test
-  void aValueStaysSealedInAnotherPlaceOrWithAnotherKey() {
+  void decryptionFailsForAnotherKeySessionOrField() {
     Sealer stranger = new Sealer(Collections.singletonList("another key"), true);
     assertNull(Sealer.textOf(stranger.open("session", "f", sealed)));
     assertNull(Sealer.textOf(sealer.open("other", "f", sealed)));
@@ -39,7 +39,7 @@ class SealerTest {
   }
 
   @Test
-  void leavesOpenFieldsAndWhatIsSealedAlreadyAsTheyAre() {
+  void doesNotEncryptExemptFieldsOrAlreadyEncryptedValues() {
     assertArrayEquals(COOKIE, sealer.seal("session", OpenFields.USER, COOKIE));
     assertArrayEquals(sealed, sealer.open("session", OpenFields.USER, sealed));
     assertArrayEquals(sealed, sealer.seal("session", "f", sealed));
@@ -56,7 +56,7 @@ class SealerTest {
   }
 
   @Test
-  void onlyAFieldThatIsPresentAndOpenHasAText() {
+  void textOfDecodesAPlainValueAndReturnsNullForAMissingOne() {
     assertEquals("JSESSIONID=1234", Sealer.textOf(COOKIE));
     assertNull(Sealer.textOf(null));
     assertFalse(Sealer.isSealed(null));

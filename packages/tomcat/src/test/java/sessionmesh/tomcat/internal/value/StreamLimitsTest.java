@@ -20,14 +20,14 @@ class StreamLimitsTest {
           new ClassAllowList("", false), List.of(), "shop", getClass().getClassLoader());
 
   @Test
-  void refusesAnArrayThatIsFarLongerThanItsBytes() throws Exception {
+  void rejectsAnArrayLengthFarBeyondTheStreamSize() throws Exception {
     byte[] bytes = codec.encode(new byte[0]);
     ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, 2 << 20);
     assertEquals("it has arrays that are far longer than its bytes", refusalOf(bytes));
   }
 
   @Test
-  void refusesMoreThanAThousandLevels() throws Exception {
+  void rejectsNestingDeeperThanAThousandLevels() throws Exception {
     FutureTask<String> deep =
         new FutureTask<>(
             () -> {
@@ -51,7 +51,7 @@ class StreamLimitsTest {
   }
 
   @Test
-  void itsFilterAnswersTheMethodsOfAnyObject() throws Exception {
+  void inputFilterProxySupportsToString() throws Exception {
     byte[] bytes = codec.encode(new int[0]);
     try (ObjectInputStream in =
         new ObjectInputStream(new ByteArrayInputStream(bytes, 1, bytes.length))) {

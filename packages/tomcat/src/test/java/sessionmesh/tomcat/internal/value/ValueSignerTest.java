@@ -24,20 +24,20 @@ class ValueSignerTest {
   }
 
   @Test
-  void eachKeyIsAcceptedAndNoOther() {
+  void acceptsSignaturesOnlyFromConfiguredKeys() {
     assertTrue(new ValueSigner(List.of("new key", "old key"), "shop").isSigned("a:x", signed));
     assertFalse(new ValueSigner(List.of("new key"), "shop").isSigned("a:x", signed));
   }
 
   @Test
-  void anAlteredOrShortValueIsNotSigned() {
+  void tamperedOrShortValueFailsVerification() {
     signed[0]++;
     assertFalse(signer.isSigned("a:x", signed));
     assertFalse(signer.isSigned("a:x", STREAM));
   }
 
   @Test
-  void withoutAKeyAValueStaysAsItIs() {
+  void signingWithoutAKeyReturnsTheValueUnchanged() {
     assertArrayEquals(STREAM, new ValueSigner(List.of(), "shop").sign("a:x", STREAM));
   }
 }
