@@ -49,6 +49,25 @@ test("status claims only what was reported, and fails for an application only if
   expect(await a.status("shop")).toMatch(/^0 No problem found: .* \/shop serves on a and b\./);
 });
 
+test("status notes stopped health checks once per Tomcat, and the sidecar reminds that Tomcat", async () => {
+  const [a, b] = await twoMachines();
+  const names = ["/shop", "/wiki"];
+  for (const name of names) await Promise.all([a, b].map((it) => it.report(name, "serving")));
+  const tell = async (...facts: string[]) =>
+    String(await Promise.all(names.map((name) => b.redis.call("MESH.FACTS", name, ...facts))));
+  await tell("uncheckedMs", "4000");
+  expect(await a.status()).not.toContain("health checks");
+  await tell("uncheckedMs", "20000");
+  expect((await a.status()).match(/^\d |The health checks.*? ago/g)).toEqual([
+    "0 ",
+    "The health checks of the Tomcat on b stopped 20 s ago",
+  ]);
+  // After a restart, Tomcat knows nothing of its checks.
+  expect(await tell()).toBe("UNCHECKED,UNCHECKED");
+  expect(await tell("uncheckedMs", "0")).toBe("OK,OK");
+  expect(await a.status()).not.toContain("health checks");
+});
+
 test("status fails exactly if a Tomcat cannot read what another writes", async () => {
   const [a, b] = await twoMachines();
   const digestsOf = (keys: string) => keys.replace(/\w/g, (key) => key.repeat(8));

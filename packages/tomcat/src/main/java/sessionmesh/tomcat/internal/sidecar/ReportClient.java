@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Jar;
@@ -19,9 +20,21 @@ import sessionmesh.tomcat.internal.report.Warnings;
 public final class ReportClient implements AutoCloseable {
   private static final Timeouts TIMEOUTS = new Timeouts(1_000, 5_000, 0);
 
+  /** A sidecar's name, and the number of other nodes that answer it. */
+  public static final class Node {
+    public final String name;
+    public final long peers;
+
+    private Node(String name, long peers) {
+      this.name = name;
+      this.peers = peers;
+    }
+  }
+
   private final RespPool pool;
   private final String application;
   private final Warnings warnings;
+  private volatile boolean isUnchecked;
 
   public ReportClient(
       InetSocketAddress address, String password, String application, Warnings warnings) {
@@ -46,12 +59,27 @@ public final class ReportClient implements AutoCloseable {
     if (facts.isEmpty()) return;
     List<Object> more = new ArrayList<>(Arrays.asList("MESH.FACTS", instance));
     more.addAll(facts);
-    call(more);
+    isUnchecked = "UNCHECKED".equals(Replies.text(call(more)));
   }
 
-  private void call(List<?> words) {
+  /** Whether the sidecar's last reply said that this Tomcat's health checks have stopped. */
+  public boolean isUnchecked() {
+    return isUnchecked;
+  }
+
+  /** Empty if the sidecar does not answer. */
+  public Optional<Node> askNode() {
     try {
-      pool.call(
+      Object[] info = Replies.array(call(Collections.singletonList("MESH.INFO")), 6);
+      return Optional.of(new Node(Replies.text(info[1]), Replies.number(info[5])));
+    } catch (MeshUnavailableException error) {
+      return Optional.empty();
+    }
+  }
+
+  private Object call(List<?> words) {
+    try {
+      return pool.call(
           words.stream()
               .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
               .collect(Collectors.toList()));

@@ -53,6 +53,31 @@ class HealthChecksTest {
   }
 
   @Test
+  void believesTheSidecarThatChecksHaveStoppedUntilOneArrives() {
+    HealthChecks checks = new HealthChecks(Map.of());
+    checks.noteAnswer(true);
+    assertEquals("unknown", checks.state(false));
+    assertEquals("stopped", checks.state(true));
+    checks.note("balancer", true, 0);
+    assertEquals("unknown", checks.state(true));
+  }
+
+  @Test
+  void reportsAMuchFasterAskerToo() throws Exception {
+    HealthChecks checks = new HealthChecks(Map.of());
+    Patience.until(
+        "it knows both intervals",
+        () -> {
+          checks.note("monitor", true, 0);
+          for (int i = 0; i < 8; i++) {
+            Thread.sleep(5);
+            checks.note("balancer", true, 0);
+          }
+          return checks.facts().containsAll(List.of("checkIntervalMs", "fastestCheckMs"));
+        });
+  }
+
+  @Test
   void warnsOnceOfChecksThatAreTooSlowForTheNotice() throws Exception {
     Logs logs = new Logs();
     HealthChecks checks = new HealthChecks(Map.of());
