@@ -15,3 +15,6 @@ export function writeTools(folder: string, tools: Readonly<Record<string, string
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   return `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`;
 }
+
+/** The arguments with which util-linux's `script` runs a command at a terminal. */
+export const atTerminal = (command: string): string[] => ["-qec", `exec ${command}`, "/dev/null"];

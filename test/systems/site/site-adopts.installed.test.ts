@@ -1,5 +1,5 @@
 /** The Tomcat guide's site has users before it is connected. The tests build on each other. */
-import { writeFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -152,7 +152,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     expectShown("TOMCAT-RESTARTS", "Verify", verify.output);
 
     for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
-    writeFileSync(join(site.folder, "shop.war"), "");
+    copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
     for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "8. Deploy a WAR", output);
     expect(await page()).toMatch(/Logged in as ada.*in your cart: 1 .*Served by web\d/s);
     await submit(new URLSearchParams({ action: "logout" }));

@@ -2,7 +2,7 @@
  * The Tomcat guide's site, installed and upgraded by Ansible, gets a release while one machine is
  * off. The tests build on each other.
  */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -68,7 +68,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
     for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
-    writeFileSync(join(site.folder, "shop.war"), "");
+    copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
     // Ansible takes a host's address from its default route.
     await onBoth(`ip route add default via ${site.network.hub.address}; cp shop-2.war shop.war
       systemctl enable tomcat10 apache2; systemctl start apache2`);

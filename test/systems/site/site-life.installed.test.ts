@@ -3,7 +3,7 @@
  * Debian's Tomcat and Apache, and HAProxy before them. It begins with the previous release, and
  * the tests build on each other.
  */
-import { writeFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Browser, runNode } from "../../kit/index.js";
@@ -115,7 +115,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       expect(await server.run(`${copy}; session-mesh tomcat install`)).not.toContain("Warning");
     }
     await onBoth("cp shop-2.war shop.war");
-    writeFileSync(join(site.folder, "shop.war"), "");
+    copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
     await site.run(DEPLOY);
     await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
     await expectWell(one);
