@@ -61,6 +61,7 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
       server.write("/etc/apache2/shop.conf", AJP_LINES[index]!);
       await server.run("systemctl restart apache2");
       await untilPasses(server, `curl -fs '${READY}'`);
+      await server.run("curl -fs localhost/shop");
       expect((await server.run("curl -fs localhost/shop/?padding=9000")).length).toBeGreaterThan(
         9_000,
       );
@@ -77,6 +78,10 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
   test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
     const shopping = await arrive();
     await rollTo("session-mesh_*.deb");
+    // Both modules must pass on the header of roll.sh, in each direction.
+    const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
+    for (const server of [one, two])
+      expect(await server.run(`${script} '${READY}'`)).toMatch(/Session-Mesh-Roll: .*peers=1/);
     await rollTo("previous.deb");
     await shopping.leave();
     process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);
