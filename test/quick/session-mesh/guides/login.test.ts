@@ -100,6 +100,14 @@ test("a slow request that loads roles does not undo the sample's logout", async 
   expect((await post("/orgs/own")).status).toBe(403);
 });
 
+test("a slow switch of organization outlives a logout, unless it reloads the session", async () => {
+  const reloading = SAMPLE.replace("sendStatus(403);", "$& await req.session.reload();");
+  const [printed, guarded] = [await startShop(), await startShop(reloading)];
+  expect(await printed.during("/orgs/own", "/logout")).toMatchObject({ user: "ada" });
+  expect((await guarded.post("/orgs/first")).status).toBe(302);
+  expect(await guarded.during("/orgs/own", "/logout")).toEqual({});
+});
+
 test("the login sample gives no rights to a wrong password, a non-member or the next user", async () => {
   const { post, visit } = await startShop();
   await post("/orgs/own");
