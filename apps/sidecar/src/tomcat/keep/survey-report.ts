@@ -1,4 +1,4 @@
-/** What a survey has found, as data and in words. The jar's `TrialWrite` has the reasons. */
+/** What a survey has found, as data and in words. The jar's `SerializationProbe` has the reasons. */
 import { size } from "session-mesh/internal";
 import { amount, number } from "./adoption.js";
 import { type Listed, MESH_MANAGER } from "./keeper.js";

@@ -22,7 +22,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.tomcat.util.http.ServerCookies;
 import sessionmesh.tomcat.internal.jvm.Unchecked;
 import sessionmesh.tomcat.internal.login.SignOn;
-import sessionmesh.tomcat.internal.login.SignOns;
+import sessionmesh.tomcat.internal.login.SignOnRepository;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.request.Exchange;
 import sessionmesh.tomcat.internal.session.MeshSession;
@@ -67,7 +67,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
   }
 
   /** The sign-on that a session has joined; null if there is none. */
-  static SignOn joinedBy(Session session, SignOns store) {
+  static SignOn joinedBy(Session session, SignOnRepository store) {
     String id = (String) session.getNote(SignOn.NOTE);
     if (id == null) return null;
     MeshSingleSignOn valve = above(session.getManager().getContext());
@@ -85,7 +85,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
   }
 
   /** Ends a user's sign-ons so far. Returns whether all machines have confirmed that. */
-  boolean logOut(String user, SignOns store) {
+  boolean logOut(String user, SignOnRepository store) {
     SignOnIndex index = store.index(getContainer());
     // After the logout, a sign-on no longer lists its sessions.
     List<SignOn> latest = new ArrayList<>();
@@ -148,7 +148,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
   @Override
   protected void register(
       String id, Principal user, String authType, String name, String password) {
-    SignOns store = store();
+    SignOnRepository store = store();
     if (store == null) {
       containerLog.error(Problem.SM_TOMCAT_SSO_MANAGER.message());
       return;
@@ -216,29 +216,29 @@ public final class MeshSingleSignOn extends SingleSignOn {
 
   /** Null if `id` is null, or no application has a MeshManager. */
   private SignOn read(String id) {
-    SignOns store = id == null ? null : store();
+    SignOnRepository store = id == null ? null : store();
     return store == null ? null : read(id, store);
   }
 
-  private SignOn read(String id, SignOns store) {
+  private SignOn read(String id, SignOnRepository store) {
     Map<String, SignOn> known = reads.get() == null ? new HashMap<>() : reads.get().signOns;
     return known.computeIfAbsent(id, key -> store.read(getContainer(), id));
   }
 
-  private SignOns store() {
+  private SignOnRepository store() {
     Reads current = reads.get();
-    SignOns own = current == null ? null : storeIn(current.request.getContext());
+    SignOnRepository own = current == null ? null : storeIn(current.request.getContext());
     return own != null ? own : storeIn(getContainer());
   }
 
-  private static SignOns storeIn(Container container) {
+  private static SignOnRepository storeIn(Container container) {
     if (container instanceof Context) {
       Manager manager = ((Context) container).getManager();
       boolean isUsable = manager instanceof MeshManager && container.getState().isAvailable();
       return isUsable ? ((MeshManager) manager).signOns() : null;
     }
     for (Container child : container.findChildren()) {
-      SignOns store = storeIn(child);
+      SignOnRepository store = storeIn(child);
       if (store != null) return store;
     }
     return null;

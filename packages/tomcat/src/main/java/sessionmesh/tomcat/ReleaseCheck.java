@@ -14,10 +14,10 @@ import java.util.Map;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.tomcat.util.IntrospectionUtils;
-import sessionmesh.tomcat.internal.check.Answer;
+import sessionmesh.tomcat.internal.check.CheckOutput;
+import sessionmesh.tomcat.internal.check.ReleaseChecker;
 import sessionmesh.tomcat.internal.check.ReleaseReader;
-import sessionmesh.tomcat.internal.check.Trial;
-import sessionmesh.tomcat.internal.check.Unstarted;
+import sessionmesh.tomcat.internal.check.UnstartedWebapp;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.Sidecar;
 import sessionmesh.tomcat.internal.sidecar.Timeouts;
@@ -26,7 +26,7 @@ import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
  * The program behind `session-mesh tomcat check`. It reads one line of settings, encoded as a form,
- * and writes an {@link Answer}.
+ * and writes an {@link CheckOutput}.
  *
  * <pre>
  *   new, old             the directory of each release; `old` may be missing
@@ -42,7 +42,7 @@ final class ReleaseCheck {
   private ReleaseCheck() {}
 
   public static void main(String[] arguments) throws IOException {
-    Answer answer = Answer.takeStandardOutput();
+    CheckOutput answer = CheckOutput.takeStandardOutput();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Map<String, String> settings = new HashMap<>();
@@ -56,12 +56,13 @@ final class ReleaseCheck {
     Runtime.getRuntime().halt(1);
   }
 
-  private static void checkAndHalt(Map<String, String> settings, Answer answer) {
+  private static void checkAndHalt(Map<String, String> settings, CheckOutput answer) {
     try {
       ManagerOptions next = optionsOf("new", settings);
       ManagerOptions old = settings.containsKey("old") ? optionsOf("old", settings) : null;
       int sample = Integer.parseInt(settings.getOrDefault("sample", "" + Integer.MAX_VALUE));
-      Trial trial = new Trial(old == null ? null : readerOf(old), readerOf(next), answer);
+      ReleaseChecker trial =
+          new ReleaseChecker(old == null ? null : readerOf(old), readerOf(next), answer);
       trial.run(clientOf(old == null ? next : old), sample);
     } catch (LifecycleException | MeshUnavailableException error) {
       answer.failed(error.getMessage());
@@ -84,7 +85,7 @@ final class ReleaseCheck {
         });
     if (options.application.isEmpty()) options.setApplication(settings.get("application"));
     File base = new File(System.getProperty("catalina.base"));
-    Context context = Unstarted.contextOf(base, release, settings.get(release));
+    Context context = UnstartedWebapp.contextOf(base, release, settings.get(release));
     options.setContext(context);
     options.checkOptions();
     return options;
@@ -93,7 +94,7 @@ final class ReleaseCheck {
   private static ReleaseReader readerOf(ManagerOptions options) throws LifecycleException {
     List<String> keys = options.readKeys();
     AttributeCodec codec =
-        options.newCodec(keys, options.application, Unstarted.loaderOf(options.getContext()));
+        options.newCodec(keys, options.application, UnstartedWebapp.loaderOf(options.getContext()));
     return new ReleaseReader(
         options.prefixOf(options.application), options.application, codec, keys, options.isSealed);
   }

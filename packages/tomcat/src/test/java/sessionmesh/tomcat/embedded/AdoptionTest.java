@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
-import sessionmesh.tomcat.internal.keep.Saving;
+import sessionmesh.tomcat.internal.keep.SaveOnStop;
 
 /** A plain Tomcat saves its sessions as for `--keep-sessions`, and our Manager adopts them. */
 @ExtendWith(Cleanup.class)
@@ -66,7 +66,7 @@ class AdoptionTest {
   }
 
   private void save() {
-    try (Saving saving = new Saving(plain.tomcat.getServer(), List.of(manager))) {
+    try (SaveOnStop saving = new SaveOnStop(plain.tomcat.getServer(), List.of(manager))) {
       saving.run();
     }
   }
@@ -190,7 +190,7 @@ class AdoptionTest {
 
   @Test
   void cancelledExportRestoresTheManagersSettingsAndWritesNoFile() throws Exception {
-    new Saving(plain.tomcat.getServer(), List.of(manager)).close();
+    new SaveOnStop(plain.tomcat.getServer(), List.of(manager)).close();
     assertFalse(manager.getPersistAuthentication());
     plain.tomcat.getService().stop();
     for (String each : FILES) assertFalse(Files.exists(saved.resolve(each)), each);

@@ -34,7 +34,7 @@ class CompiledPagesTest {
     Cleanup.whenOver(() -> System.clearProperty(PROPERTY));
 
     Method of =
-        Class.forName("sessionmesh.tomcat.internal.release.Facts")
+        Class.forName("sessionmesh.tomcat.internal.release.ApplicationFacts")
             .getDeclaredMethod("of", Context.class);
     of.setAccessible(true);
     List<?> facts = (List<?>) of.invoke(null, context);

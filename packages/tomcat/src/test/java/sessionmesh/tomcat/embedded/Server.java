@@ -278,8 +278,8 @@ public final class Server {
   /** How many requests of all Tomcats wait for the lock of a session. */
   public static long waitingCount() {
     return Thread.getAllStackTraces().values().stream()
-        .filter(stack -> isIn(stack, "Carriers") && isIn(stack, "QueuedMonitor"))
-        .filter(stack -> isIn(stack, "Sessions"))
+        .filter(stack -> isIn(stack, "CarrierThreadLimiter") && isIn(stack, "QueuedMonitor"))
+        .filter(stack -> isIn(stack, "SessionRepository"))
         // Before the valves, Tomcat only asks which version or id a request belongs to.
         .filter(stack -> isIn(stack, "EntryValve") || !isIn(stack, "CoyoteAdapter"))
         .count();

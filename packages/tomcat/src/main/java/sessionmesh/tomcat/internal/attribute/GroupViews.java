@@ -33,7 +33,7 @@ final class GroupViews {
 
   private final AttributeGroups groups;
   private final AttributeView latest;
-  private final List<Visit> visits;
+  private final List<SessionAccess> visits;
   private final List<Attribute> dropped;
   private final List<Attribute> restored;
 
@@ -59,7 +59,7 @@ final class GroupViews {
   GroupViews(
       AttributeGroups groups,
       AttributeView latest,
-      List<Visit> visits,
+      List<SessionAccess> visits,
       List<Attribute> dropped,
       List<Attribute> restored) {
     this.groups = groups;
@@ -70,7 +70,7 @@ final class GroupViews {
   }
 
   /** The view in which a request finds this attribute. Without a request, it is the latest. */
-  AttributeView viewOf(String name, Visit visit) {
+  AttributeView viewOf(String name, SessionAccess visit) {
     List<String> group = groups.groupOf(name);
     return group == null || visit == null ? latest : visit.views.getOrDefault(group, latest);
   }
@@ -88,16 +88,16 @@ final class GroupViews {
    * Ties a request to its view of the attribute's group. All requests on that view save the same
    * objects, or one of them could store half of another's change.
    */
-  void onUse(String name, Visit visit) {
+  void onUse(String name, SessionAccess visit) {
     List<String> group = groups.groupOf(name);
     if (group == null) return;
     AttributeView view = visit.views.computeIfAbsent(group, first -> latest);
-    List<Visit> sharing = new ArrayList<>(visits);
+    List<SessionAccess> sharing = new ArrayList<>(visits);
     sharing.removeIf(each -> each.isDone || each.views.get(group) != view);
     for (String member : group) {
       Attribute attribute = view.objects.get(member);
       if (sharing.stream().noneMatch(each -> each.used.contains(attribute))) continue;
-      for (Visit each : sharing) {
+      for (SessionAccess each : sharing) {
         if (!each.used.contains(attribute)) each.use(attribute);
       }
     }
@@ -154,7 +154,7 @@ final class GroupViews {
   }
 
   /** Copies the fields of a request's outdated views, for another copy of the session. */
-  Map<List<String>, AttributeView> copyOutdatedViews(Visit visit) {
+  Map<List<String>, AttributeView> copyOutdatedViews(SessionAccess visit) {
     Map<List<String>, AttributeView> copies = new HashMap<>(visit.views);
     copies.values().removeIf(view -> view == latest);
     copies.replaceAll(GroupViews::copyFields);
@@ -177,7 +177,7 @@ final class GroupViews {
       put(to, attribute);
       moved.add(attribute);
     }
-    for (Visit each : visits) each.views.replace(group, from, to);
+    for (SessionAccess each : visits) each.views.replace(group, from, to);
     return moved;
   }
 

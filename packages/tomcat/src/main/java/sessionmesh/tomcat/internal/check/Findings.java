@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import sessionmesh.tomcat.internal.evolution.Unreadable;
+import sessionmesh.tomcat.internal.evolution.ReadFailure;
 
 /** Counts sessions by attribute and reason. Each session may have names of its own. */
 final class Findings {
@@ -14,7 +14,7 @@ final class Findings {
 
   private final Map<List<String>, Integer> counts = new HashMap<>();
 
-  void add(String attribute, Unreadable why) {
+  void add(String attribute, ReadFailure why) {
     List<String> finding = Arrays.asList(attribute, why.reason, why.remedy);
     if (counts.size() < COUNTED_MAX || counts.containsKey(finding)) {
       counts.merge(finding, 1, Integer::sum);
@@ -22,7 +22,7 @@ final class Findings {
   }
 
   /** The most frequent come first. */
-  void tell(Answer answer, String kind) {
+  void tell(CheckOutput answer, String kind) {
     counts.keySet().stream()
         .sorted(
             Comparator.comparing((List<String> each) -> -counts.get(each))

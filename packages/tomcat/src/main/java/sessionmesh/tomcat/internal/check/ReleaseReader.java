@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import sessionmesh.tomcat.internal.attribute.SessionContent;
-import sessionmesh.tomcat.internal.evolution.Unreadable;
+import sessionmesh.tomcat.internal.evolution.ReadFailure;
 import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.login.LoginSigner;
 import sessionmesh.tomcat.internal.report.Warnings;
@@ -15,8 +15,8 @@ import sessionmesh.tomcat.internal.value.Sealer;
 
 /** Reads sessions as the Manager of one release would. */
 public final class ReleaseReader {
-  private static final Unreadable ELSEWHERE =
-      new Unreadable(
+  private static final ReadFailure ELSEWHERE =
+      new ReadFailure(
           "the release looks for its sessions under another name",
           "Keep `application` and `keyPrefix` of the Manager");
 
@@ -26,7 +26,7 @@ public final class ReleaseReader {
   private final LoginCodec logins;
 
   /** Those of the value that is being read. */
-  private final List<Unreadable> misfits = new ArrayList<>();
+  private final List<ReadFailure> misfits = new ArrayList<>();
 
   public ReleaseReader(
       String prefix,
@@ -46,8 +46,8 @@ public final class ReleaseReader {
             new Warnings());
   }
 
-  Reading read(String key, Map<String, byte[]> stored) {
-    Reading found = new Reading();
+  ReadResult read(String key, Map<String, byte[]> stored) {
+    ReadResult found = new ReadResult();
     if (!key.startsWith(prefix)) {
       found.hidden.put("(session)", ELSEWHERE);
       return found;
@@ -65,13 +65,13 @@ public final class ReleaseReader {
     return found;
   }
 
-  private void attempt(String name, Callable<?> read, Reading found) {
+  private void attempt(String name, Callable<?> read, ReadResult found) {
     misfits.clear();
     try {
       read.call();
       if (!misfits.isEmpty()) found.misfits.put(name, new ArrayList<>(misfits));
     } catch (Exception | LinkageError error) {
-      found.hidden.put(name, Unreadable.of(error));
+      found.hidden.put(name, ReadFailure.of(error));
     }
   }
 }

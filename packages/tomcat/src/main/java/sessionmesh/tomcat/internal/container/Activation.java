@@ -6,7 +6,7 @@ import java.lang.reflect.Method;
 import org.apache.catalina.Session;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
-import sessionmesh.tomcat.internal.jvm.Loaders;
+import sessionmesh.tomcat.internal.jvm.ContextClassLoaders;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
@@ -72,7 +72,7 @@ public final class Activation {
   }
 
   private void call(Method method, Object value) {
-    ClassLoader outer = Loaders.use(loader);
+    ClassLoader outer = ContextClassLoaders.use(loader);
     try {
       method.invoke(value, NEW_EVENT.newInstance(facade()));
     } catch (InvocationTargetException error) {
@@ -80,7 +80,7 @@ public final class Activation {
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     } finally {
-      Loaders.use(outer);
+      ContextClassLoaders.use(outer);
     }
   }
 }

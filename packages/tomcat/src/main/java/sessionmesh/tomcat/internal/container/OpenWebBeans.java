@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.catalina.Context;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
-import sessionmesh.tomcat.internal.jvm.Loaders;
+import sessionmesh.tomcat.internal.jvm.ContextClassLoaders;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
@@ -38,14 +38,14 @@ public final class OpenWebBeans {
    */
   public boolean runAndCleanUp(Runnable call) {
     List<Runnable> steps = new ArrayList<>();
-    ClassLoader outer = Loaders.use(loader);
+    ClassLoader outer = ContextClassLoaders.use(loader);
     try {
       if (!prepare(steps)) return false;
       call.run();
       return true;
     } finally {
       steps.forEach(Runnable::run);
-      Loaders.use(outer);
+      ContextClassLoaders.use(outer);
     }
   }
 

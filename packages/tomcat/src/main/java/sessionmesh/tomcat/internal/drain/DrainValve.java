@@ -44,7 +44,7 @@ public final class DrainValve implements Valve {
         return;
       }
       if (drain.isShedding()) endHttpConnection(request, response);
-      Gap gap = tryApplication(request, response);
+      RedeployWindow gap = tryApplication(request, response);
       if (gap != null) serveAfter(gap, request, response);
       if (drain.isClosing()) endAjpConnection(request, response);
     } finally {
@@ -53,22 +53,23 @@ public final class DrainValve implements Valve {
     }
   }
 
-  private void serveAfter(Gap first, Request request, Response response) throws IOException {
+  private void serveAfter(RedeployWindow first, Request request, Response response)
+      throws IOException {
     Deadline arrival = Deadline.in(0);
-    Gap gap = first;
+    RedeployWindow gap = first;
     while (gap != null && drain.holding.hold(gap, request, arrival)) {
       gap = tryApplication(request, response);
     }
   }
 
   /** Serves the request and returns null, or returns the gap that it has to wait for. */
-  private Gap tryApplication(Request request, Response response) {
+  private RedeployWindow tryApplication(Request request, Response response) {
     AtomicInteger running = drain.runningIn(request.getContext());
     running.incrementAndGet();
     try {
       Object entered = request.getNote(ENTERED);
       boolean isInside = request.isAsync() || running.equals(entered);
-      Gap gap = isInside ? null : drain.holding.gapOf(request);
+      RedeployWindow gap = isInside ? null : drain.holding.gapOf(request);
       if (gap != null) return gap;
       request.setNote(ENTERED, running);
       invokeNext(request, response);

@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public abstract class TolerantInput extends ObjectInputStream {
   private final Source source;
-  private final Tolerance tolerance;
+  private final ClassChangePolicy tolerance;
 
   /** Where the descriptor of each class begins. */
   private final Map<String, Integer> offsets = new HashMap<>();
@@ -49,11 +49,12 @@ public abstract class TolerantInput extends ObjectInputStream {
     }
   }
 
-  protected TolerantInput(byte[] bytes, int offset, Tolerance tolerance) throws IOException {
+  protected TolerantInput(byte[] bytes, int offset, ClassChangePolicy tolerance)
+      throws IOException {
     this(new Source(bytes, offset), tolerance);
   }
 
-  private TolerantInput(Source source, Tolerance tolerance) throws IOException {
+  private TolerantInput(Source source, ClassChangePolicy tolerance) throws IOException {
     super(source);
     this.source = source;
     this.tolerance = tolerance;
@@ -70,10 +71,10 @@ public abstract class TolerantInput extends ObjectInputStream {
   /** Call it after reading. Throws if the elements show that a change was not harmless. */
   public final void checkElements() throws InvalidClassException {
     if (tolerated.isEmpty() && tolerance.onMisfit == null) return;
-    for (String reason : Misfits.among(objects)) {
+    for (String reason : ElementTypeChecker.among(objects)) {
       if (!tolerated.isEmpty()) throw new ClassChange.Refusal(reason, remedyForMisfit());
       tolerance.onMisfit.accept(
-          new Unreadable(reason + ", so code that uses it will throw", Unreadable.KEEP_TYPE));
+          new ReadFailure(reason + ", so code that uses it will throw", ReadFailure.KEEP_TYPE));
     }
   }
 

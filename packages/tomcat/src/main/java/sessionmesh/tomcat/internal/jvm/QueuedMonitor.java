@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 /**
  * A reentrant lock that may be held for seconds. As with `synchronized`, a virtual thread keeps its
  * carrier while it holds the lock. But threads queue for it in `Object.wait`, so that the scheduler
- * replaces their {@link Carriers}.
+ * replaces their {@link CarrierThreadLimiter}.
  */
 public final class QueuedMonitor {
   private final Object monitor = new Object();
@@ -32,7 +32,7 @@ public final class QueuedMonitor {
   }
 
   private synchronized void take() {
-    Carriers.waitUntil(this, () -> !isTaken);
+    CarrierThreadLimiter.waitUntil(this, () -> !isTaken);
     isTaken = true;
   }
 

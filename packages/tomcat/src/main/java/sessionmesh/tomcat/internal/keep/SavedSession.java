@@ -39,6 +39,7 @@ public final class SavedSession extends StandardSession {
   /** No listener hears of it. */
   public void leaveOut(String name) {
     Object value = attributes.remove(name);
-    leftOut.add(labels.computeIfAbsent(name, key -> PackedFile.labelOf("\"" + key + "\"", value)));
+    leftOut.add(
+        labels.computeIfAbsent(name, key -> SessionValuesFile.labelOf("\"" + key + "\"", value)));
   }
 }

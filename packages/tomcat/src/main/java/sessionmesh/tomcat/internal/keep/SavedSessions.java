@@ -21,7 +21,10 @@ import java.util.Map;
 import org.apache.catalina.Manager;
 import org.apache.catalina.util.CustomObjectInputStream;
 
-/** Reads the sessions of Tomcat's last stop: from its {@link PackedFile}, or else from Tomcat's. */
+/**
+ * Reads the sessions of Tomcat's last stop: from its {@link SessionValuesFile}, or else from
+ * Tomcat's.
+ */
 public final class SavedSessions implements Closeable {
   /** Saving a value takes several copies of it, and Tomcat must still start. */
   private static final long VALUE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
@@ -48,11 +51,12 @@ public final class SavedSessions implements Closeable {
     isPacked = hasPacked(plain);
     // One of an earlier stop could bring back a session that has ended since.
     if (!isPacked) deletePacked(plain);
-    in = open(isPacked ? PackedFile.beside(plain) : plain);
+    in = open(isPacked ? SessionValuesFile.beside(plain) : plain);
   }
 
   public static void deletePacked(Path plain) throws IOException {
-    if (Files.isRegularFile(PackedFile.beside(plain))) Files.delete(PackedFile.beside(plain));
+    if (Files.isRegularFile(SessionValuesFile.beside(plain)))
+      Files.delete(SessionValuesFile.beside(plain));
   }
 
   private static DataInputStream open(Path file) throws IOException {
@@ -60,11 +64,11 @@ public final class SavedSessions implements Closeable {
   }
 
   private static boolean hasPacked(Path plain) {
-    try (DataInputStream head = open(PackedFile.beside(plain))) {
-      if (head.readInt() != PackedFile.FORMAT) return false;
-      byte[] stamp = new byte[PackedFile.STAMP_BYTES];
+    try (DataInputStream head = open(SessionValuesFile.beside(plain))) {
+      if (head.readInt() != SessionValuesFile.FORMAT) return false;
+      byte[] stamp = new byte[SessionValuesFile.STAMP_BYTES];
       head.readFully(stamp);
-      return Arrays.equals(stamp, PackedFile.stampOf(plain));
+      return Arrays.equals(stamp, SessionValuesFile.stampOf(plain));
     } catch (IOException absentOrTorn) {
       return false;
     }
@@ -73,7 +77,7 @@ public final class SavedSessions implements Closeable {
   /** Call it once, and then {@link #next} so many times. */
   public int readCount() throws IOException, ClassNotFoundException {
     if (isPacked) {
-      in.readFully(new byte[Integer.BYTES + PackedFile.STAMP_BYTES]);
+      in.readFully(new byte[Integer.BYTES + SessionValuesFile.STAMP_BYTES]);
       if (in.readBoolean()) return in.readInt();
       for (String id = readText(); !id.isEmpty(); id = readText())
         losses.computeIfAbsent(id, key -> new ArrayList<>()).add(readText().intern());
@@ -120,13 +124,13 @@ public final class SavedSessions implements Closeable {
     long bytes = 0;
     int length = in.readInt();
     for (; length > 0; length = in.readInt()) {
-      if (length > PackedFile.CHUNK_BYTES_MAX) throw new StreamCorruptedException();
+      if (length > SessionValuesFile.CHUNK_BYTES_MAX) throw new StreamCorruptedException();
       byte[] part = new byte[length];
       in.readFully(part);
       bytes += length;
       if (bytes <= VALUE_BYTES_MAX) parts.add(new ByteArrayInputStream(part));
     }
-    if (length != PackedFile.WHOLE || bytes > VALUE_BYTES_MAX) return null;
+    if (length != SessionValuesFile.WHOLE || bytes > VALUE_BYTES_MAX) return null;
     try (ObjectInputStream value =
         new CustomObjectInputStream(
             new SequenceInputStream(Collections.enumeration(parts)), loader)) {

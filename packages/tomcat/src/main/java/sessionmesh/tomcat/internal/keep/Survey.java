@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardSession;
-import sessionmesh.tomcat.internal.attribute.TrialWrite;
-import sessionmesh.tomcat.internal.attribute.TrialWrite.Reason;
+import sessionmesh.tomcat.internal.attribute.SerializationProbe;
+import sessionmesh.tomcat.internal.attribute.SerializationProbe.Reason;
 import sessionmesh.tomcat.internal.container.Activation;
 import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
@@ -43,7 +43,7 @@ public final class Survey {
   /** Whether findings were left out. */
   public boolean hasMore;
 
-  private final LiveValues live;
+  private final LiveSessionReader live;
   private final ExecutorService workers;
   private final BooleanSupplier isCancelled;
   private final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
@@ -53,7 +53,7 @@ public final class Survey {
 
   public Survey(Manager manager, ClassLoader loader, BooleanSupplier isCancelled) {
     this.isCancelled = isCancelled;
-    live = new LiveValues(manager);
+    live = new LiveSessionReader(manager);
     workers = Executors.newCachedThreadPool(work -> worker(work, loader));
   }
 
@@ -89,7 +89,7 @@ public final class Survey {
   }
 
   private void look(StandardSession session, Set<List<String>> found) {
-    Map<String, Object> values = LiveValues.of(session);
+    Map<String, Object> values = LiveSessionReader.of(session);
     if (values == null) return;
     values.computeIfAbsent(LoginCodec.SHOWN_AS, name -> session.getPrincipal());
     long bytes = 0;
@@ -102,7 +102,7 @@ public final class Survey {
       Object value = each.getValue();
       if (Activation.listens(value) && value instanceof Serializable)
         found.add(finding(Reason.ACTIVATION, name, value, value.getClass().getName(), ""));
-      TrialWrite trial = attempt(name, value);
+      SerializationProbe trial = attempt(name, value);
       // A request may have been in the middle of a change.
       if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
         trial = attempt(name, value);
@@ -124,14 +124,14 @@ public final class Survey {
       }
     }
     sizes.add(bytes + shareable);
-    if (shareable <= TrialWrite.BYTES_MAX) return;
+    if (shareable <= SerializationProbe.BYTES_MAX) return;
     Object value = values.get(largest);
     found.add(finding(Reason.LARGE, largest, value, value.getClass().getName(), ""));
   }
 
   /** Null if it has not come to an end. */
-  private TrialWrite attempt(String name, Object value) {
-    TrialWrite trial = new TrialWrite(value);
+  private SerializationProbe attempt(String name, Object value) {
+    SerializationProbe trial = new SerializationProbe(value);
     if (AttributeCodec.isImmutable(value)) {
       trial.run();
       return trial;

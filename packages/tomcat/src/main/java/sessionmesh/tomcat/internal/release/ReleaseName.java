@@ -19,7 +19,7 @@ final class ReleaseName {
   private ReleaseName() {}
 
   /** Empty if nothing names it. */
-  static String of(Context context, Origin origin) {
+  static String of(Context context, LoadedFiles origin) {
     if (!context.getWebappVersion().isEmpty() || origin == null) return context.getWebappVersion();
     String name = origin.name;
     // An embedded Tomcat that `java -jar` has started has its application in that jar.

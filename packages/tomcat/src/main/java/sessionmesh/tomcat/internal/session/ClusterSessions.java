@@ -22,7 +22,7 @@ import sessionmesh.tomcat.internal.container.Application;
 import sessionmesh.tomcat.internal.request.Exchange;
 import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
-import sessionmesh.tomcat.internal.value.OpenFields;
+import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /**
  * An application's sessions on all Tomcats, as the map from which ManagerBase answers the Manager
@@ -43,9 +43,9 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
   /** Further sessions are loaded when they are used. Tomcat often lists them only to count. */
   private static final int LOADED_MAX = 100;
 
-  private final Sessions sessions;
-  private final Services services;
-  private final HeldSessions held;
+  private final SessionRepository sessions;
+  private final SessionServices services;
+  private final SessionCache held;
   private final String keyPrefix;
   private final IntConsumer onCounted;
   private volatile int count;
@@ -54,7 +54,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
   /** In a parallel deployment: which version made each session of the last listing. */
   private volatile Map<String, String> makers = Collections.emptyMap();
 
-  public ClusterSessions(Sessions sessions, String keyPrefix, IntConsumer onCounted) {
+  public ClusterSessions(SessionRepository sessions, String keyPrefix, IntConsumer onCounted) {
     this.sessions = sessions;
     this.keyPrefix = keyPrefix;
     this.onCounted = onCounted;
@@ -166,7 +166,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
       for (String id : ids) {
         String maker = known.get(id);
         if (maker == null)
-          maker = Application.versionIn(client.field(id, OpenFields.APPLICATION_VERSION));
+          maker = Application.versionIn(client.field(id, UnsealedFields.APPLICATION_VERSION));
         now.put(id, maker);
       }
       ids.removeIf(id -> !services.application.serves(now.get(id), versions));

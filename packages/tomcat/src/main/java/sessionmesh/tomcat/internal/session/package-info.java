@@ -6,16 +6,16 @@
  * <ol>
  *   <li>The application's own locks, and the session's monitor, which Tomcat holds while it tells
  *       listeners of the end.
- *   <li>{@code HeldSessions}, while a session is between two ids.
+ *   <li>{@code SessionCache}, while a session is between two ids.
  *   <li>{@code SessionSync}, of one session at a time, while the sidecar is asked about it.
  *   <li>{@code Authentication}.
- *   <li>{@code SessionContent}, {@code Exchange}, {@code Leases}, {@code Login}, {@code Usage} or
- *       {@code Errands}. No other is taken under these.
+ *   <li>{@code SessionContent}, {@code Exchange}, {@code Leases}, {@code Login}, {@code
+ *       SessionUsage} or {@code HelperExecutor}. No other is taken under these.
  * </ol>
  *
  * <p>The application's code (listeners, serialization, principals) runs only under the first. A
- * save needs the application's locks to encode its objects, so it leaves that to {@code Errands},
- * for which it can stop waiting.
+ * save needs the application's locks to encode its objects, so it leaves that to {@code
+ * HelperExecutor}, for which it can stop waiting.
  *
  * <p>None of them may become a ReentrantLock. On Java 21, a virtual thread gives up its carrier
  * while it holds or awaits one. If requests in `synchronized (session)` then take all carriers and

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Signals over TCP. The monitor of {@link Leases} guards it. */
-final class SignalSocket implements Signals {
+final class SignalSocket implements LeaseSignals {
   private final InetSocketAddress address;
   private final String password;
   private SocketChannel channel;

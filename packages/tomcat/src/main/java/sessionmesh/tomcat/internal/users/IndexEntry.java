@@ -44,7 +44,7 @@ final class IndexEntry {
   }
 
   /** The current user comes last, because a jar of 0.9 rewrites a field that ends otherwise. */
-  static List<String> namesOf(Names owner, Names actor, Names current) {
+  static List<String> namesOf(UserHashes owner, UserHashes actor, UserHashes current) {
     Set<String> wanted = new LinkedHashSet<>(owner.all);
     wanted.addAll(actor.user);
     wanted.addAll(current.all);

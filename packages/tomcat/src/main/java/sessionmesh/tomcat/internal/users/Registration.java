@@ -28,16 +28,16 @@ final class Registration {
   /** Whether the SessionRegistry was told, as it is under `maximumSessions`. */
   final boolean isLimited;
 
-  final Names names;
+  final UserHashes names;
   private final String id;
   private final String actor;
 
   /** One that is not saved yet. */
-  Registration(Names names, boolean isLimited) {
+  Registration(UserHashes names, boolean isLimited) {
     this(0, isLimited, "", "", names);
   }
 
-  private Registration(long sinceMs, boolean isLimited, String id, String actor, Names names) {
+  private Registration(long sinceMs, boolean isLimited, String id, String actor, UserHashes names) {
     this.sinceMs = sinceMs;
     this.isLimited = isLimited;
     this.id = id;
@@ -50,7 +50,7 @@ final class Registration {
     String text = Sealer.textOf(field);
     if (text == null || !FORM.matcher(text).matches()) return null;
     List<String> words = Arrays.asList(text.split(" ", -1));
-    Names names = new Names(listIn(words.get(4)), listIn(words.get(5)));
+    UserHashes names = new UserHashes(listIn(words.get(4)), listIn(words.get(5)));
     return new Registration(
         Long.parseLong(words.get(0)),
         Boolean.parseBoolean(words.get(1)),
@@ -81,19 +81,19 @@ final class Registration {
    * A session that loses its user gives up that user's place. It keeps the provider's names,
    * because an application may only have put the user aside. Null if nothing is left.
    */
-  Registration usedBy(Names now) {
+  Registration usedBy(UserHashes now) {
     boolean isLeft = now.all.isEmpty() && !actor.isEmpty() && !actor.equals(now.word());
     if (!isLeft) return new Registration(sinceMs, isLimited, id, now.word(), names);
     if (names.aliases.isEmpty()) return null;
     return new Registration(sinceMs, false, id, now.word(), now.orAliasesOf(names));
   }
 
-  boolean knows(Names user) {
+  boolean knows(UserHashes user) {
     return names.word().equals(user.word()) || actor.equals(user.word());
   }
 
   /** Whether an older jar seems to have made a login, which changes the id. */
-  boolean isOutdated(String idNow, Names actorNow) {
+  boolean isOutdated(String idNow, UserHashes actorNow) {
     return !id.equals(idNow) && (names.all.isEmpty() || !knows(actorNow));
   }
 }

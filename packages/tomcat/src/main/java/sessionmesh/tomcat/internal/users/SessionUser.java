@@ -16,7 +16,7 @@ import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.UserCommands;
-import sessionmesh.tomcat.internal.value.OpenFields;
+import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /**
  * Keeps a session's {@link IndexEntry} and {@link Registration} in step with its login.
@@ -25,7 +25,7 @@ import sessionmesh.tomcat.internal.value.OpenFields;
  * login gets a new time, or the session would escape a logout that this machine has yet to hear of.
  */
 public final class SessionUser {
-  private static final Registration BY_CODE = new Registration(Names.NONE, false);
+  private static final Registration BY_CODE = new Registration(UserHashes.NONE, false);
 
   private final UserIndex index;
   private final Session session;
@@ -56,7 +56,7 @@ public final class SessionUser {
 
   /** Notes a login for the next save. Spring may tell of one login twice. */
   public void register(Identity identity, boolean isLimited) {
-    Names names = index.namesOf(identity);
+    UserHashes names = index.namesOf(identity);
     Registration earlier = registration();
     // A second factor, or a password that is asked again, continues the login.
     boolean continues = earlier != null && (unsaved.get() != null || earlier.knows(names));
@@ -71,7 +71,7 @@ public final class SessionUser {
   public void link(Identity identity) {
     Registration earlier = registration();
     if (earlier == null) earlier = BY_CODE;
-    Names names = new Names(earlier.names.user, index.namesOf(identity).aliases);
+    UserHashes names = new UserHashes(earlier.names.user, index.namesOf(identity).aliases);
     if (names.aliases.isEmpty()) return;
     unsaved.set(new Registration(names, earlier.isLimited));
     content.noteOtherChange();
@@ -138,11 +138,11 @@ public final class SessionUser {
 
   /** Removes the user from `fields`, unless `later` has that user too. Returns whether it did. */
   public boolean dropUnlessIn(Map<String, byte[]> later, Map<String, byte[]> fields) {
-    List<String> names = IndexEntry.in(fields.get(OpenFields.USER)).names;
-    List<String> laterNames = IndexEntry.in(later.get(OpenFields.USER)).names;
+    List<String> names = IndexEntry.in(fields.get(UnsealedFields.USER)).names;
+    List<String> laterNames = IndexEntry.in(later.get(UnsealedFields.USER)).names;
     if (names.isEmpty() || !Collections.disjoint(names, laterNames)) return false;
     index.sources.forEach(fields::remove);
-    fields.remove(OpenFields.USER);
+    fields.remove(UnsealedFields.USER);
     fields.remove(Registration.FIELD);
     return true;
   }
@@ -208,8 +208,8 @@ public final class SessionUser {
 
   /** `isLate`: the identity was saved some time ago. */
   private void update(Change change, Registration before, Identity identity, boolean isLate) {
-    Names actor = index.namesOf(identity.actor);
-    Names current = index.namesOf(identity);
+    UserHashes actor = index.namesOf(identity.actor);
+    UserHashes current = index.namesOf(identity);
     Registration login = before == null ? null : before.under(hashedId()).usedBy(actor);
     // One that is sealed with an unknown key is left to the Tomcats that can read it.
     if (login != null || storedRegistration() != null) {
@@ -226,7 +226,7 @@ public final class SessionUser {
       sinceMs = timeOf(stored.sinceMs, actor.user, names);
     } else sinceMs = isLate ? session.getCreationTimeInternal() : index.commands.loginTimeMs(names);
     if (!names.isEmpty() || !stored.names.isEmpty())
-      put(change, OpenFields.USER, new IndexEntry(sinceMs, names).bytes());
+      put(change, UnsealedFields.USER, new IndexEntry(sinceMs, names).bytes());
   }
 
   /**
@@ -273,7 +273,7 @@ public final class SessionUser {
   }
 
   private IndexEntry storedEntry() {
-    return IndexEntry.in(content.field(OpenFields.USER));
+    return IndexEntry.in(content.field(UnsealedFields.USER));
   }
 
   private Registration storedRegistration() {

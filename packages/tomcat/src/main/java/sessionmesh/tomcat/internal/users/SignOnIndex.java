@@ -5,7 +5,7 @@ import java.util.List;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.UserCommands;
-import sessionmesh.tomcat.internal.value.OpenFields;
+import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /** The single sign-ons of one valve in the sidecar's index of logins, by their principal's name. */
 public final class SignOnIndex {
@@ -25,7 +25,7 @@ public final class SignOnIndex {
         Arrays.asList(
             UserIndex.nameOf(scope, user), UserIndex.nameOf(UserIndex.ALL_APPLICATIONS, user));
     if (IndexEntry.in(stored).names.equals(names)) return;
-    change.put(OpenFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
+    change.put(UnsealedFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
   }
 
   /** The user's sign-ons in reach, the latest first. */

@@ -29,10 +29,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sessionmesh.tomcat.internal.evolution.Tolerance;
+import sessionmesh.tomcat.internal.evolution.ClassChangePolicy;
+import sessionmesh.tomcat.internal.evolution.ReadFailure;
 import sessionmesh.tomcat.internal.evolution.TolerantInput;
-import sessionmesh.tomcat.internal.evolution.Unreadable;
-import sessionmesh.tomcat.internal.jvm.Loaders;
+import sessionmesh.tomcat.internal.jvm.ContextClassLoaders;
 import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 
@@ -81,7 +81,7 @@ public final class AttributeCodec {
   private final List<String> keys;
   private final ValueSigner signer;
   private final ClassLoader loader;
-  private final Tolerance tolerance;
+  private final ClassChangePolicy tolerance;
   private Warnings warnings = new Warnings();
 
   /** Whether signed values may have any class. */
@@ -90,7 +90,7 @@ public final class AttributeCodec {
   /** `loader`: the web application's, whose version of a class counts. */
   public AttributeCodec(
       ClassAllowList allowed, List<String> keys, String application, ClassLoader loader) {
-    this(allowed, keys, application, loader, new Tolerance(false));
+    this(allowed, keys, application, loader, new ClassChangePolicy(false));
   }
 
   /** The same for classes that change from one release to the next. */
@@ -99,7 +99,7 @@ public final class AttributeCodec {
       List<String> keys,
       String application,
       ClassLoader loader,
-      Tolerance tolerance) {
+      ClassChangePolicy tolerance) {
     this.tolerance = tolerance;
     this.allowed = allowed;
     this.keys = keys;
@@ -124,7 +124,7 @@ public final class AttributeCodec {
    * A codec for the check of a release. It also tells of elements which do not fit their field, and
    * reads a value with {@link Uploads an upload on disk} as null, once it has compared its classes.
    */
-  public AttributeCodec reporting(String application, Consumer<Unreadable> onMisfit) {
+  public AttributeCodec reporting(String application, Consumer<ReadFailure> onMisfit) {
     return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
   }
 
@@ -285,7 +285,7 @@ public final class AttributeCodec {
   }
 
   private void warnIfUnreadable(String name, Throwable error) {
-    Unreadable why = name == null ? null : ReadBackFailures.explain(error);
+    ReadFailure why = name == null ? null : ReadBackFailures.explain(error);
     if (why != null) warnings.once(Problem.SM_TOMCAT_READ_BACK, why.reason, name, why.remedy);
   }
 
@@ -323,20 +323,20 @@ public final class AttributeCodec {
   private AllowedOutput write(Object value, UnaryOperator<Object> guard) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
-    ClassLoader outer = Loaders.use(loader);
+    ClassLoader outer = ContextClassLoaders.use(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
       out.writeObject(value);
       return out;
     } catch (StackOverflowError error) {
       throw new StreamLimits.ExceededException(StreamLimits.STACK);
     } finally {
-      Loaders.use(outer);
+      ContextClassLoaders.use(outer);
     }
   }
 
   private Object readStream(byte[] bytes, boolean isTrusted)
       throws IOException, ClassNotFoundException {
-    ClassLoader outer = Loaders.use(loader);
+    ClassLoader outer = ContextClassLoaders.use(loader);
     try {
       while (true) {
         AllowedInput in = new AllowedInput(bytes, isTrusted);
@@ -355,7 +355,7 @@ public final class AttributeCodec {
         }
       }
     } finally {
-      Loaders.use(outer);
+      ContextClassLoaders.use(outer);
     }
   }
 

@@ -47,7 +47,7 @@ public final class Sealer {
   }
 
   public byte[] seal(String session, String field, byte[] value) {
-    if (!isSealing || OpenFields.ALL.contains(field) || isSealed(value)) return value;
+    if (!isSealing || UnsealedFields.ALL.contains(field) || isSealed(value)) return value;
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
     byte[] sealed = new byte[HEADER_BYTES + value.length + TAG_BYTES];
@@ -63,7 +63,7 @@ public final class Sealer {
 
   /** A value that no key opens is returned as it is, and its reader finds it unreadable. */
   public byte[] open(String session, String field, byte[] value) {
-    if (OpenFields.ALL.contains(field) || !isSealed(value)) return value;
+    if (UnsealedFields.ALL.contains(field) || !isSealed(value)) return value;
     byte[] nonce = Arrays.copyOfRange(value, 1, HEADER_BYTES);
     for (String key : keys) {
       try {

@@ -20,7 +20,7 @@ class SessionContentTest {
 
   @Test
   void aRequestKeepsItsObjectWhileALaterOneGetsTheRemoteValue() {
-    Visit early = enter();
+    SessionAccess early = enter();
     receive("x", "old");
     assertEquals("old", get("x", early));
     receive("x", "new");
@@ -30,7 +30,7 @@ class SessionContentTest {
 
   @Test
   void unsavedWriteDoesNotHideARemoteValueButWinsOnceSaved() {
-    Visit slow = enter();
+    SessionAccess slow = enter();
     content.set("x", "slow", slow);
     receive("x", "remote");
     assertEquals("remote", get("x", enter()));
@@ -40,7 +40,7 @@ class SessionContentTest {
 
   @Test
   void localWriteIsVisibleToConcurrentRequestsAndSavedByThem() {
-    Visit first = enter();
+    SessionAccess first = enter();
     content.set("x", "first", first);
     content.set("x", "second", enter());
     assertArrayEquals(bytesOf("second"), save(look(first)).set.get("a:x"));
@@ -55,7 +55,7 @@ class SessionContentTest {
 
   @Test
   void anOlderSnapshotDoesNotOverwriteANewerOne() {
-    Visit visit = enter();
+    SessionAccess visit = enter();
     StringBuilder text = new StringBuilder("a");
     content.set("x", text, visit);
     List<Snapshot> older = look(visit);
@@ -68,7 +68,7 @@ class SessionContentTest {
   @Test
   void deferredSaveRemovesTheReplacedValueAndStaysPending() {
     receive("x", "ada");
-    Visit visit = enter();
+    SessionAccess visit = enter();
     content.set("x", "bob", visit);
     List<Snapshot> snapshots = look(visit);
     snapshots.get(0).kind = Snapshot.Kind.LATER;
@@ -81,7 +81,7 @@ class SessionContentTest {
   @Test
   void theChangesOfAFailedRequestAreUndone() {
     receive("x", "kept");
-    Visit visit = enter();
+    SessionAccess visit = enter();
     content.set("x", "lost", visit);
     visit.hasFailed = true;
     content.leave(visit);
@@ -90,7 +90,7 @@ class SessionContentTest {
 
   @Test
   void removingAnAbsentAttributeDoesNotRemoveALaterRemoteValue() {
-    Visit visit = enter();
+    SessionAccess visit = enter();
     content.set("x", null, visit);
     receive("x", "later");
     assertTrue(save(look(visit)).isEmpty());
@@ -106,7 +106,7 @@ class SessionContentTest {
 
   @Test
   void finishingASaveDoesNotRestoreAValueReplacedMeanwhile() {
-    Visit visit = enter();
+    SessionAccess visit = enter();
     content.set("x", "first", visit);
     SessionContent.Draft draft =
         content.draft(look(visit), Map.of(), false, (field, bytes) -> bytes);
@@ -119,7 +119,7 @@ class SessionContentTest {
   void aValueThatIsReplacedOutsideOfRequestsIsNotSavedLater() {
     content.set("x", "first", null);
     save(look(null));
-    Visit visit = enter();
+    SessionAccess visit = enter();
     get("x", visit);
     List<Snapshot> slow = look(visit);
     slow.get(0).active = new Digest(bytesOf("changed"));
@@ -131,12 +131,12 @@ class SessionContentTest {
 
   @Test
   void movingARequestToAnotherSessionKeepsItsOutdatedValuePrivate() {
-    Visit visit = enter();
+    SessionAccess visit = enter();
     receive("x", "old");
     get("x", visit);
     receive("x", "new");
     SessionContent other = new SessionContent();
-    Visit own = new Visit(() -> false);
+    SessionAccess own = new SessionAccess(() -> false);
     other.enter(own);
     content.handOver(visit, other, own);
     assertEquals("old", other.find("x", own, false).value);
@@ -169,8 +169,8 @@ class SessionContentTest {
   @Test
   void lastRequestLeavesPendingPassivationToTheBackgroundSave() {
     receive("x", "listener");
-    Visit first = enter();
-    Visit last = enter();
+    SessionAccess first = enter();
+    SessionAccess last = enter();
     get("x", first);
     content.find("x", last, true).needsPacking = true;
     assertEquals(List.of(false, true), List.of(content.leave(first), content.leave(last)));
@@ -179,7 +179,7 @@ class SessionContentTest {
 
   @Test
   void valueSetAgainByAnotherThreadIsSavedByTheNextRequest() {
-    Visit visit = enter();
+    SessionAccess visit = enter();
     StringBuilder text = new StringBuilder("a");
     content.set("x", text, visit);
     save(look(visit));
@@ -198,8 +198,8 @@ class SessionContentTest {
     assertEquals(Set.of("y"), content.names(null));
   }
 
-  private Visit enter() {
-    Visit visit = new Visit(() -> false);
+  private SessionAccess enter() {
+    SessionAccess visit = new SessionAccess(() -> false);
     content.enter(visit);
     return visit;
   }
@@ -208,7 +208,7 @@ class SessionContentTest {
     content.rebase(Collections.singletonMap("a:" + name, bytesOf(value)));
   }
 
-  private Object get(String name, Visit visit) {
+  private Object get(String name, SessionAccess visit) {
     if (content.find(name, visit, true) == null) {
       byte[] bytes = content.field("a:" + name);
       Attribute attribute = new Attribute(name, new String(bytes, StandardCharsets.UTF_8));
@@ -218,7 +218,7 @@ class SessionContentTest {
     return content.find(name, visit, true).value;
   }
 
-  private List<Snapshot> look(Visit visit) {
+  private List<Snapshot> look(SessionAccess visit) {
     List<Snapshot> snapshots = content.toSave(visit, visit == null, new HashSet<>());
     for (Snapshot each : snapshots) {
       each.kind = each.attribute.value == null ? Snapshot.Kind.REMOVED : Snapshot.Kind.VALUE;

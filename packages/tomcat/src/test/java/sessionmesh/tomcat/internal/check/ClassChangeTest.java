@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sessionmesh.tomcat.internal.evolution.Unreadable;
+import sessionmesh.tomcat.internal.evolution.ReadFailure;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
 
 /** Which changes of a class hide its values, and what the developer is told. */
@@ -118,7 +118,7 @@ class ClassChangeTest {
   @ParameterizedTest
   @MethodSource("rows")
   void valueIsDeserializedOnlyAfterACompatibleClassChange(Row row) throws Exception {
-    Unreadable why = next.read(old.store("Shop$C" + ROWS.indexOf(row))).hidden.get("x");
+    ReadFailure why = next.read(old.store("Shop$C" + ROWS.indexOf(row))).hidden.get("x");
     assertEquals(row.reason.isEmpty(), why == null);
     if (why == null) return;
     assertTrue(why.reason.contains(row.reason), why.reason);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sessionmesh.tomcat.internal.evolution.Unreadable;
+import sessionmesh.tomcat.internal.evolution.ReadFailure;
 
 /** As in a CDI bean, the last field of a Cart can be read only in a running container. */
 class ContainerValuesTest {
@@ -46,10 +46,10 @@ class ContainerValuesTest {
   /** What the check holds against the next release, for a value that SOURCE has written. */
   private String finding(String deployed, String next) throws Exception {
     byte[] bytes = new Release(folder, "Cart", SOURCE).store("Cart");
-    Reading before = new Release(folder, "Cart", deployed).read(bytes);
-    Reading after = new Release(folder, "Cart", next).read(bytes);
+    ReadResult before = new Release(folder, "Cart", deployed).read(bytes);
+    ReadResult after = new Release(folder, "Cart", next).read(bytes);
     assertEquals(1, before.hidden.size());
-    Map<String, Unreadable> worse = after.worseThan(before);
+    Map<String, ReadFailure> worse = after.worseThan(before);
     return worse.isEmpty() ? "" : worse.get("x").reason;
   }
 }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import javax.tools.ToolProvider;
-import sessionmesh.tomcat.internal.evolution.Tolerance;
+import sessionmesh.tomcat.internal.evolution.ClassChangePolicy;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
 import sessionmesh.tomcat.internal.value.ClassAllowList;
 
@@ -42,13 +42,13 @@ final class Release {
   }
 
   /** As the check reads it. */
-  Reading read(byte[] bytes) {
+  ReadResult read(byte[] bytes) {
     return new ReleaseReader("", "shop", codec(), KEYS, false)
         .read("id", Collections.singletonMap("a:x", bytes));
   }
 
   AttributeCodec codec() {
     return new AttributeCodec(
-        new ClassAllowList("*", false), KEYS, "shop", loader, new Tolerance(true));
+        new ClassAllowList("*", false), KEYS, "shop", loader, new ClassChangePolicy(true));
   }
 }

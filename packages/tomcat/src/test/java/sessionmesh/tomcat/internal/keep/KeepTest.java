@@ -29,7 +29,7 @@ import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sessionmesh.tomcat.internal.attribute.TrialWrite;
+import sessionmesh.tomcat.internal.attribute.SerializationProbe;
 
 /** The survey and the second file, on the sessions of Tomcat's own Manager. */
 class KeepTest {
@@ -169,7 +169,7 @@ class KeepTest {
   }
 
   private void stop() {
-    new Unloading(manager, plain).run();
+    new SessionUnloader(manager, plain).run();
   }
 
   @Test
@@ -182,9 +182,10 @@ class KeepTest {
   /** On a busy machine, the survey's own deadline for a value would come first. */
   @Test
   void trialSerializationStopsAtTheObjectLimit() {
-    TrialWrite trial = new TrialWrite(IntStream.range(0, 600_000).boxed().toArray());
+    SerializationProbe trial =
+        new SerializationProbe(IntStream.range(0, 600_000).boxed().toArray());
     trial.run();
-    assertEquals(TrialWrite.Reason.MANY, trial.reason);
+    assertEquals(SerializationProbe.Reason.MANY, trial.reason);
   }
 
   @Test
@@ -290,7 +291,8 @@ class KeepTest {
     stop();
     assertEquals(
         "rw-------",
-        PosixFilePermissions.toString(Files.getPosixFilePermissions(PackedFile.beside(plain))));
+        PosixFilePermissions.toString(
+            Files.getPosixFilePermissions(SessionValuesFile.beside(plain))));
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
       assertEquals(5, all.readCount());
       while (!types.isEmpty()) {
@@ -335,7 +337,7 @@ class KeepTest {
 
   @Test
   void truncatedFallbackSessionFileIsDeletedUnread() throws IOException {
-    Witness witness = new Witness(PackedFile.beside(plain));
+    Witness witness = new Witness(SessionValuesFile.beside(plain));
     add("cart", new Bean(new Base(1)));
     add("cart", Arrays.asList(new byte[100_000], witness));
     stop();
@@ -363,7 +365,7 @@ class KeepTest {
   private void assertUnused() throws IOException {
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
       assertFalse(all.isPacked);
-      assertFalse(Files.exists(PackedFile.beside(plain)));
+      assertFalse(Files.exists(SessionValuesFile.beside(plain)));
     }
   }
 }

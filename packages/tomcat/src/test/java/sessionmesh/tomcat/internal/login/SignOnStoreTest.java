@@ -19,15 +19,15 @@ import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Link;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshUnavailableException;
-import sessionmesh.tomcat.internal.report.Outcomes;
+import sessionmesh.tomcat.internal.report.SidecarOutcomes;
 import sessionmesh.tomcat.internal.report.Warnings;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.Clients;
-import sessionmesh.tomcat.internal.sidecar.Loaded;
+import sessionmesh.tomcat.internal.sidecar.IdChangeLinks;
+import sessionmesh.tomcat.internal.sidecar.LoadResult;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
-import sessionmesh.tomcat.internal.sidecar.Renames;
 import sessionmesh.tomcat.internal.users.SignOnIndex;
-import sessionmesh.tomcat.internal.value.OpenFields;
+import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /** One single sign-on in a real sidecar, as several requests see it. */
 @ExtendWith(Cleanup.class)
@@ -36,7 +36,7 @@ class SignOnStoreTest {
   private final LoginCodec logins = Principals.codec(List.of("a key"), false, new Warnings());
   private final StandardSession session = new StandardSession(null);
   private boolean isFailing = true;
-  private final Outcomes outcomes = new Outcomes(() -> isFailing);
+  private final SidecarOutcomes outcomes = new SidecarOutcomes(() -> isFailing);
   private Link link;
   private MeshClient client;
 
@@ -64,7 +64,7 @@ class SignOnStoreTest {
     signOn.logOut(null);
     signOn.logOut(null);
     assertTrue(read().isLoggedOut());
-    assertEquals(Loaded.Status.DESTROYED, client.read("a", false).status);
+    assertEquals(LoadResult.Status.DESTROYED, client.read("a", false).status);
     assertEquals(2, outcomes.saves());
   }
 
@@ -81,7 +81,7 @@ class SignOnStoreTest {
   /** A new date would let it escape a logout that this machine has yet to hear of. */
   @Test
   void indexEntryIsNotRewrittenForTheSameOrAnEmptyUser() {
-    byte[] entry = client.field("sso", OpenFields.USER);
+    byte[] entry = client.field("sso", UnsealedFields.USER);
     Change change = new Change();
     for (String user : Arrays.asList("ada", "", null))
       new SignOnIndex(client).addTo(change, entry, user);
@@ -90,7 +90,7 @@ class SignOnStoreTest {
 
   @Test
   void signOnIsMarkedToUseTheReservedMemoryOfAFullSidecar() {
-    Assertions.assertNotNull(client.field("sso", Renames.FORMER_IDS));
+    Assertions.assertNotNull(client.field("sso", IdChangeLinks.FORMER_IDS));
   }
 
   @Test

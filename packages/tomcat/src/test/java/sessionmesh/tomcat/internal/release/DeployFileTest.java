@@ -51,11 +51,11 @@ class DeployFileTest {
     old.setPath("/shop");
     old.setParent(host);
     written(0, "context=/shop##2");
-    assertTrue(Applications.mustOutlastDeploy(old));
+    assertTrue(ApplicationReadiness.mustOutlastDeploy(old));
     written(0, "context=/shopping##2");
-    assertFalse(Applications.mustOutlastDeploy(old));
+    assertFalse(ApplicationReadiness.mustOutlastDeploy(old));
     written(60_000, "context=/shop##2");
-    assertFalse(Applications.mustOutlastDeploy(old));
+    assertFalse(ApplicationReadiness.mustOutlastDeploy(old));
   }
 
   @Test

@@ -46,10 +46,11 @@ class ReleaseNameTest {
     Path folder = Files.createDirectory(webapps.resolve("shop"));
     Files.write(folder.resolve("index.jsp"), "one".getBytes(StandardCharsets.UTF_8));
     Path war = webapps.resolve("shop.war");
-    assertEquals(nameOfWarWith("index.jsp", "one"), new Origin(folder.toFile(), war.toFile()).name);
+    assertEquals(
+        nameOfWarWith("index.jsp", "one"), new LoadedFiles(folder.toFile(), war.toFile()).name);
     nameOfWarWith("index.jsp", "two");
-    assertEquals("", new Origin(folder.toFile(), war.toFile()).name);
-    assertEquals("", new Origin(folder.toFile(), war.toFile()).stamp);
+    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).name);
+    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).stamp);
   }
 
   @Test

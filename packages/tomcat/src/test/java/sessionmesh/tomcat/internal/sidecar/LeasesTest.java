@@ -28,8 +28,8 @@ class LeasesTest {
   private final ScriptedSignals signals = new ScriptedSignals();
   private final List<String> reported = new CopyOnWriteArrayList<>();
   private volatile IntSupplier extensionMs = () -> 0;
-  private final UseReports reports =
-      new UseReports(
+  private final LeaseUseReporter reports =
+      new LeaseUseReporter(
           new MeshClient(new ScriptedSidecar(this::onReport), "", ScriptedSidecar.NO_SEAL), clock);
   private final Leases leases = new Leases(signals, clock, true, reports);
   private Lease lease;

@@ -16,11 +16,11 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
-import sessionmesh.tomcat.internal.report.Outcomes;
+import sessionmesh.tomcat.internal.report.SidecarOutcomes;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 class MeshClientTest {
-  private final Outcomes outcomes = new Outcomes(() -> true);
+  private final SidecarOutcomes outcomes = new SidecarOutcomes(() -> true);
 
   @Test
   void aLogoutCountsAsASaveAndAsDegradedIfTheSidecarSaysSo() throws Exception {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The lease connection, on which a test speaks for the sidecar. */
-final class ScriptedSignals implements Signals {
+final class ScriptedSignals implements LeaseSignals {
   static final int PORT = 4711;
 
   /** Lines arrive in pieces, so a reader that stops early misses something. */

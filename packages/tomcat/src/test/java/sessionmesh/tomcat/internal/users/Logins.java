@@ -17,7 +17,7 @@ public final class Logins {
   }
 
   public static String hashOf(UserIndex index, String name) {
-    Names names = index.namesOf(new Identity(name, Collections.singletonList(name), null));
+    UserHashes names = index.namesOf(new Identity(name, Collections.singletonList(name), null));
     return name.startsWith("sid") ? names.aliases.get(0) : names.word();
   }
 

@@ -28,13 +28,13 @@ import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.attribute.SessionAccess;
 import sessionmesh.tomcat.internal.attribute.SessionContent;
-import sessionmesh.tomcat.internal.attribute.Visit;
 import sessionmesh.tomcat.internal.report.Warnings;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.ScriptedSidecar;
 import sessionmesh.tomcat.internal.sidecar.Sidecar;
-import sessionmesh.tomcat.internal.value.OpenFields;
+import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /** Plays the rows of session-user.csv, which explains its columns. */
 @ExtendWith(Cleanup.class)
@@ -119,7 +119,7 @@ class SessionUserTest {
   @ParameterizedTest
   @ValueSource(strings = {"register ann", "provider ann,sid1"})
   void loginAfterARequestsFinalSaveRequiresAnotherSave(String step) {
-    Visit visit = new Visit(() -> false);
+    SessionAccess visit = new SessionAccess(() -> false);
     content.enter(visit);
     visit.isDone = true;
     play(step);
@@ -153,7 +153,7 @@ class SessionUserTest {
       }
       case "index" -> {
         List<String> names = index.namesOf(Logins.identityOf(name)).all;
-        pending.put(OpenFields.USER, new IndexEntry(nowMs, names).bytes());
+        pending.put(UnsealedFields.USER, new IndexEntry(nowMs, names).bytes());
       }
       case "save" -> save();
       case "oldSave" -> storePending();
@@ -237,7 +237,7 @@ class SessionUserTest {
     return switch (name) {
       case "reads", "asks", "amends" -> effects.contains(name);
       case "result" -> result;
-      case "index" -> Logins.describe(index, text(OpenFields.USER));
+      case "index" -> Logins.describe(index, text(UnsealedFields.USER));
       case "u", "mesh:user" -> text(name);
       case "indexed" -> user.isIndexed();
       case "registered" -> user.isRegistered();

@@ -40,8 +40,8 @@ class SealerTest {
 
   @Test
   void doesNotEncryptExemptFieldsOrAlreadyEncryptedValues() {
-    assertArrayEquals(COOKIE, sealer.seal("session", OpenFields.USER, COOKIE));
-    assertArrayEquals(sealed, sealer.open("session", OpenFields.USER, sealed));
+    assertArrayEquals(COOKIE, sealer.seal("session", UnsealedFields.USER, COOKIE));
+    assertArrayEquals(sealed, sealer.open("session", UnsealedFields.USER, sealed));
     assertArrayEquals(sealed, sealer.seal("session", "f", sealed));
   }
 

@@ -1,0 +1,47 @@
+package sessionmesh.tomcat.internal.check;
+
+import java.io.PrintStream;
+import java.io.UnsupportedEncodingException;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
+/**
+ * What the check tells the command: lines of fields, with tabs between them.
+ *
+ * <pre>
+ *   progress                        TRIED SESSIONS
+ *   unreadable, alreadyUnreadable   SESSIONS ATTRIBUTE REASON REMEDY
+ *   done                            AFFECTED
+ *   failed                          REASON
+ * </pre>
+ */
+public final class CheckOutput {
+  private static final int FIELD_LENGTH_MAX = 2_000;
+
+  private final PrintStream out;
+
+  private CheckOutput(PrintStream out) {
+    this.out = out;
+  }
+
+  /** What the release prints from now on goes to the standard error, which nobody sees. */
+  public static CheckOutput takeStandardOutput() throws UnsupportedEncodingException {
+    CheckOutput answer = new CheckOutput(new PrintStream(System.out, true, "UTF-8"));
+    System.setOut(System.err);
+    return answer;
+  }
+
+  public void failed(String reason) {
+    line("failed", reason);
+  }
+
+  void line(Object... fields) {
+    out.println(
+        Arrays.stream(fields).map(CheckOutput::printable).collect(Collectors.joining("\t")));
+  }
+
+  private static String printable(Object field) {
+    String text = String.valueOf(field).replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+    return text.substring(0, Math.min(text.length(), FIELD_LENGTH_MAX));
+  }
+}

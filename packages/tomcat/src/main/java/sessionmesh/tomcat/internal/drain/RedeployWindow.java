@@ -1,0 +1,110 @@
+package sessionmesh.tomcat.internal.drain;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.catalina.Container;
+import org.apache.catalina.Context;
+import org.apache.catalina.LifecycleState;
+import org.apache.catalina.connector.Request;
+import sessionmesh.tomcat.internal.release.ApplicationReadiness;
+
+/**
+ * The time from the stop of an application to the start of its successor. Tomcat does not say
+ * whether one will come, so a gap is abandoned when its Host has done nothing for a while.
+ */
+final class RedeployWindow {
+  /** How long a Host may be idle between the stop of an application and its successor's start. */
+  private static final long SUCCESSOR_MS = 5_000;
+
+  /** The same after a successor has failed. Tomcat looks for a corrected WAR every ten seconds. */
+  private static final long CORRECTION_MS = 25_000;
+
+  private static final Set<LifecycleState> CHANGING =
+      EnumSet.of(
+          LifecycleState.INITIALIZING,
+          LifecycleState.STARTING_PREP,
+          LifecycleState.STARTING,
+          LifecycleState.STOPPING_PREP,
+          LifecycleState.STOPPING,
+          LifecycleState.DESTROYING);
+
+  final String name;
+  final long holdMs;
+  private final Context leaving;
+  private final Container host;
+  private final String path;
+  private volatile Deadline hostBusyAt = Deadline.in(0);
+  private volatile boolean hadSuccessor;
+  private volatile boolean isHolding;
+  private volatile boolean isAbandoned;
+
+  RedeployWindow(Context leaving, long holdMs) {
+    this.leaving = leaving;
+    this.holdMs = holdMs;
+    host = leaving.getParent();
+    path = leaving.getPath();
+    name = host.getParent().getName() + "/" + host.getName() + path;
+    // In a reload, the application is its own successor.
+    hadSuccessor = leaving.getPaused();
+  }
+
+  void beginHolding() {
+    isHolding = true;
+  }
+
+  void noteHostBusy() {
+    hostBusyAt = Deadline.in(0);
+  }
+
+  /**
+   * Whether a request is for this application, and Tomcat has not mapped it to a running version.
+   */
+  boolean takes(Request request) {
+    if (!isHolding || isAbandoned || !host.equals(request.getHost())) return false;
+    Context mapped = request.getContext();
+    if (leaving.equals(mapped)) return leaving.getState() != LifecycleState.STARTED;
+    if (mapped != null && mapped.getPath().length() >= path.length()) return false;
+    return (request.getDecodedRequestURI() + "/").startsWith(path + "/");
+  }
+
+  boolean isServed() {
+    return versions().anyMatch(each -> each.getState() == LifecycleState.STARTED);
+  }
+
+  boolean isOf(Container itsHost, String itsPath) {
+    return host.equals(itsHost) && path.equals(itsPath);
+  }
+
+  /** Whether the balancer has no other Tomcat to turn to. */
+  boolean staysReady() {
+    return ApplicationReadiness.staysReady(host, path);
+  }
+
+  /** Whether a successor is coming. A broken application must not keep the others' users away. */
+  boolean isUnderWay() {
+    return !isAbandoned && !isServed() && hostIdleMs() < SUCCESSOR_MS;
+  }
+
+  boolean isOver() {
+    if (isAbandoned) return true;
+    if (isServed()) return leaving.getState() != LifecycleState.STOPPING_PREP;
+    if (versions().anyMatch(each -> !leaving.equals(each))) hadSuccessor = true;
+    if (hostIdleMs() > (hadSuccessor ? CORRECTION_MS : SUCCESSOR_MS)) isAbandoned = true;
+    return isAbandoned;
+  }
+
+  private Stream<Container> versions() {
+    return Arrays.stream(host.findChildren())
+        .filter(each -> path.equals(((Context) each).getPath()));
+  }
+
+  private long hostIdleMs() {
+    // A Host deploys its applications one after the other.
+    if (Arrays.stream(host.findChildren()).anyMatch(each -> CHANGING.contains(each.getState()))) {
+      noteHostBusy();
+    }
+    return hostBusyAt.passedMs();
+  }
+}

@@ -1,0 +1,86 @@
+package sessionmesh.tomcat.internal.evolution;
+
+import java.io.InvalidClassException;
+import java.util.Arrays;
+
+/** Why a value cannot be read, and what would help. Neither text has any part of the value. */
+public final class ReadFailure {
+  static final String KEEP_TYPE = "Keep the field's type, and add a field of another name";
+
+  private static final String KEEP_CLASS =
+      "Keep the class under this name until its sessions have ended";
+
+  public final String reason;
+
+  /** A sentence without its full stop. */
+  public final String remedy;
+
+  /**
+   * Whether a class has changed or is missing. Other failures may only lack a running application.
+   */
+  public final boolean isOfClass;
+
+  public ReadFailure(String reason, String remedy) {
+    this(reason, remedy, false);
+  }
+
+  private ReadFailure(String reason, String remedy, boolean isOfClass) {
+    this.reason = reason;
+    this.remedy = remedy;
+    this.isOfClass = isOfClass;
+  }
+
+  /** `error` is what reading has thrown. */
+  public static ReadFailure of(Throwable error) {
+    String message = String.valueOf(error.getMessage());
+    if (error instanceof ClassChange.Refusal) {
+      return new ReadFailure(message, ((ClassChange.Refusal) error).remedy, true);
+    }
+    if (error instanceof ClassNotFoundException) {
+      return new ReadFailure("the class " + message + " is missing", KEEP_CLASS, true);
+    }
+    for (Throwable earlier : error.getSuppressed()) {
+      if (earlier instanceof ClassNotFoundException) return of(earlier);
+    }
+    if (error instanceof LinkageError) {
+      return new ReadFailure(
+          error + " in " + placeOf(error.getCause() == null ? error : error.getCause()),
+          "Check the release's libraries, its static initializers, and the Java that it was built for",
+          error.getCause() instanceof ClassNotFoundException);
+    }
+    StackTraceElement[] frames = error.getStackTrace();
+    String thrower = frames.length == 0 ? "" : frames[0].getClassName();
+    if (thrower.startsWith("sessionmesh.")) {
+      return new ReadFailure(
+          message, "Use the same jar, `allow` and `keyFile` for all releases and servers");
+    }
+    if (thrower.startsWith("java.io.Object") && error.getMessage() != null) {
+      return ofJavas(error, message);
+    }
+    // The message of any other code may quote the value.
+    return new ReadFailure(
+        placeOf(error) + " throws " + error.getClass().getName(),
+        "Make that code accept the values of the other release");
+  }
+
+  private static ReadFailure ofJavas(Throwable error, String message) {
+    if (message.startsWith("enum constant")) {
+      return new ReadFailure(message, "Keep the constant until its sessions have ended", true);
+    }
+    if (message.startsWith("cannot assign")) return new ReadFailure(message, KEEP_TYPE, true);
+    return new ReadFailure(
+        message,
+        "Keep the class as it was until its sessions have ended",
+        error instanceof InvalidClassException && !message.startsWith("filter status"));
+  }
+
+  /** The innermost method of the application. */
+  private static String placeOf(Throwable error) {
+    return Arrays.stream(error.getStackTrace())
+        .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+        .filter(name -> !name.matches("(java|jdk|sun|org\\.apache\\.catalina)\\..*"))
+        .findFirst()
+        .filter(name -> !name.startsWith("sessionmesh."))
+        .orElse("deserialization");
+  }
+}

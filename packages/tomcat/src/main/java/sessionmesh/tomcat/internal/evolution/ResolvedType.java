@@ -1,0 +1,102 @@
+package sessionmesh.tomcat.internal.evolution;
+
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What a generic type demands of a value, without variables and wildcards. */
+final class ResolvedType {
+  /** A recursive type can grow with each level. Deeper shapes demand only their class. */
+  private static final int DEPTH_MAX = 8;
+
+  final Class<?> type;
+
+  /** Empty for a raw type. A generic array has one, for its elements. */
+  final List<ResolvedType> arguments;
+
+  private final int depth;
+
+  ResolvedType(Class<?> type) {
+    this(type, Collections.emptyList());
+  }
+
+  private ResolvedType(Class<?> type, List<ResolvedType> arguments) {
+    int below = 0;
+    for (ResolvedType each : arguments) below = Math.max(below, each.depth);
+    this.type = type;
+    this.arguments = below < DEPTH_MAX ? arguments : Collections.emptyList();
+    depth = below + 1;
+  }
+
+  static ResolvedType of(Type type, Map<Type, ResolvedType> variables) {
+    if (type instanceof Class) return new ResolvedType((Class<?>) type);
+    if (type instanceof WildcardType)
+      return of(((WildcardType) type).getUpperBounds()[0], variables);
+    if (type instanceof GenericArrayType) {
+      ResolvedType element = of(((GenericArrayType) type).getGenericComponentType(), variables);
+      return new ResolvedType(Object[].class, Collections.singletonList(element));
+    }
+    if (type instanceof TypeVariable) {
+      if (variables.containsKey(type)) return variables.get(type);
+      // The arguments of a bound may name the variable itself.
+      Type bound = ((TypeVariable<?>) type).getBounds()[0];
+      return of(
+          bound instanceof ParameterizedType ? ((ParameterizedType) bound).getRawType() : bound,
+          variables);
+    }
+    ParameterizedType generic = (ParameterizedType) type;
+    List<ResolvedType> arguments = new ArrayList<>();
+    for (Type each : generic.getActualTypeArguments()) arguments.add(of(each, variables));
+    return new ResolvedType((Class<?>) generic.getRawType(), arguments);
+  }
+
+  /** What it demands of a subclass that passes its variables on to this type. */
+  ResolvedType narrowedTo(Class<?> subclass) {
+    List<ResolvedType> own = new ArrayList<>();
+    for (Type each : subclass.getTypeParameters()) own.add(of(each, Collections.emptyMap()));
+    Map<Type, ResolvedType> passed = new ResolvedType(subclass, own).variables();
+    Map<ResolvedType, ResolvedType> demanded = new IdentityHashMap<>();
+    Type[] names = type.getTypeParameters();
+    for (int at = 0; at < arguments.size(); at++) {
+      demanded.put(passed.get(names[at]), arguments.get(at));
+    }
+    own.replaceAll(each -> demanded.getOrDefault(each, each));
+    return new ResolvedType(subclass, own);
+  }
+
+  /** What the variables of its class and of all supertypes stand for. */
+  Map<Type, ResolvedType> variables() {
+    Map<Type, ResolvedType> variables = new HashMap<>();
+    bind(variables);
+    return variables;
+  }
+
+  private void bind(Map<Type, ResolvedType> variables) {
+    Type[] names = type.getTypeParameters();
+    for (int at = 0; at < Math.min(names.length, arguments.size()); at++) {
+      variables.put(names[at], arguments.get(at));
+    }
+    for (Type each : type.getGenericInterfaces()) of(each, variables).bind(variables);
+    if (type.getSuperclass() != null) of(type.getGenericSuperclass(), variables).bind(variables);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ResolvedType
+        && type == ((ResolvedType) other).type
+        && arguments.equals(((ResolvedType) other).arguments);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * type.hashCode() + arguments.hashCode();
+  }
+}

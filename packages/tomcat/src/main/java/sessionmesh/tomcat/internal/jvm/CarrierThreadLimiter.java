@@ -1,0 +1,100 @@
+package sessionmesh.tomcat.internal.jvm;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Keeps threads that wait for the sidecar from taking all carriers of the virtual threads.
+ *
+ * <p>Before Java 24, a virtual thread keeps its carrier while it holds a monitor (JEP 491). The
+ * scheduler adds a carrier for one that is in `Object.wait`, but not for one that reads a socket
+ * (JEP 444).
+ */
+public final class CarrierThreadLimiter {
+  private static final int FIRST_UNPINNED_JAVA = 24;
+
+  /** `Thread.isVirtual`, or null if no thread of this JVM is ever pinned by a monitor. */
+  private static final Method IS_VIRTUAL = findIsVirtual();
+
+  /**
+   * Each thread serves one that waits on a carrier, so the scheduler's `maxPoolSize` bounds them.
+   */
+  private static final Executor POOL =
+      HelperExecutor.newPool("session-mesh caller", Integer.MAX_VALUE);
+
+  private CarrierThreadLimiter() {}
+
+  /** Makes a blocking call. Where that would take a carrier, a platform thread makes it. */
+  public static <T> T spare(Supplier<T> blocking) {
+    return canBePinned() ? new Call<>(blocking).await() : blocking.get();
+  }
+
+  private static final class Call<T> implements Runnable {
+    private final Supplier<T> blocking;
+    private boolean isDone;
+    private T result;
+    private Throwable failure;
+
+    Call(Supplier<T> blocking) {
+      this.blocking = blocking;
+    }
+
+    @Override
+    public void run() {
+      try {
+        result = blocking.get();
+      } catch (RuntimeException | Error error) {
+        failure = error;
+      } finally {
+        synchronized (this) {
+          isDone = true;
+          notifyAll();
+        }
+      }
+    }
+
+    T await() {
+      // The pool has a ReentrantLock, for which a virtual thread must not give up its carrier.
+      synchronized (this) {
+        POOL.execute(this);
+        waitUntil(this, () -> isDone);
+      }
+      if (failure != null) throw Unchecked.rethrow(failure);
+      return result;
+    }
+  }
+
+  /** Waits on a monitor that the caller holds. An interrupt neither ends the wait nor is lost. */
+  static void waitUntil(Object monitor, BooleanSupplier condition) {
+    boolean wasInterrupted = false;
+    while (!condition.getAsBoolean()) {
+      try {
+        monitor.wait();
+      } catch (InterruptedException error) {
+        wasInterrupted = true;
+      }
+    }
+    if (wasInterrupted) Thread.currentThread().interrupt();
+  }
+
+  private static boolean canBePinned() {
+    try {
+      return IS_VIRTUAL != null && (Boolean) IS_VIRTUAL.invoke(Thread.currentThread());
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(error);
+    }
+  }
+
+  private static Method findIsVirtual() {
+    try {
+      Method method = Thread.class.getMethod("isVirtual");
+      return Integer.getInteger("java.specification.version", 0) < FIRST_UNPINNED_JAVA
+          ? method
+          : null;
+    } catch (NoSuchMethodException beforeVirtualThreads) {
+      return null;
+    }
+  }
+}

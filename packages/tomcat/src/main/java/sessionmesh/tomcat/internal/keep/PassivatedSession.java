@@ -1,0 +1,30 @@
+package sessionmesh.tomcat.internal.keep;
+
+import java.security.Principal;
+import java.util.Map;
+import org.apache.catalina.session.StandardSession;
+
+/** What a session has once it is passivated. To write it, Tomcat removes some of its values. */
+final class PassivatedSession {
+  final String id;
+  final long createdMs;
+  final long usedMs;
+  final int idleSeconds;
+  final String authType;
+  final Principal principal;
+  final Map<String, Object> values;
+
+  PassivatedSession(StandardSession session) {
+    id = session.getIdInternal();
+    createdMs = session.getCreationTimeInternal();
+    usedMs = System.currentTimeMillis() - session.getIdleTimeInternal();
+    idleSeconds = session.getMaxInactiveInterval();
+    authType = session.getAuthType();
+    principal = session.getPrincipal();
+    values = LiveSessionReader.of(session);
+  }
+
+  boolean hasEnded() {
+    return values == null || id == null;
+  }
+}

@@ -1,0 +1,110 @@
+package sessionmesh.tomcat.internal.keep;
+
+import java.io.Closeable;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.catalina.Container;
+import org.apache.catalina.Lifecycle;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.LifecycleListener;
+import org.apache.catalina.LifecycleState;
+import org.apache.catalina.Server;
+import org.apache.catalina.Service;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardServer;
+import org.apache.catalina.session.StandardManager;
+
+/**
+ * Makes StandardManagers save at Tomcat's stop, until it is closed. It has a class loader of its
+ * own, so its user knows it only by the JDK's interfaces.
+ */
+public final class SaveOnStop implements Runnable, Closeable {
+  private static final String FILE = "SESSIONS.ser";
+
+  /** As long as systemd waits by default. */
+  private static final int EXIT_SECONDS_MAX = 90;
+
+  private final Server server;
+  private final List<Runnable> restorers = new ArrayList<>();
+
+  public SaveOnStop(Server server, List<StandardManager> managers) {
+    this.server = server;
+    delayExit();
+    managers.forEach(this::makeSave);
+  }
+
+  /** Stops the applications, so that they have saved before a script with a deadline runs. */
+  @Override
+  public void run() {
+    // If the command dies now, no process may stay that looks alive and serves nothing.
+    restorers.add(((StandardServer) server)::stopAwait);
+    for (Service service : server.findServices()) {
+      try {
+        service.stop();
+      } catch (LifecycleException error) {
+        throw new IllegalStateException(error);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    restorers.forEach(Runnable::run);
+  }
+
+  /** After shutdown.sh, Tomcat removes its own hook, and systemd's SIGTERM ends Java at once. */
+  private void delayExit() {
+    CountDownLatch stopped = new CountDownLatch(1);
+    Thread hook = new Thread(() -> await(stopped), "session-mesh-saving");
+    Runtime.getRuntime().addShutdownHook(hook);
+    restorers.add(() -> Runtime.getRuntime().removeShutdownHook(hook));
+    listen(
+        server,
+        event -> {
+          if (Lifecycle.AFTER_STOP_EVENT.equals(event.getType())) stopped.countDown();
+        });
+  }
+
+  private void await(CountDownLatch stopped) {
+    try {
+      for (int left = EXIT_SECONDS_MAX;
+          left > 0 && server.getState() != LifecycleState.FAILED;
+          left--) {
+        if (stopped.await(1, TimeUnit.SECONDS)) return;
+      }
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void makeSave(StandardManager manager) {
+    String pathname = manager.getPathname();
+    boolean persistsAuthentication = manager.getPersistAuthentication();
+    restorers.add(
+        () -> {
+          manager.setPathname(pathname);
+          manager.setPersistAuthentication(persistsAuthentication);
+        });
+    manager.setPathname(FILE);
+    manager.setPersistAuthentication(true);
+    StandardContext context = (StandardContext) manager.getContext();
+    Path file = Paths.get(context.getWorkPath(), FILE);
+    Container host = context.getParent();
+    listen(
+        manager,
+        event -> {
+          boolean isReload = host.getState() == LifecycleState.STARTED;
+          if (!isReload && Lifecycle.BEFORE_STOP_EVENT.equals(event.getType()))
+            new SessionUnloader(manager, file).run();
+        });
+  }
+
+  private void listen(Lifecycle source, LifecycleListener listener) {
+    source.addLifecycleListener(listener);
+    restorers.add(() -> source.removeLifecycleListener(listener));
+  }
+}

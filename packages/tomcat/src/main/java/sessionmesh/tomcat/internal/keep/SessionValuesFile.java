@@ -1,0 +1,207 @@
+package sessionmesh.tomcat.internal.keep;
+
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32;
+import org.apache.catalina.Manager;
+
+/**
+ * Tomcat saves all sessions in one stream, so one bad value spoils the rest. This second file then
+ * has a stream for each value. Otherwise it only names the values that Tomcat has left out. {@link
+ * SavedSessions} reads it.
+ *
+ * <pre>
+ *   file     FORMAT stamp HAS_VALUES (COUNT session... | (ID LABEL)... "")
+ *   stamp    the time, length and checksum of the SESSIONS.ser of the same stop
+ *   session  ID CREATED_MS USED_MS IDLE_SECONDS AUTH_TYPE HAS_PRINCIPAL [value] COUNT (NAME value)...
+ *   value    LABEL (LENGTH bytes)... WHOLE|FAILED
+ * </pre>
+ */
+final class SessionValuesFile {
+  static final int FORMAT = 1;
+  static final int STAMP_BYTES = 3 * Long.BYTES;
+  static final int CHUNK_BYTES_MAX = 4_096;
+  static final int WHOLE = 0;
+  private static final int FAILED = -1;
+  private static final String LOGIN = "Tomcat's login";
+
+  private final Path plain;
+  private final Path path;
+  private final Manager manager;
+  private final LiveSessionReader live;
+
+  SessionValuesFile(Path plain, Manager manager, LiveSessionReader live) {
+    this.manager = manager;
+    this.live = live;
+    this.plain = plain;
+    path = beside(plain);
+  }
+
+  static Path beside(Path plain) {
+    return plain.resolveSibling(plain.getFileName() + ".values");
+  }
+
+  static byte[] stampOf(Path plain) throws IOException {
+    CRC32 sum = new CRC32();
+    byte[] part = new byte[1 << 16];
+    try (InputStream in = Files.newInputStream(plain)) {
+      for (int length = in.read(part); length >= 0; length = in.read(part))
+        sum.update(part, 0, length);
+    }
+    long time = Files.getLastModifiedTime(plain).toMillis();
+    return ByteBuffer.allocate(STAMP_BYTES)
+        .putLong(time)
+        .putLong(Files.size(plain))
+        .putLong(sum.getValue())
+        .array();
+  }
+
+  /** Call it when SESSIONS.ser is written. No reader accepts the file before it is whole. */
+  void write(List<PassivatedSession> sessions, boolean hasValues) throws IOException {
+    Files.deleteIfExists(path);
+    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES);
+    head.putInt(FORMAT).put(stampOf(plain));
+    Files.createFile(
+        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      try (DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(new FileOutputStream(path.toFile())))) {
+        out.write(new byte[head.capacity()]);
+        out.writeBoolean(hasValues);
+        if (hasValues) writeSessions(out, sessions);
+        else writeLosses(out, sessions);
+      }
+      Files.write(path, head.array(), StandardOpenOption.WRITE);
+    } catch (IOException diskMayBeFull) {
+      Files.delete(path);
+      throw diskMayBeFull;
+    }
+  }
+
+  private void writeLosses(DataOutputStream out, List<PassivatedSession> sessions)
+      throws IOException {
+    for (PassivatedSession session : sessions) {
+      List<String> labels = new ArrayList<>();
+      if (session.principal != null && !(session.principal instanceof Serializable))
+        labels.add(labelOf(LOGIN, session.principal));
+      for (Map.Entry<String, Object> each : session.values.entrySet()) {
+        if (!isWanted(each)) labels.add(labelOf(nameOf(each), each.getValue()));
+      }
+      for (String label : labels) {
+        writeText(out, session.id);
+        writeText(out, label);
+      }
+    }
+    writeText(out, "");
+  }
+
+  private void writeSessions(DataOutputStream out, List<PassivatedSession> sessions)
+      throws IOException {
+    out.writeInt(sessions.size());
+    for (PassivatedSession each : sessions) writeSession(out, each);
+  }
+
+  private void writeSession(DataOutputStream out, PassivatedSession session) throws IOException {
+    writeText(out, session.id);
+    out.writeLong(session.createdMs);
+    out.writeLong(session.usedMs);
+    out.writeInt(session.idleSeconds);
+    writeText(out, session.authType == null ? "" : session.authType);
+    out.writeBoolean(session.principal != null);
+    if (session.principal != null) writeValue(out, LOGIN, session.principal, true);
+    out.writeInt(session.values.size());
+    for (Map.Entry<String, Object> each : session.values.entrySet()) {
+      writeText(out, each.getKey());
+      writeValue(out, nameOf(each), each.getValue(), isWanted(each));
+    }
+  }
+
+  private boolean isWanted(Map.Entry<String, Object> attribute) {
+    Object value = attribute.getValue();
+    return value instanceof Serializable
+        && manager.willAttributeDistribute(attribute.getKey(), value);
+  }
+
+  private String nameOf(Map.Entry<String, Object> attribute) {
+    String shown = live.shown(attribute.getKey());
+    return shown.isEmpty() ? "an attribute with a computed name" : "\"" + shown + "\"";
+  }
+
+  static String labelOf(String name, Object value) {
+    return name + " (" + value.getClass().getName() + ")";
+  }
+
+  private static void writeValue(DataOutputStream out, String name, Object value, boolean isWanted)
+      throws IOException {
+    writeText(out, labelOf(name, value));
+    Chunks chunks = new Chunks(out);
+    boolean isWhole = isWanted && serialize(value, chunks);
+    if (chunks.ofDisk != null) throw chunks.ofDisk;
+    out.writeInt(isWhole ? WHOLE : FAILED);
+  }
+
+  @SuppressWarnings("PMD.AvoidCatchingThrowable") // reason: a writeObject may throw anything
+  private static boolean serialize(Object value, Chunks chunks) {
+    try {
+      ObjectOutputStream objects = new ObjectOutputStream(chunks);
+      objects.writeObject(value);
+      objects.flush();
+      return true;
+    } catch (Throwable unwritable) {
+      return false;
+    }
+  }
+
+  /** `writeUTF` refuses a long text. */
+  private static void writeText(DataOutputStream out, String text) throws IOException {
+    out.writeInt(text.length());
+    out.writeChars(text);
+  }
+
+  /** Passes a value on in parts, so that a large one needs no heap. */
+  private static final class Chunks extends OutputStream {
+    private final OutputStream out;
+    private IOException ofDisk;
+
+    Chunks(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] part, int from, int length) throws IOException {
+      try {
+        for (int at = 0; at < length; at += CHUNK_BYTES_MAX) {
+          int size = Math.min(CHUNK_BYTES_MAX, length - at);
+          // One call, so that a stack overflow cannot part the length from its bytes.
+          out.write(
+              ByteBuffer.allocate(Integer.BYTES + size)
+                  .putInt(size)
+                  .put(part, from + at, size)
+                  .array());
+        }
+      } catch (IOException error) {
+        ofDisk = error;
+        throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package sessionmesh.tomcat.internal.release;
+
+import java.io.File;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.catalina.Context;
+import org.apache.catalina.Engine;
+import org.apache.catalina.Host;
+import org.apache.catalina.Wrapper;
+import org.apache.catalina.connector.Connector;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.util.ServerInfo;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
+import sessionmesh.tomcat.internal.container.Application;
+
+/** What only the running Tomcat knows of an application, as the names and values of MESH.FACTS. */
+final class ApplicationFacts {
+  private ApplicationFacts() {}
+
+  static List<Object> of(Context context) {
+    List<Object> facts = new ArrayList<>();
+    Host host = (Host) context.getParent();
+    if (host == null || context.getCatalinaBase() == null) return facts;
+    Collections.addAll(facts, "catalinaBase", context.getCatalinaBase());
+    Collections.addAll(facts, "host", host.getName(), "prefix", Application.localNameOf(host));
+    Collections.addAll(facts, "instance", Application.instance());
+    Collections.addAll(facts, "appBase", host.getAppBaseFile(), "autoDeploy", host.getAutoDeploy());
+    Collections.addAll(facts, "xmlBase", host.getConfigBaseFile());
+    Collections.addAll(facts, "fileName", context.getBaseName());
+    File pages = compiledIn(context, "generatedJspPackageName", "JSP_PACKAGE_NAME", "");
+    if (pages != null) Collections.addAll(facts, "compiledPages", pages);
+    File tags = compiledIn(context, "generatedTagFilePackageName", "TAG_FILE_PACKAGE_NAME", ".tag");
+    if (tags != null) Collections.addAll(facts, "compiledTags", tags);
+    StartResultListener last = StartResultListener.of(context);
+    LoadedFiles origin = last == null ? null : last.origin;
+    if (origin != null) Collections.addAll(facts, "base", origin.base);
+    if (origin != null && origin.war != null) Collections.addAll(facts, "war", origin.war);
+    if (last != null) Collections.addAll(facts, "startMs", last.tookMs);
+    for (Connector each : ((Engine) host.getParent()).getService().findConnectors()) {
+      String url = urlOf(each);
+      if (url != null) Collections.addAll(facts, "connector", url);
+    }
+    return facts;
+  }
+
+  /** The folder into which Jasper compiles JSPs, or tag files. Null if it is not known. */
+  private static File compiledIn(Context context, String parameter, String constant, String usual) {
+    Wrapper jasper = (Wrapper) context.findChild("jsp");
+    if (jasper == null || !(context instanceof StandardContext)) return null;
+    String scratch = jasper.findInitParameter("scratchdir");
+    String work = scratch == null ? ((StandardContext) context).getWorkPath() : scratch;
+    String name =
+        ServerInfo.getServerNumber().startsWith("9.")
+            ? System.getProperty("org.apache.jasper.Constants." + constant)
+            : jasper.findInitParameter(parameter);
+    if (name == null) name = "org.apache.jsp" + usual;
+    // A deploy empties the folder, so it must lie below the work directory.
+    if (work == null || !name.matches("[\\p{L}_$][\\p{L}\\d_$.]*")) return null;
+    return new File(work, name.replace('.', '/')).getAbsoluteFile();
+  }
+
+  /** Null unless it is bound, and speaks HTTP. */
+  private static String urlOf(Connector connector) {
+    if (!(connector.getProtocolHandler() instanceof AbstractHttp11Protocol)) return null;
+    AbstractHttp11Protocol<?> http = (AbstractHttp11Protocol<?>) connector.getProtocolHandler();
+    int port = http.getLocalPort();
+    if (port <= 0) return null;
+    InetAddress bound = http.getAddress();
+    if (bound == null || bound.isAnyLocalAddress()) bound = InetAddress.getLoopbackAddress();
+    String host = bound.getHostAddress();
+    String scheme = http.isSSLEnabled() ? "https://" : "http://";
+    return scheme + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+}

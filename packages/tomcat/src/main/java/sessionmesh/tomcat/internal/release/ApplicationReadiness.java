@@ -1,0 +1,186 @@
+package sessionmesh.tomcat.internal.release;
+
+import java.io.UnsupportedEncodingException;
+import java.net.URLDecoder;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.StringJoiner;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.catalina.Container;
+import org.apache.catalina.Context;
+import org.apache.catalina.Host;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.startup.HostConfig;
+
+/** Answers the part of a health check that names applications, as in `?app=/shop`. */
+public final class ApplicationReadiness {
+  private static final String PARAMETER = "app=";
+
+  /** A state and the mark of a start, by which `tomcat deploy` tells one release from the next. */
+  private static final String HEADER = "Session-Mesh-Application";
+
+  /** In a request, the stamp of the WAR that `tomcat deploy` expects. In the answer, findings. */
+  private static final String PROBE = "Session-Mesh-Probe";
+
+  private ApplicationReadiness() {}
+
+  /** Whether `tomcat deploy` asks, and not a balancer. A probe changes nothing. */
+  public static boolean isProbe(Request request) {
+    return request.getHeader(PROBE) != null;
+  }
+
+  /** Whether `tomcat deploy` is replacing an application of this Engine that has users. */
+  public static boolean hasDeploy(Container engine) {
+    return Arrays.stream(engine.findChildren())
+        .anyMatch(host -> "false".equals(ordersOf(host).get("isNew")));
+  }
+
+  /**
+   * Whether `tomcat deploy` is replacing this path, and has found no other Tomcat for its users.
+   */
+  public static boolean staysReady(Container host, String path) {
+    Properties orders = ordersOf(host);
+    return isLast(orders) && path.equals(pathOf(orders.getProperty("context", "")));
+  }
+
+  private static boolean isLast(Properties orders) {
+    return "true".equals(orders.get("isLast"));
+  }
+
+  private static String pathOf(String name) {
+    return name.replaceFirst("##.*", "");
+  }
+
+  /** Whether users of this Engine should keep away from a release that has not yet been passed. */
+  public static boolean hasUnproven(Container engine) {
+    for (Container host : engine.findChildren()) {
+      Properties orders = ordersOf(host);
+      Context context = (Context) host.findChild(orders.getProperty("context"));
+      if (context == null || "true".equals(orders.get("isNew"))) continue;
+      if (context.equals(newest(host, context.getPath())) && isUnproven(context)) return true;
+    }
+    return false;
+  }
+
+  /** Whether Tomcat could delete this version while `tomcat deploy` still tests a later one. */
+  public static boolean mustOutlastDeploy(Context context) {
+    Container host = context == null ? null : context.getParent();
+    if (!(host instanceof Host) || !((Host) host).getUndeployOldVersions()) return false;
+    String tested = ordersOf(host).getProperty("context", "");
+    return tested.startsWith(context.getPath() + "##") && !tested.equals(context.getName());
+  }
+
+  private static boolean isUnproven(Context context) {
+    Properties orders = ordersOf(context.getParent());
+    return !isLast(orders)
+        && context.getName().equals(orders.get("context"))
+        && !StartResultListener.statusOf(context).mark.equals(orders.get("before"));
+  }
+
+  private static Properties ordersOf(Container host) {
+    return new DeployFile(((Host) host).getAppBaseFile()).orders();
+  }
+
+  /**
+   * Null if all applications that the request names are served, or it names none. `isHeld` tells
+   * whether the requests for a Host's path wait for a successor.
+   */
+  public static String whyNotServed(Request request, BiPredicate<Container, String> isHeld) {
+    for (String each : askedIn(request)) {
+      String reason = whyNotServed(request, each, isHeld);
+      if (reason != null) return "the application " + reason;
+    }
+    return null;
+  }
+
+  /** The applications that the request names, with null for each that is missing. */
+  static List<Context> namedIn(Request request) {
+    return askedIn(request).stream()
+        .map(asked -> newest(hostOf(request, asked), nameOf(asked)))
+        .collect(Collectors.toList());
+  }
+
+  /** Each is [HOST]/PATH[##VERSION]. */
+  private static List<String> askedIn(Request request) {
+    // Not getParameter, which would wait for the body of a POST.
+    String query = request.getQueryString();
+    return Arrays.stream((query == null ? "" : query).split("&"))
+        .filter(each -> each.startsWith(PARAMETER))
+        .map(each -> decode(each.substring(PARAMETER.length())))
+        .collect(Collectors.toList());
+  }
+
+  private static Container hostOf(Request request, String asked) {
+    int slash = asked.indexOf('/');
+    Container host = asked.isEmpty() ? null : request.getHost();
+    if (host == null || slash <= 0) return host;
+    return host.getParent().findChild(asked.substring(0, slash).toLowerCase(Locale.ROOT));
+  }
+
+  private static String nameOf(String asked) {
+    int slash = asked.indexOf('/');
+    return (slash < 0 ? "/" + asked : asked.substring(slash)).replaceFirst("/(?=##|$)", "");
+  }
+
+  private static String whyNotServed(
+      Request request, String asked, BiPredicate<Container, String> isHeld) {
+    Container host = hostOf(request, asked);
+    String name = nameOf(asked);
+    boolean isProbe = host != null && isProbe(request);
+    Context context = isProbe ? (Context) host.findChild(name) : newest(host, name);
+    StartResultListener.Status status = StartResultListener.statusOf(context);
+    String state = status.state.name().toLowerCase(Locale.ROOT);
+    request.getResponse().setHeader(HEADER, state + " " + status.mark);
+    if (isProbe) {
+      request.getResponse().setHeader(PROBE, findings(host, name, request.getHeader(PROBE)));
+    }
+    if (status.state == ApplicationState.SERVING)
+      return !isProbe && isUnproven(context) ? "is being tested" : null;
+    String path = pathOf(name);
+    boolean isAwaited = !isProbe && isHeld.test(host, path) && staysReady(host, path);
+    return isAwaited ? null : status.state.phrase;
+  }
+
+  private static String findings(Container host, String name, String stamp) {
+    StringJoiner words = new StringJoiner(" ").add("known").add("can-stay-ready");
+    Context newest = newest(host, pathOf(name));
+    if (newest != null && newest.getState().isAvailable() && newest.getName().compareTo(name) > 0) {
+      words.add("superseded");
+    }
+    Context context = (Context) host.findChild(name);
+    if (context == null) return words.toString();
+    LoadedFiles origin = StartResultListener.originOf(context);
+    if (origin != null) words.add("pausable");
+    if (origin != null && !origin.stamp.equals(stamp)) words.add("other-files");
+    boolean isWatched =
+        Stream.of(host.findLifecycleListeners())
+            .anyMatch(each -> each instanceof HostConfig && ((HostConfig) each).isDeployed(name));
+    if (!isWatched) words.add("unwatched");
+    return words.toString();
+  }
+
+  /** Of several versions, the newest that serves, which gets the new visitors. */
+  static Context newest(Container host, String name) {
+    if (host == null) return null;
+    return Arrays.stream(host.findChildren())
+        .map(Context.class::cast)
+        .filter(each -> name.equals(each.getPath()) || name.equals(each.getName()))
+        .max(
+            Comparator.comparing((Context each) -> each.getState().isAvailable())
+                .thenComparing(Context::getWebappVersion))
+        .orElse(null);
+  }
+
+  private static String decode(String text) {
+    try {
+      return URLDecoder.decode(text.replace("+", "%2B"), "UTF-8");
+    } catch (UnsupportedEncodingException | IllegalArgumentException malformed) {
+      return text;
+    }
+  }
+}

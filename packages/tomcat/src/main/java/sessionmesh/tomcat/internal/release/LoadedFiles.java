@@ -1,0 +1,86 @@
+package sessionmesh.tomcat.internal.release;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.util.Collections;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.apache.catalina.Context;
+import org.apache.catalina.Host;
+import org.apache.catalina.core.StandardContext;
+
+/** The files that one start of an application has loaded. */
+final class LoadedFiles {
+  /** Tomcat gives this file the date of the WAR that it has unpacked. */
+  private static final String TRACKER = "META-INF/war-tracker";
+
+  /** The directory or the archive that it runs from. */
+  final File base;
+
+  /** The WAR that belongs to it, or null. A directory may hold another release than its WAR. */
+  final File war;
+
+  /** The size and the date of that WAR if it is what was loaded, and otherwise empty. */
+  final String stamp;
+
+  /** Empty if nothing names the release. */
+  final String name;
+
+  LoadedFiles(File base, File war) {
+    this.base = base;
+    this.war = war;
+    boolean isOfWar = war != null && (!base.isDirectory() || isUnpacked(war, base));
+    stamp = isOfWar ? war.length() + "-" + war.lastModified() / 1_000 : "";
+    name = ReleaseName.of(isOfWar ? war : base);
+  }
+
+  /** Null if the application has no files, as in some embedded Tomcats. */
+  static LoadedFiles of(Context context) {
+    if (context.getDocBase() == null || !(context instanceof StandardContext)) return null;
+    StandardContext standard = (StandardContext) context;
+    String original = standard.getOriginalDocBase();
+    File base = fileOf(context, context.getDocBase());
+    // With this option, the docBase is a temporary copy.
+    if (standard.getAntiResourceLocking()) base = fileOf(context, context.getBaseName());
+    File source = original == null ? base : fileOf(context, original);
+    File war =
+        Stream.of(base, source, new File(source + ".war"))
+            .filter(File::isFile)
+            .findFirst()
+            .orElse(null);
+    return new LoadedFiles(base, war);
+  }
+
+  private static File fileOf(Context context, String path) {
+    File file = new File(path);
+    return file.isAbsolute() ? file : new File(((Host) context.getParent()).getAppBaseFile(), path);
+  }
+
+  private static boolean isUnpacked(File war, File directory) {
+    File tracker = new File(directory, TRACKER);
+    if (tracker.exists() && tracker.lastModified() == war.lastModified()) return true;
+    try (ZipFile archive = new ZipFile(war)) {
+      for (ZipEntry each : Collections.list(archive.entries())) {
+        if (each.isDirectory()) continue;
+        File file = new File(directory, each.getName());
+        if (!file.isFile() || checksumOf(file) != each.getCrc()) return false;
+      }
+      return true;
+    } catch (IOException | IllegalArgumentException unreadable) {
+      return false;
+    }
+  }
+
+  private static long checksumOf(File file) throws IOException {
+    CRC32 sum = new CRC32();
+    byte[] part = new byte[8_192];
+    try (InputStream in = Files.newInputStream(file.toPath())) {
+      for (int count = in.read(part); count >= 0; count = in.read(part)) sum.update(part, 0, count);
+    }
+    return sum.getValue();
+  }
+}

@@ -1,0 +1,142 @@
+package sessionmesh.tomcat.internal.sidecar;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import sessionmesh.tomcat.internal.value.Digest;
+import sessionmesh.tomcat.internal.value.Sealer;
+
+/**
+ * Links the old and the new id of a session, so that other Tomcats know that it has not ended.
+ *
+ * <p>A session lists its former ids, for a Tomcat that first sees a request with the new id. A
+ * short-lived key leads from the old id to the new one, for a Tomcat that first sees the old id
+ * end. A logout follows it too, but no request with the old id reads or writes through it (M13).
+ *
+ * <p>If two Tomcats change one id, the two sessions name each other as siblings. Neither Tomcat
+ * knows which cookie the browser has kept, so both live until the user logs out of one.
+ */
+public final class IdChangeLinks {
+  public static final String FORMER_IDS = "f";
+  public static final String SIBLINGS = "r";
+  private static final String NEW_ID = "id";
+  private static final int HASH_BYTES = 6;
+  private static final int LISTED_MAX = 4;
+  private static final long KEPT_MS = 120_000;
+
+  /** A session under the last id that the links lead to. */
+  public static final class Latest {
+    public final String id;
+    public final LoadResult loaded;
+
+    private Latest(String id, LoadResult loaded) {
+      this.id = id;
+      this.loaded = loaded;
+    }
+
+    public boolean isFound() {
+      return loaded.status == LoadResult.Status.FOUND;
+    }
+
+    public boolean hasEnded() {
+      return !isFound() && !loaded.status.isInDoubt();
+    }
+  }
+
+  private IdChangeLinks() {}
+
+  /** Newest first. `field` may be null. */
+  public static List<String> idsIn(byte[] field) {
+    String ids = Sealer.textOf(field);
+    return ids == null ? Collections.emptyList() : Arrays.asList(ids.split(" "));
+  }
+
+  public static byte[] withId(byte[] field, String id) {
+    List<String> ids = new ArrayList<>(idsIn(field));
+    ids.remove(id);
+    ids.add(0, id);
+    String text = String.join(" ", ids.subList(0, Math.min(ids.size(), LISTED_MAX)));
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static void record(MeshClient sessions, String oldId, String newId) {
+    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+    options.idleMs = KEPT_MS;
+    byte[] value = newId.getBytes(StandardCharsets.UTF_8);
+    options.change.set.put(NEW_ID, value);
+    // Another Tomcat may overwrite the first field, but not this one. Names are never sealed.
+    byte[] hash = Arrays.copyOf(Digest.sha256(value), HASH_BYTES);
+    options.change.set.put(NEW_ID + ":" + Base64.getUrlEncoder().encodeToString(hash), value);
+    sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
+  }
+
+  /**
+   * Makes siblings of the sessions that Tomcats have made from one id at the same moment. Each
+   * calls this after it has recorded its own, so at least one of two sees the other.
+   */
+  public static void joinSimultaneous(MeshClient sessions, String oldId, String ownId) {
+    Set<String> others = new LinkedHashSet<>();
+    for (byte[] each : sessions.beside("renamed").read(oldId, false).fields.values()) {
+      others.addAll(idsIn(each));
+    }
+    others.remove(ownId);
+    for (String id : others) {
+      Latest other = addSibling(sessions, id, ownId);
+      if (!other.hasEnded()) addSibling(sessions, ownId, other.id);
+    }
+  }
+
+  /** Reads the session that has or had this id. */
+  public static Latest latest(MeshClient sessions, String firstId) {
+    Set<String> seen = new LinkedHashSet<>();
+    String id = firstId;
+    while (true) {
+      Latest read = new Latest(id, sessions.read(id, false));
+      id = read.isFound() || !seen.add(id) ? null : newIdOf(sessions, id);
+      if (id == null) return read;
+    }
+  }
+
+  /** The present ids of these sessions and of their siblings, without those that have ended. */
+  public static Set<String> withSiblings(MeshClient sessions, List<String> ids) {
+    Set<String> found = new LinkedHashSet<>();
+    Deque<String> left = new ArrayDeque<>(ids);
+    while (!left.isEmpty()) {
+      Latest each = latest(sessions, left.remove());
+      if (!each.hasEnded() && found.add(each.id))
+        left.addAll(idsIn(each.loaded.fields.get(SIBLINGS)));
+    }
+    return found;
+  }
+
+  /** Names a sibling in the session that has or had `id`, if that is found, and returns it. */
+  public static Latest addSibling(MeshClient sessions, String id, String siblingId) {
+    while (true) {
+      Latest session = latest(sessions, id);
+      if (!session.isFound() || saveSibling(sessions, session, siblingId)) return session;
+    }
+  }
+
+  /** Returns false if that session has lost its id since it was read. */
+  private static boolean saveSibling(MeshClient sessions, Latest session, String siblingId) {
+    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
+    options.idleMs = session.loaded.idleMs;
+    options.keepsIdleTime = true;
+    options.versionCookies = null;
+    options.change.put(SIBLINGS, withId(session.loaded.fields.get(SIBLINGS), siblingId));
+    return sessions.save(session.id, MeshClient.Mode.UPDATE, options).status
+        != SaveResult.Status.GONE;
+  }
+
+  /** Null if none is known. */
+  public static String newIdOf(MeshClient sessions, String oldId) {
+    return Sealer.textOf(sessions.beside("renamed").read(oldId, false).fields.get(NEW_ID));
+  }
+}

@@ -1,0 +1,98 @@
+package sessionmesh.tomcat.internal.sidecar;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.juli.logging.Log;
+import org.apache.juli.logging.LogFactory;
+import sessionmesh.tomcat.MeshUnavailableException;
+import sessionmesh.tomcat.internal.sidecar.Leases.Lease;
+
+/**
+ * Tells the sidecar once a second which sessions were used under a lease, so that it renews them
+ * and extends their leases. It has its own thread, which no listener of the application can delay.
+ */
+final class LeaseUseReporter {
+  private static final Log LOG =
+      LogFactory.getLog("sessionmesh.tomcat.internal.sidecar.UseReports");
+  private static final long ROUND_MS = 1_000;
+  private static final long STOP_MS = 5_000;
+  private static final int UNREPORTED_MAX = 65_536;
+
+  /** Requests wait while the sidecar works on one report. */
+  private static final int REPORT_SIZE_MAX = 200;
+
+  private final MeshClient client;
+  private final Clock clock;
+  private final Map<String, Use> unreported = new ConcurrentHashMap<>();
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final Thread thread = new Thread(this::run, "session-mesh leases");
+
+  /** The last use of a session. */
+  static final class Use {
+    final String id;
+    final Lease lease;
+    final long atNanos;
+
+    Use(String id, Lease lease, long atNanos) {
+      this.id = id;
+      this.lease = lease;
+      this.atNanos = atNanos;
+    }
+  }
+
+  LeaseUseReporter(MeshClient client, Clock clock) {
+    this.client = client;
+    this.clock = clock;
+  }
+
+  /** Only the first call starts it. */
+  void start() {
+    if (thread.getState() != Thread.State.NEW) return;
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Returns false if the use will not be reported, so the request must ask the sidecar. */
+  boolean add(String id, Lease lease) {
+    if (unreported.size() >= UNREPORTED_MAX) return false;
+    unreported.put(id, new Use(id, lease, clock.nanos()));
+    return stopping.getCount() > 0;
+  }
+
+  /** Reports the last uses first. */
+  void stop() {
+    stopping.countDown();
+    try {
+      thread.join(STOP_MS);
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try {
+      while (!stopping.await(ROUND_MS, TimeUnit.MILLISECONDS)) reportAll();
+      reportAll();
+    } catch (InterruptedException error) {
+      stopping.countDown();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  synchronized void reportAll() {
+    List<Use> uses = new ArrayList<>(unreported.values());
+    try {
+      for (int from = 0; from < uses.size(); from += REPORT_SIZE_MAX) {
+        List<Use> some = uses.subList(from, Math.min(uses.size(), from + REPORT_SIZE_MAX));
+        client.report(some, clock.nanos());
+        for (Use each : some) unreported.remove(each.id, each);
+      }
+    } catch (MeshUnavailableException error) {
+      LOG.debug("[session-mesh] requests report this too, and the next round tries again", error);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package sessionmesh.tomcat.internal.value;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The fields that are never sealed. They hold no cookie, and tell an administrator whose session it
+ * is.
+ */
+public final class UnsealedFields {
+  public static final String PRINCIPAL = "p";
+  public static final String FORM_PRINCIPAL = "n:PRINCIPAL";
+  public static final String CREATED_AT = "m";
+
+  /** The version of the application that made the session. Absent for the empty version. */
+  public static final String APPLICATION_VERSION = "v";
+
+  /** The login by which the sidecar indexes the session. */
+  public static final String USER = "mesh:user";
+
+  static final List<String> ALL =
+      Arrays.asList(PRINCIPAL, FORM_PRINCIPAL, CREATED_AT, APPLICATION_VERSION, USER);
+
+  private UnsealedFields() {}
+}

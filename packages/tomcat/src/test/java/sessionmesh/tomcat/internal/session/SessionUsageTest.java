@@ -1,0 +1,36 @@
+package sessionmesh.tomcat.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.tomcat.internal.attribute.SessionAccess;
+
+class SessionUsageTest {
+  private final SessionUsage usage = new SessionUsage();
+  private final AtomicBoolean isOver = new AtomicBoolean();
+  private final SessionAccess visit = new SessionAccess(isOver::get);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sessionIsInUseUntilTheRequestThatLookedItUpEnds(boolean asksForOthers) {
+    BooleanSupplier isHeld = asksForOthers ? () -> usage.isHeldByOthers(null) : usage::isHeld;
+    usage.addUncounted(visit);
+    assertTrue(isHeld.getAsBoolean());
+    assertFalse(usage.isHeldByOthers(visit));
+    isOver.set(true);
+    assertFalse(isHeld.getAsBoolean());
+  }
+
+  @Test
+  void aRequestIsNotCountedTwice() {
+    usage.addUncounted(visit);
+    usage.count(visit);
+    assertTrue(usage.isHeld());
+    assertFalse(usage.isHeldByOthers(null));
+  }
+}
