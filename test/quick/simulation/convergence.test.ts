@@ -1,5 +1,5 @@
 /** Histories at the edge of the argument in docs/internals/CONVERGENCE.md. */
-import { declareCounter, diff, type JsonObject } from "@session-mesh/core";
+import { declareCounter, diff, EXACT_END, type JsonObject } from "@session-mesh/core";
 import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
 
@@ -45,6 +45,104 @@ test("a process keeps its writer id for a reused id while no member is given up"
   const mesh = scenario({ nodes: 2, limits }).write("n1", "s", { first: 1 }, "5s").run("60s");
   mesh.expect("n1", "s", "absent").write("n1", "s", { second: 1 }).settle();
   expect(mesh.cluster.runOn("n1")!.replica.describe(sessionIdOf("s"))?.fields.size).toBe(0);
+});
+
+test("M6: a late move does not revive a list element whose removal was forgotten", () => {
+  const forgetful = { ...limits, deletedNamesMax: 1, changeLogEntriesMax: 2 };
+  const mesh = scenario({ nodes: 2, limits: forgetful });
+  const cartOf = (value: JsonObject) => value["cart"] as Record<string, number>[];
+  const draft = mesh.write("n1", "s", { cart: [{ id: 1 }, { id: 2 }], b: 1 }).draft("n1", "s");
+  mesh.commit(draft, (value) => {
+    for (const [i, item] of cartOf(value).entries()) {
+      declareCounter(draft.snapshot, ["cart", `${i}`, "count"]);
+      item["count"] = 5;
+    }
+  });
+  mesh.settle().partition(["n1"], ["n2"]).run("10s");
+  mesh.change("n2", "s", (value) => void cartOf(value).reverse());
+  mesh.change("n1", "s", (value) => delete value["cart"] && delete value["b"]).run("40s");
+  for (let a = 1; a <= 4; a++) mesh.write("n1", "s", { a });
+  mesh.heal().settle({ within: "30s" }).expectEverywhere("s", { a: 4 });
+});
+
+/** Writes fields of a key as the sidecar does, and creates the key unless it is live on that node. */
+function setKey(mesh: Scenario, node: string, fields: JsonObject, ttlMs = 3_600_000): void {
+  const isLive = mesh.read(node, "s").status === "found";
+  const { base, value } = mesh.draft(node, "s").snapshot;
+  mesh.cluster.runOn(node)!.input((replica) =>
+    replica.commit(sessionIdOf("s"), {
+      operations: diff(base, Object.assign(value, fields), { bytesMax: 1_000 }),
+      birth: {},
+      idleMs: ttlMs,
+      generation: isLive ? undefined : { kind: "begin", endsEarlier: true },
+      fields: new Map([[EXACT_END, { join: "last", value: Math.floor(replica.nowMs()) + ttlMs }]]),
+    }),
+  );
+}
+
+/** Both nodes create a key, and n1 deletes a field before they hear of each other. */
+function createdTwice(): Scenario {
+  const mesh = scenario({ nodes: 2, limits: { ...limits, deletedNamesMax: 0 } });
+  mesh.partition(["n1"], ["n2"]);
+  for (const node of ["n1", "n2"]) setKey(mesh.run("10ms"), node, { kept: 1, old: 1 });
+  mesh.run("10ms").change("n1", "s", (value) => delete value["old"]);
+  return mesh.heal().settle().expectEverywhere("s", { kept: 1 });
+}
+
+test("M3: a field of a key that two nodes created stays deleted when the older one is empty", () => {
+  const mesh = createdTwice().write("n1", "s", { added: 1 });
+  mesh.change("n1", "s", (value) => delete value["kept"]);
+  mesh.settle().expectEverywhere("s", { added: 1 });
+});
+
+test("M3: a field of a key that two nodes created stays deleted when the deletion is forgotten", () => {
+  const mesh = createdTwice().run("40s");
+  mesh.write("n1", "s", { kept: 2 }).settle().expectEverywhere("s", { kept: 2 });
+});
+
+describe("P8: an expired key that its writer n1 has dropped, and n3 has not", () => {
+  /** Nodes sweep once a minute here, and the restart makes n3 sweep later than the others. */
+  function halfDropped(): Scenario {
+    const mesh = scenario({ nodes: 3, limits: { ...limits, collectIntervalMs: 60_000 } });
+    mesh.run("5s").crash("n3").restart("n3").run("3s");
+    setKey(mesh, "n1", { old: 1 }, 1_000);
+    expect(valuesOn(mesh.run("51s"))).toEqual(["absent", "absent", "expired"]);
+    return mesh.partition(["n1", "n2"], ["n3"]);
+  }
+
+  test("converges if both set it", () => {
+    const mesh = halfDropped();
+    setKey(mesh, "n1", { one: 1 });
+    setKey(mesh, "n3", { three: 1 });
+    mesh.heal().run("30s").expectEverywhere("s", { one: 1, three: 1 });
+  });
+
+  test("converges if both set it after n2 has created it again", () => {
+    const mesh = halfDropped();
+    setKey(mesh, "n2", { two: 1 });
+    setKey(mesh, "n3", { three: 1 });
+    setKey(mesh.run("100ms").expect("n1", "s", { two: 1 }), "n1", { one: 1 });
+    mesh.heal().run("30s").expectEverywhere("s", { one: 1, two: 1, three: 1 });
+  });
+
+  test("converges if n3 deletes it and n1 sets it", () => {
+    const mesh = halfDropped();
+    mesh.cluster.runOn("n3")!.input((replica) => {
+      const generation = { kind: "delete", keptUntilMs: replica.nowMs() + 60_000 } as const;
+      replica.commit(sessionIdOf("s"), { operations: [], generation });
+    });
+    setKey(mesh.run("10ms"), "n1", { one: 1 });
+    mesh.heal().run("30s").expectEverywhere("s", { one: 1 });
+  });
+
+  test("gets no new writer id once `goneAfterMs` has passed", () => {
+    const mesh = halfDropped().heal();
+    const revisionsOn = (node: string) =>
+      mesh.cluster.runOn(node)!.replica.describe(sessionIdOf("s"))!.revisions;
+    const before = revisionsOn("n3");
+    setKey(mesh.run("60s"), "n1", { one: 1 });
+    expect(revisionsOn("n1")).toEqual(before);
+  });
 });
 
 // These tests record faults. When one fails because the nodes agree, remove its limit from the docs.
@@ -96,26 +194,5 @@ describe("known limits: equal digests hide different values, and a node reports 
     ];
     expectHidden(mesh, [counted, counted, missed]);
     mesh.increment("n1", "s", "views").settle().expectEverywhere("s", { a: 2, views: 3 });
-  });
-
-  test("a late move revives a list element with a counter, after its removal was forgotten", () => {
-    const forgetful = { ...limits, deletedNamesMax: 1, changeLogEntriesMax: 2 };
-    const mesh = planted({ nodes: 2, limits: forgetful });
-    const cartOf = (value: JsonObject) => value["cart"] as Record<string, number>[];
-    const draft = mesh.write("n1", "s", { cart: [{ id: 1 }, { id: 2 }], b: 1 }).draft("n1", "s");
-    mesh.commit(draft, (value) => {
-      for (const [i, item] of cartOf(value).entries()) {
-        declareCounter(draft.snapshot, ["cart", `${i}`, "count"]);
-        item["count"] = 5;
-      }
-    });
-    mesh.settle().partition(["n1"], ["n2"]).run("10s");
-    mesh.change("n2", "s", (value) => void cartOf(value).reverse());
-    mesh.change("n1", "s", (value) => delete value["cart"] && delete value["b"]).run("40s");
-    for (let a = 1; a <= 4; a++) mesh.write("n1", "s", { a });
-    expectHidden(mesh.heal().run("30s"), [
-      { a: 4, cart: [{}] },
-      { a: 4, cart: [{ count: 5 }] },
-    ]);
   });
 });

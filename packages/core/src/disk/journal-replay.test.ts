@@ -5,6 +5,9 @@ import type { StateItem } from "../messages.js";
 import { sessionId, TestNode, TestRuntime } from "../model/node.suite.js";
 import { documentWithGap } from "../model/trio.suite.js";
 import { Replica } from "../replica.js";
+import { positionBetween, slotIdOf, slotKey } from "../session/document/keys.js";
+import { slotPayload } from "../session/document/values.js";
+import { FORGOT } from "../session/life/deleted-names.js";
 import { encodeEntry, readJournal, type Write } from "./journal-format.js";
 import { checkpointOf } from "./journal-replay.js";
 import {
@@ -75,6 +78,20 @@ test("P10: a touch is replayed, and is damage if it follows a lost change", () =
   expect(after).toMatchObject({ views: 1, damagedCount: 0 });
   expect(after.expiresAtMs).toBeGreaterThan(before.expiresAtMs);
   expect(replay([first, touched])).toMatchObject({ views: 0, damagedCount: 1 });
+});
+
+test("P10: a move of a missing list element, which version 0.17 accepted, is no damage", () => {
+  const fields = new Map([[FORGOT, { join: "max", value: 1 } as const]]);
+  const forget = (node: TestNode) => node.replica.commit(ID, { operations: [], fields });
+  const move = (node: TestNode) => {
+    const key = slotKey("/cart", slotIdOf(node.config.writer, 0));
+    const payload = slotPayload(positionBetween(undefined, undefined), "tea");
+    node.replica.commit(ID, { operations: [{ kind: "repeat", key, payload, role: undefined }] });
+  };
+  expect(replay(writesOf(forget, move, view(1)).writes)).toMatchObject({
+    views: 1,
+    damagedCount: 0,
+  });
 });
 
 test("P10: changes apply to the stored record if the journal has none", () => {

@@ -98,7 +98,7 @@ function apply(session: Session, { envelope, commit }: Change): boolean {
   const isNew = commit !== undefined && commit.rev > versionOf(revisions, commit.author);
   const reached = isNew ? withVersion(revisions, commit.author, commit.rev) : revisions;
   if (!dominates(reached, envelope.revisions)) return false;
-  if (isNew && session.applyCommit(commit).verdict !== "applied") return false;
+  if (isNew && session.applyCommit(commit, true).verdict !== "applied") return false;
   session.advance(joinEnvelopes(session, envelope));
   session.markChanged(0);
   return true;

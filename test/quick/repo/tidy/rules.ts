@@ -44,7 +44,7 @@ const CORE_LAYERS = `
   members/gossip-queue members/roster members/dissemination members/dialer
   members/silence-meter members/stall-detector members/cluster-clock members/own-doubts
   members/link-table members/membership-view members/failure-detector members/gossip
-  members/connector members/membership members
+  members/connector members/membership members replication/joined-parts
   replication/replicated-sessions replication/anti-entropy replication/change-log replication/stream
   replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk

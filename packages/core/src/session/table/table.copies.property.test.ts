@@ -173,9 +173,7 @@ test("M3, P8: nodes that forget deletions at any time converge by exchanging wha
   fc.assert(property, { numRuns: 200 });
 });
 
-// A known hole: the digest does not cover removal ranges, and only some nodes forget them. No
-// integration reaches it, because only the sidecar begins generations, and it writes no lists.
-test.fails("M3, P8: a move in a later generation converges with a forgotten deletion of its list", () => {
+test("M3, P8: a move in a later generation converges with a forgotten deletion of its list", () => {
   expectConvergence([
     ["begin", 0, 0],
     ["empty", 1, 0],

@@ -1,0 +1,101 @@
+/** Large copies of a session that has forgotten deletions. */
+import { describe, expect, test } from "vitest";
+import { HLC_ZERO, hlcAfter } from "../ids.js";
+import type { StateItem } from "../messages.js";
+import { TestNode } from "../model/node.suite.js";
+import { FORGOT } from "../session/life/deleted-names.js";
+import { sessionId, TableNode } from "../session/model/table.suite.js";
+import { UNASKED } from "./replicated-sessions.js";
+
+const S = sessionId(1);
+const cartIn = (value: Record<string, unknown>) => value["cart"] as Record<string, number>[];
+const copyOf = ({ table }: TableNode) => table.toItem(S) as StateItem;
+
+function forget({ table, nowMs, writer }: TableNode): void {
+  const session = table.get(S)!;
+  table.commit(session, {
+    operations: [],
+    idleMs: undefined,
+    fields: new Map([[FORGOT, { join: "max", value: session.hlcMax }]]),
+    nowMs,
+    stamp: { hlc: hlcAfter(nowMs, HLC_ZERO, session.hlcMax), writer },
+  });
+}
+
+function nodeWith(copy: StateItem): TestNode {
+  const node = new TestNode().meet("b");
+  node.hear("b", { type: "sync", request: 1, items: [copy] });
+  return node;
+}
+
+/** Sends each entry as a part. A heartbeat that overtakes them makes the node merge what it has. */
+function sendParts(from: TableNode, to: TestNode, heartbeatAt?: number): void {
+  const parts = from.table.toParts(S, 1);
+  for (const [i, part] of parts.entries()) {
+    if (i === heartbeatAt) to.hear("b", { type: "heartbeat", wallMs: to.nowMs, haveSeq: 0 });
+    to.hear("b", { type: "sync", request: i < parts.length - 1 ? UNASKED : 1, items: [part] });
+  }
+}
+
+describe.each([
+  ["before", 11, 22],
+  ["after", 22, 11],
+])("M6: with the insertion in a part %s the move", (_, inserterId, moverId) => {
+  function moved() {
+    const [inserter, mover] = [new TableNode(inserterId), new TableNode(moverId)];
+    const cart = [1, 2].map((id) => ({ id, count: 1 }));
+    inserter.write(S, (value) => Object.assign(value, { cart, a: 1, z: 1 }));
+    forget(inserter);
+    mover.integrate(copyOf(inserter));
+    const move = mover.write(S, (value) => cartIn(value).reverse());
+    return { inserter, mover, move };
+  }
+
+  test("a removed element stays removed on both sides", () => {
+    const { inserter, mover } = moved();
+    inserter.write(S, (value) => delete value["cart"]);
+    forget(inserter);
+    for (const [from, to] of [
+      [inserter, mover],
+      [mover, inserter],
+    ] as const) {
+      const node = nodeWith(copyOf(to));
+      sendParts(from, node);
+      expect(node.read(1)).toEqual({ a: 1, z: 1 });
+    }
+  });
+
+  test("a live element stays, wherever the parts are interrupted", () => {
+    const { inserter, mover } = moved();
+    const earlier = [copyOf(inserter), copyOf(mover)];
+    mover.write(S, (value) => {
+      for (const item of cartIn(value)) Object.assign(item, { id: item["id"]! + 10, count: 2 });
+    });
+    for (const copy of earlier) {
+      for (const heartbeatAt of mover.table.toParts(S, 1).keys()) {
+        const node = nodeWith(copy);
+        sendParts(mover, node, heartbeatAt);
+        expect(node.read(1)).toEqual(mover.read(S));
+      }
+    }
+  });
+
+  test("a live element stays if a node with half of the parts talks to others", () => {
+    const { inserter, mover, move } = moved();
+    const afterMove = copyOf(mover);
+    mover.write(S, (value) => cartIn(value).forEach((item) => (item["count"] = 2)));
+    const parts = mover.table.toParts(S, 1);
+    for (const count of parts.keys()) {
+      const [half, third] = [new TableNode(33), new TableNode(44)];
+      half.integrate(copyOf(inserter));
+      for (const part of parts.slice(0, count)) half.integrate({ ...part, isPart: true });
+      third.integrate(afterMove);
+      third.integrate(copyOf(half));
+      half.integrate(move);
+      for (const node of [half, third]) {
+        node.integrate(copyOf(mover));
+        expect(node.read(S)).toEqual(mover.read(S));
+      }
+    }
+  });
+});

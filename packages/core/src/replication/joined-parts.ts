@@ -1,0 +1,31 @@
+/** Puts the parts of a large copy together again. */
+import type { StateItem } from "../messages.js";
+import { SessionDocument } from "../session/document/document.js";
+import { forgottenUpTo } from "../session/life/deleted-names.js";
+import type { SessionTable } from "../session/table/table.js";
+
+/**
+ * Joins the parts of each session that has forgotten deletions, here or on the sender. A late move
+ * is recognized by its element's fields, which can be in another part. Other sessions merge the same
+ * part by part, and are spared the work.
+ */
+export function joinParts(items: readonly StateItem[], table: SessionTable): StateItem[] {
+  const copies = new Map<string, StateItem[]>();
+  for (const item of items) {
+    const name = `${item.session} ${item.hlcMax}`;
+    const parts = copies.get(name);
+    if (parts) parts.push(item);
+    else copies.set(name, [item]);
+  }
+  return [...copies.values()].flatMap((parts) => {
+    const last = parts.at(-1) as StateItem;
+    const own = table.get(last.session);
+    if ((forgottenUpTo(last.envelope) ?? (own && forgottenUpTo(own))) === undefined) return parts;
+    const document = SessionDocument.create();
+    for (const { update } of parts) {
+      const { verdict } = document.apply(update, 2);
+      if (verdict === "gap" || verdict === "rejected") return parts;
+    }
+    return { ...last, update: document.encode() };
+  });
+}

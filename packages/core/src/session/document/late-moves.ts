@@ -1,0 +1,115 @@
+/**
+ * Keeps a list element removed after its removal is forgotten (M6).
+ *
+ * A move rewrites the element's own entry, but not its fields. So a move that arrives after the
+ * removal was forgotten would bring the element back as `{}`. Two rules prevent that:
+ *
+ * 1. When copies merge, a move is dropped if the other side lacks the element, and has seen and
+ *    dropped its content.
+ * 2. A delta does not show that content. If it moves a missing element, it is a gap, and the node
+ *    fetches a whole copy.
+ *
+ * A vector that covers the id of a missing element does not prove a removal. A node that has merged
+ * half of a large copy lacks the elements whose moves are in the other half. And a process that was
+ * set back to a snapshot gives its new elements ids that the vectors of its peers cover.
+ */
+import type { VersionVector } from "../../messages.js";
+import { prefixIn } from "../life/generations.js";
+import { EMPTY_VECTOR, versionOf, withVersion } from "../life/version-vector.js";
+import { rawClock, type StoredEntry, type WriterSpan } from "./codec.js";
+import { type Entries, pathOf } from "./entries.js";
+import { listKeyOf, parseSlotId } from "./keys.js";
+import { rangesOfPayload } from "./values.js";
+
+/** One of two documents that merge. */
+interface Side {
+  readonly entries: readonly StoredEntry[];
+  readonly vector: VersionVector;
+}
+
+/** A copy as a side. A span that lacks its beginning says nothing about what was seen. */
+export function sideOf(copy: readonly WriterSpan[]): Side {
+  let vector = EMPTY_VECTOR;
+  for (const { writer, fromInclusive, toExclusive } of copy) {
+    if (fromInclusive === 0) vector = withVersion(vector, writer, toExclusive);
+  }
+  return { entries: copy.flatMap(({ entries }) => entries), vector };
+}
+
+/** Rule 1: the moves of `mover` whose elements `other` has removed. */
+export function lateMoves(mover: Side, other: Side): StoredEntry[] {
+  const unseen = mover.entries.filter((entry) => !hasSeen(other, entry) && isMove(entry));
+  if (unseen.length === 0) return unseen;
+  const held = new Set(other.entries.filter(hasPayload).map(placeOf));
+  const moves = unseen.filter((move) => !held.has(placeOf(move)));
+  if (moves.length === 0) return moves;
+  const emptied = emptiedElements(mover, other);
+  const isRemoved = removalsAmong([...mover.entries, ...other.entries]);
+  return moves.filter((move) => emptied.has(placeOf(move)) || isRemoved(placeOf(move)));
+}
+
+/** Rule 2: whether a delta moves an element of which `own` has neither an entry nor the removal. */
+export function movesMissingElement(delta: readonly WriterSpan[], own: Entries): boolean {
+  const isMissing = (key: string): boolean => !own.hasElement(key) && !own.isRemoved(key);
+  return delta.some(({ entries }) => entries.some((it) => isMove(it) && isMissing(keyOf(it))));
+}
+
+/**
+ * The places of the elements whose content `mover` has and `other` has dropped. `other` may have
+ * later fields, which arrived after it forgot the removal.
+ */
+function emptiedElements(mover: Side, other: Side): Set<string> {
+  const oldestFields = new Map<string, number>();
+  const isOldest = ({ raw }: StoredEntry, place: string): boolean =>
+    rawClock(raw) < (oldestFields.get(place) ?? Number.POSITIVE_INFINITY);
+  for (const entry of other.entries) {
+    if (pathOf(entry)?.steps.at(-1)?.kind !== "field") continue;
+    for (const place of elementsAround(entry)) {
+      if (isOldest(entry, place)) oldestFields.set(place, rawClock(entry.raw));
+    }
+  }
+  const keys = new Set(other.entries.map(keyOf));
+  const dropped = mover.entries.filter((entry) => hasSeen(other, entry) && !keys.has(keyOf(entry)));
+  return new Set(dropped.flatMap((it) => elementsAround(it).filter((at) => isOldest(it, at))));
+}
+
+/** Tells whether these entries remove the element at a place, in any generation. */
+function removalsAmong(entries: readonly StoredEntry[]): (place: string) => boolean {
+  const singles = new Set(entries.filter((entry) => !hasPayload(entry)).map(placeOf));
+  const ranges = entries.filter(hasPayload).flatMap((entry) => {
+    const ids = rangesOfPayload((entry.raw as unknown[])[2]);
+    return ids ? [{ list: listKeyOf(placeOf(entry)), ids }] : [];
+  });
+  return (place) =>
+    singles.has(place) ||
+    ranges.some(({ list, ids }) => list === listKeyOf(place) && ids.has(idIn(place)));
+}
+
+/** An element's id names the entry that inserted it, so any other entry with that id moves it. */
+function isMove(entry: StoredEntry): boolean {
+  const key = keyOf(entry);
+  if (listKeyOf(key) === undefined || !hasPayload(entry)) return false;
+  const insertion = parseSlotId(idIn(key));
+  if (!insertion) return false;
+  return insertion.writer !== entry.writer || insertion.index !== entry.index;
+}
+
+function hasSeen({ vector }: Side, { writer, index }: StoredEntry): boolean {
+  return index < versionOf(vector, writer);
+}
+
+/** The places of the list elements that contain an entry. */
+function elementsAround(entry: StoredEntry): string[] {
+  const { steps = [], keys = [] } = pathOf(entry) ?? {};
+  return keys.filter((_, i) => i < steps.length - 1 && steps[i]?.kind === "slot").map(placeAt);
+}
+
+function keyOf({ raw }: StoredEntry): string {
+  return Array.isArray(raw) && typeof raw[0] === "string" ? raw[0] : "";
+}
+
+/** A place is a key without its generation, since several generations can show as one value. */
+const placeAt = (key: string): string => key.slice(prefixIn(key).length);
+const placeOf = (entry: StoredEntry): string => placeAt(keyOf(entry));
+const idIn = (key: string): string => key.slice(key.lastIndexOf("@") + 1);
+const hasPayload = ({ raw }: StoredEntry): boolean => Array.isArray(raw) && raw.length > 2;
