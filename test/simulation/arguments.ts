@@ -1,6 +1,8 @@
 /** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
 import type { Override, SwarmOptions } from "@session-mesh/sim";
+import { parseScope, SCOPES, stepName, WAIT } from "./exhaustive/scopes.js";
+import type { Job } from "./exhaustive/search.js";
 
 /** The parsed arguments. */
 export type Command =
@@ -32,6 +34,7 @@ export type Command =
       readonly from: number;
       readonly seeds: number;
     }
+  | { readonly kind: "exhaustive"; readonly jobs: readonly Job[] }
   | { readonly kind: "canaries" }
   | { readonly kind: "membership"; readonly sizes: readonly number[] }
   | { readonly kind: "year"; readonly days: number; readonly seed: number }
@@ -50,6 +53,11 @@ export const USAGE = `npm run sim -- [what]
     --shrink SECONDS  how long to look for a smaller run that still fails (20)
   --seed S            runs one seed and shows its trace, a line for each thing that happens
   --scenario NAME     plays the scenarios whose names hold NAME, with their traces
+  --exhaustive        tries every short history of one session, with every order of deliveries
+    --deep            with more operations, which takes about ten minutes
+    --depth N         with up to N operations
+    --scope A,B       only these scopes, such as list+keys
+    --history STEPS   only these operations, as the report of a failure names them
   --canary NAME       builds a deliberate defect in: with --seed shows it, else hunts it
   --canary all        hunts all of them, and prints the table
   --compare COMMIT    gives that core and this one the same inputs, with --seeds (20) --from S (1)
@@ -68,6 +76,10 @@ const YEAR_DAYS_MIN = 90;
 
 const NODES_MAX = 100;
 
+const EXHAUSTIVE_OPTIONS = ["deep", "depth", "scope", "history"] as const;
+/** For a scope that CI does not run, without and with `--deep`. */
+const OTHER_DEPTHS = [3, 4] as const;
+
 /** Sizes that can be measured: fewer are all seeds, more need more memory than there is. */
 const SIZE_MIN = 5;
 const SIZE_MAX = 1_000;
@@ -77,6 +89,9 @@ export function parseCommand(words: readonly string[]): Command {
   const values = parsed(words);
   const { seed, scenario, canary, record, report, minutes, seeds, from } = values;
   if (values.help) return { kind: "help" };
+  if (values.exhaustive) return { kind: "exhaustive", jobs: jobsOf(values) };
+  const stray = EXHAUSTIVE_OPTIONS.find((name) => name in values);
+  if (stray) throw new UsageError(`--${stray} needs --exhaustive`);
   if (values.year) {
     refuse(values, "year", ["days", "seed"]);
     const days = integer("days", values.days ?? "365");
@@ -138,6 +153,11 @@ const OPTIONS = {
   nodes: { type: "string" },
   override: { type: "string" },
   record: { type: "string" },
+  exhaustive: { type: "boolean" },
+  deep: { type: "boolean" },
+  depth: { type: "string" },
+  scope: { type: "string" },
+  history: { type: "string" },
   year: { type: "boolean" },
   days: { type: "string" },
   apps: { type: "boolean" },
@@ -153,6 +173,36 @@ function parsed(words: readonly string[]): Values {
     const reason = error instanceof Error ? error.message : String(error);
     throw new UsageError(`${reason}\n\n${USAGE}`);
   }
+}
+
+function jobsOf(values: Values): Job[] {
+  refuse(values, "exhaustive", EXHAUSTIVE_OPTIONS);
+  for (const name of ["history", "depth"])
+    if (name in values)
+      refuse(
+        values,
+        name,
+        ["exhaustive", "scope", "history", "depth"].filter((it) => it !== name),
+      );
+  const history = values.history?.split(",");
+  if (history && values.scope === undefined) throw new UsageError("--history needs --scope NAME");
+  const depth = values.depth === undefined ? undefined : integer("depth", values.depth);
+  if (depth === 0) throw new UsageError("--depth takes 1 or more, not 0");
+  return (values.scope?.split(",") ?? Object.keys(SCOPES)).map((name) => {
+    const scope = parseScope(name);
+    if (typeof scope === "string") throw new UsageError(scope);
+    if (!history)
+      return { scope: name, depth: depth ?? (SCOPES[name] ?? OTHER_DEPTHS)[values.deep ? 1 : 0] };
+    const steps = scope.operations.flatMap((operation) =>
+      Array.from({ length: scope.nodeCount }, (_, node) => stepName(node, operation)),
+    );
+    if (scope.waitsMax > 0) steps.push(WAIT);
+    const unknown = history.find((step) => !steps.includes(step));
+    if (unknown !== undefined)
+      throw new UsageError(`--history takes ${steps.join(", ")}, not "${unknown}"`);
+    // The deepest level has fewer checks, so the history ends above it.
+    return { scope: name, depth: depth ?? history.length + 1, history };
+  });
 }
 
 /** Refuses options that have no effect beside `--name`. */

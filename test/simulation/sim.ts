@@ -1,6 +1,6 @@
 /**
- * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
- * measures membership.
+ * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries, tries
+ * every short history and measures membership.
  */
 import { UsageError, USAGE, type Command, parseCommand } from "./arguments.js";
 import { bundleSimulation, type Simulation } from "./bundle.js";
@@ -8,6 +8,7 @@ import { compareBuilds } from "./comparison/compare.js";
 import { checkOverrideNames } from "./override-names.js";
 import { replayApps } from "./run-apps.js";
 import { huntAll, isInApps } from "./run-canaries.js";
+import { runExhaustive } from "./run-exhaustive.js";
 import { measureMembership } from "./run-membership.js";
 import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
@@ -31,6 +32,8 @@ async function execute(command: Command): Promise<boolean> {
       console.info(problem ?? `${command.seeds} seeds: no difference from ${command.commit}`);
       return problem === undefined;
     }
+    case "exhaustive":
+      return runExhaustive(command.jobs);
     case "canaries":
       return huntAll();
     case "membership":

@@ -1,5 +1,6 @@
 /** All saved defects. */
 import { ADAPTERS_MUTANTS } from "./adapters.js";
+import { CONVERGENCE_MUTANTS } from "./convergence.js";
 import { CORE_MUTANTS } from "./core.js";
 import { DEPLOY_MUTANTS } from "./deploy.js";
 import { JAVA_MUTANTS } from "./java.js";
@@ -10,6 +11,7 @@ import { SIDECAR_MUTANTS } from "./sidecar.js";
 export const MUTANTS: readonly Mutant[] = [
   ...PROMISE_MUTANTS,
   ...CORE_MUTANTS,
+  ...CONVERGENCE_MUTANTS,
   ...ADAPTERS_MUTANTS,
   ...SIDECAR_MUTANTS,
   ...DEPLOY_MUTANTS,

@@ -20,7 +20,25 @@ test("the simulator's flags select a seed, a scenario or a canary", () => {
   expect(ask("--membership 20,100")).toEqual({ kind: "membership", sizes: [20, 100] });
 });
 
+test("--exhaustive takes its depths from the scopes, unless --depth names one", () => {
+  expect(ask("--exhaustive --scope counter --deep")).toMatchObject({ jobs: [{ depth: 4 }] });
+  expect(ask("--exhaustive --scope flat,list+keys --depth 5")).toMatchObject({
+    jobs: [
+      { scope: "flat", depth: 5 },
+      { scope: "list+keys", depth: 5 },
+    ],
+  });
+});
+
 test.each([
+  ["--deep", /--deep needs --exhaustive/],
+  ["--exhaustive --seed 1", /--seed means nothing beside --exhaustive/],
+  ["--exhaustive --deep --depth 3", /--deep means nothing beside --depth/],
+  ["--exhaustive --depth 0", /--depth takes 1 or more/],
+  ["--exhaustive --scope lists", /begins with one of flat, .* not "lists"/],
+  ["--exhaustive --scope list+four", /features are three, .* not "four"/],
+  ["--exhaustive --history A.push", /--history needs --scope/],
+  ["--exhaustive --scope list --history C.push", /--history takes A.push, B.push, .* not "C.push"/],
   ["--sede 7", /Unknown option '--sede'/],
   ["--seed x", /--seed takes a whole number, such as --seed 42, not "x"/],
   ["--seeds -1", /--seeds/],
