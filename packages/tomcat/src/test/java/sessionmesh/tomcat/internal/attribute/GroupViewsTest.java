@@ -122,6 +122,19 @@ class GroupViewsTest {
     assertEquals(Map.of("org", 2, "role", "guest", "seen", 1), Copy.attributesIn(mesh));
   }
 
+  @Test
+  void removalAlsoRemovesAValueThatArrivedAfterTheRequestReadTheGroup() throws Exception {
+    setElsewhere(Map.of("org", 1));
+    Copy copy = server();
+    Copy.Call slow = copy.begin();
+    slow.session.get("org");
+    setElsewhere(Map.of("role", "admin"));
+    copy.load();
+    slow.session.remove("role");
+    slow.end();
+    assertEquals(Map.of("org", 1), Copy.attributesIn(mesh));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
