@@ -52,20 +52,30 @@ function problemIds(): string[] {
   return ids;
 }
 
-const GUIDE_HEAD = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Monitoring</title>
+const GUIDE_HEAD = `<!doctype html><html lang="en"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
-<style>body { font: 16px/1.5 system-ui; max-width: 60em; margin: auto; padding: 1em }</style>`;
+<style>body { font: 16px/1.5 system-ui; max-width: 60em; margin: auto; padding: 1em }
+pre { overflow: auto }</style>`;
 
-/** Ships the monitoring guide, so that the links of alarms work without the internet. */
-function guide(): Plugin {
+/** Ships a guide, so that the page's links to it work without the internet. */
+function guide(name: string, title: string): Plugin {
+  const fileName = `${name.toLowerCase()}.html`;
+  const render = (): string => {
+    const text = readFileSync(`${ROOT}docs/guides/${name}.md`, "utf8");
+    // The other documents are not shipped, so links to them become their names.
+    const alone = text.replaceAll(/\[([^\]]+)\]\((?!#|https?:)([^)]+)\)/g, "$1 (`$2`)");
+    const body = new Marked(gfmHeadingId()).parse(alone, { async: false });
+    return `${GUIDE_HEAD}<title>${title}</title>${body}`;
+  };
   return {
-    name: "guide",
-    async generateBundle() {
-      const text = readFileSync(`${ROOT}docs/guides/MONITORING.md`, "utf8");
-      // The other documents are not shipped, so links to them become their names.
-      const alone = text.replaceAll(/\[([^\]]+)\]\((?!#|https?:)([^)]+)\)/g, "$1 (`$2`)");
-      const source = GUIDE_HEAD + (await new Marked(gfmHeadingId()).parse(alone));
-      this.emitFile({ type: "asset", fileName: "monitoring.html", source });
+    name: fileName,
+    configureServer({ middlewares }) {
+      middlewares.use(`/${fileName}`, (_request, response) => {
+        response.setHeader("Content-Type", "text/html").end(render());
+      });
+    },
+    generateBundle() {
+      this.emitFile({ type: "asset", fileName, source: render() });
     },
   };
 }
@@ -79,7 +89,11 @@ export default defineConfig({
     __PROBLEM_IDS__: JSON.stringify(problemIds()),
   },
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
-  plugins: canary ? [defect(canary), guide()] : [guide()],
+  plugins: [
+    canary && defect(canary),
+    guide("MONITORING", "Monitoring"),
+    guide("TOMCAT-APPLICATION", "Preparing an application"),
+  ],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },
   build: { target: "es2023", license: { fileName: "THIRD-PARTY-LICENSES.txt" } },
 });

@@ -46,6 +46,9 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
           </option>
         ))}
       </select>
+      <p class="quiet">
+        This simulation runs the real replication code. Its network and times are simulated.
+      </p>
     </nav>
   );
 }

@@ -1,7 +1,9 @@
 /** The page of a simulation, a recording or a room. It shows one idea, or with the details all panels. */
 import { useRef } from "preact/hooks";
 import type { Player } from "../../player.js";
+import { CART } from "../../stories/partitions.js";
 import { type Chapter, chapterOf } from "../parts/chapter.js";
+import { CartNote } from "./cart-note.js";
 import { Headline } from "./headline.js";
 import { BuildNote } from "./ideas.js";
 import { Matrix } from "../panels/matrix/matrix.js";
@@ -33,6 +35,9 @@ export function RunPage({ player, selection }: Properties): preact.JSX.Element {
   const isInviting =
     chapter.current === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
   const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
+  const showsMergedCart = story
+    ? story === CART
+    : source.kind === "simulated" && (player.idea === "cut" || chapter.current === "one");
   return (
     <>
       <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
@@ -42,6 +47,7 @@ export function RunPage({ player, selection }: Properties): preact.JSX.Element {
       </Headline>
       <main data-kind={source.kind} data-story={story?.id} data-plain={isPlain}>
         <BuildNote player={player} />
+        {showsMergedCart && <CartNote />}
         <Violation player={player} />
         <MeshPanel
           player={player}
