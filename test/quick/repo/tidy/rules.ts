@@ -67,7 +67,7 @@ const SIDECAR_LAYERS = `
 
 /** The folders and files of the visualizer, from the bottom up. */
 const VISUALIZER_LAYERS = `
-  build theme model sources simulation room stories first-visit player launcher
+  build manual theme model sources simulation room stories first-visit player launcher
   views/parts views/panels/violation views/panels/mesh views/panels/matrix views/panels/timeline
   views/panels/session views/shortcuts views/top-bar views/live-page views/run-page app main`;
 
