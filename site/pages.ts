@@ -8,6 +8,8 @@ import { posix } from "node:path";
 /** Code matches first, so that what looks like a link in it stays. */
 const CODE_OR_LINK = /```.*?```|`[^`\n]*`|\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/gs;
 const IMAGE = /\.(png|gif|jpg|svg)$/;
+/** The dashboard and the alert rules are served as they are. */
+export const DOWNLOAD = /\/monitoring\/[\w-]+\.(json|yml)$/;
 const UNSEARCHED = "---\nsearch: false\nnext: false\n---\n\n";
 
 const isManual = (path: string): boolean => /^(README|docs\/.*)\.md$/.test(path);
@@ -33,7 +35,7 @@ export function pagesOf(root: string, files: readonly string[]): Map<string, str
     if (!files.includes(path))
       return UNSEARCHED + withSiteLinks(path, listing(path, filesIn(path)));
     const bytes = readFileSync(posix.join(root, path));
-    if (IMAGE.test(path)) return bytes;
+    if (IMAGE.test(path) || DOWNLOAD.test(path)) return bytes;
     if (!path.endsWith(".md")) return UNSEARCHED + sourcePage(path, bytes);
     return (isManual(path) ? "" : UNSEARCHED) + withSiteLinks(path, bytes.toString());
   };
@@ -47,7 +49,7 @@ export function pagesOf(root: string, files: readonly string[]): Map<string, str
 export function placeOf(path: string): string {
   // VitePress skips names with a leading dot, reads brackets as a route's parameters, and drops .html.
   const plain = path.replace(/(?<=^|\/)\./g, "dot-").replace(/[^\w./-]|\.(?=html$)/g, "-");
-  if (IMAGE.test(plain)) return plain;
+  if (IMAGE.test(plain) || DOWNLOAD.test(plain)) return plain;
   return plain.endsWith(".md") ? plain.replace(/(?<=^|\/)README\.md$/, "index.md") : `${plain}.md`;
 }
 

@@ -9,6 +9,7 @@ import { freePort, Program, whenOver } from "../../kit/index.js";
 import { pathsByGit, pathsByWalk, ROOT } from "../../kit/sources.js";
 import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
 import { noteComplaints } from "../visualizer/browser/visit.js";
+import { SEARCHES } from "./searches.js";
 
 const TIMEOUT_MS = 900_000;
 const STEP_MS = 90_000;
@@ -57,6 +58,9 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
     expect(sidebar).toEqual(expect.arrayContaining(paths));
 
     await searchAndOpenVisualizer(page, url);
+    await expectAnswers(page);
+    await expectWholeTables(page, url);
+    await expectDownloads(page, url);
 
     await page.goto(`${url}docs/reference/GLOSSARY.html`);
     await page.getByText("Text such as {{ a }}, {{ b }} and :100: {.stays}").waitFor();
@@ -76,6 +80,7 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
     const url = await server.untilPrinted(/http:\/\/127\S+/, TIMEOUT_MS);
     const { page } = await open(url);
     await searchAndOpenVisualizer(page, url);
+    await expectDownloads(page, url);
     await page.goto(`${url}docs/reference/GLOSSARY.html`);
     await page.getByRole("heading", { level: 1 }).waitFor();
     append("docs/reference/GLOSSARY.md", "\nA new sentence.\n");
@@ -85,8 +90,10 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
   test("is not built with a dead link or a dead anchor", async () => {
     const links = ["NOWHERE.md", "../../scripts/nowhere.ts", "LIMITS.md#nowhere", "#nowhere"];
     append("docs/reference/GLOSSARY.md", links.map((link) => `\n[dead](${link})\n`).join(""));
+    append("site/search-keywords.ts", 'KEYWORDS["reference/GLOSSARY"] = { gone: "word" };');
     const build = npmRun("docs:build");
     expect(await build.exited, build.output).toBe(1);
+    expect(build.output).toContain("search-keywords.ts: reference/GLOSSARY#gone");
     expect([...new Set(build.output.match(/(?<=GLOSSARY\.html: ).*/g))]).toEqual([
       "./NOWHERE.html",
       expect.stringContaining("scripts/nowhere.ts"),
@@ -130,6 +137,53 @@ async function searchAndOpenVisualizer(page: Page, url: string): Promise<void> {
   await page.getByRole("button", { name: "The network fails" }).click();
   await page.getByText("What happens if the network fails?").waitFor();
   expect(page.url().startsWith(`${url}visualizer/`)).toBe(true);
+  expect(await page.getByText("Show my cluster").count()).toBe(0);
+
+  const opened = page.waitForEvent("popup");
+  await page.getByRole("link", { name: "store each item" }).click();
+  await (await opened).locator("main #a-collection-that-merges").waitFor();
+  await (await opened).close();
+  await page.getByRole("link", { name: "Manual" }).click();
+  await page.getByRole("heading", { name: "The session-mesh manual" }).waitFor();
+}
+
+async function expectAnswers(page: Page): Promise<void> {
+  await page.waitForLoadState("networkidle");
+  await page.getByRole("button", { name: "Search" }).click();
+  const results = page.locator("a.result");
+  for (const [words, place] of Object.entries(SEARCHES)) {
+    await page.getByRole("searchbox").fill("");
+    await results.first().waitFor({ state: "detached" });
+    await page.getByRole("searchbox").fill(words);
+    await results.first().waitFor();
+    const links = await results.evaluateAll((all) => all.map((a) => a.getAttribute("href")));
+    expect.soft(links.slice(0, 3).join(" "), words).toMatch(place);
+  }
+}
+
+async function expectWholeTables(page: Page, url: string): Promise<void> {
+  await page.goto(`${url}docs/reference/ERRORS.html`);
+  const tables = page.locator("main table:has(tr[id])");
+  for (const width of [390, 1_280]) {
+    await page.setViewportSize({ width, height: 760 });
+    const hidden = await tables.evaluateAll((all) =>
+      all.map((table) => table.scrollWidth - table.clientWidth),
+    );
+    expect(Math.max(...hidden), `hidden pixels at ${width} px`).toBe(0);
+  }
+}
+
+async function expectDownloads(page: Page, url: string): Promise<void> {
+  await page.goto(`${url}docs/guides/MONITORING.html`);
+  for (const name of ["alerts.yml", "dashboard.json"]) {
+    const started = page.waitForEvent("download");
+    await page.locator(`main a[href$="${name}"]`).first().click();
+    const download = await started;
+    expect(download.suggestedFilename()).toBe(name);
+    expect(readFileSync(await download.path(), "utf8")).toBe(
+      readFileSync(join(ROOT, "docs/monitoring", name), "utf8"),
+    );
+  }
 }
 
 /** The target must be among the first ten results, which fit on one screen. */
