@@ -118,8 +118,6 @@ export function parseScope(name: string): Scope | string {
   const data = DATA[kind]!;
   const features = names.map((each) => FEATURES[each]!);
   const actions = [...new Set(features.flatMap((each) => each.actions ?? []))];
-  const isKey = features.some((each) => each.isKey);
-  const edits = Object.keys(data.edits).filter((each) => !isKey || !data.edits[each]!.isAssignment);
   return {
     nodeCount: 2,
     stepMs: 1_000,
@@ -128,7 +126,7 @@ export function parseScope(name: string): Scope | string {
     ...features.reduce((all, each) => ({ ...all, ...each }), {}),
     data,
     actions,
-    operations: [...edits, ...actions],
+    operations: [...Object.keys(data.edits), ...actions],
     requires: [...new Set(features.flatMap((each) => each.requires ?? []))],
     waives: features.flatMap((each) => each.waives ?? []),
   };

@@ -249,6 +249,8 @@ function modesOf(
     return [];
   const isEdit = name in scope.data.edits;
   if (copy.endMs > nowMs) {
+    // A key has no assignments (M14), so such an edit only serves to create it.
+    if (scope.isKey && scope.data.edits[name]?.isAssignment) return [];
     const mayOverlap = scope.hasOverlaps && isEdit && last.node === node && last.read !== ABSENT;
     return mayOverlap ? ["current", "overlap"] : ["current"];
   }
