@@ -1,12 +1,12 @@
 /** A node reports a truncated storage file without crashing its process. */
-import { cpSync, mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { beforeAll, expect, test } from "vitest";
-import { whenOver } from "../../../kit/index.js";
+import { tempFolder, whenOver } from "../../../kit/index.js";
 
 const SESSIONS = 500;
 
@@ -49,6 +49,22 @@ test.each([5_000, 8_192, 100_000, 500_000])(
     await expect(startOn((file) => truncateSync(file, bytes))).rejects.toThrow(REFUSAL);
   },
 );
+
+test.each([
+  ["is missing", undefined, /did not start: spawn .* ENOENT/],
+  ["cannot load a module", '"$NODE" -r no-such-module "$@"', /did not start: .*no-such-module/],
+  ["exits without reading", "exit 0", /did not start: exit code 0/],
+  ["is killed", '"$NODE" "$@"; kill -KILL $$', /was ended: SIGKILL/],
+])("a healthy file is not called damaged if its reader %s", async (_, script, reason) => {
+  const { execPath } = process;
+  whenOver(() => void (process.execPath = execPath));
+  process.execPath = join(tempFolder(), "node");
+  if (script)
+    writeFileSync(process.execPath, `#!/bin/sh\nNODE='${execPath}'\n${script}\n`, { mode: 0o755 });
+  const check = createLmdbStorage({ dataDir: whole }).check?.();
+  await expect(check).rejects.toThrow(reason);
+  await expect(check).rejects.toThrow("SM_STORAGE_UNAVAILABLE");
+});
 
 test("a file that lacks only free pages opens normally", async () => {
   const count = await startOn((file) => {
