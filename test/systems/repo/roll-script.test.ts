@@ -1,14 +1,14 @@
 /** deploy/roll.sh behind proxies that answer in different ways. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort, listen, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { writeTools } from "../../kit/sites/shipped-scripts.js";
+import { atTerminal, writeTools } from "../../kit/sites/shipped-scripts.js";
 
 const SITE = "shop.example.com";
 const asked: string[] = [];
@@ -243,7 +243,134 @@ describe("with reboots", () => {
   });
 });
 
+describe("with Tomcats that tell their state", () => {
+  const WELL = "checks=regular peers=1 serving=1";
+  const CUT = "checks=regular peers=0 serving=1";
+  const OUT = "checks=stopped peers=1 serving=1";
+  const FAILED = "checks=regular peers=1 failed=1";
+  const STARTING = "checks=regular peers=1 starting=1";
+
+  /**
+   * Each host is its facts before the command, and after "|" those after it. ">" separates the facts
+   * of successive answers. Returns the exit code, the hosts that ran the command, and the output.
+   */
+  async function rollOver(site: string[], strict: string, terminal?: Record<string, string>) {
+    const cwd = tempFolder();
+    const hosts = await Promise.all(
+      site.map(async (text, index) => {
+        const [before = [], after = before] = text.split("|").map((each) => each.split(">"));
+        const server = createServer(({ headers }, response) => {
+          const left = existsSync(join(cwd, headers.host!)) ? after : before;
+          const facts = left.length > 1 ? left.shift()! : left[0]!;
+          if (facts && headers["session-mesh-roll"])
+            response.setHeader(
+              "session-mesh-roll",
+              facts.includes("node") ? facts : `${facts} node=${index}`,
+            );
+          response.writeHead(facts.includes("503") ? 503 : 200).end();
+        });
+        return new URL(await listen(server)).host;
+      }),
+    );
+    const PATH = writeTools(cwd, { ssh: 'touch "$1"', sleep: ":", ...terminal });
+    const options = { cwd, env: { PATH, hosts: hosts.join(" "), strict, wait: "20" } };
+    const script = join(ROOT, "deploy/roll.sh");
+    writeFileSync(join(cwd, "input"), "the input\n");
+    const program = terminal
+      ? new Program("script", atTerminal(`sh '${script}' it <input`), options)
+      : new Program("sh", [script, "it"], options);
+    const code = await program.exited;
+    if (!terminal) expect(program.stdout).toBe("");
+    const ran = hosts.filter((host) => existsSync(join(cwd, host))).join(" ");
+    const text = `${code} [${ran}] ${program.output}`.replaceAll("\r\n", "\n").trim();
+    return hosts.reduce((all, host, index) => all.replaceAll(host, "abc"[index]!), text);
+  }
+
+  test.each([
+    ["a healthy site", [WELL, WELL]],
+    ["an upgrade from a jar that tells nothing", [`|${WELL}`, `|${WELL}`]],
+    ["a rollback to that jar", [`${WELL}|`, `${WELL}|`]],
+    ["two Tomcats with one sidecar", [`${CUT} node=1`, `${CUT} node=1`]],
+    ["a link that returns", [`${WELL}|${CUT}>${CUT}>${CUT}>${WELL}`, WELL]],
+    ["health checks that return", [WELL, `${OUT}>${OUT}>${WELL}`]],
+    ["a site whose checks have all stopped", [OUT, OUT]],
+    ["one of three hosts in maintenance", [WELL, OUT, WELL]],
+    ["a maintenance beside a host that tells nothing", [WELL, OUT, ""]],
+    ["a maintenance beside an unlisted machine", [WELL.replace("s=1", "s=2"), OUT]],
+    ["an application that the command repairs", [`${FAILED}|${WELL}`, WELL]],
+    ["an application that has failed everywhere", [FAILED, FAILED]],
+    ["an application that the command removes", [`${WELL} serving=2|${WELL}`, WELL]],
+    ["an application that starts slowly", [`${WELL}|${STARTING}>${STARTING}>${WELL}`, WELL]],
+  ])("strict passes %s in silence", async (_, site) => {
+    expect(await rollOver(site, "yes")).toBe(site.length === 2 ? "0 [a b]" : "0 [a b c]");
+  });
+
+  test.each([
+    ["at once", FAILED],
+    ["after a slow start", `${STARTING}>${STARTING}>${STARTING}>${FAILED}`],
+    ["during the pause", `${WELL}>${FAILED}`],
+    ["and so does the page", `${FAILED} 503`],
+  ])("it stops even without strict if an application fails %s", async (_, after) => {
+    expect(await rollOver([`${WELL}|${after}`, WELL, WELL], "")).toMatch(
+      /^1 \[a\] Stopped, because an application that served on a has failed.*\n.*run on: a$/,
+    );
+  });
+
+  test("it fails if the command breaks an application on the last host", async () => {
+    expect(await rollOver([WELL, `${WELL}|${FAILED}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+  });
+
+  test.each([
+    ["a partition", [CUT, CUT], "", "no peer on: a b."],
+    ["one isolated sidecar of three", [WELL, WELL, CUT], "", "no peer on: c."],
+    ["a partition that the command causes", [`${WELL}|${CUT}`, WELL], "a", "no peer on: a."],
+    ["a maintenance of the second host", [WELL, OUT], "", "checks only a"],
+    ["a maintenance of the first host", [OUT, WELL], "", "checks only b"],
+    ["a maintenance of two hosts", [OUT, WELL, OUT], "", "stopped on: a c."],
+    ["a host that the balancer does not take back", [`${WELL}|${OUT}`, WELL], "a", "only b"],
+    ["an application that stays failed", [FAILED, WELL], "a", "has failed on a"],
+    ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
+  ])("at %s, it stops with strict, and otherwise warns once", async (_, site, ran, cause) => {
+    const finished = ran ? `on: ${ran}` : "on no host.";
+    expect(await rollOver(site, "yes")).toMatch(
+      new RegExp(`^1 \\[${ran}\\] Stopped, because .*${cause}.*strict=no\\.\\s.*run ${finished}$`),
+    );
+    expect(await rollOver(site, "")).toMatch(
+      new RegExp(`^0 \\[a b( c)?\\] Warning: .*${cause}.*$`),
+    );
+  });
+
+  test("at a terminal, it shows each step and the result", async () => {
+    expect(await rollOver([WELL, WELL], "", {})).toMatch(
+      /^0 \[a b\] (\[1.2\] a: .*\n){4}(\[2.2\] b: .*\n){4}Done\. The command has run on: a b$/,
+    );
+  });
+
+  test("at a terminal, it counts down once, and leaves the input to the command", async () => {
+    const site = [`${CUT} failed=2`, `${CUT} serving=2`];
+    const output = await rollOver(site, "", { ssh: 'touch "$1"; cat' });
+    expect(output).toMatch(/^0 \[a b\].*Warning.*in 20 s.*the input.*Warning.*Done, with warn/s);
+    expect(output.match(/Going on in/g)).toHaveLength(20);
+  });
+
+  test("Ctrl-C during the countdown runs nothing", async () => {
+    const sleep = 'echo >>naps; [ "$(wc -l <naps)" != 12 ] || kill -INT $PPID';
+    expect(await rollOver([CUT, CUT], "", { sleep })).toMatch(/^130 \[\].*in 19 s.*\nInterrupted/s);
+  });
+
+  test("it notices a host that has stopped during the countdown", async () => {
+    const site = [CUT, `${`${CUT}>`.repeat(11)}503`];
+    expect(await rollOver(site, "", {})).toMatch(/^1 \[\].*in 1 s.*only a serves/s);
+  });
+});
+
+test("answers --help without hosts, and passes a later --help on", async () => {
+  expect(await roll("off", { hosts: "" }, ["--help"])).toMatch(/^0 Runs a command.*strict/);
+  expect(await roll("200 200", {}, ["it", "--help"])).toMatch(/^0 a: it --help;/);
+});
+
 test.each([
+  [{ strict: "maybe" }, ["restart"], 'strict is "maybe"'],
   [{ wait: "5m" }, ["restart"], 'wait is "5m"'],
   [{ reboots: "maybe" }, ["restart"], 'reboots is "maybe"'],
   [{ sudo: "-u ada" }, ["restart"], 'sudo is "-u ada"'],
