@@ -17,9 +17,14 @@ declare module "vitest" {
 
 export const PACKAGES: string | undefined = process.env["TEST_PACKAGES"];
 
-/** A Node that can be packed. The one that runs the tests in CI needs conda-forge's libraries. */
+/**
+ * A Node that can be packed. The one that runs the tests in CI needs conda-forge's libraries.
+ * `.ci/run machines` names the newest Node 24 in TEST_RUNTIME.
+ */
 export const RUNTIME: string =
-  ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ?? process.execPath;
+  process.env["TEST_RUNTIME"] ??
+  ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ??
+  process.execPath;
 
 /** The library's manifest names the clone's origin, and not every clone has one. */
 const ORIGIN = {

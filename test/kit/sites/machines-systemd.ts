@@ -23,6 +23,8 @@ rm -f /etc/{resolv.conf,hostname,fstab,machine-id}
 touch /etc/{resolv.conf,fstab}
 hostname >/etc/hostname
 tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+# As on Debian, the service's user cannot read the directory in which root runs the commands.
+chmod 700 /root
 mkdir -p /old /etc/systemd/journald.conf.d
 printf '[Journal]\\nReadKMsg=no\\nAudit=no\\n' >/etc/systemd/journald.conf.d/test.conf
 # The search for tag libraries takes a third of Tomcat's start. debian.installed.test.ts keeps it.

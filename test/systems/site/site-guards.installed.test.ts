@@ -1,0 +1,135 @@
+/** On the guide's site, each precaution is skipped in turn. The tests build on each other. */
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
+import { Users } from "./deploy-shop.js";
+import {
+  expectServed,
+  GuideSite,
+  MINUTES,
+  NEW_CHECK,
+  PROXY_LINES,
+  READY,
+  untilPasses,
+  WEBAPPS,
+  whyNoSite,
+} from "./guide-site.js";
+
+const INSTALL = "session-mesh tomcat install --restart";
+const ROLL = `sh ${INSTALLED}/roll.sh`;
+const RESTART = `${ROLL} systemctl restart tomcat10`;
+
+const whyNot = await whyNoSite("/usr/bin/script", "/usr/sbin/nft");
+if (whyNot) process.stderr.write(`The guards of the guide's site are not tested: ${whyNot}\n`);
+
+const site = new GuideSite();
+let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+let url: string;
+
+const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
+const atTerminal = (command: string) => `script -qfec 'exec ${command}' screen`;
+const untilTells = (server: SystemdServer, fact: string) =>
+  untilPasses(server, `curl -fsi -H 'Session-Mesh-Roll: 1' '${READY}' | grep -q '${fact}'`);
+
+async function unnoticed<T>(chore: () => Promise<T>): Promise<T> {
+  const users = new Users(url);
+  const result = await chore().finally(() => users.leave());
+  expectServed(users);
+  return result;
+}
+
+describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
+  beforeAll(async () => {
+    [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
+    for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
+    await onBoth("systemctl start tomcat10 apache2; dpkg -i session-mesh_*.deb");
+    await one.run("session-mesh init");
+    await two.run("session-mesh join", one.read("/etc/session-mesh/join-token"));
+    for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
+  }, 10 * MINUTES);
+
+  afterAll(() => site.close(), MINUTES);
+
+  test.each([INSTALL, `${INSTALL} --keep-sessions`])(
+    "is unchanged after Ctrl-C in the countdown of %s",
+    async (command) => {
+      const state =
+        "systemctl show -p MainPID tomcat10; cd /var/lib/tomcat10; ls -A conf/ lib webapps; cat conf/*.xml";
+      const before = await one.run(state);
+      const keys = "until grep -qs 'in 8 s\\|Script done' screen; do sleep 0.1; done; printf '\\3'";
+      const { code, output } = await one.try(`rm -f screen; (${keys}) | ${atTerminal(command)}`);
+      expect(output).toMatch(/Warning: .*TOMCAT-LIVE-SITE\.md.*in 10 s.*SM_SETUP_INTERRUPTED/s);
+      expect(code).toBe(1);
+      expect(await one.run(state)).toBe(before);
+    },
+  );
+
+  test("warns before the first restart only, and counts down only at a terminal", async () => {
+    const [seen, logged] = await Promise.all([one.run(atTerminal(INSTALL)), two.run(INSTALL)]);
+    expect(seen).toMatch(/logs out all users.*in 10 s.*in 1 s.*Stopped Tomcat/s);
+    expect(logged).toMatch(/logs out all users.*\nStopped Tomcat/);
+    await one.run("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
+    expect(await one.run(atTerminal(INSTALL))).toMatch(/user tomcat\r\nStopped Tomcat/);
+  });
+
+  test("passes doctor in a directory that the service's user cannot read", async () => {
+    expect((await one.try("runuser -u session-mesh -- ls")).output).toContain("Permission denied");
+    expect(await one.run("session-mesh doctor")).toMatch(/^ok +The storage in/m);
+  });
+
+  test("is not restarted during a maintenance, even if that has restarted Tomcat", async () => {
+    await site.balanceBy(NEW_CHECK);
+    for (const server of [one, two]) await untilTells(server, "checks=regular");
+    url = await site.balanceBy(NEW_CHECK.replace("cookie two", "$& disabled"));
+    await untilPasses(one, "session-mesh status >said && grep -q 'health checks.*stopped' said");
+    const refusal = { code: 1, outputs: [], output: expect.stringContaining("only 10.0.0.1, so") };
+    await unnoticed(async () => {
+      expect(await site.try(RESTART)).toMatchObject(refusal);
+      await two.run("systemctl restart tomcat10");
+      await untilTells(two, "serving=");
+      expect(await site.try(RESTART, `${two.address} ${one.address}`)).toMatchObject(refusal);
+    });
+  });
+
+  test("is restarted in silence right after that maintenance", async () => {
+    url = await site.balanceBy(NEW_CHECK);
+    expect(await unnoticed(() => site.try(RESTART))).toMatchObject({ code: 0, output: "" });
+  });
+
+  test("is not restarted during a partition, but lets a roll repair that", async () => {
+    await onBoth(`nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }'
+      nft add rule inet cut in iif != lo tcp dport 7946 drop`);
+    await untilTells(one, "peers=0");
+    expect(await site.try(RESTART)).toMatchObject({
+      code: 1,
+      outputs: [],
+      output: expect.stringContaining("has no peer"),
+    });
+    expect(await site.try(`unset strict; ${ROLL} nft delete table inet cut`)).toMatchObject({
+      code: 0,
+      output: expect.stringMatching(/^Warning: the sidecar has no peer.*\n$/),
+    });
+    await one.run("session-mesh status --wait 90");
+  });
+
+  test("stops a deploy after the host that got another job's WAR", async () => {
+    copyFileSync(join(site.folder, "shop-1.war"), join(site.folder, "shop.war"));
+    await onBoth("cp shop-2.war shop.war");
+    const { code, output, outputs } = await site.try(`sh ${INSTALLED}/deploy.sh shop.war`);
+    expect(output).toContain("10.0.0.1 has deployed another shop.war");
+    expect([code, outputs.length]).toEqual([1, 1]);
+  });
+
+  test("keeps its second host if the command breaks the application, without page or strict", async () => {
+    const command = `systemctl stop tomcat10; cp shop-broken.war ${WEBAPPS}/shop.war; systemctl start tomcat10`;
+    expect(
+      await unnoticed(() => site.try(`unset page strict; ${ROLL} '${command}'`)),
+    ).toMatchObject({
+      code: 1,
+      outputs: [""],
+      output: expect.stringContaining("served on 10.0.0.1 has failed"),
+    });
+  });
+});
