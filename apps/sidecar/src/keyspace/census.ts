@@ -9,7 +9,7 @@ import type { MeshKeys } from "./mesh-keys.js";
 /** Many clients send INFO as they connect, so it looks at no more keys than this. */
 const SAMPLE_SIZE = 1_000;
 
-/** A larger sample serves further calls, for about twenty times as long as it took. */
+/** Results from more keys than this are cached, for about twenty times the time spent counting. */
 const FRESH_SIZE_MAX = 100;
 const REUSED_MS_PER_KEY: Millis = 0.2;
 

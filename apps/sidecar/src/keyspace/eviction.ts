@@ -22,7 +22,7 @@ const EVICTED_OF_SAMPLE = 4;
 const CHECKS_PER_WRITE = 64;
 const CHECKS_PER_REFUSAL = 10_000;
 
-/** After a search of all sessions finds nothing, the pause is ten times as long as the search. */
+/** After a full scan finds nothing to evict, eviction pauses for ten times the scan's cost. */
 const PAUSE_MS_PER_CHECK: Millis = 0.1;
 
 /** A live key that a session holds. */

@@ -26,7 +26,7 @@ interface Run<T = unknown> {
   readonly sessions: Set<SessionId>;
   readonly ended: Promise<void>;
   mayPause: boolean;
-  /** It was too long to finish without a pause. */
+  /** The transaction has exceeded `UNPAUSED_MS_MAX`, and pauses again from now on. */
   isOverlong?: boolean;
   isRunning?: boolean;
   awaited?: Promise<unknown> | undefined;

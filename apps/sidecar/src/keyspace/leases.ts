@@ -29,7 +29,7 @@ const SWEEP_MS: Millis = 10_000;
 
 /** A server's request for a lease. It numbers its leases itself. */
 export interface LeaseRequest {
-  /** The server's port of its MESH.WATCH connection. */
+  /** The app server's local port, which identifies its MESH.WATCH connection. */
   readonly port: number;
   readonly number: number;
   /** The lease on this session that the server has given up, or 0. */
@@ -42,7 +42,7 @@ type Term = "short" | "long";
 interface Watcher {
   readonly clientId: number;
   readonly term: Term;
-  /** Undefined from a signal until the next MESH.WATCH. */
+  /** Notifies the app server. Undefined after one notification, until the next MESH.WATCH. */
   signal: (() => void) | undefined;
   readonly leases: Map<SessionId, Lease>;
   readonly ended: number[];
@@ -59,7 +59,10 @@ interface Lease {
 }
 
 export class Leases {
-  /** Half of the time after which peers answer a logout without this sidecar (P3). */
+  /**
+   * How long an app server may trust a silent sidecar: at most half of the time after which peers
+   * confirm a logout without this sidecar (P3).
+   */
   readonly trustMs: Millis;
   readonly #records: Mesh["records"];
   readonly #watchers = new Map<number, Watcher>();

@@ -24,7 +24,7 @@ const LOGIN = new RegExp(`^\\d{1,15}( [\\w-]{1,${NAME_LENGTH}}){1,${1 + ALIASES_
 /** Where the field lies in a key's document. A node tracks users only if it is given a path. */
 export const LOGIN_PATH: readonly string[] = ["h", LOGIN_FIELD];
 
-/** A longer list would not reach Tomcat within its time-out. A logout has no such bound. */
+/** The most sessions listed for a user, to stay within Tomcat's timeout. Logouts are unlimited. */
 const LISTED_MAX = 10_000;
 
 /** The name that Tomcat's jar gives a user of one application, or of all. */
@@ -41,13 +41,16 @@ export class Logins {
     keys.mesh.users?.allowLifetime(2 * keys.lifetimeMs);
   }
 
-  /** The time of a login at this moment. It is after every logout of these names so far. */
+  /** The timestamp for a new login: later than every logout of these names so far. */
   timeNow(names: readonly string[]): Millis {
     if (!this.#keys.mesh.users) return this.#keys.nowMs();
     return names.reduce((latest, name) => Math.max(latest, this.#users.loginTimeOf(name)), 0);
   }
 
-  /** The time of a login that gains these names: its own, unless a logout of them would end it. */
+  /**
+   * The timestamp for an existing login that gains these names. It stays `sinceMs`, unless a past
+   * logout of one of the names would then end the session.
+   */
   timeKept(names: readonly string[], sinceMs: Millis): Millis {
     const { users } = this.#keys.mesh;
     const isEnded = names.some((name) => users?.isEnded(users.hashed(name, [], sinceMs)));
@@ -65,7 +68,10 @@ export class Logins {
     if (fields.has(LOGIN_FIELD)) key.markLogin(this.#parse(fields.get(LOGIN_FIELD)));
   }
 
-  /** Indexes a login that was saved through a sidecar of 0.8, or imported. That can end it. */
+  /**
+   * Indexes a login that was imported, or saved by a sidecar of 0.8. The session ends if its user
+   * has since been logged out.
+   */
   catchUp(key: MeshKey): void {
     const field = key.field(LOGIN_FIELD);
     if (!field || Number.parseInt(textOf(field), 10) === key.login?.sinceMs) return;
@@ -88,14 +94,14 @@ export class Logins {
     return { keys, isComplete };
   }
 
-  /** Ends a user's sessions, and for `keptMs` also the earlier logins that turn up. */
+  /** Ends a user's sessions. For `keptMs`, older logins that arrive later are ended too. */
   async revoke(name: string, keptMs?: Millis): Promise<{ ended: number; isConfirmed: boolean }> {
     const { destroyedCount } = this.#users.revoke(name, keptMs);
     const unconfirmed = await unconfirmedMembers(this.#keys.mesh);
     return { ended: destroyedCount, isConfirmed: unconfirmed.length === 0 };
   }
 
-  /** A jar of 0.8 seals the field when it copies it to a new id. That counts as no login. */
+  /** Returns undefined for a malformed field, such as one that a jar of 0.8 has encrypted. */
   #parse(field: Uint8Array | undefined): Login | undefined {
     const text = field ? textOf(field) : "";
     if (!LOGIN.test(text)) return undefined;

@@ -17,7 +17,7 @@ const SHOWN_MAX = 4;
 const PREFIX = /^[:\d]{0,4}[A-Za-z][A-Za-z_-]{0,23}[:.|/]/;
 const OTHERS = "other keys";
 
-/** A standing problem while the node is nearly full. */
+/** Reports the largest key prefixes while the node is nearly full. */
 export function prefixProblems(mesh: Mesh, keys: MeshKeys): Finding[] {
   const { sessionsMax, sessionsBytesMax } = mesh.health().fill;
   if (Math.max(sessionsMax, sessionsBytesMax) <= NEAR_SHARE) return [];

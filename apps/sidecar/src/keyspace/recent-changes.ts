@@ -20,7 +20,7 @@ export class RecentChanges {
   /** The sessions that changed since the last call. Undefined while no server asks. */
   #changed: Set<SessionId> | undefined;
   #versions: string[] = [];
-  /** Names a series of changes without gaps. */
+  /** A random id that changes whenever tracking restarts, which invalidates older cursors. */
   #series = "";
   /** How many changes the series has had. */
   #count = 0;

@@ -1,4 +1,4 @@
-/** Keys of work that runs in slices. Other clients wait for them, so the work appears atomic. */
+/** Locks the keys of long commands that yield to the event loop, so that they appear atomic. */
 import type { Steps } from "../runtime/slices.js";
 import type { KeyId } from "./key.js";
 

@@ -21,7 +21,8 @@ const BRIEF_MS_MAX: Millis = 300_000;
 const LOCK_NAME = /lock/i;
 
 /**
- * How long after a session was read or deleted its successor may come, and how many are awaited.
+ * A successor is the key that continues a session under a new id, as after a login. These limits
+ * bound how long after a read or deletion one is expected, and for how many sessions.
  */
 const AWAITED_MS: Millis = 60_000;
 const AWAITED_MAX = 1_024;
@@ -54,7 +55,7 @@ export class Reserve {
   readonly #elapsedMs: () => Millis;
   /** The sessions that were read or deleted, oldest first. */
   readonly #awaited = new Map<KeyId, Awaited>();
-  /** Until when any new key may take the place of each deleted session, oldest first. */
+  /** Each deleted session lets one arbitrary new key in until this deadline. Oldest first. */
   readonly #places = new Map<KeyId, { readonly untilMs: Millis }>();
   /** The successors that other sidecars have announced. */
   readonly #expected = new Map<KeyId, true>();
@@ -64,7 +65,7 @@ export class Reserve {
     this.#elapsedMs = elapsedMs;
   }
 
-  /** Whether reads and deletions have to be noted. */
+  /** Whether the node is nearly full, so that reads and deletions must be tracked. */
   get isNear(): boolean {
     const { sessionsMax, sessionsBytesMax } = this.#records.fill;
     return sessionsMax >= FILL_MIN || sessionsBytesMax >= FILL_MIN;

@@ -1,4 +1,4 @@
-/** Finds the sessions behind a key, or behind an id to which a client adds its prefix. */
+/** Finds mesh sessions by key, or by an application's session id without its key prefix. */
 import { inSlices, type Steps } from "../runtime/slices.js";
 import { keyIdOf, MEMCACHED_DB } from "./key.js";
 import type { Keyspace } from "./keyspace.js";
@@ -18,7 +18,10 @@ const PREFIXES = [
 
 const DATABASES = [MEMCACHED_DB, ...Array(16).keys()];
 
-/** Includes absent keys of the two usual databases, because a peer may have them. */
+/**
+ * Tries the id with each common prefix. Absent keys of database 0 and of memcached are included,
+ * because a peer may have them.
+ */
 export function sessionsOfId(keyspace: Keyspace, id: string): Session[] {
   return DATABASES.flatMap((db) =>
     PREFIXES.flatMap((prefix) => {
@@ -29,7 +32,7 @@ export function sessionsOfId(keyspace: Keyspace, id: string): Session[] {
   );
 }
 
-/** The result names the session that holds the same key at that time, if the key lives. */
+/** Returns a function that looks up the key's current session, which changes over time. */
 export function followKey(keyspace: Keyspace, session: Session): () => Session | undefined {
   const id = keyspace.keyIn(session);
   return () => {

@@ -45,7 +45,10 @@ export class Watches {
   }
 }
 
-/** Nodes forget an expired or deleted key at different times, so its history is left out. */
+/**
+ * A key's state for comparison across nodes. All missing keys compare equal, because nodes discard
+ * expired and deleted keys at different times.
+ */
 export function sharedStateOf(key: Key): string {
   return key.type === "none" ? key.type : stateOf(key);
 }
@@ -60,6 +63,6 @@ function versionOf(copy: Pick<Copy, "revisions" | "fields"> | undefined): string
   if (!copy) return "";
   const revisions = copy.revisions.join(".");
   const since = shownSince({ unknown: copy.fields });
-  // When a stand-in meets its original, more becomes visible without a new revision.
+  // When a provisional session merges with its original, content appears without a new revision.
   return since === undefined ? revisions : `${revisions}.since.${since}`;
 }

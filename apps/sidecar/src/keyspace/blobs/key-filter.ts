@@ -4,7 +4,7 @@ import type { KeyId } from "../key.js";
 
 const BITS = 2_048;
 
-/** A Bloom filter with one hash. It never forgets a key, and after thousands it may have any. */
+/** A Bloom filter with one hash. After thousands of keys, most lookups are false positives. */
 export class KeyFilter {
   readonly #words = new Uint32Array(BITS / 32);
 

@@ -1,8 +1,8 @@
 /**
  * Runs a command that must have one winner, such as SET NX, on the owner of its key: here, or on
- * another sidecar, whose door of the same kind runs it.
+ * another sidecar, whose handler for the same protocol runs it.
  *
- *   command = door ‖ what the door makes of it
+ *   command = protocol ‖ the command in that handler's encoding
  *   reply   = "+" ‖ encoded reply, or "-" ‖ error, or "!" ‖ refusal
  */
 import type { Mesh, SessionId } from "session-mesh";
@@ -35,13 +35,13 @@ export interface ExclusiveCommand<R> {
   readonly id: KeyId;
   readonly effect: Effect;
   runHere(): Outcome<R>;
-  /** The command for the door's `Decide` on another node. */
+  /** Encodes the command for the handler of the same protocol on the key's owner. */
   parts(): readonly Uint8Array[];
-  /** Turns a key owner's reply into that of this door. */
+  /** Converts the key owner's reply into the reply to the client. */
   take(decided: Decided): R | Failure;
   /** Runs instead of an error if the command is too large to pass on. */
   runUndecided?(): Outcome<R>;
-  /** It writes once at most, so a refusal has changed nothing, and it can be sent again. */
+  /** The command writes at most once, so it is safe to retry after a rejection. */
   readonly isOneWrite?: boolean;
 }
 
@@ -55,7 +55,7 @@ const CLAIMED_NAME_BYTES_MAX = 512;
 /** How many keys of one command are sent to their owners at a time. */
 export const AT_ONCE_MAX = 256;
 
-/** Announces a key that may use the reserve of a full owner. */
+/** An internal command that lets a session's new key use the reserve of a full key owner. */
 const SUCCESSOR = "successor";
 
 const error = (text: string): Failure => ({ kind: "error", text });
@@ -97,13 +97,13 @@ export class ExclusiveCommands {
     });
   }
 
-  /** Lets a door run the commands that this node decides. */
+  /** Registers a protocol's handler for commands that are forwarded to this node. */
   serve(door: ForwardingDoor, decide: Decide): void {
     this.#doors.set(door, decide);
     this.#mesh.records.decisions.offer((command) => this.#decide(command));
   }
 
-  /** Leaves the keys to the other sidecars. Resolves when their commands here are done. */
+  /** Stops acting as a key owner. Resolves when the forwarded commands running here are done. */
   withdraw(): Promise<void> {
     return this.#mesh.records.decisions.withdraw();
   }
@@ -149,7 +149,10 @@ export class ExclusiveCommands {
     });
   }
 
-  /** Django creates a session with SET NX. Only this sidecar has seen the one that it follows. */
+  /**
+   * Whether a full owner rejected a key that continues an existing session. Django creates the new
+   * key with SET NX, and only this sidecar has seen the read of the old one.
+   */
   #isRefusedSuccessor<R>(command: ExclusiveCommand<R>, reply: Decided): boolean {
     const isFull = reply.kind === "error" && reply.text.startsWith("OOM ");
     if (!isFull || !command.isOneWrite) return false;
@@ -219,7 +222,7 @@ export class ExclusiveCommands {
       const [door, ...parts] = this.#sealed.open(command);
       reply = (await this.#doors.get(String(door))?.(parts)) ?? BROKEN;
     } catch {
-      // The door has already logged the failure.
+      // The protocol's handler has already logged the failure.
     }
     const answer = this.#sealed.seal(partsOf(reply));
     return this.#fits(answer) ? answer : this.#sealed.seal(partsOf(TOO_LARGE));

@@ -1,4 +1,4 @@
-/** `tomcat check`: tries the live sessions against the classes of a release. */
+/** `tomcat check`: tests whether a release's classes can deserialize the live sessions. */
 import { chmodSync, chownSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { findRunningTomcat } from "../local/running-tomcat.js";
 import { runTrial, type Trial, type TrialLimits } from "./trial.js";
 import { readWar, unpackCode, type War } from "./war.js";
 
-/** It finds a fault of one session in a thousand with a chance of 99%. */
+/** A sample of this size has a 99% chance to find a fault that affects one session in 1,000. */
 const SAMPLE_SESSIONS = 5_000;
 
 export const EXIT = { passed: 0, failed: 1, unchecked: 2 } as const;
@@ -27,7 +27,7 @@ export interface CheckFlags extends TrialLimits {
 
 /** What the check has found. */
 export interface Checked extends Trial {
-  /** Attributes that Tomcats keep to themselves. Null if no sidecar could tell. */
+  /** Attributes that are not replicated. Null if no sidecar could report them. */
   readonly localAttributes: readonly string[] | null;
 }
 
@@ -69,7 +69,7 @@ export function whyUnchecked(error: unknown): string {
     : setupError("SM_RELEASE_UNCHECKED", { reason }).message;
 }
 
-/** Throws if it cannot tell. */
+/** Checks the live sessions against a WAR. Throws if the check cannot be completed. */
 export async function check(
   app: Application,
   war: War,
@@ -94,7 +94,7 @@ export async function check(
       if (flags.all) process.stderr.write(`Tried ${count(tried)} of ${count(sessions)} sessions\n`);
     };
     const trial = await runTrial(app.tomcat, settings, flags, { signal, onProgress });
-    // The verdict says so if the sidecar could not tell.
+    // A failure here is not fatal: the report then says that local attributes are unknown.
     const spread = await askSpread(app).catch(() => undefined);
     const local = spread?.rows
       .filter(({ name }) => name === spread.name)
@@ -108,7 +108,10 @@ export async function check(
   }
 }
 
-/** Without a release to compare with, all that the new one cannot read counts against it. */
+/**
+ * Returns a folder with the deployed release's classes, or undefined if there is none to read. In
+ * that case, every unreadable value is blamed on the new release.
+ */
 function unpackCurrent({ current, tomcat }: Application, folder: string): string | undefined {
   if (current === undefined || statSync(current).isDirectory()) return current;
   try {
@@ -123,7 +126,7 @@ function unpackCurrent({ current, tomcat }: Application, folder: string): string
   }
 }
 
-/** None if that release keeps its sessions elsewhere. */
+/** A release's folder and Manager options, for the check's JVM. Empty if it has no MeshManager. */
 function settingsOf(
   app: Application,
   release: "old" | "new",
@@ -138,7 +141,7 @@ function settingsOf(
   return { [release]: unpacked, ...Object.fromEntries(options) };
 }
 
-/** The result for people. */
+/** Formats the result for the terminal. */
 export function report(
   { name, current }: Pick<Application, "name" | "current">,
   trial: Checked,
@@ -169,7 +172,7 @@ export function report(
   ].join("\n");
 }
 
-/** It claims no more than was tried. */
+/** The summary of a passed check, including what the check did not cover. */
 function passedText({ tried, sessions, localAttributes, alreadyUnreadable }: Checked): string {
   const unjudged = [...new Set(alreadyUnreadable.map(({ attribute }) => attribute))];
   const caveats = [

@@ -1,4 +1,4 @@
-/** Waits, after `install` or `uninstall` has restarted Tomcat, for what served before. */
+/** Waits for the applications to serve again after `install` or `uninstall` restarts Tomcat. */
 import { setupError } from "../../host/setup-error.js";
 import { type PageAnswer, isError, judgePage, type Page, works } from "./page.js";
 import type { AppStatus } from "./probe.js";
@@ -6,36 +6,36 @@ import { LAUNCH_MS } from "./rollout.js";
 
 const POLL_MS = 500;
 
-/** What can be seen of one application. */
+/** The result of probing one application. */
 export interface AppObservation {
   readonly appStatus: AppStatus;
-  /** Whether Tomcat shows that it has the application even without the readiness route. */
+  /** Whether ordinary HTTP responses show that it is deployed, without the readiness route. */
   readonly isMapped: boolean;
   /** Its front page. */
   readonly path: string;
   readonly answer?: PageAnswer | undefined;
 }
 
-/** A Tomcat that has been started again, and the time that passes for it. */
+/** Access to a restarted Tomcat, with a clock that tests can replace. */
 export interface Restarted {
-  /** Those applications by name, or undefined if Tomcat does not run. */
+  /** Probes the named applications. Returns undefined if Tomcat is not running. */
   look(
     names: readonly string[],
     timeoutMs: number,
   ): Promise<ReadonlyMap<string, AppObservation> | undefined>;
-  /** False after an `uninstall`. */
+  /** Whether the readiness route should exist after the restart. False after `uninstall`. */
   readonly keepsRoute: boolean;
   /** Where its log is, and the errors in it since the restart. */
   readonly log: string;
   errors(): string[];
-  /** Each change of it shows that Tomcat is at work, and begins the wait anew. */
+  /** A progress counter. The timeout restarts whenever it changes. */
   progress?(): number;
   say(line: string): void;
   nowMs(): number;
   sleep(ms: number): Promise<void>;
 }
 
-/** `late` can still turn into any of the others. */
+/** An application's state after the restart. `late` means that polling continues. */
 type ComebackOutcome =
   | { readonly kind: "serves" | "unknown" }
   | { readonly kind: "late" | "failed"; readonly reason: string };

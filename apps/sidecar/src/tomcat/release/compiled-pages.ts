@@ -1,4 +1,4 @@
-/** Compiled JSPs that would outlive their release, as after a start of Tomcat by root. */
+/** Finds and deletes old compiled JSPs, which root may own if it once started Tomcat. */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { asUser, canChange, type User } from "../local/rights.js";
@@ -15,7 +15,7 @@ export function hasStuckFile(user: User, folder: string): boolean {
       (each) => each.isDirectory() && hasStuckFile(user, join(folder, each.name)),
     );
   } catch {
-    // What Tomcat cannot read, it does not serve.
+    // Tomcat cannot serve pages from a folder that it cannot read, so they are harmless.
     return false;
   }
 }
@@ -23,7 +23,7 @@ export function hasStuckFile(user: User, folder: string): boolean {
 export const changesPages = (old: Contents, next: Contents): boolean =>
   [...old].some(([name, file]) => SOURCE.test(name) && file?.digest !== next.get(name)?.digest);
 
-/** The folder itself stays, because its parent may belong to another user. */
+/** Deletes a folder's contents. The folder stays, because another user may own its parent. */
 export function emptyFolder(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : [])
     rmSync(join(folder, name), { recursive: true, force: true });

@@ -1,6 +1,6 @@
 /**
- * `.shop.copies`, beside an unpacked folder, lists the copies of a deploy that has not ended, so that
- * the next one finds them. Use it only with the rights of Tomcat's user, who can write it too.
+ * `.shop.copies`, beside an unpacked folder, lists the backups made by an unfinished deploy, so
+ * that the next deploy finds them. Access it only as Tomcat's user, who can also write to it.
  */
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -8,7 +8,9 @@ import { flush } from "./own-files.js";
 
 const listOf = (folder: string): string => join(dirname(folder), `.${basename(folder)}.copies`);
 
-/** Those that still exist. Where two have the same file, the first one's counts. */
+/**
+ * The listed backups that still exist. If two contain the same file, the first takes precedence.
+ */
 export function readCopyList(folder: string): string[] {
   const list = listOf(folder);
   if (!existsSync(list) || !lstatSync(list).isFile()) return [];
@@ -17,7 +19,7 @@ export function readCopyList(folder: string): string[] {
     .filter((copy) => !/\p{Cc}/u.test(copy) && existsSync(copy));
 }
 
-/** An empty list has no file. */
+/** Replaces the list atomically, or deletes its file if the list is empty. */
 export function writeCopyList(folder: string, copies: readonly string[]): void {
   const list = listOf(folder);
   if (copies.length === 0) return existsSync(list) ? rmSync(list) : undefined;

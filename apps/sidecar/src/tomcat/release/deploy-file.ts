@@ -1,4 +1,6 @@
-/** The command's side of the file by which it steers Tomcat. The jar's `DeployFile` has the format. */
+/**
+ * The control file through which `deploy` instructs Tomcat. The jar's `DeployFile` has the format.
+ */
 import { fchmodSync, fchownSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -7,7 +9,10 @@ import type { User } from "../local/rights.js";
 const LOOK_MS = 20;
 const READ_BYTES = 4_096;
 
-/** It has its own thread, because a copy or `systemctl` can block the main one for minutes. */
+/**
+ * Appends a line each second to show Tomcat that the command is alive. It runs in a worker, because
+ * copying files or `systemctl` can block the main thread for minutes.
+ */
 const HEARTBEAT = `
 const { writeSync } = process.getBuiltinModule("node:fs");
 const { workerData } = process.getBuiltinModule("node:worker_threads");
@@ -17,7 +22,7 @@ setInterval(() => writeSync(workerData, "\\n"), 1000);
 /** A moment at which Tomcat can wait for the command. */
 export type Step = "stop" | "start";
 
-/** Its orders hold until it is closed, or this process dies. */
+/** Tomcat follows the file's instructions until it is closed or this process dies. */
 export class DeployFile {
   readonly #path: string;
   readonly #file: number;
@@ -50,13 +55,13 @@ export class DeployFile {
     );
   }
 
-  /** Has Tomcat wait at the next such step, while `work` runs. */
+  /** Makes Tomcat pause the next time it reaches `step`, while `work` runs. */
   at(step: Step, work: () => void): void {
     this.#work.set(step, work);
     this.write({ [step]: "wait" });
   }
 
-  /** Does the work of that step now, unless it is done, and lets Tomcat pass. */
+  /** Runs the step's pending work now, if there is any, and lets Tomcat continue. */
   pass(step: string): void {
     const work = this.#work.get(step);
     this.#work.delete(step);

@@ -1,7 +1,7 @@
 /**
- * A file of an application, with a way back. Tomcat deletes an application's context file when its
- * WAR is missing, so a file is only ever replaced by a rename. The way back is a hard link, which
- * needs no room on the disk.
+ * Replaces an application's file so that it can be rolled back. Tomcat deletes the context file
+ * when the WAR is missing, so files are replaced by an atomic rename. The backup is a hard link,
+ * which needs no disk space.
  */
 import {
   closeSync,
@@ -25,16 +25,16 @@ const inodeOf = (path: string): bigint | undefined =>
 const beside = (path: string, ending: string): string =>
   join(dirname(path), `.${basename(path)}.${ending}`);
 
-/** Parallel versions share one. */
+/** The path of the previous release. All parallel versions (`shop##2.war`) share it. */
 const previousOf = (path: string): string =>
   beside(path.replace(/##[^/]*(?=\.war$)/, ""), "previous");
 
 /** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
 export class KeptFile {
   readonly path: string;
-  /** It exists during a deploy, and after one that has not ended. */
+  /** The path of the backup, which exists during a deploy and after an unfinished one. */
   readonly old: string;
-  /** What the last successful deploy has replaced. */
+  /** The path of the file that the last successful deploy replaced. */
   readonly previous: string;
   readonly #file: string;
   readonly #old: string;
@@ -61,13 +61,13 @@ export class KeptFile {
     return inodeOf(this.#file) !== inodeOf(this.#old);
   }
 
-  /** Makes the present file, or its absence, the state to go back to. */
+  /** Records the current file, or its absence, as the state that `restore` returns to. */
   keep(): void {
     this.forget();
     if (existsSync(this.#file)) linkSync(this.#file, this.#old);
   }
 
-  /** Notes that the kept release's front page works, which a later run could not find out. */
+  /** Records that the old release's front page worked. A resumed deploy can no longer test that. */
   noteWorking(): void {
     writeFileSync(this.#worked, "", { flag: "wx" });
   }
@@ -105,20 +105,20 @@ export class KeptFile {
     this.forget();
   }
 
-  /** Makes the old file the previous one. */
+  /** Renames the `.old` backup to `.previous`. */
   retire(): void {
     renameSync(this.#old, previousOf(this.#file));
     this.forget();
   }
 
-  /** Makes the file of that name in the same folder the previous one, and leaves it in place. */
+  /** Hard-links another file of the same folder as `.previous`. */
   succeed(name: string): void {
     this.forget();
     linkSync(join(dirname(this.#file), name), this.#old);
     this.retire();
   }
 
-  /** Keeps the old file for good, unless an earlier one is kept. Returns where that is. */
+  /** Keeps the backup permanently as `.original`, unless that exists. Returns its path. */
   keepOriginal(): string {
     const original = beside(this.#file, "original");
     if (inodeOf(original) === undefined) linkSync(this.#old, original);

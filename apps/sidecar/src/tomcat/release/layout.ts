@@ -19,7 +19,9 @@ import { trackedMsOf } from "./war.js";
 
 const COPIES = "session-mesh-kept";
 
-/** Throws for a layout that has no way back, or in which a new WAR would change nothing. */
+/**
+ * Locates an application's files. Throws if rollback is impossible or a new WAR would be ignored.
+ */
 export function layoutOf(app: Application): Layout {
   const { tomcat, war, contextFile, fileName } = app;
   const user = tomcat.launch;
@@ -58,14 +60,14 @@ function foldersOf({ folder: directory, war, appBase, fileName }: Application): 
   return [...new Set([directory, ...twins].map(realOf))];
 }
 
-/** The folder of all copies, outside every appBase. */
+/** The folder that holds all backups. It is outside every appBase, so Tomcat does not serve it. */
 function storeOf(tomcat: RunningTomcat): string {
   const { base, launch: user } = tomcat;
   const isServed = appBasesOf(tomcat).some((each) => `${base}/`.startsWith(`${realOf(each)}/`));
   return isServed ? `/var/lib/${COPIES}-${user.uid}` : join(base, COPIES);
 }
 
-/** A line on the copies of all deploys so far, if there are any. It never fails a deploy. */
+/** Describes the number and size of all backups, if there are any. Never throws. */
 export function keptNote({ tomcat }: Application): string[] {
   try {
     const store = storeOf(tomcat);
@@ -87,7 +89,7 @@ export function describeStore(store: string): string[] {
   ];
 }
 
-/** It is called with the rights of Tomcat's user. */
+/** Creates an empty backup folder. Call it as Tomcat's user. */
 function newCopy({ tomcat, fileName }: Application): string {
   const user = tomcat.launch;
   const store = asRoot(() => storeOf(tomcat));

@@ -10,10 +10,10 @@ import type { Tomcat } from "./rollout.js";
 import { processesOf } from "../local/running-tomcat.js";
 import { followLog } from "../local/tomcat-log.js";
 
-/** A start that hangs keeps Tomcat from ending. This leaves time for the drain. */
+/** The stop timeout for a Tomcat whose startup hangs. It is long enough for a drain. */
 const HUNG_STOP_MS = 30_000;
 
-/** `close` ends all that the rollout has asked of Tomcat. */
+/** Controls the Tomcat that runs `app`. `close` cancels all instructions given to it. */
 export function localTomcat(app: Application): Tomcat & { close(): void } {
   const { base, launch } = app.tomcat;
   const processes = processesOf(base);
@@ -44,7 +44,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
       orders?.pass("start");
       await stopTomcat(processesOf(base), isHung ? HUNG_STOP_MS : undefined);
     },
-    // Made beforehand, because a release can end Tomcat.
+    // Capture how to start Tomcat now, because a bad release can kill its process.
     start: starterOf(processes),
     errors: followLog(app.tomcat, processes.map(unitOf).find(Boolean)),
     nowMs: () => performance.now(),

@@ -1,6 +1,7 @@
 /**
- * What an unpacked folder holds besides its WAR's content: uploads, settings and links. No link is
- * followed. A name has a character for each byte, because an upload's name need not be UTF-8.
+ * Backs up extra files: the uploads, edited settings and symlinks in an unpacked folder that did
+ * not come from its WAR. Symlinks are never followed. Names are latin1 strings of the raw bytes,
+ * because an upload's name need not be UTF-8.
  */
 import {
   chmodSync,
@@ -42,22 +43,24 @@ export function* walk(folder: string, prefix = ""): Generator<[string, Stats]> {
   }
 }
 
-/** Throws unless the disk of that folder has so many bytes free. */
+/** Throws unless the folder's file system has at least `bytes` free. */
 export function requireRoom(folder: string, bytes: number): void {
   const { bavail, bsize } = statfsSync(folder);
   if (bavail * bsize >= bytes) return;
   throw setupError("SM_RELEASE_DISK", { folder, size: Math.ceil(bytes / 1e6) });
 }
 
-/** The own files of one release, and their copy. */
+/** The extra files of one release, and their backup. */
 export class OwnFiles {
-  /** Undefined while there has been nothing to copy. */
+  /** The backup folder. Undefined until there is something to back up. */
   copy: string | undefined;
   readonly #folder: string;
   readonly #wars: readonly Contents[];
   readonly #newCopy: () => string;
   #entries = new Map<string, Stats>();
-  /** The verdicts of earlier passes. Tomcat waits for the last pass, so that one must be quick. */
+  /**
+   * Caches each file's classification, so that the last `save`, which Tomcat waits for, is quick.
+   */
   readonly #known = new Map<string, { version: string; isOwn: boolean }>();
 
   /** `wars` are those that the folder may have been unpacked from. */
@@ -67,7 +70,7 @@ export class OwnFiles {
     this.#newCopy = newCopy;
   }
 
-  /** Brings the copy up to date, and onto the disk. */
+  /** Updates the backup, and flushes it to disk. */
   save(): void {
     const entries = new Map(walk(this.#folder));
     const changed = [...entries]
@@ -95,8 +98,8 @@ export class OwnFiles {
   }
 
   /**
-   * Removes the saved entries that Tomcat would delete wrongly. It follows links, and it leaves a name
-   * that its locale cannot spell, after which it does not unpack the new WAR.
+   * Removes the backed-up entries that Tomcat would mishandle when it deletes the folder. Tomcat
+   * follows symlinks. It also fails on names outside its locale, and then does not unpack the WAR.
    */
   detach(): void {
     for (const [name, stats] of [...this.#entries].toReversed()) {
@@ -115,13 +118,13 @@ export class OwnFiles {
     );
   }
 
-  /** Makes a freshly unpacked folder what it was at the last save. */
+  /** Restores a freshly unpacked folder to its state at the last `save`. */
   putBack(): void {
     for (const name of this.#deleted()) rmSync(pathIn(this.#folder, name), { force: true });
     this.#copyBack(() => true);
   }
 
-  /** Adds to the folder those that it lacks. */
+  /** Restores only the extra files that the folder lacks. */
   addMissing(): void {
     this.#copyBack((name) => !statsOf(pathIn(this.#folder, name)));
   }
@@ -135,14 +138,14 @@ export class OwnFiles {
   }
 }
 
-/** Lays all that an earlier run has copied over the folder. */
+/** Restores an earlier deploy's backup into the folder, overwriting existing files. */
 export function putCopyBack(copy: string, folder: string): void {
   for (const [name, stats] of walk(copy)) transfer(copy, folder, name, stats);
 }
 
-/** Without this, a power cut could keep Tomcat's deletion and lose the copy. */
+/** Flushes the backup, so that a power failure after Tomcat deletes the folder cannot lose it. */
 function flushCopy(copy: string, added: readonly { name: string; stats: Stats }[]): void {
-  // The copy and the folder of all copies may be new too.
+  // The backup folder and its parent may be new too.
   const folders = new Set([".", "..", "../.."]);
   for (const { name, stats } of added) {
     if (stats.isFile()) unlessGone(() => flush(pathIn(copy, name)));
@@ -165,7 +168,7 @@ export function flush(path: string | Buffer): void {
   }
 }
 
-/** The path of an own file or link in the folder, if it has any. */
+/** The path of the first extra file or symlink in the folder, if there is one. */
 export function firstOwnFile(folder: string, wars: readonly Contents[]): string | undefined {
   for (const [name, stats] of walk(folder)) {
     if (!stats.isDirectory() && isOwn(folder, wars, name, stats))
@@ -177,7 +180,7 @@ export function firstOwnFile(folder: string, wars: readonly Contents[]): string 
 function isOwn(folder: string, wars: readonly Contents[], name: string, stats: Stats): boolean {
   if (name === TRACKER) return false;
   if (stats.isDirectory()) return name !== dirname(TRACKER) && !wars.some((war) => war.has(name));
-  // A socket or a pipe holds nothing.
+  // Sockets and pipes have no content to back up.
   if (!stats.isFile()) return stats.isSymbolicLink();
   const alike = wars.map((war) => war.get(name)).filter((file) => file?.size === stats.size);
   if (alike.length === 0) return true;
@@ -200,7 +203,7 @@ function transfer(fromFolder: string, toFolder: string, name: string, stats: Sta
   utimesSync(to, stats.atime, stats.mtime);
 }
 
-/** A running application may delete a file at any moment. */
+/** Runs `work` and ignores ENOENT, because a running application may delete files at any time. */
 function unlessGone<T>(work: () => T): T | undefined {
   try {
     return work();

@@ -1,15 +1,15 @@
-/** Tomcat calls an application started even if it has no working page, so a deploy asks for one. */
+/** Smoke-tests a page, because Tomcat reports an application as started even if no page works. */
 
 const REDIRECTS_MAX = 5;
 
-/** The old release may have to compile its page first. */
+/** The timeout for the old release's page, which may have to be compiled first. */
 export const OLD_PAGE_MS = 30_000;
 
-/** What a visitor gets. */
+/** The result of requesting a page. */
 export interface PageAnswer {
   /** Undefined if there was no answer in time. */
   readonly status: number | undefined;
-  /** Each way of asking was sent on to the same page under https, which proves nothing. */
+  /** Every connector redirected to the same URL under HTTPS, so the page was not tested. */
   readonly wantsHttps?: boolean;
   /** Where its redirects within the application end. */
   readonly target?: { readonly path: string; readonly status: number | undefined };
@@ -20,7 +20,7 @@ export interface Page {
   readonly path: string;
   /** It was named with `--path`. */
   readonly isNamed: boolean;
-  /** Undefined if no release served. */
+  /** The page's response before the deploy. Undefined if no release was serving. */
   readonly before: PageAnswer | undefined;
 }
 
@@ -38,11 +38,11 @@ export function pathOfPage(appPath: string, given = ""): string {
   return `${path}/`.startsWith(root) ? path : root + path.slice(1);
 }
 
-/** A demand to log in is an answer too. */
+/** Whether a status shows a working application. 401 and 403 do: the page only needs a login. */
 const isAnswer = (status: number | undefined): boolean =>
   status !== undefined && (status < 400 || status === 401 || status === 403);
 
-/** Whether a visitor gets an error of the server, or nothing. */
+/** Whether the request got a server error or no response. */
 export const isError = (status: number | undefined): boolean =>
   status === undefined || status >= 500;
 
@@ -78,7 +78,7 @@ export function judgePage(
   return { kind: hadPage || isNewError ? "fails" : "unproven", ...seen };
 }
 
-/** One way to ask Tomcat. `site` is the name under which a proxy that has ended TLS would ask. */
+/** Where to send a request. With `site`, it imitates a TLS-terminating proxy for that host name. */
 export interface Way {
   readonly connector: string;
   readonly site?: string;
@@ -93,11 +93,13 @@ export type Get = (
 interface Visited {
   readonly connectors: readonly string[];
   readonly host: string;
-  /** The application's. */
+  /** The application's context path. */
   readonly path: string;
 }
 
-/** Asks as a visitor behind the proxy would. No redirect leads it away from the application. */
+/**
+ * Requests a page as a user behind the proxy would. Follows redirects only within the application.
+ */
 export async function visit(app: Visited, page: string, get: Get): Promise<PageAnswer> {
   const root = pathOfPage(app.path);
   const untried = [...app.connectors];

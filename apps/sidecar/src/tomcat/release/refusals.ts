@@ -1,4 +1,4 @@
-/** The reasons to refuse a release, as functions of what the command has found. */
+/** The preflight checks that can reject a deploy. They do no I/O. */
 import { setupError } from "../../host/setup-error.js";
 import type { Application } from "../local/application.js";
 import type { Page } from "./page.js";
@@ -8,7 +8,7 @@ import type { Trial } from "./trial.js";
 
 type RefusalFlags = Pick<RolloutFlags, "restart" | "force">;
 
-/** What `--force` does not override, because the release could not be seen to serve. */
+/** Throws if the deploy could not take effect or be verified. `--force` does not override this. */
 export function refuseImpossible(
   app: Pick<Application, "name" | "isWatched" | "hasLaterVersion">,
   { state, status, reason, findings }: AppStatus,
@@ -29,7 +29,7 @@ export function refuseImpossible(
   }
 }
 
-/** What may harm users. */
+/** The inputs of the checks that `--force` overrides. */
 export interface Risks {
   readonly page: Page;
   /** Undefined if the release could not be checked. */

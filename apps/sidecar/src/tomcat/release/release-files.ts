@@ -1,4 +1,4 @@
-/** All that a deploy changes on the disk, and the way back. */
+/** Makes a deploy's changes on disk, and rolls them back. */
 import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
@@ -17,7 +17,7 @@ export interface Layout {
   /** Such as `shop` or `ROOT`. */
   readonly fileName: string;
   readonly war: KeptFile;
-  /** Undefined if Tomcat could not delete it. */
+  /** The context file. Undefined if Tomcat cannot delete it, so that it needs no backup. */
   readonly context: KeptFile | undefined;
   readonly folders: readonly string[];
   /** The folders of its compiled JSPs. */
@@ -37,7 +37,7 @@ export class ReleaseFiles {
   readonly #pageWarnings = new Set<string>();
   #isPutBackDue = false;
 
-  /** `isResumed`: a run that was killed has kept the last good release. */
+  /** `isResumed` means that an interrupted deploy has left a backup of the last good release. */
   constructor(layout: Layout, release: War, isResumed: boolean) {
     const { user, war, folders, newCopy } = layout;
     this.war = war;
@@ -58,7 +58,7 @@ export class ReleaseFiles {
     this.#folders = folders.map((path) => new UnpackedFolder(path, setting));
   }
 
-  /** Throws if a deploy could lose files. */
+  /** Backs up the files that did not come from the WAR. Throws if a deploy could lose any. */
   copyOwnFiles(): void {
     for (const each of this.#folders) each.prepare();
   }
@@ -67,7 +67,7 @@ export class ReleaseFiles {
     return this.#folders.some((each) => each.hasOwnFiles());
   }
 
-  /** Writes all that needs room. Tomcat sees none of it. */
+  /** Writes the new WAR under a hidden name, and backs up the old one. Tomcat notices neither. */
   stage(): void {
     const { war, context, user } = this.#layout;
     war.stage(
@@ -76,19 +76,21 @@ export class ReleaseFiles {
     );
     for (const each of this.#folders) each.listCopies();
     if (this.isResumed) return;
-    // A killed run's release serves, so this is what that run would have done.
+    // An interrupted deploy's release is serving, so finish that deploy's cleanup first.
     if (war.isKept() && war.isChanged()) war.retire();
     war.keep();
     context?.keep();
   }
 
-  /** Call it when the application has stopped, before Tomcat deletes its folder. */
+  /**
+   * Takes the final backup. Call it after the application stops, before Tomcat deletes its folder.
+   */
   vacate(): void {
     this.#isPutBackDue = true;
     for (const each of this.#folders) each.vacate();
   }
 
-  /** Call it while Tomcat is stopped. */
+  /** Backs up and deletes the unpacked folders. Call it while Tomcat is stopped. */
   removeFolders(): void {
     this.vacate();
     for (const each of this.#folders) each.remove();
@@ -122,7 +124,7 @@ export class ReleaseFiles {
     );
   }
 
-  /** Returns what it has done. */
+  /** Moves the staged WAR into place. Returns a message for the operator. */
   replace(): string {
     const { path } = this.war;
     const target =
@@ -133,13 +135,13 @@ export class ReleaseFiles {
       : `Replaced ${path}`;
   }
 
-  /** A running Tomcat may delete the context file together with the release. */
+  /** Whether a rollback in a running Tomcat could delete the context file with the release. */
   risksContext(): boolean {
     const { war, context } = this.#layout;
     return context?.isKept() === true && (!war.isKept() || context.isChanged());
   }
 
-  /** Returns what it has done. */
+  /** Restores the old WAR and context file. Returns a message for the operator. */
   restore(): string {
     const { war, context } = this.#layout;
     const done = war.isKept() ? `Put the old ${war.path} back` : `Removed ${war.path}`;
@@ -148,7 +150,7 @@ export class ReleaseFiles {
     return done;
   }
 
-  /** Call it after `restore`, before the application starts. */
+  /** Restores the unpacked folders. Call it after `restore`, before the application starts. */
   putBack(): void {
     this.removeCompiledPages();
     for (const each of this.#folders) each.putBack();
@@ -168,7 +170,7 @@ export class ReleaseFiles {
       ? ["The new release does not have the files of that copy."]
       : [];
     if (!war.isKept()) return lines;
-    // A name such as shop-1.2.war stands for one content.
+    // A versioned name such as shop-1.2.war implies fixed content, so keep the original.
     if (basename(war.path) !== `${fileName}.war` && !this.#isSameRelease) {
       lines.push(
         `${war.path} now has other content. Its first content is in ${war.keepOriginal()}`,
@@ -179,15 +181,15 @@ export class ReleaseFiles {
     return lines;
   }
 
-  /** Lines that name each copy, and the compiled pages that are left. */
+  /** Messages that list each backup, and any compiled JSPs that could not be deleted. */
   notes(): string[] {
     return [...this.#folders.flatMap((each) => each.notes()), ...this.#pageWarnings];
   }
 }
 
 /**
- * A file that only the older parallel version has. Tomcat deletes that version long after the
- * command has ended, so no copy could hold its last upload.
+ * Finds a file, such as an upload, that would be lost when Tomcat undeploys the older parallel
+ * version. That happens long after this command ends, so a backup could miss later uploads.
  */
 export function fileOfDoomedVersion(
   { current, war, deletesOldVersions }: Pick<Application, "current" | "war" | "deletesOldVersions">,
@@ -203,7 +205,7 @@ export function fileOfDoomedVersion(
   );
 }
 
-/** Without the old WAR, every file of its folder counts as the application's own. */
+/** Reads a WAR, or returns nothing if it is unreadable. All unpacked files then count as extra. */
 function ifReadable(file: string): { bytes: Buffer; contents: Contents }[] {
   try {
     const war = readWar(file);

@@ -13,7 +13,7 @@ import { WAIT_SECONDS } from "./rollout.js";
 import { findRunningTomcat, processesOf } from "../local/running-tomcat.js";
 import { followLog } from "../local/tomcat-log.js";
 
-/** A sidecar that has just restarted has heard of every application after this long. */
+/** Every application reports to a restarted sidecar within this time. */
 const REPORT_MS = 3_000;
 
 type Verb = "tomcat install" | "tomcat uninstall";
@@ -21,7 +21,7 @@ type Verb = "tomcat install" | "tomcat uninstall";
 interface WatchFlags {
   readonly restart?: boolean;
   readonly wait?: number;
-  /** Each change of it begins the wait anew. */
+  /** A progress counter. The timeout restarts whenever it changes. */
   progress?(): number;
 }
 
@@ -41,7 +41,7 @@ export async function watchingRestart(
   else if (flags.restart) say("Tomcat was not restarted, and whether it serves was not checked.");
 }
 
-/** Call it before the stop, and its result after the start. */
+/** Records what serves before the stop. Returns a function that waits for it to serve again. */
 async function watchRestart(
   base: string,
   verb: Verb,
@@ -50,7 +50,7 @@ async function watchRestart(
   const keepsRoute = verb === "tomcat install";
   try {
     const { tomcat, apps } = await findApplications(base, verb);
-    // Without HTTP, only the Manager's reports tell.
+    // Without an HTTP Connector, the only source is the Manager's reports to the sidecar.
     const unheard = new Set(keepsRoute ? apps.filter(lacksHttp).map(nameOf) : []);
     const observe = (
       app: Application,
@@ -132,7 +132,10 @@ async function see(app: Application, timeoutMs: number): Promise<AppObservation>
   return { ...seen, isMapped, answer };
 }
 
-/** A Tomcat that was killed has left its last report behind, so only states since then count. */
+/**
+ * Reads an application's state from the sidecar. Ignores states from before `sinceMs`, because a
+ * killed Tomcat leaves its last report behind.
+ */
 async function hear(app: Application, sinceMs: number): Promise<AppObservation> {
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   const states = nodes

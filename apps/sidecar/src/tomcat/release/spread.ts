@@ -1,10 +1,10 @@
-/** Asks this machine's sidecar how an application is on all Tomcats. */
+/** Asks the local sidecar for an application's state on all Tomcats. */
 import { applicationRows, askCluster, findLocalNodes } from "session-mesh/internal";
 import { type Application, nameInMesh } from "../local/application.js";
 import { realOf } from "../local/running-tomcat.js";
 import type { Spread } from "./turn.js";
 
-/** Undefined if no sidecar that this user can ask knows the application. */
+/** Returns undefined if no sidecar accessible to this user knows the application. */
 export async function askSpread(app: Application): Promise<Spread | undefined> {
   const name = app.facts?.name ?? nameInMesh(app);
   const { nodes } = await findLocalNodes();

@@ -9,7 +9,7 @@ import { expand, OPTION_VARIABLES, type RunningTomcat, wordsOf } from "../local/
 const MAIN = "sessionmesh.tomcat.ReleaseCheck";
 const DEFAULT_LOADER = "${catalina.base}/lib,${catalina.base}/lib/*.jar,${catalina.home}/lib/*.jar";
 
-/** Options that decide how classes behave. Agents, ports, logs and sizes are Tomcat's alone. */
+/** The JVM options copied from Tomcat. Agents, JMX, logging and heap sizes are left out. */
 const SHARED_OPTION =
   /^(-D(?!com\.sun\.management|java\.(util\.logging|security\.manager))|--add-\w+=|--enable-preview|-Xss)/;
 
@@ -34,13 +34,13 @@ export interface Trial {
   /** How many sessions the application has. */
   sessions: number;
   tried: number;
-  /** How many of those that were tried would lose something. */
+  /** How many of the checked sessions would lose data. */
   affected: number;
   readonly unreadable: Unreadable[];
   readonly alreadyUnreadable: Unreadable[];
 }
 
-/** ReleaseCheck describes `settings`, and the lines of its answer. */
+/** Runs the check. The jar's `ReleaseCheck` documents `settings` and the output format. */
 export async function runTrial(
   tomcat: RunningTomcat,
   settings: Record<string, string>,
@@ -119,7 +119,7 @@ function startJava(tomcat: RunningTomcat, { memory }: TrialLimits, signal: Abort
       cwd: "/",
       uid,
       ...(process.getuid?.() === 0 && { gid }),
-      // Without a terminal, the release cannot type into the administrator's.
+      // Detach from the terminal, so that the release's code cannot inject input into it.
       detached: true,
       signal,
       killSignal: "SIGKILL",

@@ -1,4 +1,4 @@
-/** Whether another Tomcat takes an application's users while this one is out. */
+/** Decides whether a deploy may start: another Tomcat must serve the users in the meantime. */
 import { type ApplicationRow, placeOf } from "session-mesh/internal";
 
 const POLL_MS = 500;
@@ -6,10 +6,10 @@ const POLL_MS = 500;
 /** The Manager's default of `noticeMs`. */
 const NOTICE_MS = 7_000;
 
-/** How many failed health checks most balancers need. */
+/** How many failed health checks make most load balancers take a server out. */
 const FAILURES = 3;
 
-/** A shorter silence may be a pause of the JVM. */
+/** A shorter gap between health checks may be just a JVM pause. */
 const UNCHECKED_MS_MIN = 5_000;
 
 /** The cluster, as the sidecar of this machine sees it. */
@@ -17,9 +17,9 @@ export interface Spread {
   /** The application that is to be deployed, and the Tomcat that is to get it. */
   readonly name: string;
   readonly here: Pick<ApplicationRow, "node" | "tomcat">;
-  /** Of the health checks here, if regular ones are known to go on. */
+  /** The interval of this Tomcat's health checks, if they are arriving regularly. */
   readonly checkIntervalMs?: number | undefined;
-  /** Of all applications. */
+  /** The state of every application on every Tomcat. */
   readonly rows: readonly ApplicationRow[];
   /** The nodes that have answered. */
   readonly answering: readonly string[];
@@ -36,7 +36,10 @@ export interface DeployEffect {
   readonly isBroken: boolean;
 }
 
-/** `busy` names the Tomcats that will be back after their deploy, and `unchecked` those that the balancer has left. */
+/**
+ * Whether to deploy now (`go`), `wait`, or refuse because this is the `last` serving Tomcat. `busy`
+ * lists Tomcats that are deploying, and `unchecked` those that no longer get health checks.
+ */
 export type Turn =
   | { readonly kind: "go" | "last"; readonly unchecked?: readonly string[] }
   | { readonly kind: "wait"; readonly busy: readonly string[] };
@@ -72,27 +75,30 @@ export function isLast(spread: Spread): boolean {
   return !othersIn(spread).some(passesChecks);
 }
 
-/** The application's other Tomcats. A machine that answers and lacks it is no part of its site. */
+/** The application's other Tomcats, except on reachable machines that do not report it. */
 function othersIn({ name, here, rows, answering }: Spread): ApplicationRow[] {
   return rows
     .filter((row) => row.name === name && placeOf(row) !== placeOf(here))
     .filter((row) => !(row.state === "unknown" && answering.includes(row.node)));
 }
 
-/** Its own pace may have been a script's, so it must also have missed checks at our balancer's. */
+/**
+ * Whether the load balancer has stopped checking a Tomcat. Its earlier checks may have come from a
+ * script, so the gap is measured against this Tomcat's check interval.
+ */
 function isUnchecked(row: ApplicationRow, { checkIntervalMs = Infinity }: Spread): boolean {
   const missedMs = Math.max(FAILURES * checkIntervalMs, UNCHECKED_MS_MIN);
   return row.state === "serving" && (row.uncheckedMs ?? 0) > missedMs;
 }
 
-/** A jar or sidecar of 0.10 does not say, but the applications of that Tomcat show most of it. */
+/** Whether a Tomcat is deploying. Version 0.10 does not report that, so it is inferred there. */
 function isDeploying(row: ApplicationRow, all: readonly ApplicationRow[]): boolean {
   const isChanging = ({ state, forMs = Infinity }: ApplicationRow): boolean =>
     state === "starting" || state === "draining" || forMs < NOTICE_MS;
   return row.isDeploying ?? all.some((each) => placeOf(each) === placeOf(row) && isChanging(each));
 }
 
-/** What waiting needs. */
+/** The polling, output and clock used while waiting for another deploy. */
 export interface Waiter {
   look(): Promise<Turn>;
   say(line: string): void;
@@ -101,7 +107,7 @@ export interface Waiter {
   readonly signal: AbortSignal;
 }
 
-/** Returns false if this Tomcat is the last one, or still is after so many seconds. */
+/** Waits up to `seconds` for other deploys to finish. Returns whether this one may start. */
 export async function awaitTurn(waiter: Waiter, seconds: number): Promise<boolean> {
   const untilMs = waiter.nowMs() + seconds * 1_000;
   let turn = await waiter.look();

@@ -1,4 +1,4 @@
-/** A folder that Tomcat deletes with each change of its WAR. Only Tomcat's user ever touches it. */
+/** Backs up and restores the folder that Tomcat deletes when its WAR changes, as Tomcat's user. */
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SetupError, setupError } from "../../host/setup-error.js";
@@ -19,17 +19,17 @@ interface Setting {
   newCopy(): string;
 }
 
-/** It holds the old release, then the new one, and after a rollback the old one again. */
+/** An unpacked WAR: first the old release, then the new, and after a rollback the old again. */
 export class UnpackedFolder {
   readonly #path: string;
   readonly #setting: Setting;
   readonly #existed: boolean;
   readonly #oldTrackedMs: number | undefined;
   readonly #ofOld: OwnFiles;
-  /** The copies of unfinished deploys, and those of them that a rollback puts back. */
+  /** The backups left by unfinished deploys, and those of them that a rollback must restore. */
   readonly #earlier: readonly string[];
   readonly #owed: readonly string[];
-  /** Whether the folder has outlasted those deploys, so that it is newer than their copies. */
+  /** Whether the folder survived those deploys, and so is newer than their backups. */
   readonly #isIntact: boolean;
   #ofNew: OwnFiles | undefined;
   #isOldVacated = false;
@@ -52,7 +52,9 @@ export class UnpackedFolder {
     return this.#ofOld.copy !== undefined || this.#owed.length > 0;
   }
 
-  /** Call it before the WAR changes. If this run does not end, the next one finds the copies. */
+  /**
+   * Records the backups' paths, in case this deploy is interrupted. Call it before the WAR changes.
+   */
   listCopies(): void {
     const own = this.#ofOld.copy ?? [];
     const copies = this.#isIntact ? [own, this.#owed] : [this.#owed, own];
@@ -63,7 +65,7 @@ export class UnpackedFolder {
     asUser(this.#setting.user, () => writeCopyList(this.#path, []));
   }
 
-  /** Copies the own files while the old release serves. Throws if a deploy could lose any. */
+  /** Backs up the extra files while the old release serves. Throws if a deploy could lose any. */
   prepare(): void {
     if (!this.#existed) return;
     try {
@@ -96,7 +98,7 @@ export class UnpackedFolder {
     }
   }
 
-  /** Call it when the application has stopped. Afterwards, deleting the folder loses nothing. */
+  /** Takes the final backup after the application stops. The folder is then safe to delete. */
   vacate(): void {
     const { user, oldContents, newContents, newCopy } = this.#setting;
     const holdsOld = !this.#isOldVacated && trackedMsOf(this.#path) === this.#oldTrackedMs;
@@ -116,7 +118,10 @@ export class UnpackedFolder {
     });
   }
 
-  /** It is too late to refuse. A rename needs no room, and Tomcat deploys no folder of this name. */
+  /**
+   * Moves the folder away if its final backup fails, since it is too late to cancel. A rename needs
+   * no disk space, and Tomcat never deploys a folder named META-INF.
+   */
   #moveAside(reason: string): void {
     const aside = join(dirname(this.#path), "META-INF", `${basename(this.#path)}-${Date.now()}`);
     mkdirSync(dirname(aside), { recursive: true });
@@ -126,12 +131,12 @@ export class UnpackedFolder {
     );
   }
 
-  /** A Tomcat that starts keeps a folder which it has not unpacked itself. */
+  /** Deletes the folder. At startup, Tomcat would keep one that it has not unpacked itself. */
   remove(): void {
     asUser(this.#setting.user, () => rmSync(this.#path, { recursive: true, force: true }));
   }
 
-  /** Call it when the old WAR is back, and its application has not started yet. */
+  /** Restores the folder. Call it after the old WAR is restored, before its application starts. */
   putBack(): void {
     const { user, war, oldContents } = this.#setting;
     if (!this.#existed && !this.hasOwnFiles()) return;
@@ -149,7 +154,7 @@ export class UnpackedFolder {
     this.unlistCopies();
   }
 
-  /** Lines that name each copy. */
+  /** Messages that tell the operator where each backup is. */
   notes(): string[] {
     const [old, added] = [this.#ofOld.copy, this.#ofNew?.copy];
     return [

@@ -12,7 +12,7 @@ export const TRACKER = "META-INF/war-tracker";
 
 const CODE = /^(WEB-INF\/(classes|lib)\/.*[^/]|META-INF\/context\.xml)$/;
 
-/** A WAR that is complete. */
+/** A WAR in memory whose ZIP directory could be read. */
 export interface War {
   readonly file: string;
   readonly bytes: Buffer;
@@ -45,11 +45,11 @@ export function unpackCode(war: War, directory: string): string {
   return directory;
 }
 
-/** Unpacks a WAR into a new directory, which Tomcat then takes for its own work. */
+/** Unpacks a WAR with its tracker file, so that Tomcat does not unpack it again. */
 export function unpackAll(file: string, directory: string): void {
   const entries = entriesIn(readWar(file)).concat([[TRACKER, new Uint8Array()]]);
   unpack(entries, directory);
-  // The middle of the millisecond, which no rounding turns into another.
+  // Add half a millisecond, so that floating-point rounding cannot change the timestamp.
   const seconds = (modifiedMsOf(file) + 0.5) / 1_000;
   for (const [name] of entries) utimesSync(join(directory, name), seconds, seconds);
 }
@@ -65,7 +65,7 @@ export function trackedMsOf(directory: string): number | undefined {
 export const isUnpackedFrom = (file: string, directory: string): boolean =>
   trackedMsOf(directory) === modifiedMsOf(file);
 
-/** How the jar tells a WAR from its predecessor. */
+/** Identifies a WAR by size and modification time, in the format that the jar compares. */
 export const stampOf = (file: string): string =>
   existsSync(file) ? `${statSync(file).size}-${Math.floor(modifiedMsOf(file) / 1_000)}` : "none";
 
@@ -92,7 +92,7 @@ function entriesIn({ file, bytes }: War, names = /./): [string, Uint8Array][] {
   return entries.map(([name, content]) => [join("/", asJavaReads(name)).slice(1) || "/", content]);
 }
 
-/** Java takes each name for UTF-8, even if the zip does not mark it so. */
+/** Decodes an entry's name as Java does: as UTF-8, even if the ZIP does not mark it so. */
 function asJavaReads(name: string): string {
   const bytes = Buffer.from(name, "latin1");
   return bytes.toString("latin1") === name && isUtf8(bytes) ? bytes.toString() : name;
