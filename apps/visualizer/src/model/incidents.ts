@@ -83,11 +83,11 @@ export class Incidents {
   }
 }
 
-/** The verdict's table has the version of each node that has answered. */
+/** Whether a node has answered this page, or the node that made the verdict. */
 function hasAnswered(node: string, health: Health, verdict: Verdict | undefined): boolean {
   const member = health.members.find(({ name }) => name === node);
-  const [, , version = "-"] = verdict?.table.find(([name]) => name === node) ?? [];
-  return member?.status !== undefined || (member?.state === "running" && version !== "-");
+  const hasReported = verdict?.counts?.some((each) => each.node === node) === true;
+  return member?.status !== undefined || (member?.state === "running" && hasReported);
 }
 
 function statesOf(health: Health, verdict: Verdict | undefined): Map<string, State> {

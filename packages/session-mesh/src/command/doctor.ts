@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis, withoutSecrets } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
+import { MeshError } from "../messages/mesh-error.js";
 import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
@@ -244,7 +245,7 @@ class Examination {
     this.isRunning = failure?.code !== "unreachable";
     this.#isDeaf = !this.isRunning;
     if (this.#isDeaf) {
-      const isPortTaken = error.message.includes("SM_PORT_IN_USE");
+      const isPortTaken = error instanceof MeshError && error.id === "SM_PORT_IN_USE";
       const local = isPortTaken ? await findLocalNodes() : NO_NODES;
       const ofHolder = this.#namedIn(local)
         ? `This node runs, but nothing answers at ${address}. Correct \`advertise\` or \`listen\`, and restart it.`

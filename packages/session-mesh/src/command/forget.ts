@@ -17,7 +17,7 @@ export async function forget(target: Target, name: string): Promise<Outcome> {
 export async function leave(find: () => Promise<Target>, deadlineMs: Millis): Promise<Outcome> {
   const target = await find().catch((error: unknown) => {
     const isAway = error instanceof CommandError && error.exitCode === EXIT.unreachable;
-    if (!isAway || error.message.includes("SM_CLI_SERVICE_USER")) throw error;
+    if (!isAway || error.id === "SM_CLI_SERVICE_USER") throw error;
     throw unreachableError("SM_CLI_LEAVE_NO_NODE", {});
   });
   const { node, isMachine, members } = await ask<NodeReport>(target, "/status");

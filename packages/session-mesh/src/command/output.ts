@@ -24,16 +24,18 @@ export interface Check {
 /** Ends the command with a message. */
 export class CommandError extends Error {
   readonly exitCode: number;
+  readonly id: ErrorId | undefined;
 
-  constructor(exitCode: number, message: string) {
+  constructor(exitCode: number, message: string, id?: ErrorId) {
     super(message);
     this.exitCode = exitCode;
+    this.id = id;
   }
 }
 
 /** Wrong input: exit code 78. */
 export function usageError<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): CommandError {
-  return new CommandError(EXIT.usage, errorMessage(id, values));
+  return new CommandError(EXIT.usage, errorMessage(id, values), id);
 }
 
 /** No usable node: exit code 69. */
@@ -41,7 +43,7 @@ export function unreachableError<Id extends ErrorId>(
   id: Id,
   values: ErrorValues<Id>,
 ): CommandError {
-  return new CommandError(EXIT.unreachable, errorMessage(id, values));
+  return new CommandError(EXIT.unreachable, errorMessage(id, values), id);
 }
 
 /** Names and values come from other machines, and must not steer the terminal. */

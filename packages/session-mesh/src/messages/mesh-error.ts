@@ -15,6 +15,8 @@ export type MeshErrorCode = "option" | "listen" | "storage" | "closed" | "failed
 export class MeshError extends Error {
   override readonly name = "MeshError";
   readonly code: MeshErrorCode;
+  /** @internal The id that the message ends with, such as `SM_PORT_IN_USE`. */
+  declare readonly id?: string;
 
   constructor(code: MeshErrorCode, message: string, options?: ErrorOptions) {
     super(`[session-mesh] ${message}`, options);
@@ -32,7 +34,9 @@ export function meshError<Id extends MeshErrorId>(
   values: ErrorValues<Id>,
   options?: ErrorOptions,
 ): MeshError {
-  return new MeshError(ERRORS[id].code, errorMessage(id, values), options);
+  const error = new MeshError(ERRORS[id].code, errorMessage(id, values), options);
+  // Not enumerable, so that logs do not repeat the id that the message already has.
+  return Object.defineProperty(error, "id", { value: id });
 }
 
 /** The message for an error of another class, such as TypeError. */
