@@ -6,7 +6,7 @@ import { buildPrevious, dialectOf } from "./build-release.js";
 
 const previous = await buildPrevious();
 const OLD = previous && dialectOf(previous);
-const SEEDS = Number(process.env["SESSION_MESH_RUNS"] ?? 6);
+const SEEDS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 6);
 
 interface Value {
   pages?: { page: number }[];

@@ -253,5 +253,5 @@ test.each(WAYS)("repeated commits with %s never duplicate, lose or restore a val
       );
     }
   });
-  fc.assert(property, { numRuns: Number(process.env["SESSION_MESH_RUNS"] ?? 300) });
+  fc.assert(property, { numRuns: Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 300) });
 });

@@ -10,7 +10,7 @@ import { checkLaw } from "../model/mesh.suite.js";
 import { type ActionName, ACTIONS, type Live } from "../model/requests.suite.js";
 import { SessionDocument } from "./document.js";
 
-const runs = process.env["SESSION_MESH_RUNS"];
+const runs = process.env["SESSION_MESH_FUZZ_RUNS"];
 /** The model cannot follow moves, or tell equal elements apart. */
 const ALL = (Object.keys(ACTIONS) as ActionName[]).filter(
   (name) => name !== "move" && name !== "pushEqual",

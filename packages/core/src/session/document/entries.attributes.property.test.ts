@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkLaw } from "../model/mesh.suite.js";
 import { Entries } from "./entries.js";
 
-const runs = process.env["SESSION_MESH_RUNS"];
+const runs = process.env["SESSION_MESH_FUZZ_RUNS"];
 
 test("M1: concurrent writes of different keys all stay, at any depth", () => {
   const counts = checkLaw({ actions: ["set", "setObject"], runs });

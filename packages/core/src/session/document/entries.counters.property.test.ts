@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import { checkLaw } from "../model/mesh.suite.js";
 
-const runs = process.env["SESSION_MESH_RUNS"];
+const runs = process.env["SESSION_MESH_FUZZ_RUNS"];
 
 test("M8: increments add up, and a reset takes away only what it had seen", () => {
   const counts = checkLaw({ actions: ["increment", "increment", "increment", "reset"], runs });

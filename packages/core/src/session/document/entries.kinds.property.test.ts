@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { checkLaw } from "../model/mesh.suite.js";
 
-const runs = process.env["SESSION_MESH_RUNS"];
+const runs = process.env["SESSION_MESH_FUZZ_RUNS"];
 
 test("M12: the kind with the latest live entry shows, and the next write clears what is hidden", () => {
   const actions = ["set", "setObject", "setList", "delete", "increment", "insert"] as const;

@@ -10,7 +10,7 @@ import { diff } from "./diff.js";
 import { checkLaw } from "../model/mesh.suite.js";
 import { SessionDocument } from "./document.js";
 
-const runs = process.env["SESSION_MESH_RUNS"];
+const runs = process.env["SESSION_MESH_FUZZ_RUNS"];
 
 test("M5: all elements of concurrent pushes stay, equal ones too, in one order everywhere", () => {
   const counts = checkLaw({ actions: ["push", "pushEqual", "insert"], runs });

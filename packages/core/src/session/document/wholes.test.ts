@@ -349,6 +349,6 @@ describe("where requests only assign and delete, a read returns what one of them
         expect(SessionDocument.hydrate(node.encode()).read().value).toEqual(node.value);
       }
     });
-    fc.assert(property, { numRuns: Number(process.env["SESSION_MESH_RUNS"] ?? 200) });
+    fc.assert(property, { numRuns: Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 200) });
   });
 });
