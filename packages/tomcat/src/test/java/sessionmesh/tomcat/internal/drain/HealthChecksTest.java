@@ -20,7 +20,7 @@ class HealthChecksTest {
   private static final long NOTICE_MS = 600_000;
 
   @Test
-  void podWaitsAtItsStopAlthoughNobodyAskedOurRoute() {
+  void stopInKubernetesWaitsEvenWithoutAPreviousHealthCheck() {
     HealthChecks checks =
         new HealthChecks(Collections.singletonMap("KUBERNETES_SERVICE_HOST", "localhost"));
     assertFalse(checks.stopNoticedAt(NOTICE_MS).hasPassed());
@@ -28,7 +28,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void machineWaitsOnlyIfItWasAsked() {
+  void stopOutsideKubernetesWaitsOnlyAfterAHealthCheck() {
     HealthChecks checks = new HealthChecks(Collections.emptyMap());
     assertTrue(checks.stopNoticedAt(NOTICE_MS).hasPassed());
     checks.note("balancer", true, NOTICE_MS);
@@ -36,7 +36,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void reportsThePaceOfAnAskerFromItsThirdCheck() throws Exception {
+  void reportsTheCheckIntervalOfARepeatClientUntilManyOthersEvictIt() throws Exception {
     HealthChecks checks = new HealthChecks(Map.of());
     assertEquals(List.of(), checks.facts());
     checks.note("balancer", true, 0);
@@ -78,7 +78,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void warnsOnceOfChecksThatAreTooSlowForTheNotice() throws Exception {
+  void warnsOnceIfHealthChecksAreTooInfrequentForTheNoticePeriod() throws Exception {
     Logs logs = new Logs();
     HealthChecks checks = new HealthChecks(Map.of());
     Callable<Integer> ask =
