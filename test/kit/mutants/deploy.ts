@@ -7,8 +7,8 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   {
     name: "a release that could not be checked is deployed",
     file: `${RELEASE}/refusals.ts`,
-    find: "if (!trial) throw",
-    replace: "if (!trial) return;\n  if (!trial) throw",
+    find: "if (!checkResult) throw",
+    replace: "if (!checkResult) return;\n  if (!checkResult) throw",
     tests: [`${RELEASE}/refusals.test.ts`],
   },
   {
@@ -49,30 +49,30 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   {
     name: "uploads between the copy and the stop are lost",
     file: `${RELEASE}/rollout.ts`,
-    find: 'this.#tomcat.at("stop", vacate)',
-    replace: "vacate()",
+    find: 'this.#tomcat.at("stop", prepareForDeletion)',
+    replace: "prepareForDeletion()",
     tests: [`${RELEASE}/rollout.test.ts`],
   },
   {
     name: "a release gets users before its page has passed",
     file: `${RELEASE}/rollout.ts`,
-    find: "this.#tomcat.withhold(before.mark);",
+    find: "this.#tomcat.failHealthChecks(before.startId);",
     replace: "true;",
     tests: [`${RELEASE}/rollout.test.ts`],
   },
   {
     name: "a machine that is off counts as serving",
-    file: `${RELEASE}/turn.ts`,
+    file: `${RELEASE}/clearance.ts`,
     find: " && answering.includes(row.node)",
     replace: "",
-    tests: [`${RELEASE}/turn.test.ts`],
+    tests: [`${RELEASE}/clearance.test.ts`],
   },
   {
     name: "a Tomcat that is out for another deploy counts as serving",
-    file: `${RELEASE}/turn.ts`,
+    file: `${RELEASE}/clearance.ts`,
     find: " && !isDeploying(row, rows)",
     replace: "",
-    tests: [`${RELEASE}/turn.test.ts`],
+    tests: [`${RELEASE}/clearance.test.ts`],
   },
   {
     name: "a Tomcat stays ready although another takes the users",

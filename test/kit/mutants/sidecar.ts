@@ -26,7 +26,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a missing key is not fetched from the peers",
     file: "apps/sidecar/src/keyspace/keyspace.ts",
-    find: "key.mayLiveOn || key.mayBeOutdated",
+    find: "key.mayExistOnPeer || key.mayBeOutdated",
     replace: "key.mayBeOutdated",
     tests: ["apps/sidecar/src/keyspace/keyspace.test.ts"],
   },
@@ -40,7 +40,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a string may exceed sessionBytesMax",
     file: "apps/sidecar/src/keyspace/mesh-key.ts",
-    find: "this.#refuseAbove(bytes.length);",
+    find: "this.#checkSizeLimit(bytes.length);",
     replace: "",
     tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
@@ -54,7 +54,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "DEL misses a key on the other side of a partition",
     file: "apps/sidecar/src/keyspace/key-session.ts",
-    find: "this.mayLiveOn || this.keys.isAnyoneMissing",
+    find: "this.mayExistOnPeer || this.keys.isAnyoneMissing",
     replace: "false",
     tests: ["test/quick/cluster/scenarios/redis.test.ts"],
   },
@@ -95,14 +95,14 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a reconnection counts as a pool",
-    file: "apps/sidecar/src/keyspace/blobs/readings.ts",
+    file: "apps/sidecar/src/keyspace/blobs/merge-bases.ts",
     find: "if (clientId > (this.#newKeys.get(id) ?? -1)) return;",
     replace: "",
     tests: ["test/quick/sidecar/merging/traffic.test.ts"],
   },
   {
     name: "a site without a pool silently merges less",
-    file: "apps/sidecar/src/keyspace/blobs/readings.ts",
+    file: "apps/sidecar/src/keyspace/blobs/merge-bases.ts",
     find: "this.#pooled.has(reader.pattern) ?",
     replace: "true ?",
     tests: ["test/quick/sidecar/merging/traffic.test.ts"],

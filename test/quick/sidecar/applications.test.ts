@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
-import { turnOf } from "../../../apps/sidecar/src/tomcat/release/turn.js";
+import { clearanceOf } from "../../../apps/sidecar/src/tomcat/release/clearance.js";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { whenOver } from "../../kit/index.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
@@ -260,7 +260,7 @@ test("a deploy does not count on an application that waits behind another's star
   await b.redis.call("MESH.FACTS", "/slow", "catalinaBase", "/srv");
   const rows = applicationRows(await a.inspector.cluster());
   const spread = { name: "/shop", here: { node: "a" }, rows, answering: ["a", "b"], unready: [] };
-  const turn = turnOf(spread, { hasChecks: false, restarts: false, isBroken: false });
+  const turn = clearanceOf(spread, { hasChecks: false, restarts: false, isBroken: false });
   expect(turn).toEqual({ kind: "wait", busy: ["b"] });
   expect(await a.status("/shop")).toMatch(/^1 \/shop is not running on b, and serves on a\./);
 });

@@ -243,7 +243,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "redis",
     {
       file: `${KEYSPACE}/keyspace.ts`,
-      find: "key.mayLiveOn || ",
+      find: "key.mayExistOnPeer || ",
       replace: "",
     },
   ),

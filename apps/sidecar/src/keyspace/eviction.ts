@@ -48,7 +48,7 @@ export class Eviction {
   #sessions: SessionId[] = [];
   #partition = 0;
   /** How far the search has gone since it last found a key. */
-  #inVain = { partitions: 0, checks: 0 };
+  #sinceLastHit = { partitions: 0, checks: 0 };
   #pausedUntilMs: Millis = 0;
 
   constructor(patterns: readonly string[], parts: EvictionParts) {
@@ -91,7 +91,7 @@ export class Eviction {
       const key = this.#parts.keyOf(session);
       if (!key || key.id === spared || !this.#isCache(key.id)) continue;
       sample.set(session, { ...key, session });
-      this.#inVain = { partitions: 0, checks: 0 };
+      this.#sinceLastHit = { partitions: 0, checks: 0 };
     }
     return [...sample.values()];
   }
@@ -99,15 +99,16 @@ export class Eviction {
   /** The next session to check. Undefined after a whole round that found no key of the cache. */
   #next(): SessionId | undefined {
     while (this.#sessions.length === 0) {
-      if (this.#inVain.partitions++ > PARTITION_COUNT) {
-        this.#pausedUntilMs = this.#parts.elapsedMs() + this.#inVain.checks * PAUSE_MS_PER_CHECK;
-        this.#inVain = { partitions: 0, checks: 0 };
+      if (this.#sinceLastHit.partitions++ > PARTITION_COUNT) {
+        this.#pausedUntilMs =
+          this.#parts.elapsedMs() + this.#sinceLastHit.checks * PAUSE_MS_PER_CHECK;
+        this.#sinceLastHit = { partitions: 0, checks: 0 };
         return undefined;
       }
       this.#partition = (this.#partition + 1) % PARTITION_COUNT;
       this.#sessions = this.#parts.records.held(this.#partition);
     }
-    this.#inVain.checks += 1;
+    this.#sinceLastHit.checks += 1;
     return this.#sessions.pop();
   }
 

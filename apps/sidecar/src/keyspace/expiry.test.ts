@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Copy, endChange } from "./expiry.js";
+import { type Copy, expiryChange } from "./expiry.js";
 import type { End } from "./key.js";
 
 const TTL_MS = 100_000;
@@ -23,7 +23,7 @@ function changeAt(
   { isWrite, isAtLeast = false }: { isWrite: boolean; isAtLeast?: boolean },
 ): number | undefined {
   const expiry: End = { atMs: nowMs + TTL_MS, ttlMs: TTL_MS, isRelative: true, isAtLeast };
-  const change = endChange(copy, { expiry, isLive: true, isWrite, nowMs });
+  const change = expiryChange(copy, { expiry, isLive: true, isWrite, nowMs });
   return change?.fields?.get("x")?.value as number | undefined;
 }
 

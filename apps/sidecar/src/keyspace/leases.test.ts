@@ -166,7 +166,7 @@ test.each([
   expect(grant(3, 7, due) > 0).toBe(row.isGranted);
 });
 
-test("a session without an exact end keeps its lease through a renewal", () => {
+test("a session without an expiry time keeps its lease through a renewal", () => {
   const { ended, change, grant } = start();
   expect(grant(1, 7)).toBe(300_000);
   change("s", { ...COPY, expiresAtMs: 3 * IDLE_MS });

@@ -58,7 +58,7 @@ export class Logins {
   }
 
   /** Whether a save brings a login that a logout of its user has ended already. */
-  isCutOff(fields: ReadonlyMap<string, Uint8Array | undefined>): boolean {
+  isRevoked(fields: ReadonlyMap<string, Uint8Array | undefined>): boolean {
     const login = this.#parse(fields.get(LOGIN_FIELD));
     return login !== undefined && this.#users.isEnded(login);
   }

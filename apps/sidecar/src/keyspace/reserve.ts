@@ -44,7 +44,7 @@ export interface KeyShape {
   readonly bytes?: Uint8Array | undefined;
 }
 
-interface Awaited {
+interface Predecessor {
   /** The start of the session's value. Undefined once its successor has come. */
   head: Buffer | undefined;
   readonly untilMs: Millis;
@@ -54,9 +54,9 @@ export class Reserve {
   readonly #records: SessionRecords;
   readonly #elapsedMs: () => Millis;
   /** The sessions that were read or deleted, oldest first. */
-  readonly #awaited = new Map<KeyId, Awaited>();
+  readonly #predecessors = new Map<KeyId, Predecessor>();
   /** Each deleted session lets one arbitrary new key in until this deadline. Oldest first. */
-  readonly #places = new Map<KeyId, { readonly untilMs: Millis }>();
+  readonly #freedSlots = new Map<KeyId, { readonly untilMs: Millis }>();
   /** The successors that other sidecars have announced. */
   readonly #expected = new Map<KeyId, true>();
 
@@ -66,25 +66,25 @@ export class Reserve {
   }
 
   /** Whether the node is nearly full, so that reads and deletions must be tracked. */
-  get isNear(): boolean {
+  get isNearlyFull(): boolean {
     const { sessionsMax, sessionsBytesMax } = this.#records.fill;
     return sessionsMax >= FILL_MIN || sessionsBytesMax >= FILL_MIN;
   }
 
   /** Django, and PHP by default, copy a session to its new id while the old one exists. */
   noteRead(id: KeyId, key: KeyShape): void {
-    if (isBrief(key) || !key.bytes || key.size < HEAD_BYTES_MIN) return;
+    if (isSmallAndShortLived(key) || !key.bytes || key.size < HEAD_BYTES_MIN) return;
     const head = Buffer.from(key.bytes.subarray(0, HEAD_BYTES_MAX));
-    keep(this.#awaited, id, { head, untilMs: this.#elapsedMs() + AWAITED_MS });
+    keep(this.#predecessors, id, { head, untilMs: this.#elapsedMs() + AWAITED_MS });
   }
 
   noteDeletion(id: KeyId, key: KeyShape): void {
-    const awaited = this.#awaited.get(id);
-    if (isBrief(key) || (awaited && !awaited.head)) return;
+    const predecessor = this.#predecessors.get(id);
+    if (isSmallAndShortLived(key) || (predecessor && !predecessor.head)) return;
     // A new visitor may take the freed place first, so the successor is also recognized by its
     // content.
     this.noteRead(id, key);
-    keep(this.#places, id, { untilMs: this.#elapsedMs() + AWAITED_MS });
+    keep(this.#freedSlots, id, { untilMs: this.#elapsedMs() + AWAITED_MS });
   }
 
   /** Admits a key whose predecessor another sidecar has seen. */
@@ -94,30 +94,31 @@ export class Reserve {
 
   /** Whether a new key may use the reserve. Each read or deleted session admits one successor. */
   admits(id: KeyId, key: KeyShape, purpose: Purpose | undefined): boolean {
-    if (purpose === "successor" || isBrief(key) || this.#expected.delete(id)) return true;
+    if (purpose === "successor" || isSmallAndShortLived(key) || this.#expected.delete(id))
+      return true;
     const isLock = purpose === "lock" && (key.ttlMs === undefined || LOCK_NAME.test(id));
     return (isLock && key.size <= BRIEF_BYTES_MAX) || this.takeSuccessor(key.bytes);
   }
 
   /** Whether a new key with these bytes follows a session that was just read or deleted here. */
   takeSuccessor(bytes: Uint8Array | undefined): boolean {
-    if (this.#awaited.size + this.#places.size === 0) return false;
+    if (this.#predecessors.size + this.#freedSlots.size === 0) return false;
     const nowMs = this.#elapsedMs();
-    forgetUntil(this.#awaited, nowMs);
-    forgetUntil(this.#places, nowMs);
+    forgetUntil(this.#predecessors, nowMs);
+    forgetUntil(this.#freedSlots, nowMs);
     const searched = Buffer.from(bytes?.subarray(0, SEARCHED_BYTES_MAX) ?? []);
-    for (const [id, awaited] of this.#awaited) {
-      if (!awaited.head || !searched.includes(awaited.head)) continue;
-      awaited.head = undefined;
-      this.#places.delete(id);
+    for (const [id, predecessor] of this.#predecessors) {
+      if (!predecessor.head || !searched.includes(predecessor.head)) continue;
+      predecessor.head = undefined;
+      this.#freedSlots.delete(id);
       return true;
     }
-    const [oldest] = this.#places.keys();
-    return oldest !== undefined && this.#places.delete(oldest);
+    const [oldest] = this.#freedSlots.keys();
+    return oldest !== undefined && this.#freedSlots.delete(oldest);
   }
 }
 
-function isBrief({ size, ttlMs }: KeyShape): boolean {
+function isSmallAndShortLived({ size, ttlMs }: KeyShape): boolean {
   return size <= BRIEF_BYTES_MAX && ttlMs !== undefined && ttlMs <= BRIEF_MS_MAX;
 }
 

@@ -6,7 +6,9 @@ const FULL = { id: "storage-failing", node: "c", text: "The disk of c is full.",
 const SILENT = { id: "node-unknown", node: "c", text: "c is unknown.", remedy: "" };
 
 /** The lines for a node that the page knows only from the verdict of another. */
-function linesFor(...moments: [state: Member["state"], answers: boolean, ...Problem[]][]): string[] {
+function linesFor(
+  ...moments: [state: Member["state"], answers: boolean, ...Problem[]][]
+): string[] {
   const incidents = new Incidents();
   return moments.flatMap(([state, answers, ...problems], index) => {
     const health = {

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { Redis } from "ioredis-5";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Trial } from "../../../../apps/sidecar/src/tomcat/release/trial.js";
+import type { CheckResult } from "../../../../apps/sidecar/src/tomcat/release/check-process.js";
 import { Browser, whenOver } from "../../../kit/index.js";
 import { portOf } from "../cluster.js";
 import { answerOf, type Machine, managerWith, PATIENCE_MS } from "./machine.js";
@@ -57,7 +57,7 @@ describe.skipIf(missing).each(RELEASES)(
       const before = await stored();
 
       const [exit, json = ""] = (await machine.run("check", changed, "--json")).split("\n");
-      const trial = JSON.parse(json) as Trial;
+      const trial = JSON.parse(json) as CheckResult;
       expect(exit, json).toBe("exit 1");
       expect(trial).toMatchObject({
         tried: KINDS.length,

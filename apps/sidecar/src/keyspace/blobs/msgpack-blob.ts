@@ -97,11 +97,11 @@ function numberAt(text: string, at: number, width: number): number {
 
 /** The end of the value that begins at `at`. Undefined if it is cut off or nested too deeply. */
 function endOfValue(text: string, at: number, depth: number): number | undefined {
-  const end = depth > DEPTH_MAX ? undefined : measured(text, at, depth);
+  const end = depth > DEPTH_MAX ? undefined : uncheckedEndOf(text, at, depth);
   return end !== undefined && end <= text.length ? end : undefined;
 }
 
-function measured(text: string, at: number, depth: number): number | undefined {
+function uncheckedEndOf(text: string, at: number, depth: number): number | undefined {
   const first = text.charCodeAt(at);
   if (first < 0x80 || first >= 0xe0) return at + 1;
   if (first >= 0xa0 && first < 0xc0) return at + 1 + (first & 0x1f);

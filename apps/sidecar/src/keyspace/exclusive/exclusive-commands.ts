@@ -13,7 +13,7 @@ import type { AnyReply, Deferred, Done, Failure, Outcome } from "../outcome.js";
 import type { Reserve } from "../reserve.js";
 import { SealedParts } from "./sealed-parts.js";
 
-type ForwardingDoor = "redis" | "redis transaction" | "memcached";
+type ForwardingProtocol = "redis" | "redis transaction" | "memcached";
 
 /**
  * What a command does to its key, which decides where it runs.
@@ -25,22 +25,22 @@ type ForwardingDoor = "redis" | "redis transaction" | "memcached";
 export type Effect = "claims" | "deletes" | "writes" | "reads";
 
 /** The reply in the client's protocol, or an error. */
-export type Decided = { readonly kind: "encoded"; readonly bytes: Buffer } | Failure;
+export type OwnerReply = { readonly kind: "encoded"; readonly bytes: Buffer } | Failure;
 
 /** Runs a forwarded command on this node, and waits for its acknowledgements. */
-export type Decide = (parts: Buffer[]) => Promise<Decided>;
+export type ForwardedHandler = (parts: Buffer[]) => Promise<OwnerReply>;
 
 export interface ExclusiveCommand<R> {
-  readonly door: ForwardingDoor;
+  readonly protocol: ForwardingProtocol;
   readonly id: KeyId;
   readonly effect: Effect;
   runHere(): Outcome<R>;
   /** Encodes the command for the handler of the same protocol on the key's owner. */
   parts(): readonly Uint8Array[];
   /** Converts the key owner's reply into the reply to the client. */
-  take(decided: Decided): R | Failure;
+  take(decided: OwnerReply): R | Failure;
   /** Runs instead of an error if the command is too large to pass on. */
-  runUndecided?(): Outcome<R>;
+  runIfTooLarge?(): Outcome<R>;
   /** The command writes at most once, so it is safe to retry after a rejection. */
   readonly isOneWrite?: boolean;
 }
@@ -75,7 +75,7 @@ export class ExclusiveCommands {
   readonly #mesh: Mesh;
   readonly #sealed: SealedParts;
   readonly #reserve: Reserve;
-  readonly #doors = new Map<string, Decide>();
+  readonly #handlers = new Map<string, ForwardedHandler>();
   readonly #patterns: readonly Buffer[];
   readonly #isLocal: (id: KeyId) => boolean;
   readonly #claimed = new RecentMap<KeyId, true>(CLAIMED_MAX);
@@ -91,15 +91,15 @@ export class ExclusiveCommands {
     this.#isLocal = isLocal;
     this.#sealed = new SealedParts(mesh.records);
     this.#reserve = reserve;
-    this.#doors.set(SUCCESSOR, async ([id]) => {
+    this.#handlers.set(SUCCESSOR, async ([id]) => {
       reserve.expect(String(id));
       return { kind: "encoded", bytes: Buffer.alloc(0) };
     });
   }
 
   /** Registers a protocol's handler for commands that are forwarded to this node. */
-  serve(door: ForwardingDoor, decide: Decide): void {
-    this.#doors.set(door, decide);
+  serve(protocol: ForwardingProtocol, decide: ForwardedHandler): void {
+    this.#handlers.set(protocol, decide);
     this.#mesh.records.decisions.offer((command) => this.#decide(command));
   }
 
@@ -109,13 +109,13 @@ export class ExclusiveCommands {
   }
 
   /** False if no command with this effect involves a key owner now, whatever its key. */
-  mayDecide(effect: Effect): boolean {
+  mayInvolveOwner(effect: Effect): boolean {
     if (effect === "claims" || this.#patterns.length > 0) return true;
     return effect === "deletes" && this.#claimed.size > 0;
   }
 
   /** Whether a command with this effect on a key runs at the key's owner. */
-  isDecided(id: KeyId, effect: Effect): boolean {
+  runsAtOwner(id: KeyId, effect: Effect): boolean {
     return (effect === "claims" || this.#isListed(id)) && !this.#isLocal(id);
   }
 
@@ -132,13 +132,13 @@ export class ExclusiveCommands {
 
   run<R>(command: ExclusiveCommand<R>): Outcome<R> {
     const { decisions } = this.#mesh.records;
-    const { id, effect, runUndecided } = command;
+    const { id, effect, runIfTooLarge } = command;
     if (effect === "claims" && id.length <= CLAIMED_NAME_BYTES_MAX) this.#claimed.set(id, true);
     const key = this.#keyOf(id);
     const finish = decisions.begin(key);
     if (finish) return finishing(command, finish);
-    const sealed = this.#sealed.seal([Buffer.from(command.door), ...command.parts()]);
-    if (!this.#fits(sealed)) return runUndecided?.() ?? TOO_LARGE;
+    const sealed = this.#sealed.seal([Buffer.from(command.protocol), ...command.parts()]);
+    if (!this.#fits(sealed)) return runIfTooLarge?.() ?? TOO_LARGE;
     // A write that got no answer may still run, so only a read is repeated here.
     const isRead = effect === "reads";
     return decisions.request(key, sealed, isRead).then(({ status, answer }) => {
@@ -153,7 +153,7 @@ export class ExclusiveCommands {
    * Whether a full owner rejected a key that continues an existing session. Django creates the new
    * key with SET NX, and only this sidecar has seen the read of the old one.
    */
-  #isRefusedSuccessor<R>(command: ExclusiveCommand<R>, reply: Decided): boolean {
+  #isRefusedSuccessor<R>(command: ExclusiveCommand<R>, reply: OwnerReply): boolean {
     const isFull = reply.kind === "error" && reply.text.startsWith("OOM ");
     if (!isFull || !command.isOneWrite) return false;
     return this.#reserve.takeSuccessor(Buffer.concat(command.parts()));
@@ -217,10 +217,10 @@ export class ExclusiveCommands {
   }
 
   async #decide(command: Uint8Array): Promise<Uint8Array> {
-    let reply: Decided = BROKEN;
+    let reply: OwnerReply = BROKEN;
     try {
-      const [door, ...parts] = this.#sealed.open(command);
-      reply = (await this.#doors.get(String(door))?.(parts)) ?? BROKEN;
+      const [protocol, ...parts] = this.#sealed.open(command);
+      reply = (await this.#handlers.get(String(protocol))?.(parts)) ?? BROKEN;
     } catch {
       // The protocol's handler has already logged the failure.
     }
@@ -250,12 +250,12 @@ export async function settled<R extends AnyReply>(outcome: Outcome<R>): Promise<
   return result.kind === "deferred" ? (result as AnyReply as Deferred<R>).reply : result;
 }
 
-function partsOf(reply: Decided): Uint8Array[] {
+function partsOf(reply: OwnerReply): Uint8Array[] {
   if (reply.kind === "encoded") return [Buffer.from("+"), reply.bytes];
   return [Buffer.from(reply.refusal ? "!" : "-"), Buffer.from(reply.text, "latin1")];
 }
 
-function replyOf([mark, bytes = Buffer.alloc(0)]: Buffer[]): Decided {
+function replyOf([mark, bytes = Buffer.alloc(0)]: Buffer[]): OwnerReply {
   if (String(mark) === "+") return { kind: "encoded", bytes };
   const text = bytes.toString("latin1");
   return { kind: "error", text, ...(String(mark) === "!" && { refusal: "bound" }) };

@@ -194,7 +194,7 @@ export abstract class SocketDoor<
 
   /** The memory of incomplete commands, unread replies and readings of blobs. */
   clientsBytes(): number {
-    let total = this.keyspace.readingsBytes;
+    let total = this.keyspace.mergeBasesBytes;
     for (const connection of this.clients.values()) total += connection.heldBytes;
     return total;
   }

@@ -5,7 +5,7 @@
 import type { Socket } from "node:net";
 import { RecentMap } from "session-mesh/internal";
 import { cacheSize } from "../../runtime/cache-sizes.js";
-import { type Decided, settled } from "../../keyspace/exclusive/exclusive-commands.js";
+import { type OwnerReply, settled } from "../../keyspace/exclusive/exclusive-commands.js";
 import { clientOn, type DoorOptions, type DoorBounds, SocketDoor } from "../door/door.js";
 import { keyIdOf, MEMCACHED_DB } from "../../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../reply.js";
@@ -56,7 +56,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
   }
 
   /** Runs a request that another sidecar has passed to this one. */
-  async #decide(parts: readonly Buffer[]): Promise<Decided> {
+  async #decide(parts: readonly Buffer[]): Promise<OwnerReply> {
     const input = new Input();
     input.push(Buffer.concat(parts));
     const request = requestsOf(input, Number.POSITIVE_INFINITY).next().value as ItemRequest;
@@ -67,7 +67,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
         this.runOnItem(client, request, (given) => (answer = given)),
       );
       return reply.kind === "error"
-        ? (reply as Decided)
+        ? (reply as OwnerReply)
         : { kind: "encoded", bytes: bytesOf(answer) };
     } catch (failure) {
       this.onFailure(failure, "a forwarded memcached command");
@@ -299,17 +299,25 @@ class MemcachedConnection {
     const { exclusive } = this.#server.keyspace;
     const { sent } = request;
     const runHere = (): Outcome => this.#server.runOnItem(this, request, fill);
-    if (!sent || !exclusive.mayDecide(sent.effect)) return runHere();
+    if (!sent || !exclusive.mayInvolveOwner(sent.effect)) return runHere();
     const { effect, bytes: parts } = sent;
     const id = keyIdOf(this.db, request.key);
     if (exclusive.mayRelease(id, effect)) return exclusive.syncedWith([id], runHere);
-    if (!exclusive.isDecided(id, effect)) return runHere();
-    const take = (decided: Decided): Reply => {
+    if (!exclusive.runsAtOwner(id, effect)) return runHere();
+    const take = (decided: OwnerReply): Reply => {
       if (decided.kind === "error") return decided;
       fill(decided.bytes);
       return OK;
     };
-    return exclusive.run({ door: "memcached", id, effect, runHere, parts, take, isOneWrite: true });
+    return exclusive.run({
+      protocol: "memcached",
+      id,
+      effect,
+      runHere,
+      parts,
+      take,
+      isOneWrite: true,
+    });
   }
 
   /** Releases a reply once the keyspace has its result, or replaces it with the refusal. */

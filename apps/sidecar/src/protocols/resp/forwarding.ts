@@ -3,7 +3,11 @@
  *
  *   parts = origin as JSON ‖ the arguments of the command, or of all commands of the transaction
  */
-import { type Decided, type Effect, settled } from "../../keyspace/exclusive/exclusive-commands.js";
+import {
+  type OwnerReply,
+  type Effect,
+  settled,
+} from "../../keyspace/exclusive/exclusive-commands.js";
 import type { KeyId } from "../../keyspace/key.js";
 import type { Keyspace } from "../../keyspace/keyspace.js";
 import { isSyntaxError, parseScript, type Script, type ScriptCache } from "../lua/script-cache.js";
@@ -67,7 +71,7 @@ export function forward(connection: Caller, { id, effect }: Target, call: Call):
   const script = scriptOf(call, door);
   if (script && "kind" in script) return script;
   return keyspace.exclusive.run<Reply>({
-    door: "redis",
+    protocol: "redis",
     id,
     effect,
     isOneWrite: !script,
@@ -103,16 +107,16 @@ export function forwardTransaction(
     const lengths = commands.map(({ length }) => length);
     return [headOf(connection, { watched: [...watched], lengths }), ...commands.flat()];
   };
-  const runUndecided = (): Outcome => {
+  const runIfTooLarge = (): Outcome => {
     door.noteNotExclusive("a transaction above `limits.frameBytesMax`", connection);
     return runHere();
   };
   return keyspace.exclusive.run<Reply>({
-    door: "redis transaction",
+    protocol: "redis transaction",
     id,
     effect,
     runHere,
-    runUndecided,
+    runIfTooLarge,
     parts,
     take: (reply) => reply,
   });
@@ -151,10 +155,10 @@ export function decideCommand(caller: Caller, args: Args): Outcome {
 }
 
 /** Runs what another sidecar has passed to this one. */
-export function decide(door: Door, parts: Buffer[], run: CommandRunner): Promise<Decided> {
+export function decide(door: Door, parts: Buffer[], run: CommandRunner): Promise<OwnerReply> {
   return runForwarded(door, parts, run).catch((failure: unknown) => {
     door.onFailure(failure, "a forwarded command");
-    return error(`ERR internal error, see the log of session-mesh on ${door.node}`) as Decided;
+    return error(`ERR internal error, see the log of session-mesh on ${door.node}`) as OwnerReply;
   });
 }
 
@@ -162,7 +166,7 @@ async function runForwarded(
   door: Door,
   [head, ...args]: Buffer[],
   run: CommandRunner,
-): Promise<Decided> {
+): Promise<OwnerReply> {
   const origin = JSON.parse(String(head)) as ClientSettings;
   const { db, protocol, client } = origin;
   const { keyspace } = door;
@@ -184,7 +188,7 @@ async function runForwarded(
   } finally {
     keyspace.left(clientId);
   }
-  if (reply.kind === "error") return reply as Decided;
+  if (reply.kind === "error") return reply as OwnerReply;
   encoder.write(reply, protocol);
   return { kind: "encoded", bytes: Buffer.concat(encoder.take()) };
 }

@@ -79,10 +79,10 @@ export function routeOf(
   if (isScript(command) && Number(String(args[2])) > 1) {
     door.noteNotExclusive("a script with several keys", connection);
   }
-  if (!keyspace.exclusive.mayDecide(effect)) return undefined;
+  if (!keyspace.exclusive.mayInvolveOwner(effect)) return undefined;
   if (command.name === "watch" || command.name.startsWith("mesh.")) return undefined;
   const named = keyIdsOf(command, args, { db, settings: door.settings });
-  const ids = named.filter((id) => keyspace.exclusive.isDecided(id, effect));
+  const ids = named.filter((id) => keyspace.exclusive.runsAtOwner(id, effect));
   const released = named.filter((id) => keyspace.exclusive.mayRelease(id, effect));
   if (ids.length + released.length === 0) return undefined;
   if (named.length === 1 || isSplit(command, effect)) return { ids, synced: released, effect };
@@ -180,8 +180,8 @@ function targetOf(
     watched.length === 1 || (ids.length === 1 && (isTaking || effects.includes("claims")));
   const [first] = ids;
   if (first === undefined) return undefined;
-  if (isClaim && exclusive.isDecided(first, "claims")) return { id: first, effect: "claims" };
-  const id = ids.find((each) => exclusive.isDecided(each, "writes"));
+  if (isClaim && exclusive.runsAtOwner(first, "claims")) return { id: first, effect: "claims" };
+  const id = ids.find((each) => exclusive.runsAtOwner(each, "writes"));
   return id === undefined ? undefined : { id, effect: "writes" };
 }
 
@@ -199,6 +199,6 @@ export function syncedBy(
   const effect = mayDelete ? "deletes" : "writes";
   return ids.filter(
     (id) =>
-      id !== target?.id && (exclusive.isDecided(id, effect) || exclusive.mayRelease(id, effect)),
+      id !== target?.id && (exclusive.runsAtOwner(id, effect) || exclusive.mayRelease(id, effect)),
   );
 }

@@ -96,7 +96,7 @@ export class Transaction {
     }
     // A write that was answered before WATCH must not make EXEC fail at the owner.
     const effect = this.#ids.size === 1 ? "claims" : "reads";
-    const decided = added.filter((id) => keyspace.exclusive.isDecided(id, effect));
+    const decided = added.filter((id) => keyspace.exclusive.runsAtOwner(id, effect));
     const start = (): Outcome =>
       keyspace.exclusively(this.#connection, added, this.#watchAll(added));
     return keyspace.exclusive.syncWithOwners(decided)?.then(start) ?? start();

@@ -9,7 +9,7 @@ import { reviewTomcat } from "../install/review.js";
 import { compiledPagesOf, defaultName, findApplication, isRootsChoice } from "./application.js";
 import { layoutOf } from "../release/layout.js";
 import { warOf, write } from "../release/model-tomcat.suite.js";
-import { fileOfDoomedVersion } from "../release/release-files.js";
+import { fileAtRiskInOldVersion } from "../release/release-files.js";
 import type { RunningTomcat } from "./running-tomcat.js";
 import { unpackAll } from "../release/war.js";
 
@@ -110,7 +110,7 @@ test.each([
   unpackAll(`${folder}.war`, folder);
   if (name) write(join(folder, name), "by hand");
   const app = findApplication(tomcat, `${release}.war`);
-  const doomed = fileOfDoomedVersion(app, { ...userInfo(), groups: [] });
+  const doomed = fileAtRiskInOldVersion(app, { ...userInfo(), groups: [] });
   expect(doomed).toBe(isDoomed ? join(folder, name) : undefined);
 });
 

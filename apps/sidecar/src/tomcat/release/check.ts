@@ -8,9 +8,9 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import { isMeshManager } from "../local/context-xml.js";
 import { type Application, defaultName, findApplication, managerOf } from "../local/application.js";
 import { asUser } from "../local/rights.js";
-import { askSpread } from "./spread.js";
+import { askClusterState } from "./cluster-state.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
-import { runTrial, type Trial, type TrialLimits } from "./trial.js";
+import { runCheckProcess, type CheckResult, type CheckLimits } from "./check-process.js";
 import { readWar, unpackCode, type War } from "./war.js";
 
 /** A sample of this size has a 99% chance to find a fault that affects one session in 1,000. */
@@ -19,14 +19,14 @@ const SAMPLE_SESSIONS = 5_000;
 export const EXIT = { passed: 0, failed: 1, unchecked: 2 } as const;
 
 /** The flags that `check` and `deploy` share. */
-export interface CheckFlags extends TrialLimits {
+export interface CheckFlags extends CheckLimits {
   readonly tomcat?: string;
   readonly app?: string;
   readonly all?: boolean;
 }
 
 /** What the check has found. */
-export interface Checked extends Trial {
+export interface CheckReport extends CheckResult {
   /** Attributes that are not replicated. Null if no sidecar could report them. */
   readonly localAttributes: readonly string[] | null;
 }
@@ -45,12 +45,12 @@ export async function checkVerb(
       file,
       flags.app,
     );
-    const trial = await check(app, war, flags, signal);
-    const verdict = trial.affected === 0 ? "passed" : "failed";
+    const checkResult = await check(app, war, flags, signal);
+    const verdict = checkResult.affected === 0 ? "passed" : "failed";
     say(
       flags.json
-        ? JSON.stringify({ verdict, application: app.name, ...trial })
-        : report(app, trial),
+        ? JSON.stringify({ verdict, application: app.name, ...checkResult })
+        : report(app, checkResult),
     );
     process.exitCode = EXIT[verdict];
   } catch (error) {
@@ -75,7 +75,7 @@ export async function check(
   war: War,
   flags: CheckFlags,
   signal: AbortSignal,
-): Promise<Checked> {
+): Promise<CheckReport> {
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-check-"));
   try {
     if (process.getuid?.() === 0) {
@@ -90,17 +90,17 @@ export async function check(
       ...(current !== undefined && settingsOf(app, "old", current)),
     };
     if (!("new" in settings)) throw setupError("SM_RELEASE_NO_MANAGER", { app: app.name });
-    const onProgress = ({ tried, sessions }: Trial): void => {
+    const onProgress = ({ tried, sessions }: CheckResult): void => {
       if (flags.all) process.stderr.write(`Tried ${count(tried)} of ${count(sessions)} sessions\n`);
     };
-    const trial = await runTrial(app.tomcat, settings, flags, { signal, onProgress });
+    const checkResult = await runCheckProcess(app.tomcat, settings, flags, { signal, onProgress });
     // A failure here is not fatal: the report then says that local attributes are unknown.
-    const spread = await askSpread(app).catch(() => undefined);
-    const local = spread?.rows
-      .filter(({ name }) => name === spread.name)
+    const clusterState = await askClusterState(app).catch(() => undefined);
+    const local = clusterState?.rows
+      .filter(({ name }) => name === clusterState.name)
       .flatMap((row) => row.localAttributes ?? []);
     return {
-      ...trial,
+      ...checkResult,
       localAttributes: local ? [...new Set(local.map(({ name }) => name))] : null,
     };
   } finally {
@@ -144,11 +144,11 @@ function settingsOf(
 /** Formats the result for the terminal. */
 export function report(
   { name, current }: Pick<Application, "name" | "current">,
-  trial: Checked,
+  checkResult: CheckReport,
 ): string {
-  const { sessions, tried, affected, unreadable, alreadyUnreadable } = trial;
+  const { sessions, tried, affected, unreadable, alreadyUnreadable } = checkResult;
   const intro = current === undefined ? [`${name} is new to this Tomcat.`] : [];
-  const local = (trial.localAttributes ?? []).map(
+  const local = (checkResult.localAttributes ?? []).map(
     (attribute) =>
       `${attribute}: stays in one Tomcat, so its users lose it in a deploy. Tomcat's log says why; usually its class is not Serializable.`,
   );
@@ -168,12 +168,12 @@ export function report(
         `${each.attribute}: ${share(each.sessions)} are not judged, because the deployed release cannot read them either in this check: ${each.reason}`,
     ),
     ...local,
-    affected === 0 ? passedText(trial) : `${share(affected)} would lose data.`,
+    affected === 0 ? passedText(checkResult) : `${share(affected)} would lose data.`,
   ].join("\n");
 }
 
 /** The summary of a passed check, including what the check did not cover. */
-function passedText({ tried, sessions, localAttributes, alreadyUnreadable }: Checked): string {
+function passedText({ tried, sessions, localAttributes, alreadyUnreadable }: CheckReport): string {
   const unjudged = [...new Set(alreadyUnreadable.map(({ attribute }) => attribute))];
   const caveats = [
     ...(unjudged.length > 0 ? [`Not judged: ${unjudged.join(", ")}.`] : []),

@@ -7,12 +7,12 @@ import type { Contents } from "./war.js";
 const SOURCE = /\.(jsp|tag)[fx]?$/;
 
 /** Whether that user finds a file below this folder that it cannot delete. */
-export function hasStuckFile(user: User, folder: string): boolean {
+export function hasUndeletableFile(user: User, folder: string): boolean {
   try {
     const entries = asUser(user, () => readdirSync(folder, { withFileTypes: true }));
     if (entries.some((each) => each.isFile()) && !canChange(user, folder)) return true;
     return entries.some(
-      (each) => each.isDirectory() && hasStuckFile(user, join(folder, each.name)),
+      (each) => each.isDirectory() && hasUndeletableFile(user, join(folder, each.name)),
     );
   } catch {
     // Tomcat cannot serve pages from a folder that it cannot read, so they are harmless.

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { User } from "../local/rights.js";
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 const READ_BYTES = 4_096;
 
 /**
@@ -43,13 +43,13 @@ export class DeployFile {
       "error",
       onError,
     );
-    this.#timer = setInterval(() => this.#answer(), LOOK_MS);
+    this.#timer = setInterval(() => this.#answer(), POLL_MS);
   }
 
-  write(orders: Record<string, string>): void {
+  write(instructions: Record<string, string>): void {
     writeSync(
       this.#file,
-      Object.entries(orders)
+      Object.entries(instructions)
         .map(([name, value]) => `${name}=${value}\n`)
         .join(""),
     );

@@ -7,9 +7,9 @@ import { describeStore } from "./layout.js";
 test("the copies of all deploys are counted, but not what their links lead to", () => {
   const store = join(tempFolder(), "kept");
   expect(describeStore(store)).toEqual([]);
-  for (const copy of ["shop-1", "shop-2"]) {
-    mkdirSync(join(store, copy, "uploads"), { recursive: true });
-    writeFileSync(join(store, copy, "uploads/photo"), Buffer.alloc(10_240));
+  for (const backup of ["shop-1", "shop-2"]) {
+    mkdirSync(join(store, backup, "uploads"), { recursive: true });
+    writeFileSync(join(store, backup, "uploads/photo"), Buffer.alloc(10_240));
   }
   symlinkSync(join(store, "shop-1"), join(store, "shop-2/link"));
   expect(describeStore(store).join()).toContain(

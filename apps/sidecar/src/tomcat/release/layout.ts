@@ -10,14 +10,14 @@ import {
   compiledPagesOf,
   isRootsChoice,
 } from "../local/application.js";
-import { KeptFile } from "./kept-file.js";
-import { walk } from "./own-files.js";
+import { RestorableFile } from "./restorable-file.js";
+import { walk } from "./extra-files.js";
 import type { Layout } from "./release-files.js";
 import { asRoot, asUser, canChange, openFolder } from "../local/rights.js";
 import { realOf, type RunningTomcat } from "../local/running-tomcat.js";
 import { trackedMsOf } from "./war.js";
 
-const COPIES = "session-mesh-kept";
+const BACKUPS = "session-mesh-kept";
 
 /**
  * Locates an application's files. Throws if rollback is impossible or a new WAR would be ignored.
@@ -29,9 +29,10 @@ export function layoutOf(app: Application): Layout {
   const ofWar = openFolder(user, dirname(war), isRootsChoice(app, "war"));
   if (ofWar === undefined) throw setupError("SM_RELEASE_PLACE", { file: war });
   const ofContext = openFolder(user, dirname(contextFile), false);
-  const twins = folders.length > 1 ? applicationsOf(tomcat).filter((each) => each.war === war) : [];
-  const pages = [app, ...twins].map(compiledPagesOf);
-  const tags = [app, ...twins]
+  const aliases =
+    folders.length > 1 ? applicationsOf(tomcat).filter((each) => each.war === war) : [];
+  const pages = [app, ...aliases].map(compiledPagesOf);
+  const tags = [app, ...aliases]
     .flatMap((each) => each.facts?.compiledTags ?? [])
     .filter((folder) => !pages.some((each) => folder.startsWith(`${each}/`)));
   return {
@@ -39,9 +40,9 @@ export function layoutOf(app: Application): Layout {
     compiledPages: [...new Set([...pages, ...tags])],
     fileName,
     folders,
-    war: new KeptFile(war, ofWar),
-    context: ofContext === undefined ? undefined : new KeptFile(contextFile, ofContext),
-    newCopy: () => newCopy(app),
+    war: new RestorableFile(war, ofWar),
+    context: ofContext === undefined ? undefined : new RestorableFile(contextFile, ofContext),
+    newBackupFolder: () => newBackupFolder(app),
   };
 }
 
@@ -54,21 +55,21 @@ function foldersOf({ folder: directory, war, appBase, fileName }: Application): 
     throw setupError("SM_RELEASE_NOT_UNPACKED", { directory, war });
   }
   // A Context in server.xml can have Tomcat unpack one WAR under two names.
-  const twins = [join(appBase, fileName), war.replace(/\.war$/i, "")].filter(
+  const aliases = [join(appBase, fileName), war.replace(/\.war$/i, "")].filter(
     (each) => isInAppBase(each) && trackedMsOf(each) !== undefined,
   );
-  return [...new Set([directory, ...twins].map(realOf))];
+  return [...new Set([directory, ...aliases].map(realOf))];
 }
 
 /** The folder that holds all backups. It is outside every appBase, so Tomcat does not serve it. */
 function storeOf(tomcat: RunningTomcat): string {
   const { base, launch: user } = tomcat;
   const isServed = appBasesOf(tomcat).some((each) => `${base}/`.startsWith(`${realOf(each)}/`));
-  return isServed ? `/var/lib/${COPIES}-${user.uid}` : join(base, COPIES);
+  return isServed ? `/var/lib/${BACKUPS}-${user.uid}` : join(base, BACKUPS);
 }
 
 /** Describes the number and size of all backups, if there are any. Never throws. */
-export function keptNote({ tomcat }: Application): string[] {
+export function backupSummary({ tomcat }: Application): string[] {
   try {
     const store = storeOf(tomcat);
     return asUser(tomcat.launch, () => describeStore(store));
@@ -78,19 +79,19 @@ export function keptNote({ tomcat }: Application): string[] {
 }
 
 export function describeStore(store: string): string[] {
-  let [copies, bytes] = [0, 0];
+  let [backups, bytes] = [0, 0];
   for (const [name, stats] of walk(store)) {
-    if (!name.includes("/")) copies += 1;
+    if (!name.includes("/")) backups += 1;
     if (stats.isFile()) bytes += stats.size;
   }
-  if (copies === 0) return [];
+  if (backups === 0) return [];
   return [
-    `${store} keeps ${copies} ${copies === 1 ? "copy" : "copies"} from deploys, with ${size(bytes)} in all. Delete those that you no longer need.`,
+    `${store} keeps ${backups} ${backups === 1 ? "copy" : "copies"} from deploys, with ${size(bytes)} in all. Delete those that you no longer need.`,
   ];
 }
 
 /** Creates an empty backup folder. Call it as Tomcat's user. */
-function newCopy({ tomcat, fileName }: Application): string {
+function newBackupFolder({ tomcat, fileName }: Application): string {
   const user = tomcat.launch;
   const store = asRoot(() => storeOf(tomcat));
   if (canChange(user, dirname(store))) mkdirSync(store, { recursive: true, mode: 0o700 });

@@ -17,31 +17,37 @@ const HUNG_STOP_MS = 30_000;
 export function localTomcat(app: Application): Tomcat & { close(): void } {
   const { base, launch } = app.tomcat;
   const processes = processesOf(base);
-  let orders: DeployFile | undefined;
+  let instructions: DeployFile | undefined;
   return {
     appStatus: () => askAppStatus(app),
     page: (path, timeoutMs) => askPage(app, path, timeoutMs),
-    withhold(before) {
+    failHealthChecks(before) {
       const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));
       if (folder === undefined) {
         say(`Cannot write to ${app.appBase}, so the release gets users before it is tested.`);
         return false;
       }
-      orders = new DeployFile(folder, launch, ({ message }) => say(`A step failed: ${message}`));
+      instructions = new DeployFile(folder, launch, ({ message }) =>
+        say(`A step failed: ${message}`),
+      );
       const context = app.path.replace(/^\/$/, "") + app.version;
-      orders.write({ before: before ?? "", isNew: String(app.current === undefined), context });
+      instructions.write({
+        before: before ?? "",
+        isNew: String(app.current === undefined),
+        context,
+      });
       return true;
     },
     stayReady() {
-      orders?.write({ isLast: "true" });
-      return orders !== undefined;
+      instructions?.write({ isLast: "true" });
+      return instructions !== undefined;
     },
-    at: (step, work) => orders?.at(step, work),
+    at: (step, work) => instructions?.at(step, work),
     isRunning: () => processesOf(base).length > 0,
     async stop(isHung) {
       // `systemctl` blocks this process, so Tomcat must not wait for it.
-      orders?.pass("stop");
-      orders?.pass("start");
+      instructions?.pass("stop");
+      instructions?.pass("start");
       await stopTomcat(processesOf(base), isHung ? HUNG_STOP_MS : undefined);
     },
     // Capture how to start Tomcat now, because a bad release can kill its process.
@@ -49,6 +55,6 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
     errors: followLog(app.tomcat, processes.map(unitOf).find(Boolean)),
     nowMs: () => performance.now(),
     sleep: (ms) => delay(ms),
-    close: () => orders?.close(),
+    close: () => instructions?.close(),
   };
 }

@@ -70,7 +70,7 @@ export class ModelTomcat implements Tomcat {
   #mark = 0;
   #inode: number | undefined;
   #isUp = true;
-  #withheld: { mark: string | undefined } | undefined;
+  #withheld: { startId: string | undefined } | undefined;
 
   constructor(base: string) {
     this.war = join(base, "webapps/shop.war");
@@ -95,7 +95,7 @@ export class ModelTomcat implements Tomcat {
     return {
       state,
       reason: state,
-      mark: String(this.#mark),
+      startId: String(this.#mark),
       status: state === "serving" ? 200 : 503,
       findings,
     };
@@ -111,8 +111,8 @@ export class ModelTomcat implements Tomcat {
     return { status: ageMs < Number(seconds) * 1_000 ? Number(status) : 200 };
   }
 
-  withhold(mark: string | undefined): boolean {
-    this.#withheld = { mark };
+  failHealthChecks(startId: string | undefined): boolean {
+    this.#withheld = { startId };
     return true;
   }
 
@@ -166,7 +166,7 @@ export class ModelTomcat implements Tomcat {
   async sleep(ms: number): Promise<void> {
     this.#nowMs += ms;
     const state = this.#state();
-    const isWithheld = this.#withheld && this.#withheld.mark !== String(this.#mark);
+    const isWithheld = this.#withheld && this.#withheld.startId !== String(this.#mark);
     if (state === "serving" && !isWithheld) this.offered.add(String(this.release));
     if (this.#nowMs % NOTICE_MS >= ms || state === "silent" || state === "starting") return;
     if (statSync(this.war, { throwIfNoEntry: false })?.ino === this.#inode) return;

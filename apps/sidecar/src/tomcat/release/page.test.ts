@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type PageAnswer, judgePage, pathOfPage, visit } from "./page.js";
+import { type PageAnswer, judgePage, pathOfPage, fetchPage } from "./page.js";
 
 type Given = number | PageAnswer;
 
@@ -74,7 +74,7 @@ test.each<[string, Record<string, number | string>, PageAnswer]>([
   ["a circle", { "a /shop/": "home", "a /shop/home": "home" }, via(302)],
 ])("a visit handles a redirect to %s", async (_, pages, expected) => {
   const app = { connectors: ["a", "b"], host: "localhost", path: "/shop" };
-  const answer = await visit(app, "/shop", async ({ connector, site = "" }, path) => {
+  const answer = await fetchPage(app, "/shop", async ({ connector, site = "" }, path) => {
     const page = path === "/shop" ? "/shop/" : pages[`${connector} ${site}${path}`];
     return typeof page === "string" ? { status: 302, location: page } : { status: page };
   });

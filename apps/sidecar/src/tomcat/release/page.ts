@@ -39,7 +39,7 @@ export function pathOfPage(appPath: string, given = ""): string {
 }
 
 /** Whether a status shows a working application. 401 and 403 do: the page only needs a login. */
-const isAnswer = (status: number | undefined): boolean =>
+const isWorkingStatus = (status: number | undefined): boolean =>
   status !== undefined && (status < 400 || status === 401 || status === 403);
 
 /** Whether the request got a server error or no response. */
@@ -48,7 +48,7 @@ export const isError = (status: number | undefined): boolean =>
 
 /** Whether the answer shows a working page. */
 export const works = (answer: PageAnswer | undefined): boolean =>
-  answer !== undefined && !answer.wantsHttps && isAnswer(answer.status);
+  answer !== undefined && !answer.wantsHttps && isWorkingStatus(answer.status);
 
 const textOf = (path: string, status: number | undefined): string =>
   status === undefined ? `${path} does not answer` : `${path} answers ${status}`;
@@ -63,34 +63,35 @@ export function judgePage(
     const kind = isNamed && !isForced ? "fails" : "unproven";
     return { kind, status, text: `${path} only redirects to https` };
   }
-  if (target && !isAnswer(target.status)) {
+  if (target && !isWorkingStatus(target.status)) {
     const last = (before?.target ?? before)?.status;
     const isWorse =
-      (works(before) && isAnswer(last)) || (isError(target.status) && last !== target.status);
+      (works(before) && isWorkingStatus(last)) ||
+      (isError(target.status) && last !== target.status);
     const text = `${path} redirects, and ${textOf(target.path, target.status)}`;
     return { kind: isWorse ? "fails" : "unproven", status: target.status, text };
   }
   const seen = { status, text: textOf(path, status) };
   if (isNamed) return { kind: status !== undefined && status < 400 ? "works" : "fails", ...seen };
-  if (isAnswer(status)) return { kind: "works", ...seen };
+  if (isWorkingStatus(status)) return { kind: "works", ...seen };
   const isNewError = isError(status) && (!before || before.status !== status);
-  const hadPage = isAnswer(before?.status);
+  const hadPage = isWorkingStatus(before?.status);
   return { kind: hadPage || isNewError ? "fails" : "unproven", ...seen };
 }
 
 /** Where to send a request. With `site`, it imitates a TLS-terminating proxy for that host name. */
-export interface Way {
+export interface Endpoint {
   readonly connector: string;
   readonly site?: string;
 }
 
 /** One GET. */
 export type Get = (
-  way: Way,
+  endpoint: Endpoint,
   path: string,
 ) => Promise<{ status: number | undefined; location?: string | undefined }>;
 
-interface Visited {
+interface TargetApplication {
   readonly connectors: readonly string[];
   readonly host: string;
   /** The application's context path. */
@@ -100,15 +101,19 @@ interface Visited {
 /**
  * Requests a page as a user behind the proxy would. Follows redirects only within the application.
  */
-export async function visit(app: Visited, page: string, get: Get): Promise<PageAnswer> {
+export async function fetchPage(
+  app: TargetApplication,
+  page: string,
+  get: Get,
+): Promise<PageAnswer> {
   const root = pathOfPage(app.path);
   const untried = [...app.connectors];
-  let way: Way = { connector: untried[0] ?? "" };
+  let endpoint: Endpoint = { connector: untried[0] ?? "" };
   let first: PageAnswer | undefined;
   for (let path = page, redirects = 0; ;) {
-    const { status, location = "" } = await get(way, path);
+    const { status, location = "" } = await get(endpoint, path);
     const answer = first ? { ...first, target: { path, status } } : { status };
-    const from = new URL(`http://${way.site ?? app.host}${path}`);
+    const from = new URL(`http://${endpoint.site ?? app.host}${path}`);
     const isRedirect = status !== undefined && status >= 300 && status < 400 && location !== "";
     if (!isRedirect || !URL.canParse(location, from.href)) return answer;
     const to = new URL(location, from);
@@ -117,7 +122,7 @@ export async function visit(app: Visited, page: string, get: Get): Promise<PageA
     if (to.protocol === "https:" && isSamePage) {
       const connector = untried.shift();
       if (connector === undefined) return first ?? { status, wantsHttps: true };
-      way = { connector, site: to.hostname };
+      endpoint = { connector, site: to.hostname };
       continue;
     }
     const isInside = to.hostname === from.hostname && to.pathname.startsWith(root);

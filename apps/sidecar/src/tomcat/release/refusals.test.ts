@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Checked, report } from "./check.js";
+import { type CheckReport, report } from "./check.js";
 import type { AppStatus } from "./probe.js";
 import { refuseImpossible, refuseRisky, type Risks } from "./refusals.js";
 
@@ -17,14 +17,14 @@ const HTTPS = { status: 302, wantsHttps: true };
 
 test.each<[Partial<Risks>, string]>([
   [{}, "none"],
-  [{ trial: undefined }, "REFUSED"],
-  [{ trial: { affected: 1 } }, "REFUSED"],
+  [{ checkResult: undefined }, "REFUSED"],
+  [{ checkResult: { affected: 1 } }, "REFUSED"],
   [{ page: { ...page, before: HTTPS } }, "HTTPS"],
   [{ page: { ...page, before: HTTPS, isNamed: false } }, "none"],
   [{ page: { ...page, before: { status: 500 } } }, "none"],
   [{ page: { ...page, before: undefined } }, "none"],
 ])("the refusal for %o is %s, and none with --force", (given, refusal) => {
-  const risks = { page, trial: { affected: 0 }, ...given };
+  const risks = { page, checkResult: { affected: 0 }, ...given };
   expect([false, true].map((force) => refusalOf(() => refuseRisky(risks, { force })))).toEqual([
     refusal,
     "none",
@@ -51,7 +51,7 @@ test.each<[Partial<AppStatus & { isWatched: boolean; hasLaterVersion: boolean }>
   expect([refusal(false), refusal(true)]).toEqual(refusals);
 });
 
-test.each<[Partial<Checked>, RegExp]>([
+test.each<[Partial<CheckReport>, RegExp]>([
   [{}, /^No session would lose data/],
   [{ sessions: 9 }, /^No session of the sample/],
   [{ affected: 1 }, /^1 of 2 sessions would lose/],
@@ -63,7 +63,7 @@ test.each<[Partial<Checked>, RegExp]>([
     /^The release loses none .* Not judged: cart\.$/,
   ],
 ])("the check's last line for %j is %s", (given, line) => {
-  const trial = {
+  const checkResult = {
     sessions: 2,
     tried: 2,
     affected: 0,
@@ -72,5 +72,7 @@ test.each<[Partial<Checked>, RegExp]>([
     localAttributes: [],
     ...given,
   };
-  expect(report({ name: "/shop", current: "shop.war" }, trial).split("\n").at(-1)).toMatch(line);
+  expect(report({ name: "/shop", current: "shop.war" }, checkResult).split("\n").at(-1)).toMatch(
+    line,
+  );
 });

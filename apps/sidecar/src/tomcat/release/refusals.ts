@@ -4,7 +4,7 @@ import type { Application } from "../local/application.js";
 import type { Page } from "./page.js";
 import type { AppStatus } from "./probe.js";
 import type { RolloutFlags } from "./rollout.js";
-import type { Trial } from "./trial.js";
+import type { CheckResult } from "./check-process.js";
 
 type RefusalFlags = Pick<RolloutFlags, "restart" | "force">;
 
@@ -33,13 +33,13 @@ export function refuseImpossible(
 export interface Risks {
   readonly page: Page;
   /** Undefined if the release could not be checked. */
-  readonly trial: Pick<Trial, "affected"> | undefined;
+  readonly checkResult: Pick<CheckResult, "affected"> | undefined;
 }
 
-export function refuseRisky({ page, trial }: Risks, { force }: RefusalFlags): void {
+export function refuseRisky({ page, checkResult }: Risks, { force }: RefusalFlags): void {
   if (force) return;
-  if (!trial) throw setupError("SM_RELEASE_REFUSED", { reason: "it could not be checked" });
-  if (trial.affected > 0)
+  if (!checkResult) throw setupError("SM_RELEASE_REFUSED", { reason: "it could not be checked" });
+  if (checkResult.affected > 0)
     throw setupError("SM_RELEASE_REFUSED", { reason: "users would lose data" });
   if (page.isNamed && page.before?.wantsHttps)
     throw setupError("SM_RELEASE_HTTPS", { path: page.path });

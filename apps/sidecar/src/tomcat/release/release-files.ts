@@ -4,9 +4,9 @@ import { basename } from "node:path";
 import { accessOf } from "../../host/changes.js";
 import { SetupError } from "../../host/setup-error.js";
 import type { Application } from "../local/application.js";
-import { changesPages, emptyFolder, hasStuckFile } from "./compiled-pages.js";
-import type { KeptFile } from "./kept-file.js";
-import { firstOwnFile } from "./own-files.js";
+import { changesPages, emptyFolder, hasUndeletableFile } from "./compiled-pages.js";
+import type { RestorableFile } from "./restorable-file.js";
+import { firstExtraFile } from "./extra-files.js";
 import { asUser, type User } from "../local/rights.js";
 import { UnpackedFolder } from "./unpacked-folder.js";
 import { type Contents, contentsOf, readWar, type War } from "./war.js";
@@ -16,18 +16,18 @@ export interface Layout {
   readonly user: User;
   /** Such as `shop` or `ROOT`. */
   readonly fileName: string;
-  readonly war: KeptFile;
+  readonly war: RestorableFile;
   /** The context file. Undefined if Tomcat cannot delete it, so that it needs no backup. */
-  readonly context: KeptFile | undefined;
+  readonly context: RestorableFile | undefined;
   readonly folders: readonly string[];
   /** The folders of its compiled JSPs. */
   readonly compiledPages: readonly string[];
-  newCopy(): string;
+  newBackupFolder(): string;
 }
 
 /** The WAR, the context file and the unpacked folders of one application. */
 export class ReleaseFiles {
-  readonly war: KeptFile;
+  readonly war: RestorableFile;
   readonly isResumed: boolean;
   readonly #layout: Layout;
   readonly #release: War;
@@ -35,11 +35,11 @@ export class ReleaseFiles {
   readonly #folders: UnpackedFolder[];
   readonly #oldContents: Contents[];
   readonly #pageWarnings = new Set<string>();
-  #isPutBackDue = false;
+  #isRestorePending = false;
 
   /** `isResumed` means that an interrupted deploy has left a backup of the last good release. */
   constructor(layout: Layout, release: War, isResumed: boolean) {
-    const { user, war, folders, newCopy } = layout;
+    const { user, war, folders, newBackupFolder } = layout;
     this.war = war;
     this.#layout = layout;
     this.#release = release;
@@ -47,24 +47,24 @@ export class ReleaseFiles {
     const old = asUser(user, () => [...(isResumed ? [war.old] : []), war.path].flatMap(ifReadable));
     this.#isSameRelease = old[0]?.bytes.equals(release.bytes) === true;
     this.#oldContents = old.map(({ contents }) => contents);
-    const setting = {
+    const options = {
       user,
       war: war.path,
       resumedWar: isResumed ? war.old : undefined,
       oldContents: this.#oldContents,
       newContents: () => contentsOf(release),
-      newCopy,
+      newBackupFolder,
     };
-    this.#folders = folders.map((path) => new UnpackedFolder(path, setting));
+    this.#folders = folders.map((path) => new UnpackedFolder(path, options));
   }
 
   /** Backs up the files that did not come from the WAR. Throws if a deploy could lose any. */
-  copyOwnFiles(): void {
+  backUpExtraFiles(): void {
     for (const each of this.#folders) each.prepare();
   }
 
-  hasOwnFiles(): boolean {
-    return this.#folders.some((each) => each.hasOwnFiles());
+  hasExtraFiles(): boolean {
+    return this.#folders.some((each) => each.hasExtraFiles());
   }
 
   /** Writes the new WAR under a hidden name, and backs up the old one. Tomcat notices neither. */
@@ -74,25 +74,25 @@ export class ReleaseFiles {
       this.#release.bytes,
       existsSync(war.path) ? accessOf(war.path) : { ...user, mode: 0o640 },
     );
-    for (const each of this.#folders) each.listCopies();
+    for (const each of this.#folders) each.recordBackups();
     if (this.isResumed) return;
     // An interrupted deploy's release is serving, so finish that deploy's cleanup first.
-    if (war.isKept() && war.isChanged()) war.retire();
-    war.keep();
-    context?.keep();
+    if (war.hasBackup() && war.isChanged()) war.archiveBackup();
+    war.backUp();
+    context?.backUp();
   }
 
   /**
    * Takes the final backup. Call it after the application stops, before Tomcat deletes its folder.
    */
-  vacate(): void {
-    this.#isPutBackDue = true;
-    for (const each of this.#folders) each.vacate();
+  prepareForDeletion(): void {
+    this.#isRestorePending = true;
+    for (const each of this.#folders) each.prepareForDeletion();
   }
 
   /** Backs up and deletes the unpacked folders. Call it while Tomcat is stopped. */
   removeFolders(): void {
-    this.vacate();
+    this.prepareForDeletion();
     for (const each of this.#folders) each.remove();
     this.removeCompiledPages();
   }
@@ -119,7 +119,7 @@ export class ReleaseFiles {
     const { user, compiledPages } = this.#layout;
     return compiledPages.find(
       (each) =>
-        hasStuckFile(user, each) &&
+        hasUndeletableFile(user, each) &&
         this.#oldContents.some((old) => changesPages(old, contentsOf(this.#release))),
     );
   }
@@ -138,46 +138,46 @@ export class ReleaseFiles {
   /** Whether a rollback in a running Tomcat could delete the context file with the release. */
   risksContext(): boolean {
     const { war, context } = this.#layout;
-    return context?.isKept() === true && (!war.isKept() || context.isChanged());
+    return context?.hasBackup() === true && (!war.hasBackup() || context.isChanged());
   }
 
   /** Restores the old WAR and context file. Returns a message for the operator. */
   restore(): string {
     const { war, context } = this.#layout;
-    const done = war.isKept() ? `Put the old ${war.path} back` : `Removed ${war.path}`;
+    const done = war.hasBackup() ? `Put the old ${war.path} back` : `Removed ${war.path}`;
     war.restore();
     context?.restore();
     return done;
   }
 
   /** Restores the unpacked folders. Call it after `restore`, before the application starts. */
-  putBack(): void {
+  restoreContents(): void {
     this.removeCompiledPages();
-    for (const each of this.#folders) each.putBack();
-    this.#isPutBackDue = false;
+    for (const each of this.#folders) each.restoreContents();
+    this.#isRestorePending = false;
   }
 
-  lacksOwnFiles(): boolean {
-    return this.#isPutBackDue && this.hasOwnFiles();
+  lacksExtraFiles(): boolean {
+    return this.#isRestorePending && this.hasExtraFiles();
   }
 
   /** Ends a deploy that has succeeded. Returns what the administrator should know. */
   commit(): string[] {
     const { war, context, fileName } = this.#layout;
-    context?.forget();
-    for (const each of this.#folders) each.unlistCopies();
-    const lines = this.hasOwnFiles()
+    context?.discardBackup();
+    for (const each of this.#folders) each.clearBackupList();
+    const lines = this.hasExtraFiles()
       ? ["The new release does not have the files of that copy."]
       : [];
-    if (!war.isKept()) return lines;
+    if (!war.hasBackup()) return lines;
     // A versioned name such as shop-1.2.war implies fixed content, so keep the original.
     if (basename(war.path) !== `${fileName}.war` && !this.#isSameRelease) {
       lines.push(
         `${war.path} now has other content. Its first content is in ${war.keepOriginal()}`,
       );
     }
-    if (this.#isSameRelease && existsSync(war.previous)) war.forget();
-    else war.retire();
+    if (this.#isSameRelease && existsSync(war.previous)) war.discardBackup();
+    else war.archiveBackup();
     return lines;
   }
 
@@ -191,14 +191,14 @@ export class ReleaseFiles {
  * Finds a file, such as an upload, that would be lost when Tomcat undeploys the older parallel
  * version. That happens long after this command ends, so a backup could miss later uploads.
  */
-export function fileOfDoomedVersion(
+export function fileAtRiskInOldVersion(
   { current, war, deletesOldVersions }: Pick<Application, "current" | "war" | "deletesOldVersions">,
   user: User,
 ): string | undefined {
   if (!deletesOldVersions || current === undefined || current === war) return undefined;
   const folder = current.replace(/\.war$/, "");
   return asUser(user, () =>
-    firstOwnFile(
+    firstExtraFile(
       folder,
       ifReadable(`${folder}.war`).map(({ contents }) => contents),
     ),

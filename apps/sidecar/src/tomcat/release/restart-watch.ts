@@ -6,7 +6,7 @@ import { say } from "../../host/changes.js";
 import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../local/processes.js";
 import { type Application, applicationsOf } from "../local/application.js";
-import { awaitComeback, hasStarted, type AppObservation } from "./comeback.js";
+import { awaitRecovery, hasStarted, type AppObservation } from "./recovery.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
 import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { WAIT_SECONDS } from "./rollout.js";
@@ -51,13 +51,13 @@ async function watchRestart(
   try {
     const { tomcat, apps } = await findApplications(base, verb);
     // Without an HTTP Connector, the only source is the Manager's reports to the sidecar.
-    const unheard = new Set(keepsRoute ? apps.filter(lacksHttp).map(nameOf) : []);
+    const withoutHttp = new Set(keepsRoute ? apps.filter(lacksHttp).map(nameOf) : []);
     const observe = (
       app: Application,
       timeoutMs: number,
       sinceMs: number,
     ): Promise<AppObservation> =>
-      unheard.has(nameOf(app)) ? hear(app, sinceMs) : see(app, timeoutMs);
+      withoutHttp.has(nameOf(app)) ? observeBySidecar(app, sinceMs) : observeByHttp(app, timeoutMs);
     const before = await byName(apps, (app) => observe(app, OLD_PAGE_MS, 0));
     for (const [name, { appStatus }] of before) {
       const isUnused = appStatus.state === "missing" || appStatus.findings?.includes("superseded");
@@ -68,15 +68,15 @@ async function watchRestart(
     const errors = followLog(tomcat, unit);
     const log = join(base, "logs") + (unit ? ` and \`journalctl -u ${unit}\`` : "");
     const stoppedAtMs = Date.now();
-    const look = async (names: readonly string[], timeoutMs: number) => {
+    const poll = async (names: readonly string[], timeoutMs: number) => {
       // A restart can change the Connectors. Finding them fails if Tomcat has ended.
       const now = await findRunningTomcat(base, verb).catch(() => undefined);
       const awaited = now && applicationsOf(now).filter((app) => names.includes(nameOf(app)));
       return awaited && byName(awaited, (app) => observe(app, timeoutMs, stoppedAtMs));
     };
     const nowMs = (): number => performance.now();
-    const restarted = { look, keepsRoute, log, errors, progress, say, sleep, nowMs };
-    return () => awaitComeback(restarted, before, seconds);
+    const restarted = { poll, keepsRoute, log, errors, progress, say, sleep, nowMs };
+    return () => awaitRecovery(restarted, before, seconds);
   } catch (error) {
     return cannotTell((error as Error).message);
   }
@@ -108,15 +108,16 @@ async function byName(
   );
 }
 
-const unseen = (app: Application, appStatus: AppStatus): AppObservation => ({
+const withoutPage = (app: Application, appStatus: AppStatus): AppObservation => ({
   appStatus,
   isMapped: false,
   path: pathOfPage(app.path),
 });
 
-async function see(app: Application, timeoutMs: number): Promise<AppObservation> {
-  if (lacksHttp(app)) return unseen(app, { state: "silent", reason: "no HTTP Connector is known" });
-  const seen = unseen(app, await askAppStatus(app));
+async function observeByHttp(app: Application, timeoutMs: number): Promise<AppObservation> {
+  if (lacksHttp(app))
+    return withoutPage(app, { state: "silent", reason: "no HTTP Connector is known" });
+  const seen = withoutPage(app, await askAppStatus(app));
   const { state, status } = seen.appStatus;
   if (state !== "serving" && state !== "unknown") return seen;
   if (app.path !== "/") {
@@ -136,16 +137,17 @@ async function see(app: Application, timeoutMs: number): Promise<AppObservation>
  * Reads an application's state from the sidecar. Ignores states from before `sinceMs`, because a
  * killed Tomcat leaves its last report behind.
  */
-async function hear(app: Application, sinceMs: number): Promise<AppObservation> {
+async function observeBySidecar(app: Application, sinceMs: number): Promise<AppObservation> {
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   const states = nodes
     .flatMap(({ report }) => report.applications ?? [])
     .filter((each) => each.name === app.facts?.name && each.tomcat === app.facts.tomcat)
     .filter((each) => each.sinceMs >= sinceMs && each.supersededBy === undefined)
     .map(({ state }) => state);
-  if (states.includes("serving")) return unseen(app, { state: "serving", status: 200, reason: "" });
+  if (states.includes("serving"))
+    return withoutPage(app, { state: "serving", status: 200, reason: "" });
   if (states.length > 0 && states.every((state) => state === "failed"))
-    return unseen(app, { state: "failed", reason: "the application failed to start" });
+    return withoutPage(app, { state: "failed", reason: "the application failed to start" });
   const reason = "it has no HTTP Connector, and does not report that it serves";
-  return unseen(app, { state: "silent", reason });
+  return withoutPage(app, { state: "silent", reason });
 }

@@ -17,16 +17,16 @@ import {
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { KeptFile } from "./kept-file.js";
+import { RestorableFile } from "./restorable-file.js";
 import { ModelTomcat, warOf, write } from "./model-tomcat.suite.js";
-import { requireRoom } from "./own-files.js";
+import { requireDiskSpace } from "./extra-files.js";
 import { ReleaseFiles } from "./release-files.js";
 import { type Plan, Rollout, type RolloutFlags } from "./rollout.js";
 
 type Options = Partial<RolloutFlags & Plan & { fileName: string; isResumed: boolean }>;
 
 const textOf = (...path: string[]): string => readFileSync(join(...path), "utf8");
-const kept = (path: string): KeptFile => new KeptFile(path, dirname(path));
+const kept = (path: string): RestorableFile => new RestorableFile(path, dirname(path));
 
 function machineWith(old: string | undefined, parent = tmpdir()) {
   const base = mkdtempSync(join(parent, "rollout-"));
@@ -37,14 +37,14 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
   if (old) write(tomcat.war, warOf(old));
   tomcat.start();
   const war = kept(tomcat.war);
-  const newCopy = vi.fn(() => mkdtempSync(join(base, "copy-")));
+  const newBackupFolder = vi.fn(() => mkdtempSync(join(base, "copy-")));
   const layout = {
     user: { ...userInfo(), groups: [] },
     war,
     context: kept(tomcat.contextFile),
     folders: [tomcat.folder],
     compiledPages: [dirname(tomcat.compiledPage)],
-    newCopy,
+    newBackupFolder,
   };
   /** Returns all output. */
   const deploy = async (name: string, options: Options = {}): Promise<string> => {
@@ -56,8 +56,8 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
     const plan = {
       app: "/shop",
       page,
-      holdsUsers: true,
-      meetsUsers: false,
+      holdsRequests: true,
+      isExposedToUsers: false,
       lastStartMs: 0,
       beforeChange: async () => {},
       askIsLast: async () => false,
@@ -70,7 +70,7 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
       .catch((error: Error) => lines.push(error.message));
     return lines.join("\n");
   };
-  return { base, layout, tomcat, war, newCopy, deploy };
+  return { base, layout, tomcat, war, newBackupFolder, deploy };
 }
 
 const SERVES = /The new release of \/shop serves\.$/;
@@ -109,7 +109,7 @@ describe.each([false, true])("with restart: %s", (restart) => {
     ["throws", "500", {}, /SM_RELEASE_DOWN/, "throws", 20],
     ["old", "500", { rollback: false }, /\.shop\.war\.old.*SM_RELEASE_LEFT/s, "500", 20],
   ])("from %s to %s with %j says %s", async (old, release, options, output, runs, secondsMax) => {
-    const { tomcat, war, newCopy, deploy } = machineWith(old);
+    const { tomcat, war, newBackupFolder, deploy } = machineWith(old);
     expect(await deploy(release, { ...options, restart })).toMatch(output);
     expect(tomcat.release).toBe(runs);
     if (runs) expect(textOf(tomcat.compiledPage)).toBe(runs);
@@ -117,7 +117,7 @@ describe.each([false, true])("with restart: %s", (restart) => {
     expect([...tomcat.offered]).not.toContain(release);
     expect(textOf(tomcat.contextFile)).toBe("<Context/>");
     expect(existsSync(war.old)).toBe(options.rollback === false);
-    expect(newCopy).not.toHaveBeenCalled();
+    expect(newBackupFolder).not.toHaveBeenCalled();
   });
 
   test.each([
@@ -153,10 +153,10 @@ describe.each([false, true])("with restart: %s", (restart) => {
       if (tomcat.release === "old") write(join(folder, "uploads/größe"), "whole");
     };
     const output = await deploy(release, { restart });
-    const [, copy = ""] = /A copy of them is in (.*)/.exec(output) ?? [];
-    expect(readdirSync(copy)).toEqual(["WEB-INF", "empty", "media", "uploads"]);
+    const [, backup = ""] = /A copy of them is in (.*)/.exec(output) ?? [];
+    expect(readdirSync(backup)).toEqual(["WEB-INF", "empty", "media", "uploads"]);
     expect(textOf(base, "outside/photo")).toBe("photo");
-    for (const place of release === "new" ? [copy] : [copy, folder]) {
+    for (const place of release === "new" ? [backup] : [backup, folder]) {
       expect(["uploads/to-old", "uploads/größe"].map((name) => textOf(place, name))).toEqual([
         "last",
         "whole",
@@ -187,12 +187,12 @@ test.each([false, true])(
 test("a refusal after the copy of uploads names the copy, and leaves the old release", async () => {
   const { tomcat, war, deploy } = machineWith("old");
   write(join(tomcat.folder, "uploads/photo"), "photo");
-  const beforeChange = async (hasOwnFiles: boolean): Promise<void> => {
-    if (hasOwnFiles) throw new Error("another deploy has begun");
+  const beforeChange = async (hasExtraFiles: boolean): Promise<void> => {
+    if (hasExtraFiles) throw new Error("another deploy has begun");
   };
   const output = await deploy("new", { beforeChange });
   expect(output).toMatch(/A copy of them is in .*\nanother deploy has begun$/);
-  expect([tomcat.release, war.isKept()]).toEqual(["old", false]);
+  expect([tomcat.release, war.hasBackup()]).toEqual(["old", false]);
   expect(textOf(tomcat.folder, "uploads/photo")).toBe("photo");
 });
 
@@ -231,7 +231,7 @@ test("a deploy is not called undone if the files did not come back", async () =>
   expect(await deploy("throws")).toContain("SM_RELEASE_FILES_MISSING");
 });
 
-test("with a jar of 0.9, own files need a restart", async () => {
+test("with a jar of 0.9, files that are not from the WAR need a restart", async () => {
   const { tomcat, deploy } = machineWith("old");
   tomcat.hasOldJar = true;
   expect(await deploy("new")).toMatch(SERVES);
@@ -242,9 +242,9 @@ test("with a jar of 0.9, own files need a restart", async () => {
 });
 
 test("without room for the copy it refuses, or moves the folder aside if that is too late", async () => {
-  const { base, tomcat, newCopy, deploy } = machineWith("old");
+  const { base, tomcat, newBackupFolder, deploy } = machineWith("old");
   const { blocks, bsize } = statfsSync(base);
-  newCopy.mockImplementation(() => (requireRoom(base, 2 * blocks * bsize), base));
+  newBackupFolder.mockImplementation(() => (requireDiskSpace(base, 2 * blocks * bsize), base));
   tomcat.onLastRequest = () => write(join(tomcat.folder, "upload"), "late");
   const [, aside = ""] = /are only in (.*?), because/.exec(await deploy("new")) ?? [];
   expect(textOf(aside, "upload")).toBe("late");
@@ -256,7 +256,7 @@ test("without room for the copy it refuses, or moves the folder aside if that is
 test.each<[string, Options, RegExp]>([
   ["new", { lastStartMs: 70_000 }, /^The last start took 70 s.*--restart.*\nReplaced/],
   ["slow", {}, /^Replaced.*\nThe start has already taken 10 s.*--restart.*\nThe new/],
-  ["slow", { lastStartMs: 70_000, holdsUsers: false }, /^Replaced.*\nThe new/],
+  ["slow", { lastStartMs: 70_000, holdsRequests: false }, /^Replaced.*\nThe new/],
   ["new", { lastStartMs: 3_000 }, /^Replaced.*\nThe new/],
 ])(
   "a start of %s with %j gets a warning only if users wait long",
@@ -280,7 +280,7 @@ test.each([
 });
 
 test("a slow start on the last Tomcat gets a warning that does not advise a restart", async () => {
-  const options = { holdsUsers: false, askIsLast: async () => true };
+  const options = { holdsRequests: false, askIsLast: async () => true };
   const output = await machineWith("old").deploy("slow", options);
   expect(output).toContain("The start has already taken 10 s.");
   expect(output).not.toContain("--restart");
@@ -308,7 +308,7 @@ test("parallel versions keep one previous WAR, which outlasts its version", () =
   for (const version of [1, 2]) {
     const name = `shop##${version}.war`;
     write(join(base, "webapps", name), name);
-    kept(join(base, `webapps/shop##${version + 1}.war`)).succeed(name);
+    kept(join(base, `webapps/shop##${version + 1}.war`)).keepAsPrevious(name);
     rmSync(join(base, "webapps", name));
   }
   expect(readdirSync(join(base, "webapps"))).toEqual([".shop.war.previous"]);
@@ -345,12 +345,12 @@ test.each([false, true])(
 test.each([false, true])(
   "a success names an unfinished copy once (resumed: %s)",
   async (isResumed) => {
-    const { tomcat, newCopy, deploy } = machineWith("good");
+    const { tomcat, newBackupFolder, deploy } = machineWith("good");
     write(join(tomcat.folder, "upload"), "");
     await deploy("500", { rollback: false });
-    const copy = newCopy.mock.results[0]?.value;
-    expect(await deploy("new", { isResumed })).toContain(copy);
-    expect(await deploy("third")).not.toContain(copy);
+    const backup = newBackupFolder.mock.results[0]?.value;
+    expect(await deploy("new", { isResumed })).toContain(backup);
+    expect(await deploy("third")).not.toContain(backup);
   },
 );
 
@@ -365,7 +365,7 @@ test.each([
 
 test.each<[string, string, Options, boolean]>([
   ["500", "on the last Tomcat", { askIsLast: async () => true }, true],
-  ["500", "without health checks", { meetsUsers: true }, true],
+  ["500", "without health checks", { isExposedToUsers: true }, true],
   ["500", "behind failing health checks", {}, false],
   ["throws", "on the last Tomcat", { askIsLast: async () => true }, false],
   ["new", "on the last Tomcat", { askIsLast: async () => true }, false],

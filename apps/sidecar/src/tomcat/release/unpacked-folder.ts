@@ -2,12 +2,12 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { readCopyList, writeCopyList } from "./copy-list.js";
-import { OwnFiles, pathIn, putCopyBack, walk } from "./own-files.js";
+import { readBackupList, writeBackupList } from "./backup-list.js";
+import { ExtraFiles, pathIn, restoreBackup, walk } from "./extra-files.js";
 import { asUser, canChange, type User } from "../local/rights.js";
 import { type Contents, isUnpackedFrom, trackedMsOf, unpackAll } from "./war.js";
 
-interface Setting {
+interface FolderOptions {
   readonly user: User;
   /** The path of the WAR. */
   readonly war: string;
@@ -16,62 +16,62 @@ interface Setting {
   readonly oldContents: readonly Contents[];
   newContents(): Contents;
   /** Makes an empty folder outside every appBase. */
-  newCopy(): string;
+  newBackupFolder(): string;
 }
 
 /** An unpacked WAR: first the old release, then the new, and after a rollback the old again. */
 export class UnpackedFolder {
   readonly #path: string;
-  readonly #setting: Setting;
+  readonly #options: FolderOptions;
   readonly #existed: boolean;
   readonly #oldTrackedMs: number | undefined;
-  readonly #ofOld: OwnFiles;
+  readonly #oldFiles: ExtraFiles;
   /** The backups left by unfinished deploys, and those of them that a rollback must restore. */
-  readonly #earlier: readonly string[];
-  readonly #owed: readonly string[];
+  readonly #earlierBackups: readonly string[];
+  readonly #backupsToRestore: readonly string[];
   /** Whether the folder survived those deploys, and so is newer than their backups. */
   readonly #isIntact: boolean;
-  #ofNew: OwnFiles | undefined;
-  #isOldVacated = false;
+  #newFiles: ExtraFiles | undefined;
+  #hasFinalBackup = false;
   readonly #setAside: string[] = [];
 
-  constructor(path: string, setting: Setting) {
+  constructor(path: string, options: FolderOptions) {
     this.#path = path;
-    this.#setting = setting;
+    this.#options = options;
     this.#existed = existsSync(path);
     this.#oldTrackedMs = trackedMsOf(path);
-    this.#ofOld = new OwnFiles(path, setting.oldContents, setting.newCopy);
-    const { user, resumedWar } = setting;
-    this.#earlier = asUser(user, () => readCopyList(path));
-    this.#owed = resumedWar === undefined ? [] : this.#earlier;
+    this.#oldFiles = new ExtraFiles(path, options.oldContents, options.newBackupFolder);
+    const { user, resumedWar } = options;
+    this.#earlierBackups = asUser(user, () => readBackupList(path));
+    this.#backupsToRestore = resumedWar === undefined ? [] : this.#earlierBackups;
     this.#isIntact = resumedWar !== undefined && isUnpackedFrom(resumedWar, path);
   }
 
   /** Whether a rollback needs more than the old WAR. */
-  hasOwnFiles(): boolean {
-    return this.#ofOld.copy !== undefined || this.#owed.length > 0;
+  hasExtraFiles(): boolean {
+    return this.#oldFiles.backup !== undefined || this.#backupsToRestore.length > 0;
   }
 
   /**
    * Records the backups' paths, in case this deploy is interrupted. Call it before the WAR changes.
    */
-  listCopies(): void {
-    const own = this.#ofOld.copy ?? [];
-    const copies = this.#isIntact ? [own, this.#owed] : [this.#owed, own];
-    asUser(this.#setting.user, () => writeCopyList(this.#path, copies.flat()));
+  recordBackups(): void {
+    const own = this.#oldFiles.backup ?? [];
+    const backups = this.#isIntact ? [own, this.#backupsToRestore] : [this.#backupsToRestore, own];
+    asUser(this.#options.user, () => writeBackupList(this.#path, backups.flat()));
   }
 
-  unlistCopies(): void {
-    asUser(this.#setting.user, () => writeCopyList(this.#path, []));
+  clearBackupList(): void {
+    asUser(this.#options.user, () => writeBackupList(this.#path, []));
   }
 
   /** Backs up the extra files while the old release serves. Throws if a deploy could lose any. */
   prepare(): void {
     if (!this.#existed) return;
     try {
-      asUser(this.#setting.user, () => {
+      asUser(this.#options.user, () => {
         this.#requireRemovable();
-        this.#ofOld.save();
+        this.#oldFiles.save();
       });
     } catch (error) {
       if (error instanceof SetupError) throw error;
@@ -84,7 +84,7 @@ export class UnpackedFolder {
   }
 
   #requireRemovable(): void {
-    const { user } = this.#setting;
+    const { user } = this.#options;
     const appBase = `${dirname(this.#path)}/`;
     if (!canChange(user, appBase)) throw this.#refusal(`it may not change ${appBase}`);
     const { dev } = lstatSync(appBase);
@@ -99,18 +99,22 @@ export class UnpackedFolder {
   }
 
   /** Takes the final backup after the application stops. The folder is then safe to delete. */
-  vacate(): void {
-    const { user, oldContents, newContents, newCopy } = this.#setting;
-    const holdsOld = !this.#isOldVacated && trackedMsOf(this.#path) === this.#oldTrackedMs;
-    this.#isOldVacated = true;
+  prepareForDeletion(): void {
+    const { user, oldContents, newContents, newBackupFolder } = this.#options;
+    const holdsOld = !this.#hasFinalBackup && trackedMsOf(this.#path) === this.#oldTrackedMs;
+    this.#hasFinalBackup = true;
     if (!existsSync(this.#path)) return;
     asUser(user, () => {
       try {
         const own = holdsOld
-          ? this.#ofOld
-          : (this.#ofNew ??= new OwnFiles(this.#path, [newContents(), ...oldContents], newCopy));
+          ? this.#oldFiles
+          : (this.#newFiles ??= new ExtraFiles(
+              this.#path,
+              [newContents(), ...oldContents],
+              newBackupFolder,
+            ));
         own.save();
-        this.listCopies();
+        this.recordBackups();
         own.detach();
       } catch (error) {
         this.#moveAside((error as Error).message);
@@ -133,33 +137,33 @@ export class UnpackedFolder {
 
   /** Deletes the folder. At startup, Tomcat would keep one that it has not unpacked itself. */
   remove(): void {
-    asUser(this.#setting.user, () => rmSync(this.#path, { recursive: true, force: true }));
+    asUser(this.#options.user, () => rmSync(this.#path, { recursive: true, force: true }));
   }
 
   /** Restores the folder. Call it after the old WAR is restored, before its application starts. */
-  putBack(): void {
-    const { user, war, oldContents } = this.#setting;
-    if (!this.#existed && !this.hasOwnFiles()) return;
+  restoreContents(): void {
+    const { user, war, oldContents } = this.#options;
+    if (!this.#existed && !this.hasExtraFiles()) return;
     asUser(user, () => {
       if (oldContents.length > 0 && !isUnpackedFrom(war, this.#path)) {
         this.remove();
         unpackAll(war, this.#path);
       }
       // The files of the last good release come last, and so win over those of a failed one.
-      if (!this.#isIntact) this.#ofOld.putBack();
-      for (const copy of this.#owed.toReversed()) putCopyBack(copy, this.#path);
-      if (this.#isIntact) this.#ofOld.putBack();
-      this.#ofNew?.addMissing();
+      if (!this.#isIntact) this.#oldFiles.restoreContents();
+      for (const backup of this.#backupsToRestore.toReversed()) restoreBackup(backup, this.#path);
+      if (this.#isIntact) this.#oldFiles.restoreContents();
+      this.#newFiles?.addMissing();
     });
-    this.unlistCopies();
+    this.clearBackupList();
   }
 
   /** Messages that tell the operator where each backup is. */
   notes(): string[] {
-    const [old, added] = [this.#ofOld.copy, this.#ofNew?.copy];
+    const [old, added] = [this.#oldFiles.backup, this.#newFiles?.backup];
     return [
-      ...this.#earlier.map(
-        (copy) => `An unfinished deploy has copied files of ${this.#path} to ${copy}`,
+      ...this.#earlierBackups.map(
+        (backup) => `An unfinished deploy has copied files of ${this.#path} to ${backup}`,
       ),
       ...(old
         ? [`${this.#path} has files that are not the WAR's. A copy of them is in ${old}`]

@@ -104,8 +104,8 @@ function processorFields(): Fields {
 }
 
 function* keyspaceFields({ door }: Connection, isExact: boolean): Steps<Fields> {
-  const { census } = door.keyspace;
-  const counts = [...(yield* isExact ? census.exact() : census.estimate())];
+  const { keyCounter } = door.keyspace;
+  const counts = [...(yield* isExact ? keyCounter.exact() : keyCounter.estimate())];
   const fields: Record<string, string> = {};
   for (const [db, { keys, expiring, ttlSumMs }] of counts.sort(([a], [b]) => a - b)) {
     const [all, some, ttlMs] = [keys, expiring, ttlSumMs / (expiring || 1)].map(Math.round);

@@ -30,7 +30,7 @@ const previousOf = (path: string): string =>
   beside(path.replace(/##[^/]*(?=\.war$)/, ""), "previous");
 
 /** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
-export class KeptFile {
+export class RestorableFile {
   readonly path: string;
   /** The path of the backup, which exists during a deploy and after an unfinished one. */
   readonly old: string;
@@ -53,7 +53,7 @@ export class KeptFile {
   }
 
   /** Whether there is a file to go back to. */
-  isKept(): boolean {
+  hasBackup(): boolean {
     return existsSync(this.#old);
   }
 
@@ -62,8 +62,8 @@ export class KeptFile {
   }
 
   /** Records the current file, or its absence, as the state that `restore` returns to. */
-  keep(): void {
-    this.forget();
+  backUp(): void {
+    this.discardBackup();
     if (existsSync(this.#file)) linkSync(this.#file, this.#old);
   }
 
@@ -99,23 +99,23 @@ export class KeptFile {
   }
 
   restore(): void {
-    if (this.isKept()) renameSync(this.#old, this.#file);
+    if (this.hasBackup()) renameSync(this.#old, this.#file);
     else rmSync(this.#file, { force: true });
     // A rename between two links to one file leaves both.
-    this.forget();
+    this.discardBackup();
   }
 
   /** Renames the `.old` backup to `.previous`. */
-  retire(): void {
+  archiveBackup(): void {
     renameSync(this.#old, previousOf(this.#file));
-    this.forget();
+    this.discardBackup();
   }
 
   /** Hard-links another file of the same folder as `.previous`. */
-  succeed(name: string): void {
-    this.forget();
+  keepAsPrevious(name: string): void {
+    this.discardBackup();
     linkSync(join(dirname(this.#file), name), this.#old);
-    this.retire();
+    this.archiveBackup();
   }
 
   /** Keeps the backup permanently as `.original`, unless that exists. Returns its path. */
@@ -125,7 +125,7 @@ export class KeptFile {
     return beside(this.path, "original");
   }
 
-  forget(): void {
+  discardBackup(): void {
     rmSync(this.#worked, { force: true });
     rmSync(this.#old, { force: true });
   }

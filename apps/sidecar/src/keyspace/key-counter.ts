@@ -10,7 +10,7 @@ import type { MeshKeys } from "./mesh-keys.js";
 const SAMPLE_SIZE = 1_000;
 
 /** Results from more keys than this are cached, for about twenty times the time spent counting. */
-const FRESH_SIZE_MAX = 100;
+const UNCACHED_SIZE_MAX = 100;
 const REUSED_MS_PER_KEY: Millis = 0.2;
 
 export interface DatabaseCount {
@@ -22,7 +22,7 @@ export interface DatabaseCount {
 
 type Counts = Map<number, DatabaseCount>;
 
-export class Census {
+export class KeyCounter {
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
   #last: { readonly counts: Counts; readonly untilMs: Millis } | undefined;
@@ -37,7 +37,7 @@ export class Census {
     const { clock } = this.#keys;
     if (this.#last && clock.elapsedMs() < this.#last.untilMs) return this.#last.counts;
     const { counts, seenCount } = yield* this.#count(SAMPLE_SIZE);
-    const reusedMs = seenCount > FRESH_SIZE_MAX ? seenCount * REUSED_MS_PER_KEY : 0;
+    const reusedMs = seenCount > UNCACHED_SIZE_MAX ? seenCount * REUSED_MS_PER_KEY : 0;
     this.#last = { counts, untilMs: clock.elapsedMs() + reusedMs };
     return counts;
   }

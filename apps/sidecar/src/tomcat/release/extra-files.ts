@@ -36,7 +36,7 @@ const statsOf = (path: string | Buffer): Stats | undefined =>
 
 /** All that is in a folder, each folder before its content. */
 export function* walk(folder: string, prefix = ""): Generator<[string, Stats]> {
-  for (const each of unlessGone(() => readdirSync(pathIn(folder, prefix), "latin1")) ?? []) {
+  for (const each of ignoringMissing(() => readdirSync(pathIn(folder, prefix), "latin1")) ?? []) {
     const stats = statsOf(pathIn(folder, prefix + each));
     if (stats) yield [prefix + each, stats];
     if (stats?.isDirectory()) yield* walk(folder, `${prefix}${each}/`);
@@ -44,30 +44,30 @@ export function* walk(folder: string, prefix = ""): Generator<[string, Stats]> {
 }
 
 /** Throws unless the folder's file system has at least `bytes` free. */
-export function requireRoom(folder: string, bytes: number): void {
+export function requireDiskSpace(folder: string, bytes: number): void {
   const { bavail, bsize } = statfsSync(folder);
   if (bavail * bsize >= bytes) return;
   throw setupError("SM_RELEASE_DISK", { folder, size: Math.ceil(bytes / 1e6) });
 }
 
 /** The extra files of one release, and their backup. */
-export class OwnFiles {
+export class ExtraFiles {
   /** The backup folder. Undefined until there is something to back up. */
-  copy: string | undefined;
+  backup: string | undefined;
   readonly #folder: string;
   readonly #wars: readonly Contents[];
-  readonly #newCopy: () => string;
+  readonly #newBackupFolder: () => string;
   #entries = new Map<string, Stats>();
   /**
    * Caches each file's classification, so that the last `save`, which Tomcat waits for, is quick.
    */
-  readonly #known = new Map<string, { version: string; isOwn: boolean }>();
+  readonly #known = new Map<string, { version: string; isExtra: boolean }>();
 
   /** `wars` are those that the folder may have been unpacked from. */
-  constructor(folder: string, wars: readonly Contents[], newCopy: () => string) {
+  constructor(folder: string, wars: readonly Contents[], newBackupFolder: () => string) {
     this.#folder = folder;
     this.#wars = wars;
-    this.#newCopy = newCopy;
+    this.#newBackupFolder = newBackupFolder;
   }
 
   /** Updates the backup, and flushes it to disk. */
@@ -78,21 +78,21 @@ export class OwnFiles {
       .map(([name, stats]) => ({
         name,
         stats,
-        isOwn: isOwn(this.#folder, this.#wars, name, stats),
+        isExtra: isExtra(this.#folder, this.#wars, name, stats),
       }));
-    const due = changed.filter(({ isOwn }) => isOwn);
+    const due = changed.filter(({ isExtra }) => isExtra);
     if (due.length > 0) {
-      const copy = (this.copy ??= this.#newCopy());
-      requireRoom(
-        copy,
+      const backup = (this.backup ??= this.#newBackupFolder());
+      requireDiskSpace(
+        backup,
         due.reduce((sum, { stats }) => sum + stats.size, 0),
       );
       for (const { name, stats } of due)
-        unlessGone(() => transfer(this.#folder, copy, name, stats));
-      flushCopy(copy, due);
+        ignoringMissing(() => transfer(this.#folder, backup, name, stats));
+      flushBackup(backup, due);
     }
-    for (const { name, stats, isOwn } of changed) {
-      this.#known.set(name, { version: versionOf(stats), isOwn });
+    for (const { name, stats, isExtra } of changed) {
+      this.#known.set(name, { version: versionOf(stats), isExtra });
     }
     this.#entries = entries;
   }
@@ -104,9 +104,9 @@ export class OwnFiles {
   detach(): void {
     for (const [name, stats] of [...this.#entries].toReversed()) {
       const path = pathIn(this.#folder, name);
-      const isForeign = this.#known.get(name)?.isOwn && /\P{ASCII}/u.test(name);
-      if (!stats.isSymbolicLink() && !isForeign) continue;
-      unlessGone(() => (stats.isDirectory() ? rmdirSync(path) : unlinkSync(path)));
+      const isNonAscii = this.#known.get(name)?.isExtra && /\P{ASCII}/u.test(name);
+      if (!stats.isSymbolicLink() && !isNonAscii) continue;
+      ignoringMissing(() => (stats.isDirectory() ? rmdirSync(path) : unlinkSync(path)));
     }
   }
 
@@ -119,7 +119,7 @@ export class OwnFiles {
   }
 
   /** Restores a freshly unpacked folder to its state at the last `save`. */
-  putBack(): void {
+  restoreContents(): void {
     for (const name of this.#deleted()) rmSync(pathIn(this.#folder, name), { force: true });
     this.#copyBack(() => true);
   }
@@ -130,28 +130,28 @@ export class OwnFiles {
   }
 
   #copyBack(isWanted: (name: string) => boolean): void {
-    if (this.copy === undefined) return;
+    if (this.backup === undefined) return;
     for (const [name, stats] of this.#entries) {
-      if (this.#known.get(name)?.isOwn && isWanted(name))
-        transfer(this.copy, this.#folder, name, stats);
+      if (this.#known.get(name)?.isExtra && isWanted(name))
+        transfer(this.backup, this.#folder, name, stats);
     }
   }
 }
 
 /** Restores an earlier deploy's backup into the folder, overwriting existing files. */
-export function putCopyBack(copy: string, folder: string): void {
-  for (const [name, stats] of walk(copy)) transfer(copy, folder, name, stats);
+export function restoreBackup(backup: string, folder: string): void {
+  for (const [name, stats] of walk(backup)) transfer(backup, folder, name, stats);
 }
 
 /** Flushes the backup, so that a power failure after Tomcat deletes the folder cannot lose it. */
-function flushCopy(copy: string, added: readonly { name: string; stats: Stats }[]): void {
+function flushBackup(backup: string, added: readonly { name: string; stats: Stats }[]): void {
   // The backup folder and its parent may be new too.
   const folders = new Set([".", "..", "../.."]);
   for (const { name, stats } of added) {
-    if (stats.isFile()) unlessGone(() => flush(pathIn(copy, name)));
+    if (stats.isFile()) ignoringMissing(() => flush(pathIn(backup, name)));
     for (let above = dirname(name); !folders.has(above); above = dirname(above)) folders.add(above);
   }
-  for (const name of folders) unlessGone(() => flush(pathIn(copy, name)));
+  for (const name of folders) ignoringMissing(() => flush(pathIn(backup, name)));
 }
 
 /** Skips what this user may not open, or this file system cannot flush. */
@@ -169,22 +169,22 @@ export function flush(path: string | Buffer): void {
 }
 
 /** The path of the first extra file or symlink in the folder, if there is one. */
-export function firstOwnFile(folder: string, wars: readonly Contents[]): string | undefined {
+export function firstExtraFile(folder: string, wars: readonly Contents[]): string | undefined {
   for (const [name, stats] of walk(folder)) {
-    if (!stats.isDirectory() && isOwn(folder, wars, name, stats))
+    if (!stats.isDirectory() && isExtra(folder, wars, name, stats))
       return String(pathIn(folder, name));
   }
   return undefined;
 }
 
-function isOwn(folder: string, wars: readonly Contents[], name: string, stats: Stats): boolean {
+function isExtra(folder: string, wars: readonly Contents[], name: string, stats: Stats): boolean {
   if (name === TRACKER) return false;
   if (stats.isDirectory()) return name !== dirname(TRACKER) && !wars.some((war) => war.has(name));
   // Sockets and pipes have no content to back up.
   if (!stats.isFile()) return stats.isSymbolicLink();
   const alike = wars.map((war) => war.get(name)).filter((file) => file?.size === stats.size);
   if (alike.length === 0) return true;
-  const digest = unlessGone(() => digestOf(readFileSync(pathIn(folder, name))));
+  const digest = ignoringMissing(() => digestOf(readFileSync(pathIn(folder, name))));
   return !alike.some((file) => file?.digest === digest);
 }
 
@@ -204,7 +204,7 @@ function transfer(fromFolder: string, toFolder: string, name: string, stats: Sta
 }
 
 /** Runs `work` and ignores ENOENT, because a running application may delete files at any time. */
-function unlessGone<T>(work: () => T): T | undefined {
+function ignoringMissing<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch (error) {

@@ -3,21 +3,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { write } from "./model-tomcat.suite.js";
-import { OwnFiles } from "./own-files.js";
+import { ExtraFiles } from "./extra-files.js";
 
 vi.mock("node:fs", async (original) => ({ ...(await original<object>()), fsyncSync: vi.fn() }));
 
 test("a save flushes each copied file and the folders that lead to it, or throws", () => {
-  const base = mkdtempSync(join(tmpdir(), "own-files-"));
+  const base = mkdtempSync(join(tmpdir(), "extra-files-"));
   onTestFinished(() => rmSync(base, { recursive: true }));
   const flushed: number[] = [];
   vi.mocked(fsyncSync).mockImplementation((file) => void flushed.push(fstatSync(file).ino));
-  const copy = mkdtempSync(join(base, "copy-"));
-  const own = new OwnFiles(join(base, "shop"), [new Map([["images", undefined]])], () => copy);
+  const backup = mkdtempSync(join(base, "copy-"));
+  const own = new ExtraFiles(join(base, "shop"), [new Map([["images", undefined]])], () => backup);
   write(join(base, "shop/images/new/photo"), "photo");
   own.save();
   for (const name of ["images/new/photo", "images/new", "images", ".", ".."])
-    expect(flushed, name).toContain(statSync(join(copy, name)).ino);
+    expect(flushed, name).toContain(statSync(join(backup, name)).ino);
 
   write(join(base, "shop/late"), "late");
   vi.mocked(fsyncSync).mockImplementation(() => {

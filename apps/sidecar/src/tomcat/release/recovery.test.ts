@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { awaitComeback, type AppObservation } from "./comeback.js";
+import { awaitRecovery, type AppObservation } from "./recovery.js";
 import type { AppStatus } from "./probe.js";
 
 const START_MS = 30_000;
@@ -49,7 +49,7 @@ test.each<[verb: string, before: Kind, after: Kind, lastLine: RegExp, seconds: n
   let nowMs = 0;
   const mapOf = (kind: Kind) => OBSERVATIONS[kind] && new Map([["/shop", OBSERVATIONS[kind]]]);
   const tomcat = {
-    look: async () => mapOf(nowMs < START_MS ? "is silent" : after),
+    poll: async () => mapOf(nowMs < START_MS ? "is silent" : after),
     keepsRoute: verb === "install",
     log: "the log",
     errors: () => [],
@@ -57,7 +57,7 @@ test.each<[verb: string, before: Kind, after: Kind, lastLine: RegExp, seconds: n
     nowMs: () => nowMs,
     sleep: async (ms: number) => void (nowMs += ms),
   };
-  await awaitComeback(tomcat, mapOf(before)!, 120).catch((error: Error) =>
+  await awaitRecovery(tomcat, mapOf(before)!, 120).catch((error: Error) =>
     lines.push(error.message),
   );
   expect(lines.at(-1)).toMatch(line);

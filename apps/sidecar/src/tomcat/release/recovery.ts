@@ -17,9 +17,9 @@ export interface AppObservation {
 }
 
 /** Access to a restarted Tomcat, with a clock that tests can replace. */
-export interface Restarted {
+export interface RestartedTomcat {
   /** Probes the named applications. Returns undefined if Tomcat is not running. */
-  look(
+  poll(
     names: readonly string[],
     timeoutMs: number,
   ): Promise<ReadonlyMap<string, AppObservation> | undefined>;
@@ -36,7 +36,7 @@ export interface Restarted {
 }
 
 /** An application's state after the restart. `late` means that polling continues. */
-type ComebackOutcome =
+type RecoveryOutcome =
   | { readonly kind: "serves" | "unknown" }
   | { readonly kind: "late" | "failed"; readonly reason: string };
 
@@ -47,7 +47,7 @@ function outcomeOf(
   before: AppObservation,
   now: AppObservation | undefined,
   keepsRoute: boolean,
-): ComebackOutcome {
+): RecoveryOutcome {
   if (!now) return { kind: "late", reason: "Tomcat does not have it" };
   const { state, status, reason } = now.appStatus;
   const late = { kind: "late", reason } as const;
@@ -68,8 +68,8 @@ function outcomeOf(
 }
 
 /** Throws if an application that served before is not back in time. It never stops Tomcat. */
-export async function awaitComeback(
-  tomcat: Restarted,
+export async function awaitRecovery(
+  tomcat: RestartedTomcat,
   before: ReadonlyMap<string, AppObservation>,
   seconds: number,
 ): Promise<void> {
@@ -89,13 +89,13 @@ export async function awaitComeback(
   const reasons: string[] = [];
   for (let ranAtMs = tomcat.nowMs(); awaited.size > 0;) {
     await tomcat.sleep(POLL_MS);
-    const now = await tomcat.look([...awaited.keys()], untilMs - tomcat.nowMs());
+    const now = await tomcat.poll([...awaited.keys()], untilMs - tomcat.nowMs());
     if (now) ranAtMs = tomcat.nowMs();
     const latest = tomcat.progress?.();
     if (latest !== progress) [progress, untilMs] = [latest, tomcat.nowMs() + seconds * 1_000];
     const isOver = tomcat.nowMs() > Math.min(untilMs, ranAtMs + LAUNCH_MS);
     for (const [name, earlier] of awaited) {
-      const outcome: ComebackOutcome = now
+      const outcome: RecoveryOutcome = now
         ? outcomeOf(earlier, now.get(name), tomcat.keepsRoute)
         : { kind: "late", reason: "Tomcat has ended" };
       if (outcome.kind === "late" && !isOver) continue;

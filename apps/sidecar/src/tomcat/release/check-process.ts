@@ -14,7 +14,7 @@ const SHARED_OPTION =
   /^(-D(?!com\.sun\.management|java\.(util\.logging|security\.manager))|--add-\w+=|--enable-preview|-Xss)/;
 
 /** The flags that bound a check. */
-export interface TrialLimits {
+export interface CheckLimits {
   /** Seconds without progress. */
   readonly timeout: number;
   /** Megabytes of heap. */
@@ -30,7 +30,7 @@ export interface Unreadable {
 }
 
 /** What the JVM found. */
-export interface Trial {
+export interface CheckResult {
   /** How many sessions the application has. */
   sessions: number;
   tried: number;
@@ -41,14 +41,14 @@ export interface Trial {
 }
 
 /** Runs the check. The jar's `ReleaseCheck` documents `settings` and the output format. */
-export async function runTrial(
+export async function runCheckProcess(
   tomcat: RunningTomcat,
   settings: Record<string, string>,
-  limits: TrialLimits,
-  { signal, onProgress }: { signal: AbortSignal; onProgress: (trial: Trial) => void },
-): Promise<Trial> {
+  limits: CheckLimits,
+  { signal, onProgress }: { signal: AbortSignal; onProgress: (checkResult: CheckResult) => void },
+): Promise<CheckResult> {
   const child = startJava(tomcat, limits, signal);
-  const trial: Trial = {
+  const checkResult: CheckResult = {
     sessions: 0,
     tried: 0,
     affected: 0,
@@ -69,13 +69,13 @@ export async function runTrial(
   createInterface({ input: child.stdout }).on("line", (line) => {
     const [kind, first = "", second = "", reason = "", remedy = ""] = line.split("\t");
     if (kind === "progress") {
-      Object.assign(trial, { tried: Number(first), sessions: Number(second) });
+      Object.assign(checkResult, { tried: Number(first), sessions: Number(second) });
       timer.refresh();
-      onProgress(trial);
+      onProgress(checkResult);
     } else if (kind === "unreadable" || kind === "alreadyUnreadable") {
-      trial[kind].push({ attribute: second, sessions: Number(first), reason, remedy });
+      checkResult[kind].push({ attribute: second, sessions: Number(first), reason, remedy });
     } else if (kind === "done") {
-      trial.affected = Number(first);
+      checkResult.affected = Number(first);
       isDone = true;
     } else if (kind === "failed") failure = first;
     else if (line.startsWith("Terminating due to java.lang.OutOfMemoryError")) {
@@ -85,13 +85,13 @@ export async function runTrial(
   // If the JVM ends before it has read this, its exit code says more than the broken pipe.
   child.stdin.on("error", () => {}).write(`${new URLSearchParams(settings).toString()}\n`);
   const [code, killedBy] = await once(child, "close").finally(() => clearTimeout(timer));
-  if (isDone) return trial;
+  if (isDone) return checkResult;
   throw setupError("SM_RELEASE_UNCHECKED", {
     reason: failure ?? `its JVM ended with ${killedBy ?? `exit code ${code}`}`,
   });
 }
 
-function startJava(tomcat: RunningTomcat, { memory }: TrialLimits, signal: AbortSignal) {
+function startJava(tomcat: RunningTomcat, { memory }: CheckLimits, signal: AbortSignal) {
   const { program, words, env, uid, gid } = tomcat.launch;
   const isShared = (word: string): boolean => SHARED_OPTION.test(word);
   const variables = OPTION_VARIABLES.filter((name) => name in env).map((name) => [

@@ -21,7 +21,7 @@ import type { BlobFields, BlobFormat } from "./blob.js";
 import { KeyFilter } from "./key-filter.js";
 
 /** The memory limit for all clients together. The oldest base is evicted first. */
-const READINGS_BYTES_MAX: Bytes = cacheSize(64 * 1024 * 1024);
+const BASES_BYTES_MAX: Bytes = cacheSize(64 * 1024 * 1024);
 
 /** Bounds the entries left by commands that finish after their client has disconnected. */
 const CLIENTS_MAX = 100_000;
@@ -43,14 +43,14 @@ export interface Reader {
   readonly pattern: string;
 }
 
-interface ClientReadings {
-  readonly readings: Map<KeyId, Reading>;
+interface ClientState {
+  readonly mergeBases: Map<KeyId, MergeBase>;
   readonly usedKeys: KeyFilter;
   hasRead: boolean;
 }
 
-interface Reading {
-  readonly client: ClientReadings;
+interface MergeBase {
+  readonly client: ClientState;
   readonly id: KeyId;
   readonly session: SessionId;
   readonly fields: BlobFields;
@@ -60,11 +60,11 @@ interface Reading {
   hasWritten: boolean;
 }
 
-export class Readings {
-  readonly #clients = new Map<number, ClientReadings>();
+export class MergeBases {
+  readonly #clients = new Map<number, ClientState>();
   readonly #forwarded = new Set<number>();
-  readonly #byKey = new Map<KeyId, Set<Reading>>();
-  readonly #oldestFirst = new Set<Reading>();
+  readonly #byKey = new Map<KeyId, Set<MergeBase>>();
+  readonly #oldestFirst = new Set<MergeBase>();
   /** Patterns are never removed: once `usedKeys` is saturated, a pool cannot be detected again. */
   readonly #pooled = new Set<string>();
   /** Keys that were created here, each with the id of the newest client at that time. */
@@ -95,7 +95,7 @@ export class Readings {
       known.hasWritten = false;
       return;
     }
-    this.#forget(client.readings.get(reader.id));
+    this.#forget(client.mergeBases.get(reader.id));
     if (value) this.#keep(client, reader, value);
   }
 
@@ -109,26 +109,26 @@ export class Readings {
     written: BlobFields | undefined,
   ): BlobFields | undefined {
     const client = this.#clientOf(reader);
-    const reading = this.#find(reader);
-    if (current && written && !reading) this.#noteUnreadWrite(client, reader, current);
+    const base = this.#find(reader);
+    if (current && written && !base) this.#noteUnreadWrite(client, reader, current);
     if (!current && written) this.#noteNewKey(reader.id);
     client.usedKeys.add(reader.id);
-    if (!current || !written || !reading) {
-      this.#forget(client.readings.get(reader.id));
+    if (!current || !written || !base) {
+      this.#forget(client.mergeBases.get(reader.id));
       return undefined;
     }
     this.used(reader);
     // A second write that equals the base is treated as undoing the first, since an overlapping
     // request would have changed something.
-    if (reading.hasWritten && isSame(reading.fields, written)) return undefined;
-    reading.hasWritten = true;
-    return reading.fields;
+    if (base.hasWritten && isSame(base.fields, written)) return undefined;
+    base.hasWritten = true;
+    return base.fields;
   }
 
   /** Ends a client's latest read of a blob, whether or not the client has changed the blob. */
   used(reader: Reader): void {
-    const reading = this.#find(reader);
-    if (reading && (reading.count -= 1) === 0) this.#forget(reading);
+    const base = this.#find(reader);
+    if (base && (base.count -= 1) === 0) this.#forget(base);
   }
 
   /** A client has connected. Ids ascend. */
@@ -143,8 +143,8 @@ export class Readings {
 
   /** Drops the state of a disconnected client. */
   left(clientId: number): void {
-    for (const reading of this.#clients.get(clientId)?.readings.values() ?? []) {
-      this.#forget(reading);
+    for (const base of this.#clients.get(clientId)?.mergeBases.values() ?? []) {
+      this.#forget(base);
     }
     this.#clients.delete(clientId);
     this.#forwarded.delete(clientId);
@@ -156,7 +156,7 @@ export class Readings {
     this.#newKeys.delete(this.#newKeys.keys().next().value as KeyId);
   }
 
-  #noteUnreadWrite(client: ClientReadings, reader: Reader, current: BlobFields): void {
+  #noteUnreadWrite(client: ClientState, reader: Reader, current: BlobFields): void {
     const { clientId, id, format, pattern } = reader;
     if (this.#pooled.has(pattern) || this.#forwarded.has(clientId)) return;
     // PHP has no pool. If its connection starts with a write, the request has reconnected.
@@ -165,7 +165,7 @@ export class Readings {
     if (client.usedKeys.mayHave(id)) return;
     // If the key is older than the connection, the request may have read it before a reconnection.
     if (clientId > (this.#newKeys.get(id) ?? -1)) return;
-    if (![...this.#readingsOf(id)].some(({ fields }) => isSame(fields, current))) return;
+    if (![...this.#basesOf(id)].some(({ fields }) => isSame(fields, current))) return;
     this.#pooled.add(pattern);
     this.#onPool(pattern);
   }
@@ -176,19 +176,19 @@ export class Readings {
    */
   #dropOutdated(id: KeyId, fields: BlobFields | undefined): BlobFields | undefined {
     let value = fields;
-    for (const reading of this.#readingsOf(id)) {
-      if (value && isSame(reading.fields, value)) value = reading.fields;
-      else this.#forget(reading);
+    for (const base of this.#basesOf(id)) {
+      if (value && isSame(base.fields, value)) value = base.fields;
+      else this.#forget(base);
     }
     return value;
   }
 
-  #clientOf({ clientId }: Reader): ClientReadings {
+  #clientOf({ clientId }: Reader): ClientState {
     const known = this.#clients.get(clientId);
     if (known) return known;
     if (this.#clients.size >= CLIENTS_MAX) this.left(this.#clients.keys().next().value as number);
-    const client: ClientReadings = {
-      readings: new Map(),
+    const client: ClientState = {
+      mergeBases: new Map(),
       usedKeys: new KeyFilter(),
       hasRead: false,
     };
@@ -196,34 +196,34 @@ export class Readings {
     return client;
   }
 
-  #readingsOf(id: KeyId): Iterable<Reading> {
+  #basesOf(id: KeyId): Iterable<MergeBase> {
     return this.#byKey.get(id) ?? [];
   }
 
-  #find({ clientId, id, session }: Reader): Reading | undefined {
-    const reading = this.#clients.get(clientId)?.readings.get(id);
-    return reading?.session === session ? reading : undefined;
+  #find({ clientId, id, session }: Reader): MergeBase | undefined {
+    const base = this.#clients.get(clientId)?.mergeBases.get(id);
+    return base?.session === session ? base : undefined;
   }
 
-  #keep(client: ClientReadings, { id, session }: Reader, fields: BlobFields): void {
+  #keep(client: ClientState, { id, session }: Reader, fields: BlobFields): void {
     const bytes = bytesOf(fields);
-    const reading: Reading = { client, id, session, fields, bytes, count: 1, hasWritten: false };
-    client.readings.set(id, reading);
-    this.#byKey.set(id, (this.#byKey.get(id) ?? new Set<Reading>()).add(reading));
-    this.#oldestFirst.add(reading);
+    const base: MergeBase = { client, id, session, fields, bytes, count: 1, hasWritten: false };
+    client.mergeBases.set(id, base);
+    this.#byKey.set(id, (this.#byKey.get(id) ?? new Set<MergeBase>()).add(base));
+    this.#oldestFirst.add(base);
     this.#bytes += bytes;
-    while (this.#bytes > READINGS_BYTES_MAX) this.#forget(this.#oldestFirst.values().next().value);
+    while (this.#bytes > BASES_BYTES_MAX) this.#forget(this.#oldestFirst.values().next().value);
   }
 
-  #forget(reading: Reading | undefined): void {
-    if (!reading) return;
-    const { client, id } = reading;
-    client.readings.delete(id);
+  #forget(base: MergeBase | undefined): void {
+    if (!base) return;
+    const { client, id } = base;
+    client.mergeBases.delete(id);
     const ofKey = this.#byKey.get(id);
-    ofKey?.delete(reading);
+    ofKey?.delete(base);
     if (ofKey?.size === 0) this.#byKey.delete(id);
-    this.#oldestFirst.delete(reading);
-    this.#bytes -= reading.bytes;
+    this.#oldestFirst.delete(base);
+    this.#bytes -= base.bytes;
   }
 }
 

@@ -2,10 +2,10 @@
 import { applicationRows, askCluster, findLocalNodes } from "session-mesh/internal";
 import { type Application, nameInMesh } from "../local/application.js";
 import { realOf } from "../local/running-tomcat.js";
-import type { Spread } from "./turn.js";
+import type { ClusterState } from "./clearance.js";
 
 /** Returns undefined if no sidecar accessible to this user knows the application. */
-export async function askSpread(app: Application): Promise<Spread | undefined> {
+export async function askClusterState(app: Application): Promise<ClusterState | undefined> {
   const name = app.facts?.name ?? nameInMesh(app);
   const { nodes } = await findLocalNodes();
   const factsIn = ({ report }: (typeof nodes)[number]) =>
