@@ -15,7 +15,7 @@ export type SessionId = Branded<string, "SessionId">;
  */
 export type WriterId = Branded<number, "WriterId">;
 
-/** One transport connection, named by the shell; never used again after it closed. */
+/** Identifies one transport connection. The host assigns it, and never reuses it. */
 export type LinkId = Branded<number, "LinkId">;
 
 /** A duration in milliseconds, or a time in milliseconds since 1970. */
@@ -93,7 +93,7 @@ export function sessionIdFrom(words: readonly number[]): SessionId {
  */
 export type Hlc = Branded<number, "Hlc">;
 
-/** The time and author of a write: the total order of M2. */
+/** The clock and writer of a write. Stamps decide which of two concurrent writes wins (M2). */
 export interface Stamp {
   readonly hlc: Hlc;
   readonly writer: WriterId;

@@ -25,18 +25,16 @@ import type { SessionDescription } from "./local/session-state.js";
 import type { ShellFields } from "./messages.js";
 import { CUTOFF } from "./session/life/field-names.js";
 
-/**
- * A user's cutoffs of one day share one session, so that many revokes leave few sessions behind.
- */
+/** A user's revocations within this period are stored in one session, which limits their number. */
 const HOLDER_PERIOD_MS: Millis = 86_400_000;
 
-/** How many further names a login can have. */
+/** The maximum number of aliases of one login. */
 export const ALIASES_MAX = 7;
 
-/** What is read of a session. */
+/** The session metadata that revocations need. */
 type Held = Pick<SessionDescription, "lifetime" | "fields" | "createdAtMs" | "expiresAtMs">;
 
-/** The calls of a replica that revocations make. */
+/** The part of `Replica` that `Revocations` uses. */
 export interface RevokedSessions {
   readonly seq: number;
   get(
@@ -50,7 +48,9 @@ export interface RevokedSessions {
 export interface RevocationParts {
   readonly limits: Limits;
   wallMs(): Millis;
-  /** The session that holds a user's cutoffs of one day. Each `salt` gives another one. */
+  /**
+   * The id of the session that stores a user's revocations of one day. A `salt` gives another id.
+   */
   cutoffIdOf(user: UserName, day: number, salt?: string): SessionId;
 }
 
@@ -71,7 +71,7 @@ export interface Revoked {
   readonly seq: number;
 }
 
-/** Tracks logins and cutoffs, and ends the sessions that a cutoff covers. */
+/** Tracks logins and revocation times (cutoffs), and destroys the sessions that are revoked. */
 export class Revocations {
   readonly index: UserIndex = new UserIndex();
   readonly #parts: RevocationParts;
@@ -91,11 +91,13 @@ export class Revocations {
     return state.status === "held" ? loginIn(state.fields, Infinity) : undefined;
   }
 
-  /** Call this after each change to a session (invariant 1). Returns the event of a new cutoff. */
+  /**
+   * Call after each change to a session, to enforce revocations. Returns an event for a new one.
+   */
   changed(replica: RevokedSessions, session: SessionId): EventBody | undefined {
     const state = replica.get(session, "envelope");
     if (state.status !== "held") return undefined;
-    // A login that seems to lie ahead keeps its time: a wrong clock here must not end it.
+    // Accept a login time in the future, so that a slow local clock cannot revoke a valid login.
     const login = loginIn(state.fields, Infinity);
     this.index.place(session, login);
     if (login && this.index.isCutOff(login)) replica.destroy(session);
@@ -105,7 +107,7 @@ export class Revocations {
     return this.index.raise(cutoff) ? this.#endAll(replica, cutoff) : undefined;
   }
 
-  /** The sessions in which a cutoff of this login can be, if cutoffs are kept for `keptMs`. */
+  /** The ids of the sessions that may store a revocation of this login, if those last `keptMs`. */
   *holdersOf(login: Login, keptMs: Millis): Iterable<SessionId> {
     const fromMs = Math.max(login.sinceMs, this.#parts.wallMs() - keptMs - HOLDER_PERIOD_MS);
     const last = Math.floor(this.#latestMs() / HOLDER_PERIOD_MS);
@@ -165,7 +167,7 @@ export class Revocations {
     };
     const result = replica.commit(this.#parts.cutoffIdOf(cutoff.user, period), change);
     if (result.status !== "gone") return result;
-    // The session that holds the cutoff was destroyed. The revoke must still work.
+    // The usual session for this revocation was destroyed, so store it under another id.
     const salt = String(replica.seq);
     return replica.commit(this.#parts.cutoffIdOf(cutoff.user, period, salt), change);
   }
@@ -179,18 +181,18 @@ export class Revocations {
 /** Sessions by user, and cutoffs. In memory only: about 200 bytes for each session with a user. */
 export class UserIndex {
   readonly #logins = new Map<SessionId, Login>();
-  /** Most users have one session, which needs no set. */
+  /** Each user's sessions. A single session, the usual case, is stored without a set. */
   readonly #sessions = new Map<UserName, SessionId | Set<SessionId>>();
   readonly #cutoffs = new Map<UserName, Millis>();
-  /** The sessions that hold cutoffs. */
+  /** The sessions that store a revocation instead of application data. */
   readonly #holders = new Map<SessionId, Cutoff>();
 
-  /** How many users have a cutoff that can still end a session. */
+  /** How many users have a revocation that can still end a session. */
   get cutoffCount(): number {
     return this.#cutoffs.size;
   }
 
-  /** Whether a session stores a cutoff instead of application data. */
+  /** Whether a session stores a revocation instead of application data. */
   isHolder(session: SessionId): boolean {
     return this.#holders.has(session);
   }
@@ -200,7 +202,9 @@ export class UserIndex {
     return this.#cutoffs.get(user);
   }
 
-  /** Whether a login is at or before the cutoff of one of its names. */
+  /**
+   * Whether a login is revoked: its user or one of its aliases has a cutoff at or after its time.
+   */
   isCutOff(login: Login): boolean {
     const { sinceMs } = login;
     return namesOf(login).some((name) => {
@@ -209,7 +213,7 @@ export class UserIndex {
     });
   }
 
-  /** Notes a cutoff, and says whether it is above the one that was known. */
+  /** Records a revocation time. Returns whether it is later than the user's previous one. */
   raise(cutoff: Cutoff): boolean {
     const { user, atMs } = cutoff;
     if (atMs <= (this.#cutoffs.get(user) ?? -1)) return false;
@@ -217,7 +221,7 @@ export class UserIndex {
     return true;
   }
 
-  /** Notes which session holds a cutoff. */
+  /** Records which session stores a revocation. */
   hold(session: SessionId, cutoff: Cutoff): void {
     this.#holders.set(session, cutoff);
   }
@@ -232,13 +236,13 @@ export class UserIndex {
     else if (known) this.#logins.delete(session);
   }
 
-  /** A session is not held any more. */
+  /** Removes a destroyed or dropped session from the index. */
   forget(session: SessionId): void {
     this.place(session, undefined);
     const cutoff = this.#holders.get(session);
     if (!cutoff) return;
     this.#holders.delete(session);
-    // Every session that an earlier cutoff could end has expired before this cutoff's session did.
+    // If this was the user's latest cutoff, drop it: all sessions that it could end have expired.
     if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
   }
 
@@ -276,9 +280,9 @@ const CUTOFF_OF = "cutoff-of";
 /** The user of a session. */
 export interface Login {
   readonly user: UserName;
-  /** When the session was given that user. */
+  /** When the user logged in to this session. */
   readonly sinceMs: Millis;
-  /** Further names by which it is found and ended, such as an identity provider's. */
+  /** Other names under which the login can be found and revoked, such as an identity provider's. */
   readonly aliases?: readonly UserName[];
 }
 
@@ -286,7 +290,7 @@ function namesOf(login: Login | undefined): UserName[] {
   return login ? [login.user, ...(login.aliases ?? [])] : [];
 }
 
-/** Ends the logins of `user` up to `atMs`. */
+/** A revocation: it ends the sessions to which `user` logged in at or before `atMs`. */
 export interface Cutoff {
   readonly user: UserName;
   readonly atMs: Millis;
@@ -298,7 +302,7 @@ export function fieldsOfLogin(login: Login | undefined): ShellFields {
   return new Map([[USER, { join: "last", value }]]);
 }
 
-/** The fields of a session that holds a cutoff. */
+/** The metadata fields of a session that stores a revocation. */
 export function fieldsOfCutoff({ user, atMs }: Cutoff): ShellFields {
   return new Map([
     [CUTOFF_OF, { join: "last", value: user }],
@@ -324,10 +328,7 @@ export function loginIn(fields: DescribedFields, latestMs: Millis): Login | unde
   return aliases.length > 0 ? { ...login, aliases } : login;
 }
 
-/**
- * The cutoff in a session. One after `latestMs` is ignored, since no member's clock can have set
- * it.
- */
+/** The revocation that a session stores. One after `latestMs` is ignored as impossible. */
 export function cutoffIn(fields: DescribedFields, latestMs: Millis): Cutoff | undefined {
   const atMs = fields.get(CUTOFF)?.value;
   const user = fields.get(CUTOFF_OF)?.value;

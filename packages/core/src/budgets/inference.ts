@@ -1,9 +1,13 @@
 /**
- * When the absence of a session proves that it has ended (P3).
+ * Decides whether a session was logged out, when its tombstone may have been collected (P3).
  *
- * One node, the *holder*, has a session that another, the *witness*, lacks. That proves its end only
- * if the witness has had the session, and may have forgotten an end that the holder missed. The
- * witness has had it if it was in sync with a process after that process wrote to the session.
+ * One node, the *holder*, has a session that another, the *witness*, lacks. That proves a logout
+ * only if the witness once had the session, and has collected tombstones that the holder missed.
+ * The witness had it if it was in sync with a process after that process wrote to the session.
+ *
+ * Example: B writes a session on Monday, syncs with A, and is switched off. The user logs out on A,
+ * which later collects the tombstone. When B returns on Friday, A knows that it had the session and
+ * no longer does, so it ends B's copy.
  */
 import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
@@ -13,10 +17,14 @@ import { GENERATION, generationsIn } from "../session/life/generations.js";
 import { processOf } from "../session/life/lives.js";
 import { isPinned } from "../session/table/tombstones.js";
 
-/** `unproven` means that the session may have ended, but is kept because that is not certain. */
+/**
+ * Whether a session was logged out. `unproven`: it may have been, but is kept as that is uncertain.
+ */
 export type Inference = "ended" | "unproven" | "lives";
 
-/** The holder or the witness. */
+/**
+ * One of the two nodes: the one that has the session (holder), or the one that lacks it (witness).
+ */
 export interface Party {
   readonly writer: WriterId;
   readonly horizons: Horizons;
@@ -52,13 +60,14 @@ export function infer(
   // The witness met the holder recently, so it still has every tombstone that the holder may have
   // missed (tombstone-holds.ts).
   if (partedAtMs > nowMs - goneAfterMs) return "lives";
-  // The witness may have dropped the session as expired, because it was full or its clock leapt.
+  // The witness may have dropped the session as expired, because it was full or its clock jumped.
   if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
 
   const endStamp = newest && named.get(GENERATION + newest.born)?.stamp;
   const stamp = endStamp ?? idleStamp;
   const stampedAtMs = Math.max(beganMs, hlcToMillis(stamp.hlc));
-  // A touch has no stamp. It may have kept the session alive beyond a cut while it expired here (P4).
+  // The holder may have renewed the session during a network partition, while it expired on the
+  // witness (P4). Renewals carry no stamp, so the check below would miss that.
   const isUsedApart = !endStamp && partedAtMs > 0 && touchedAtMs > partedAtMs;
   if (isUsedApart && stampedAtMs + idleMs < nowMs) return "unproven";
 

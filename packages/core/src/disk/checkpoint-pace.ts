@@ -1,8 +1,8 @@
 /**
- * Decides when a checkpoint rests between two of its slices.
+ * Paces a checkpoint, which writes the journal's sessions to storage in batches (*slices*).
  *
- * Slices in a row keep the node busy for a second or more, and requests queue behind them (bench:
- * spring). So each slice is followed by a rest of its own length, which is longer on a busy machine.
+ * Back-to-back slices keep the node busy for a second or more, and requests queue behind them
+ * (bench: spring). So each slice is followed by a pause as long as the slice took.
  */
 import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
@@ -13,7 +13,9 @@ const SLOW_DISK_MS: Millis = 5_000;
 export class CheckpointPace {
   readonly #context: Context;
   #hasTimer = false;
-  /** The names that this checkpoint has stored, less twice those that writes have added to it. */
+  /**
+   * The checkpoint's lead over new writes: records stored, minus twice the records added meanwhile.
+   */
   #leadCount = 0;
   /** For how long every slice has been slow. */
   #slowMs: Millis = 0;
@@ -23,14 +25,16 @@ export class CheckpointPace {
   }
 
   /**
-   * A checkpoint rests only while it outruns the writes. So it stores about twice its first names at
-   * most, and a stop finds no more of them than when it began.
+   * Whether the checkpoint is pausing. It pauses only while it stores records twice as fast as
+   * writes add them, so its backlog shrinks, and its total work at most doubles.
    */
   get isResting(): boolean {
     return this.#hasTimer && this.#leadCount >= 0;
   }
 
-  /** Even small slices make writes miss their deadline, so a few large ones do less harm. */
+  /**
+   * Whether even small slices make writes miss their deadline. A few large ones then do less harm.
+   */
   get isDiskSlow(): boolean {
     return this.#slowMs >= SLOW_DISK_MS;
   }
@@ -39,7 +43,7 @@ export class CheckpointPace {
     this.#leadCount = 0;
   }
 
-  /** A write has given the checkpoint one more name to store. */
+  /** Call when a write gives the checkpoint one more record to store. */
   nameAdded(): void {
     this.#leadCount -= 2;
   }
@@ -47,7 +51,7 @@ export class CheckpointPace {
   sliceStored(nameCount: number, tookMs: Millis): void {
     const { ackDeadlineMs, persistRetryMs } = this.#context.limits;
     this.#leadCount += nameCount;
-    // A write waits for the batch that is running, and then for its own.
+    // Double the time, because a write waits for the running batch and then for its own.
     this.#slowMs = 2 * tookMs > ackDeadlineMs ? this.#slowMs + tookMs : 0;
     if (this.#hasTimer) return;
     this.#hasTimer = true;

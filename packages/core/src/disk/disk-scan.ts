@@ -9,7 +9,7 @@ export class DiskScan {
   /** A read failed, so some records stay unread. */
   hasFailed = false;
   readonly #context: Context;
-  /** For each first character that has unread names, the name to go on from. */
+  /** The cursors: for each first character that has unread records, the name to continue from. */
   readonly #next: Map<string, string>;
 
   /** `marks` are the first characters of the records that are not sessions. */
@@ -18,7 +18,7 @@ export class DiskScan {
     this.#next = new Map([...marks, ...BASE64URL].map((first) => [first, first]));
   }
 
-  /** The first characters that have unread names. */
+  /** The first characters of the record names that have not all been read. */
   get unread(): string[] {
     return [...this.#next.keys()];
   }
@@ -36,7 +36,7 @@ export class DiskScan {
     if (next === undefined) return [];
     const records = this.#read(next, countMax).filter(({ session }) => session.startsWith(first));
     const last = records.length < countMax ? undefined : records.at(-1);
-    // A blank sorts before every character of a name.
+    // Append a space to get the first possible name after the last record.
     if (last) this.#next.set(first, `${last.session} `);
     else this.#next.delete(first);
     return records;

@@ -21,14 +21,14 @@ export interface WholeWrite {
   readonly record: Uint8Array | undefined;
 }
 
-/** What a batch stores under one name. */
+/** A write to one record: its full content, or the changes since its last write. */
 export type Write = WholeWrite | { readonly name: SessionId; readonly changes: readonly Change[] };
 
 /** What a journal contains. */
 export interface JournalContent {
-  /** Oldest first. */
+  /** The journal's writes, oldest first. */
   readonly writes: readonly Write[];
-  /** Where the next entry belongs. */
+  /** The offset at which the next entry must be written. */
   readonly length: Bytes;
   /** The last write was interrupted, so it was never acknowledged. */
   readonly isTorn: boolean;
@@ -42,7 +42,7 @@ const HEAD_BYTES = 9;
 /** A disk writes this many bytes entirely or not at all. */
 const SECTOR_BYTES = 512;
 
-/** The entry that belongs at the offset `at`. */
+/** Encodes a batch as a journal entry, to be written at offset `at`. */
 export function encodeEntry(writes: readonly Write[], at: Bytes, key: RecordKey): Uint8Array {
   const record = packRecord(writes.map(writeToWire), key);
   const entry = new Uint8Array(HEAD_BYTES + record.length + 1);
@@ -104,7 +104,7 @@ export function readJournal(file: Uint8Array, key: RecordKey): JournalContent {
   return { writes, length, isTorn: tail === "torn", damagedCount };
 }
 
-/** Undefined if no entry begins at this offset. */
+/** The end offset of the entry at `at`, or undefined if no valid entry header is there. */
 function endOfEntry(file: Uint8Array, at: Bytes, key: RecordKey): Bytes | undefined {
   if (file[at] !== MARK || at + HEAD_BYTES > file.length) return undefined;
   const head = new DataView(file.buffer, file.byteOffset + at, HEAD_BYTES);

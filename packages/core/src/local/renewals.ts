@@ -1,41 +1,46 @@
 /**
- * Renewals of the idle time that wait, so that those of one second share a push and a write to each
- * disk (the benchmark `tomcat`). Reads on this node see them at once.
+ * Defers renewals of the idle time, so that those of one second share a push and a disk write
+ * (bench: tomcat). Reads on this node see them at once.
  *
- * A crash forgets them. So a renewal waits only if its session would then end at most 5 % early (P4).
+ * A crash loses deferred renewals. So one is deferred only if losing it would make its session
+ * expire at most 5 % of its idle time early (P4).
  */
 import { type Hlc, hlcAfter, type Millis, type SessionId } from "../ids.js";
 import type { ShellFields } from "../messages.js";
 
-/** How long renewals gather. The next tick then commits them. */
+/** How long renewals are collected before the next tick commits them. */
 const GATHER_MS: Millis = 750;
 
-/** So many are committed without waiting for more, which keeps that pause short. */
+/** A batch of this many renewals is committed at once, so that no batch blocks for long. */
 const RENEWALS_MAX = 500;
 
 /** The share of its idle time by which a crash may shorten a session. */
 const EARLY_SHARE_MAX = 0.05;
 
-/** Further uses rely on a renewal while it waits, for at most this long. */
+/** The longest time that a renewal is assumed to stay deferred. It counts against the 5 %. */
 const RELIED_ON_MS: Millis = 2_000;
 
-/** A node's idea of the cluster's time lags by the delay of a heartbeat. This much is allowed for. */
+/**
+ * The allowance for this node's estimate of the cluster's time, which lags by the network delay.
+ */
 const CLOCK_LAG_MS: Millis = 1_000;
 
 /**
- * A renewal ranks above the end that it renews, and otherwise just before its use. No response waits
- * for it, so only the clocks order a peer's later change after it (M10).
+ * The clock with which a renewal is written: slightly before its use, but after the expiry that it
+ * extends. A peer's later change of the expiry then wins, even if that peer's clock lags (M10).
  */
 export function renewalRankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): Hlc {
   return hlcAfter(usedAtMs - Math.min(CLOCK_LAG_MS, idleMs * EARLY_SHARE_MAX), endClock);
 }
 
-/** For how long a renewal may be overdue and still wait. It is 0 for idle times up to 40 s. */
+/**
+ * By how much a renewal may extend the expiry and still be deferred. 0 for idle times up to 40 s.
+ */
 export function renewalSlackMs(idleMs: Millis): Millis {
   return Math.max(0, idleMs * EARLY_SHARE_MAX - RELIED_ON_MS);
 }
 
-/** When a session ends, by what has been committed. */
+/** A session's committed expiry, without deferred renewals. */
 interface Ending {
   readonly idleMs: Millis;
   readonly expiresAtMs: Millis;
@@ -43,23 +48,23 @@ interface Ending {
   readonly endClock: Hlc;
 }
 
-/** How a use moves a session's exact end. */
+/** The change that a renewal makes to a key's exact expiry time. */
 export interface RenewedEnd {
   readonly idleMs: Millis;
   readonly fromMs: Millis;
   readonly toMs: Millis;
   readonly fields: ShellFields;
-  /** The clock of those fields, whenever they are committed. */
+  /** The clock with which `fields` are written, however late they are committed. */
   readonly rank: Hlc;
 }
 
 export interface Renewal {
   readonly usedAtMs: Millis;
-  /** Without this, it is a touch. */
+  /** The new exact expiry. Undefined if the renewal only updates the time of last use. */
   readonly end: RenewedEnd | undefined;
 }
 
-/** Whether a change that has arrived since the use decides the end. */
+/** Whether the expiry or idle time has changed since the renewal, and that change wins over it. */
 export function isSuperseded({ end }: Renewal, now: Ending): boolean {
   if (!end) return false;
   const { exactEndMs = 0 } = now;
@@ -74,7 +79,7 @@ export class Renewals {
     return this.#waiting.get(id);
   }
 
-  /** Returns false if the renewal must not wait. */
+  /** Defers a renewal. Returns false if it must be committed now instead. */
   add(id: SessionId, renewal: Renewal, now: Ending, elapsedMs: Millis): boolean {
     const { usedAtMs } = renewal;
     const { idleMs } = now;

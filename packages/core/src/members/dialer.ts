@@ -1,8 +1,9 @@
 /**
- * Dials seeds until a member answers there, and members without a link that works. Attempts back off.
+ * Dials seeds until a member answers there, and members that have no working link, with backoff.
  *
  * An address that DNS no longer lists is *unlisted*. It may now belong to another installation with
- * the same keys and node names, so it is dialled only for the very process that was known there.
+ * the same keys and node names, as when Kubernetes reuses a pod's address. So only the exact
+ * process that was known there is accepted.
  */
 import { setNewest } from "../config.js";
 import type { Context } from "../context.js";
@@ -14,10 +15,10 @@ const FIRST_DELAY_MS = 100;
 /** An absent member is dialled at least this often, since it may return without any seeds. */
 const MEMBER_PERIOD_MS = 1_000;
 
-/** If this node reached itself at an address, it retries this rarely: other nodes may share it. */
+/** The retry delay for an address where this node reached itself. Other nodes may share it. */
 const OWN_DELAY_MS = 60_000;
 
-/** How many open dials of an address are remembered. Transports give a dial up within seconds. */
+/** The maximum number of pending dials tracked per address. Transports time out within seconds. */
 const OPEN_DIALS_MAX = 32;
 
 /** What this node knows of a seed other than itself. */
@@ -25,7 +26,7 @@ export interface SeedStatus {
   readonly address: string;
   /** The member that was last known there. */
   readonly node: NodeId | undefined;
-  /** At the last attempt, the machine or DNS answered that no node is there. */
+  /** Whether the last dial showed that nothing listens there, as opposed to timing out. */
   readonly isEmpty: boolean;
 }
 
@@ -36,7 +37,7 @@ interface Attempt {
   isSeed: boolean;
   /** The member at this address. */
   node: NodeId | undefined;
-  /** This node itself answered there. */
+  /** Whether dialling this address reached this node itself. */
   isOwn: boolean;
   /** The last attempt showed that no node listens there. */
   isEmpty: boolean;
@@ -44,10 +45,10 @@ interface Attempt {
   isSilent: boolean;
   /** An operator said that no node will return there. It is still dialled, in case one does. */
   isGivenUp: boolean;
-  /** The process that was sought at this unlisted address when a stranger answered. */
+  /** The process that used to have this unlisted address, set once a different one has answered. */
   displaced: WriterId | undefined;
   isDialing: boolean;
-  /** When the dials began that have neither opened nor failed, the oldest first. */
+  /** The start times of the pending dials, oldest first. */
   readonly begunAtMs: Millis[];
   delayMs: Millis;
   nextAtMs: Millis;
@@ -93,7 +94,10 @@ export class Dialer {
     return attempt?.isSilent === true && !attempt.isGivenUp;
   }
 
-  /** Silence at this address means nothing, until a member is linked there again. */
+  /**
+   * Stops treating silence at this address as a possible partition, until a member links there
+   * again.
+   */
   giveUp(address: string): void {
     const attempt = this.#attempts.get(address);
     if (attempt) attempt.isGivenUp = true;
@@ -106,7 +110,7 @@ export class Dialer {
   isUnlisted(address: string): boolean {
     const { seeds, areMembersListed } = this.#context.config;
     if (areMembersListed !== true && !this.#dropped.has(address)) return false;
-    // A configured name gives way to its addresses, but still means the same machine.
+    // A configured host name is replaced by its resolved addresses, but still counts as listed.
     return !this.isSeed(address) && !seeds.includes(address);
   }
 
@@ -147,14 +151,17 @@ export class Dialer {
         const sought = roster.processAt(address);
         const isOver = sought === undefined || sought === attempt.displaced;
         if (isOver) this.failed(address, "empty");
-        // One dial at a time, since a stranger reports a caller that comes again.
+        // Dial only once at a time: another installation at this address would report repeated
+        // attempts.
         if (isOver || attempt.isDialing) continue;
       }
       this.#dialWhenDue(address, attempt, roster);
     }
   }
 
-  /** A dial has opened or failed. Returns the member that it was for, and its earliest beginning. */
+  /**
+   * Call when a dial opens or fails. Returns its member, and the oldest pending dial's start time.
+   */
   ended(address: string): { node: NodeId; begunAtMs: Millis } | undefined {
     const attempt = this.#attempts.get(address);
     const begunAtMs = attempt?.begunAtMs.shift();
@@ -185,7 +192,7 @@ export class Dialer {
     attempt.isSilent = reason === "silent";
   }
 
-  /** After a refusal, the address is tried rarely. */
+  /** Records a refusal, and delays the next dial by `redialDelayMsMax`. */
   refused(address: string): void {
     const attempt = this.#attempts.get(address);
     if (!attempt) return;
@@ -203,13 +210,13 @@ export class Dialer {
     attempt.nextAtMs = this.#context.elapsedMs();
   }
 
-  /** Another process than the sought one answered at an unlisted address. */
+  /** Records that an unlisted address now belongs to a different process, which stops its dials. */
   answeredByStranger(address: string, roster: Roster): void {
     const attempt = this.#attempts.get(address);
     if (attempt) attempt.displaced = roster.processAt(address);
   }
 
-  /** This node itself answered there. */
+  /** Records that dialling this address reached this node itself. */
   answeredBySelf(address: string): void {
     const attempt = this.#attempts.get(address);
     if (!attempt) return;
@@ -220,13 +227,14 @@ export class Dialer {
   #dialWhenDue(address: string, attempt: Attempt, roster: Roster): void {
     const nowMs = this.#context.elapsedMs();
     const isMember = attempt.node !== undefined;
-    // An attempt at a silent machine can hang until after the member is back, so members are
-    // redialled.
+    // Redial a member even while a dial is pending: that dial can hang until after the member is
+    // back.
     if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
     attempt.isSilent ||= attempt.isDialing;
     attempt.isDialing = true;
     const { redialDelayMsMax } = this.#context.limits;
-    // The seed may start without knowing this node, and waits only a moment before it is ready.
+    // A lone node dials a stopped seed often. The seed may start without knowing this node, and
+    // waits only briefly for incoming links before it reports ready.
     const isAwaited = attempt.isEmpty && roster.linked().length === 0;
     const delayMsMax =
       isMember || isAwaited ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax) : redialDelayMsMax;

@@ -1,7 +1,8 @@
 /**
- * How facts about a member are ordered, as in SWIM (Das, Gupta & Motivala 2002, section 4.2). A
- * higher incarnation wins, and within one incarnation the graver state, so only a member itself can
- * refute a doubt.
+ * Decides which of two reports about a member is newer, as in SWIM (Das, Gupta & Motivala 2002,
+ * section 4.2). The higher incarnation wins, and within one incarnation the more severe state.
+ *
+ * Example: "suspect, 3" overrides "alive, 3". The member refutes it by announcing "alive, 4".
  */
 import type { MemberState } from "../events.js";
 import type { MemberFact } from "../messages.js";
@@ -19,10 +20,10 @@ export function supersedes(fact: MemberFact, known: MemberFact): boolean {
   return GRAVITY[fact.state] > GRAVITY[known.state];
 }
 
-/** Whether a member may hold sessions, now or when it returns. */
+/** Whether a member may hold sessions, now or when it returns: it has not left and is not gone. */
 export const isExpected = ({ state }: MemberFact): boolean => state !== "left" && state !== "gone";
 
-/** A member that is known only from a disk has incarnation 0, so any live fact supersedes it. */
+/** Whether a member is known only from a disk. It has incarnation 0, so any live report wins. */
 export const isRemembered = ({ incarnation }: MemberFact): boolean => incarnation === 0;
 
 export function isSame(a: MemberFact, b: MemberFact): boolean {

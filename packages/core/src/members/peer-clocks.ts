@@ -3,13 +3,13 @@ import { assert } from "../errors.js";
 import type { Millis, NodeId } from "../ids.js";
 
 /**
- * Estimates how far a peer's clock leads this node's monotonic clock.
+ * Estimates how far a peer's wall clock is ahead of this node's monotonic clock.
  *
- * A heartbeat that a partition held back makes the clock seem slow by its delay, and expired sessions
- * would return. So the estimate is the higher of the latest reading and that of the beat before.
+ * A heartbeat that is delayed by 5 s makes the peer's clock seem 5 s slow, which could revive
+ * expired sessions. So the estimate is the higher of the last two heartbeats' readings.
  */
 export class ClockReadings {
-  /** Readings that arrive within this time are a backlog, and count as one beat. */
+  /** Readings that arrive within this time were queued together, and count as one heartbeat. */
   readonly #beatMs: Millis;
   #beatAtMs: Millis = Number.NEGATIVE_INFINITY;
   #wallMs: Millis = Number.NEGATIVE_INFINITY;
@@ -20,7 +20,7 @@ export class ClockReadings {
     this.#beatMs = heartbeatIntervalMs / 2;
   }
 
-  /** The peer has told its time. Returns the new estimate. */
+  /** Adds the time that the peer reported. Returns the new estimate. */
   add(wallMs: Millis, nowMs: Millis): Millis {
     if (nowMs - this.#beatAtMs >= this.#beatMs) {
       this.#beatAtMs = nowMs;
@@ -38,13 +38,13 @@ export class ClockReadings {
 /**
  * The cluster's time: the median of the clocks of this node and its trusted peers (P4).
  *
- * With an even number of clocks there are two middle ones, and their mean could be wrong for every
- * node. So the middle clock on the side of one *guide* is used. The guide is the elder of two
- * nodes, or the node with the lowest name among more. A node whose clock has leapt is the guide
- * only if all clocks have leapt.
+ * With an even number of clocks there are two middle ones. Their mean could be wrong for every
+ * node: 10:00 and 12:00 would give 11:00. So one node breaks the tie, and the middle clock nearer
+ * to its own is used. Of two nodes, that is the one that bootstrapped first; of more, the one with
+ * the lowest name. A node whose clock has jumped breaks the tie only if all clocks have jumped.
  *
  * Each clock is stored as its lead over the monotonic clock, so setting the local wall clock does
- * not move the median. Network delay is ignored, since it is far below the margin.
+ * not change the peers' readings. Network delay is ignored, since it is far below `clockMarginMs`.
  */
 export class PeerClocks {
   readonly #self: NodeId;
@@ -52,14 +52,16 @@ export class PeerClocks {
   readonly #sortedMs: Millis[] = [];
   readonly #elders = new Set<NodeId>();
   readonly #leapt = new Set<NodeId>();
-  /** The peer that is the guide; undefined if this node is. */
+  /** The peer that breaks the tie between two middle clocks; undefined if this node does. */
   #guide: NodeId | undefined;
 
   constructor(self: NodeId) {
     this.#self = self;
   }
 
-  /** Records how far a peer's clock leads. Undefined removes the peer. */
+  /**
+   * Records how far a peer's clock is ahead of the local monotonic one. Undefined removes the peer.
+   */
   put(peer: NodeId, leadMs: Millis | undefined, isElder: boolean): void {
     const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
     this.#place(peer, leadMs);
@@ -75,7 +77,7 @@ export class PeerClocks {
     return this.#leapt.size > 0;
   }
 
-  /** Records whether the clock of a peer or of this node has leapt. */
+  /** Records whether a node's clock has recently jumped by more than `clockMarginMs`. */
   setLeapt(node: NodeId, hasLeapt: boolean): void {
     if (this.#leapt.has(node) === hasLeapt) return;
     if (hasLeapt) this.#leapt.add(node);
@@ -121,7 +123,7 @@ export class PeerClocks {
     return Math.max(0, ownLeadMs - (this.#sortedMs[0] ?? ownLeadMs));
   }
 
-  /** The clock at `index` among all, with this node's clock in its place. */
+  /** The value at `index` in the sorted list of all clocks, including this node's. */
   #leadAt(index: number, ownLeadMs: Millis): Millis {
     const sorted = this.#sortedMs;
     const belowMs = index > 0 ? (sorted[index - 1] as Millis) : ownLeadMs;

@@ -1,7 +1,7 @@
 /**
- * Sums of hashes over the facts, by part of the roster, so that two nodes can compare rosters in
- * their hellos. The hash is part of the protocol. A part looks equal by mistake once in 2^32 times,
- * which the next full exchange repairs.
+ * Checksums of the roster, so that two nodes can find the differences between their member lists
+ * from their hellos. Members are divided into parts by name, with one checksum each. The hash is
+ * part of the protocol. A collision (1 in 2^32) is repaired by the next full exchange.
  */
 import type { MemberFact } from "../messages.js";
 
@@ -32,7 +32,9 @@ export class RosterSums {
     return [...folded];
   }
 
-  /** The facts in the parts where a peer's sums differ; all if it divides the roster differently. */
+  /**
+   * The roster entries in the parts whose checksums differ from `sums`; all if `sums` is unusable.
+   */
   unlike(sums: readonly number[], facts: () => MemberFact[]): MemberFact[] {
     const own = this.inParts(sums.length);
     if (!own) return facts();
@@ -54,7 +56,7 @@ export function partsFor(members: number): number {
   return parts;
 }
 
-/** A fact's part among {@link PARTS_MAX}. It depends only on the node's name. */
+/** The index of the checksum that covers this member. It depends only on the node's name. */
 export const partOf = ({ node }: MemberFact): number => scramble(hashText(0, node)) % PARTS_MAX;
 
 function hashOfFact(fact: MemberFact): { part: number; hash: number } {
@@ -72,7 +74,7 @@ function hashText(from: number, text: string): number {
   return hashWord(hash, text.length);
 }
 
-/** An integer from 0 to 2^53, in two words. */
+/** Adds an integer from 0 to 2^53 to the hash, as two 32-bit words. */
 function hashNumber(hash: number, value: number): number {
   return hashWord(hashWord(hash, value | 0), Math.floor(value / 0x1_0000_0000) | 0);
 }

@@ -1,20 +1,19 @@
 /**
- * Tracks how far this node's wall clock can be trusted.
+ * Tracks whether this node's wall clock can be trusted. A *leap* is a jump beyond `clockMarginMs`.
  *
- * A node cannot tell alone whether a leap of its clock is an error or a correction. So for
- * `goneAfterMs` it also keeps the time from before the leap, and does nothing irreversible unless
- * both times allow it. After a start with a disk it has no earlier time to compare with, so it
- * keeps all sessions from the disk.
+ * Example: the clock leaps a day ahead, so most sessions look expired. The node cannot tell whether
+ * that is an error or a correction. For `goneAfterMs` it therefore also tracks the time without the
+ * leap, and does nothing irreversible, such as dropping a session, unless both times allow it.
+ * After a start with a disk it has no earlier time to compare with, so it keeps all stored
+ * sessions.
  *
- * The doubt ends earlier if the clock leaps back, or if a peer with a steady clock agrees with it.
+ * The clock is trusted again sooner if it leaps back, or if a peer with a steady clock agrees.
  */
 import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
 
 export class WallClock {
-  /**
-   * When the wall clock last leapt beyond the margin, in either direction. On the monotonic clock.
-   */
+  /** When the wall clock last jumped by more than `clockMarginMs`, in monotonic time. */
   leaptAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   /** How far the wall clock was ahead of the monotonic one when it was last read. */
@@ -34,35 +33,39 @@ export class WallClock {
     return this.#hasJumped;
   }
 
-  /** Whether the wall clock has leapt beyond the margin, and that leap is still in doubt. */
+  /**
+   * Whether the wall clock has jumped by more than `clockMarginMs`, and is not trusted again yet.
+   */
   get hasLeapt(): boolean {
     this.#observe();
     return this.#leap !== undefined;
   }
 
+  /** Whether the clock is unconfirmed, after a large jump or a start with a disk. */
   get isInDoubt(): boolean {
     return this.hasLeapt || this.#start !== undefined;
   }
 
-  /** Sessions that were created before this time may not be dropped. 0 if there are none. */
+  /**
+   * While the clock is unconfirmed after a start, sessions created before this time are kept. Else
+   * 0.
+   */
   get keptBeforeMs(): Millis {
     return this.#start?.wallMs ?? 0;
   }
 
-  /**
-   * The time that the clock would show if it had not leapt. Undefined unless the leap is in doubt.
-   */
+  /** The time that the clock would show without its jump. Undefined unless `hasLeapt`. */
   get formerMs(): Millis | undefined {
     this.#observe();
     return this.#leap && Math.floor(this.#context.elapsedMs() + this.#leap.formerLeadMs);
   }
 
-  /** `timeMs`, or the former reading if that is earlier. */
+  /** The earlier of `timeMs` and the time without an unconfirmed clock jump. */
   earliest(timeMs: Millis): Millis {
     return Math.min(timeMs, this.formerMs ?? timeMs);
   }
 
-  /** `timeMs`, or the former reading if that is later. */
+  /** The later of `timeMs` and the time without an unconfirmed clock jump. */
   latest(timeMs: Millis): Millis {
     return Math.max(timeMs, this.formerMs ?? timeMs);
   }
@@ -71,7 +74,10 @@ export class WallClock {
     this.#start = { atMs: this.#context.elapsedMs(), wallMs: this.#context.wallMs() };
   }
 
-  /** Records the time of a peer that trusts its own clock and has been running since `sinceMs`. */
+  /**
+   * Trusts the local clock again if it agrees with a peer that trusts its own. The peer must have
+   * been running (since `sinceMs`) before the local jump or start.
+   */
   heardSteady(wallMs: Millis, sinceMs: Millis): void {
     const offMs = Math.abs(wallMs - this.#context.wallMs());
     if (!this.isInDoubt || offMs > this.#context.limits.clockMarginMs) return;

@@ -1,4 +1,6 @@
-/** The start of a node: it fetches the cluster's sessions, and is then *filled*. */
+/**
+ * The bootstrap: a starting node fetches the cluster's sessions. Afterwards it is called *filled*.
+ */
 import { JOIN_GRACE_MS } from "../config.js";
 import type { Context } from "../context.js";
 import type { Millis, NodeId } from "../ids.js";
@@ -15,26 +17,30 @@ export interface FillingStatus {
   readonly graceLeftMs: Millis;
 }
 
-/** The first audit counts as this share of the progress. Audits with further peers are the rest. */
+/**
+ * The share of the reported progress for the first peer's round. Further peers make up the rest.
+ */
 const JOIN_SHARE = 0.9;
 
-/** For the bootstrap, any audit on the current link counts, whenever it began. */
+/** The bootstrap accepts any anti-entropy round on the current link, whenever it began. */
 const ANY_TIME: Millis = Number.NEGATIVE_INFINITY;
 
 /**
  * Decides when a starting node has what the others have, so that a load balancer may use it and a
  * deploy may move on.
  *
- *   start ──▶ links ──▶ an audit with each filled peer ──▶ filled, for good
+ *   start ──▶ links ──▶ anti-entropy with each bootstrapped peer ──▶ bootstrapped, permanently
  *
- * Peers that are not filled are not waited for: nodes that start together have nothing to give.
+ * Peers that are still bootstrapping are not waited for, so nodes can start together.
  */
 export class Bootstrap {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #antiEntropy: AntiEntropy;
   readonly #pushReceiver: PushReceiver;
-  /** In `awakeMs`, so that a stall does not use up the grace. */
+  /**
+   * When the bootstrap last made progress. In `awakeMs`, so a stall does not use up `joinGraceMs`.
+   */
   #progressAtMs: Millis = 0;
   #filledAtMs: Millis | undefined;
 
@@ -50,7 +56,7 @@ export class Bootstrap {
     this.#pushReceiver = pushReceiver;
   }
 
-  /** How long this node has been filled: at least 1 once it is, and 0 before. */
+  /** The time since the bootstrap ended, at least 1 ms. It is 0 during the bootstrap. */
   get filledForMs(): Millis {
     if (this.#filledAtMs === undefined) return 0;
     return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#filledAtMs));
@@ -61,7 +67,7 @@ export class Bootstrap {
     return { isFilled: false, share: this.#share(), graceLeftMs: this.#graceLeftMs };
   }
 
-  /** Missing sessions arrived, or an audit was complete. */
+  /** Restarts the `joinGraceMs` timeout. Call it when sessions arrive or a round completes. */
   progressed(): void {
     this.#progressAtMs = this.#membership.stalls.awakeMs;
   }
@@ -74,7 +80,7 @@ export class Bootstrap {
     this.#antiEntropy.filled();
   }
 
-  /** Requests the audits that are due, and returns whether all are done. */
+  /** Requests a round with each bootstrapped peer that needs one. Returns whether all are done. */
   #auditAll(): boolean {
     if (this.#membership.view.mayMeetMore) return false;
     const isDone = this.#filledPeers().map((peer) =>

@@ -1,4 +1,4 @@
-/** What is known of members and of the cluster's past, as it stands in messages and on the disk. */
+/** Encodes and decodes members and the cluster's history, for messages and the disk. */
 import type { MemberState } from "../events.js";
 import type { HistoryFacts, MemberFact, UpgradeFacts } from "../messages.js";
 import {

@@ -13,7 +13,7 @@ import {
 
 export type Wire = readonly unknown[];
 
-/** Absent fields at the end are not sent. */
+/** Removes trailing nulls in place, so that absent fields at the end are not sent. */
 export function withoutTail(wire: unknown[]): Wire {
   while (wire.length > 0 && wire.at(-1) === null) wire.pop();
   return wire;
@@ -38,7 +38,7 @@ export function readVector(value: unknown): readonly number[] {
   return flat;
 }
 
-/** The zero stamp is allowed, since only the join `last` needs one. */
+/** Reads a stamp. Zero is valid: fields that merge by value, not by time, have no real stamp. */
 export function readStamp(hlcValue: unknown, writerValue: unknown): Stamp {
   if (hlcValue === 0 && writerValue === 0) return { hlc: 0 as Hlc, writer: 0 as WriterId };
   return { hlc: readHlc(hlcValue), writer: readWriter(writerValue) };
@@ -65,7 +65,7 @@ export function readCounts(value: unknown, what: string): readonly number[] {
   return all as readonly number[];
 }
 
-/** Milliseconds, finite and from 0. */
+/** Reads a finite, non-negative number of milliseconds. */
 export function readTime(value: unknown, what: string): number {
   const isTime = typeof value === "number" && Number.isFinite(value) && value >= 0;
   if (!isTime) throw new Malformed(`${what} must be a time in milliseconds`);

@@ -1,4 +1,4 @@
-/** Sessions, their changes and their tombstones, as they stand in messages and on the disk. */
+/** Encodes and decodes items (sessions, changes and tombstones), for messages and the disk. */
 import { LIFE_MS_MAX } from "../config.js";
 import { isWriterId, type SessionId } from "../ids.js";
 import type {
@@ -36,7 +36,7 @@ export const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
   tombstone: 0,
   state: 1,
   delta: 2,
-  // 3 and 5 are stored records: the members, and a replaced copy.
+  // Codes 3 and 5 are taken by records on disk: the members, and a replaced copy.
   unreadable: 4,
 };
 
@@ -67,7 +67,7 @@ export function itemToWire(item: Item): Wire {
   }
 }
 
-/** An item by itself, as it would stand in a message. */
+/** Encodes a single item, in the same format as inside a message. */
 export function packItem(item: Item): Uint8Array {
   return new Uint8Array(pack(itemToWire(item)));
 }
@@ -108,7 +108,7 @@ export function readItems(value: unknown): Item[] {
     .filter((known) => known !== undefined);
 }
 
-/** Skips deltas as well. */
+/** Like `readItems`, but also leaves out deltas. */
 export function readWholeItems(value: unknown): WholeItem[] {
   return readItems(value).filter(isWhole);
 }
@@ -145,7 +145,7 @@ function readPassedOn(id: SessionId, [, , reason, inner]: readonly unknown[]): I
   };
   if (!isWellFormed(packed)) return unreadable;
   try {
-    // Another view of the bytes: the decoder leaves its own property on what it reads.
+    // Decode from a separate view, because msgpackr adds a property to the array that it reads.
     const w = readArray(unpackr.unpack(packed.subarray()), "item");
     return (w[0] === id ? readableItem(id, w) : undefined) ?? unreadable;
   } catch {
@@ -214,7 +214,7 @@ export function readWholeEnvelope(value: unknown): Envelope {
   };
 }
 
-/** Version 0.1 sends what an app gave it, including Infinity and NaN. */
+/** Reads an idle time. Version 0.1 can send Infinity or NaN, which become `LIFE_MS_MAX`. */
 function readIdleTime(value: unknown): number {
   return Number.isNaN(value) || value === Infinity ? LIFE_MS_MAX : readTime(value, "idle");
 }

@@ -1,13 +1,13 @@
 /**
- * Decides when to run a round of anti-entropy, an *audit*, and with which peer: after a
+ * Decides when to run a round of anti-entropy (an *audit*), and with which peer: after a
  * reconnection, periodically, and when this node starts empty or with an old disk.
  *
- * A node runs one {@link Round} at a time, and answers the rounds of others at any time. A node that
- * *joins* differs in two ways, so that it gets each session once (P9):
+ * A node runs one {@link Round} at a time, and answers the rounds of others at any time. During its
+ * bootstrap (a *join*), it differs in two ways, so that it receives each session only once (P9):
  *
- * - It runs rounds with several filled peers, its *donors*, at once. A partition goes to the first
- *   round that has space for it. The others compare again at the end.
- * - It answers no audit meanwhile. Filled nodes always answer, so no two nodes wait for each other.
+ * - It runs rounds with several bootstrapped peers, its *donors*, at once. Each hash partition is
+ *   fetched by the first round that has capacity. The other rounds compare again at the end.
+ * - It answers no rounds. Bootstrapped nodes always answer, so no two nodes wait for each other.
  */
 import type { Context } from "../../context.js";
 import { assert } from "../../errors.js";
@@ -30,7 +30,7 @@ import { type AuditEvent, Round, type RepairParts } from "./round.js";
 /** How many peers a joining node fetches from at once. More would only queue up at the node. */
 const DONORS_MAX = 4;
 
-/** An audit of either side has ended. What it proved is in {@link SyncProofs} already. */
+/** A finished anti-entropy round, started by either side. {@link SyncProofs} is already updated. */
 export interface AuditResult {
   readonly peer: NodeId;
   /** This node has received all that the peer had. */
@@ -46,22 +46,26 @@ export class AntiEntropy {
   readonly #membership: Membership;
   readonly #responder: Responder;
   readonly #results: AuditResult[] = [];
-  /** Peers that wait for a round, and whether it must be thorough. */
+  /**
+   * The peers that are queued for a round, and whether it must include sessions that just changed.
+   */
   readonly #due = new Map<NodeId, boolean>();
   /** Peers that have not had their periodic round in this cycle. */
   #cycle: NodeId[] = [];
   readonly #rounds = new Map<NodeId, Round>();
   #roundCount = 0;
   /**
-   * The rounds of a join that divide the partitions, and whether each has left some to another
-   * round.
+   * The bootstrap rounds that share out the hash partitions. True if one has left some to another.
    */
   readonly #donorRounds = new Map<Round, boolean>();
-  /** The last audit of each peer that is not answered yet. */
+  /** Each peer's latest `audit` message, held back until this node has loaded and bootstrapped. */
   readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
   #isFilled = false;
   #join: JoinReport | undefined;
-  /** Nodes that start together become donors for each other later, which is not worth a report. */
+  /**
+   * Whether to report bootstrap progress. It is `due` only if a peer was already bootstrapped when
+   * it linked, so nodes that start together report nothing.
+   */
   #joinState: "none" | "due" | "complete" = "none";
 
   constructor(parts: RepairParts, responder: Responder) {
@@ -72,12 +76,12 @@ export class AntiEntropy {
     this.syncProofs = new SyncProofs(parts.context, parts.membership);
   }
 
-  /** Whether this node is fetching sessions, from its disk or from filled peers. */
+  /** Whether this node is still fetching sessions, from its disk or from bootstrapped peers. */
   get isIncomplete(): boolean {
     return this.isLoading || this.#donorCount > 0;
   }
 
-  /** How much of a join has arrived, from 0 to 1; undefined unless one is running. */
+  /** The progress of the bootstrap, from 0 to 1; undefined unless one is running. */
   get joinShare(): number | undefined {
     return this.#join && this.#join.doneCount / PARTITION_COUNT;
   }
@@ -94,7 +98,7 @@ export class AntiEntropy {
     return !this.#isFilled && isFilled && this.#membership.links.isComparable(peer);
   }
 
-  /** This node has what its peers had when it started. */
+  /** Call when the bootstrap has ended. */
   filled(): void {
     this.#isFilled = true;
     this.startNext();
@@ -103,7 +107,8 @@ export class AntiEntropy {
   // Which peer is next
 
   /**
-   * One round repairs both nodes, so only one starts it. If their digest versions differ, both do.
+   * Requests a round with a new peer. One round repairs both nodes, so only the node with the lower
+   * name starts it, unless this one is bootstrapping or their digest versions differ.
    */
   peerUp(peer: NodeId): void {
     const isFirst = this.#context.config.node < peer || !this.#membership.links.isComparable(peer);
@@ -111,20 +116,20 @@ export class AntiEntropy {
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
-  /** Audits `peer` when its turn comes. The request is dropped if the peer is suspected then. */
+  /** Queues a round with `peer`. It is dropped if the peer is suspected when its turn comes. */
   request(peer: NodeId, { thorough }: { thorough: boolean }): void {
     this.#due.set(peer, thorough || this.#due.get(peer) === true);
     this.startNext();
   }
 
   /**
-   * Returns whether these copies are complete since `sinceMs`. If not, it requests a round that
-   * proves it, unless one is running. A round can fail and a request can be dropped, so ask again
-   * until the answer is yes.
+   * Returns whether a round since `sinceMs` has synchronized with `peer` in the direction `copies`.
+   * If not, requests one, unless it is already running. Rounds can fail, so call this until it is
+   * true.
    */
   require(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
     if (this.syncProofs.isCompleteSince(peer, sinceMs, copies)) return true;
-    // A round with a peer of another digest version only sends. That peer sends its copies unasked.
+    // With another digest version, a round can only send. The peer's own round brings its sessions.
     if (copies === "theirs" && !this.#membership.links.isComparable(peer)) return false;
     const running = this.#rounds.get(peer);
     const willProve = running?.isThorough === true && running.provesSinceMs >= sinceMs;
@@ -137,7 +142,7 @@ export class AntiEntropy {
       this.request(peer, { thorough: false });
   }
 
-  /** Audits every peer once before any peer twice. */
+  /** Queues the next periodic round. Every peer gets one before any peer gets a second. */
   requestNextInTurn(): void {
     this.#cycle = this.#cycle.filter((peer) => this.#membership.roster.isTrusted(peer));
     if (this.#cycle.length === 0) this.#cycle = this.#shuffledPeers();
@@ -145,7 +150,7 @@ export class AntiEntropy {
     if (peer !== undefined) this.request(peer, { thorough: false });
   }
 
-  /** No round starts until the result of the last one has been taken. */
+  /** Starts queued rounds, but only after the previous results were collected with `takeResult`. */
   startNext(): void {
     const isResultDue = (): boolean => this.#results.length > 0;
     if (this.isLoading || isResultDue()) return;
@@ -200,7 +205,7 @@ export class AntiEntropy {
     this.#advance(round);
   }
 
-  /** Confirms a chunk that has been merged. */
+  /** Acknowledges a `sync` message whose sessions have been merged. */
   onSync(peer: NodeId, { request, items }: SyncMessage): void {
     this.#join?.received(items);
     this.#rounds.get(peer)?.onSync(items);
@@ -235,8 +240,8 @@ export class AntiEntropy {
     this.#reportProgress();
     if (!round.isDone) return;
     if (this.#donorRounds.get(round) !== true) return this.#finish(round);
-    // A slow donor keeps its slices for `rangeDeadlineMs`. Then this round's donor is asked for
-    // them too.
+    // Wait for the partitions that other rounds are fetching, up to `rangeDeadlineMs`. Then compare
+    // again, so that this peer supplies whatever is still missing.
     round.progressAtMs = this.#context.elapsedMs();
     if (this.#takenByOthers(round).length > 0) return;
     this.#donorRounds.delete(round);
@@ -275,7 +280,7 @@ export class AntiEntropy {
     if (round) this.#end(round, "abandoned");
   }
 
-  // The end of a round
+  // Finishing a round
 
   /** The oldest result that has not been acted on. */
   takeResult(): AuditResult | undefined {
@@ -298,7 +303,7 @@ export class AntiEntropy {
       this.syncProofs.compared(round.peer);
     }
     this.#end(round, method === "none" ? "equal" : "repaired");
-    // A round that waited for this one's slices need not wait for the next tick.
+    // Resume the bootstrap rounds that were waiting for this one, without waiting for a tick.
     for (const other of this.#donorRounds.keys()) this.#advance(other);
   }
 
@@ -318,7 +323,7 @@ export class AntiEntropy {
     this.#results.push({ peer, hasReceivedAll });
   }
 
-  // Joining
+  // Bootstrap
 
   #reviewJoin(): void {
     const donors = this.#donorCount;
@@ -334,7 +339,7 @@ export class AntiEntropy {
     this.#join = undefined;
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.auditDeadlineMs;
     for (const [peer, { message, atMs }] of this.#deferred) {
-      // The peer has given up an older round, so this node starts one in its place.
+      // Answer recent messages. The peer has abandoned an older round, so queue a new one instead.
       if (atMs > sinceMs) this.onAudit(peer, message);
       else this.#due.set(peer, true);
     }

@@ -1,26 +1,24 @@
-/** What both sides of an audit compute in the same way. */
+/** Calculations that both sides of an anti-entropy round must make in the same way. */
 import type { Context } from "../../context.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";
 import { type AuditElement, CodedCells } from "../../session/table/digests.js";
 import type { SessionTable } from "../../session/table/table.js";
 
-/** This many cells identify two changed sessions nine times in ten. */
+/** The IBLT cells to request first. They identify two changed sessions nine times in ten. */
 export const CELLS_FIRST = 8;
 
-/**
- * A changed session differs in two elements, and each needs about 1.4 cells. The rest is a margin.
- */
+/** IBLT cells per changed session: about 1.4 for each node's version of it, plus a margin. */
 const CELLS_PER_SESSION = 3.2;
 
 const LIST_ENTRY_BYTES: Bytes = 34;
 
-/** How many cells are needed to identify `count` differing sessions. */
+/** How many IBLT cells are needed to identify `count` differing sessions. */
 export function cellsForSessions(count: number): number {
   return Math.ceil(count * CELLS_PER_SESSION) + CELLS_FIRST;
 }
 
-/** How many cells are needed to identify the differences in `count` partitions. */
+/** How many IBLT cells are needed if the sums of `count` hash partitions differ. */
 export function cellsForPartitions(count: number): number {
   // How many random sessions it takes to hit that many partitions: the coupon collector's sum.
   let differences = 0;
@@ -33,7 +31,9 @@ export function areCellsShorter(cells: number, sessionCount: number): boolean {
   return cells <= CELLS_MAX && cells * CELL_BYTES < sessionCount * LIST_ENTRY_BYTES;
 }
 
-/** The first cells of some partitions, without the sessions that had expired by a time. */
+/**
+ * The first `count` IBLT cells of these hash partitions, without sessions expired by `expiredByMs`.
+ */
 export function liveCells(
   table: SessionTable,
   partitions: readonly number[],

@@ -8,7 +8,7 @@ const PROGRESS_EVENTS = 16;
 export class JoinReport {
   /** How many partitions have arrived. */
   doneCount = 0;
-  /** An audit has brought everything that its peer had. */
+  /** Whether an anti-entropy round has fetched everything that one peer had. */
   isComplete = false;
   readonly #context: Context;
   readonly #startedAtMs: Millis;

@@ -1,6 +1,6 @@
 /**
- * Sends whole sessions to peers: one chunk in each turn, with only a few chunks unconfirmed. So a
- * request, an acknowledgement or the answer to a miss waits behind a few chunks at most.
+ * Sends full sessions to peers for repair: one chunk per event-loop turn, with only a few chunks
+ * unconfirmed. Urgent messages on the same link therefore wait behind a few chunks at most.
  */
 import type { Context } from "../../context.js";
 import { type Bytes, type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
@@ -11,24 +11,26 @@ import type { ReplicatedSessions } from "../replicated-sessions.js";
 /** Unconfirmed `sync` messages to one peer. */
 const CHUNKS_IN_FLIGHT_MAX = 4;
 
-/** `rangeChunkBytesMax` divided by this is the size of a slice: 4,096 sessions by default. */
+/** `rangeChunkBytesMax` divided by this gives the sessions per repair batch: 4,096 by default. */
 const CHUNK_BYTES_PER_SLICE_SESSION: Bytes = 16;
 
-/** How many sessions a slice of repair covers, unless a single partition has more. */
+/** How many sessions one batch (slice) of repair covers, unless one hash partition has more. */
 export function sliceSizeOf({ limits }: Context): number {
   return Math.ceil(limits.rangeChunkBytesMax / CHUNK_BYTES_PER_SLICE_SESSION);
 }
 
-/** Yields the sessions to send, a slice at a time, and returns the message that follows them. */
+/**
+ * A comparison in steps: yields batches of sessions to send, and returns the reply to send last.
+ */
 export type Search = Iterator<readonly SessionId[], Message, undefined>;
 
-/** Only ids wait, so each session is sent in its latest state. */
+/** The send queue for one peer. It holds only ids, so each session is sent in its latest state. */
 interface Outbox {
   readonly queue: Set<SessionId>;
   /** How many sessions have left the queue. */
   takenCount: number;
   readonly inFlight: Set<number>;
-  /** The searches for one round of the peer. */
+  /** The number of the peer's current round, and the comparisons that are pending for it. */
   round: number;
   readonly searches: Search[];
   /** Messages to send once `afterCount` sessions have left the queue. */
@@ -56,7 +58,9 @@ export class Outboxes {
     return !outbox || (outbox.queue.size === 0 && outbox.inFlight.size === 0);
   }
 
-  /** Whether less than a slice is queued, so that the search for the next slice should start. */
+  /**
+   * Whether less than one batch of sessions is queued, so that the next batch should be prepared.
+   */
   hasSpace(peer: NodeId): boolean {
     return (this.#outboxes.get(peer)?.queue.size ?? 0) < sliceSizeOf(this.#context);
   }
@@ -69,12 +73,13 @@ export class Outboxes {
     this.#continue(peer, outbox);
   }
 
-  /** Runs a search for a peer's round, and discards the searches for its earlier rounds. */
+  /** Queues a comparison for a peer's round, and discards those of its earlier rounds. */
   search(peer: NodeId, round: number, search: Search): void {
     const outbox = this.#outboxOf(peer);
     if (outbox.round !== round) outbox.searches.length = 0;
     outbox.round = round;
-    // An honest round has at most one list for each partition, and one for single sessions.
+    // Bound the queue. A valid round sends at most one list per partition, plus one of single
+    // sessions.
     if (outbox.searches.length <= PARTITION_COUNT) outbox.searches.push(search);
     this.#continue(peer, outbox);
   }
@@ -109,7 +114,7 @@ export class Outboxes {
     return outbox;
   }
 
-  /** Does one step, and leaves the next to a later turn. */
+  /** Compares one batch and sends one chunk. Schedules the rest for a later event-loop turn. */
   #continue(peer: NodeId, outbox: Outbox): void {
     if (outbox.isScheduled) return;
     if (this.#maySearch(peer, outbox)) this.#searchSlice(outbox);

@@ -1,4 +1,4 @@
-/** This node's side of the audits that its peers start. It keeps nothing between two messages. */
+/** Answers the anti-entropy rounds that peers start. It keeps no state between two messages. */
 import type { Context } from "../../context.js";
 import { type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
@@ -33,7 +33,7 @@ export class Responder {
     this.#outboxes = outboxes;
   }
 
-  /** Returns whether both nodes have the same data. */
+  /** Answers a peer's overall checksum. Returns whether both nodes have the same data. */
   onAudit(peer: NodeId, { round, a, b, count, cells }: AuditMessage): boolean {
     const { table } = this.#sessions;
     const sums = table.currentSums();
@@ -56,7 +56,7 @@ export class Responder {
     const { a, b, count: ownCount } = table.liveSum(partitions, expiredByMs);
     const isEqual = a === message.a && b === message.b && ownCount === message.count;
     if (isEqual) this.#retention.cleared(peer, partitions, this.#retention.momentOf(expiredByMs));
-    // A session that only one side has takes half the cells of a changed one.
+    // A session that only one side has needs half as many IBLT cells as a changed one.
     const count = Math.max(message.cells, cellsForSessions(Math.abs(ownCount - message.count) / 2));
     const cells =
       !isEqual && areCellsShorter(count, message.count)
@@ -70,7 +70,10 @@ export class Responder {
     this.#outboxes.search(peer, list.round, this.#search(peer, list, this.#retention.now()));
   }
 
-  /** The answer is sent after the sessions, so the peer has them all when its round ends (P9). */
+  /**
+   * Compares a peer's list with the local sessions, and yields those to send. The `listed` reply
+   * follows them, so the peer has them all when its round ends (P9).
+   */
   *#search(peer: NodeId, list: ListMessage, listedAt: Moment): Search {
     const { table, unreadable } = this.#sessions;
     const theirs = new Map(list.entries.map((entry) => [entry.session, entry]));
@@ -100,7 +103,7 @@ export class Responder {
     const lacking = [...theirs.values()]
       .filter((entry) => !isSkipEntry(entry) && (list.isThorough || !unreadable.has(entry.session)))
       .map(({ session }) => session);
-    // In the order of their ids, the sessions fill the pages of the peer's disk one after another.
+    // Send the sessions sorted by id, so that the peer writes its disk pages sequentially.
     yield toSend.sort();
     return { type: "listed", round: list.round, wanted, lacking };
   }

@@ -1,4 +1,4 @@
-/** What audits have proved about each member, and so when an expired session may be dropped. */
+/** Decides from the results of anti-entropy when an expired session may be dropped. */
 import type { Context } from "../../context.js";
 import {
   type Millis,
@@ -16,7 +16,7 @@ import type { ExpiryQueue } from "../../session/table/expiry-queue.js";
 import { Sweeper } from "../../session/table/sweeper.js";
 import type { SessionSummary } from "../../session/table/table.js";
 
-/** How many settled sessions one collection checks for having been dropped. */
+/** How many entries of `#settled` one sweep checks, to remove those of dropped sessions. */
 const SWEPT_MAX = 10_000;
 
 export interface Moment {
@@ -25,15 +25,16 @@ export interface Moment {
    * session is final.
    */
   readonly earliestMs: Millis;
-  /** By the monotonic clock, on which changes of sessions are noted. */
+  /** The same moment on the monotonic clock, for comparison with a session's `changedAtMs`. */
   readonly elapsedMs: Millis;
 }
 
 const NEVER: Moment = { earliestMs: 0, elapsedMs: Number.NEGATIVE_INFINITY };
 
 /**
- * Decides when an idle session may be dropped before its absolute end (P4): every member was seen
- * with the same copy or none after it had expired, so no member has a touch that would revive it.
+ * Decides when an idle-expired session may be dropped (P4). Another member may have renewed it
+ * without this node knowing. So it stays until anti-entropy has shown, after the expiry, that every
+ * member has the same copy or none.
  */
 export class Retention {
   readonly #context: Context;
@@ -42,7 +43,7 @@ export class Retention {
   readonly #sweeper: Sweeper;
   /** The last comparison with each member, and when the partitions that differed were last equal. */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
-  /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
+  /** The last IBLT comparison with each member, and the sessions that differed in it. */
   readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
   /**
    * For each member and partition, a moment at which the member had no live copy of any session
@@ -60,11 +61,11 @@ export class Retention {
     this.#sweeper = new Sweeper(sessions.table, context.limits);
   }
 
-  /** All partitions except `differing` are equal on `peer` now. */
+  /** Records that all hash partitions except `differing` are equal on `peer` now. */
   compared(peer: NodeId, differing: readonly number[]): void {
     const earlier = new Map<number, Moment>();
     for (const partition of differing) {
-      // The numbers may come from the peer.
+      // Ignore partition numbers that are out of range, since they may come from the peer.
       if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
     }
     this.#comparisons.set(peer, { moment: this.#whenSent(), earlier });
@@ -115,14 +116,17 @@ export class Retention {
     return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
   }
 
-  /** The current moment. Uses the peer's clock instead of this node's if the peer's is behind. */
+  /**
+   * The current moment, but with the peer's time (derived from its `expiredByMs`) if that is
+   * earlier.
+   */
   momentOf(expiredByMs: Millis): Moment {
     const { earliestMs, elapsedMs } = this.now();
     const theirsMs = expiredByMs + this.#context.limits.clockMarginMs;
     return { earliestMs: Math.min(earliestMs, theirsMs), elapsedMs };
   }
 
-  /** Whether a node that cannot be asked may have a touch that revives an expired copy. */
+  /** Whether some node is unreachable, and so may have renewed a session that has expired here. */
   get mayBeRevived(): boolean {
     if (this.#sessions.history.vanished.count > 0) return true;
     const { roster } = this.#membership;
@@ -135,7 +139,7 @@ export class Retention {
     return !this.#mayLeaverServe && view.everyExpected((member) => links.isResponsive(member));
   }
 
-  /** The peer's process ended, and its data with it. */
+  /** Discards the comparisons with a peer whose process has ended. */
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);
     this.#exact.delete(peer);
@@ -143,7 +147,7 @@ export class Retention {
     for (const moments of this.#settled.values()) moments.delete(peer);
   }
 
-  /** Drops the dead sessions of one slice of the table. Returns whether more slices are due. */
+  /** Runs one step of the expiry sweep. Returns whether more steps are due. */
   collect(expiries: ExpiryQueue | undefined): boolean {
     if (expiries?.isEmpty === false) return true;
     const { unreadable, replaced } = this.#sessions;
@@ -151,7 +155,7 @@ export class Retention {
     const isSettled = (summary: SessionSummary): boolean =>
       members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
     const { keptBeforeMs } = this.#membership.wallClock;
-    // A peer that doubts its clock keeps its tombstones, and every audit would bring them back.
+    // A peer that distrusts its clock keeps its tombstones, so anti-entropy would bring ours back.
     const peers = this.#membership.roster.trusted();
     const keepsTombstones = peers.some(({ doubts }) => (doubts & DOUBTS.clock) !== 0);
     const hasMore = this.#sweeper.collect(this.now().earliestMs, isSettled, {
@@ -168,8 +172,8 @@ export class Retention {
   }
 
   /**
-   * Whether a member that left with a disk may have restarted behind a partition. It would bring a
-   * dropped session back, but nothing takes back what the host does at an expiry.
+   * Whether a member that left with a disk may have restarted behind a network partition. Expiries
+   * are not reported meanwhile: it may be renewing the session, and a report cannot be taken back.
    */
   get #mayLeaverServe(): boolean {
     const ageMs = this.#membership.view.silentLeaverAgeMs ?? Infinity;

@@ -1,5 +1,7 @@
 /**
- * One audit that this node has started: it finds and repairs every difference with one peer (P8).
+ * One anti-entropy round that this node has started. It finds and repairs every difference with one
+ * peer (P8). The *root* is a checksum of all sessions, and *cells* are those of an invertible Bloom
+ * lookup table (IBLT).
  *
  *   A ──audit(root)──────────▶ B
  *   A ◀─cells(…)────────────── B    a few cells name a few differences among any number of sessions
@@ -14,7 +16,7 @@
  *   A ◀─sync(…), listed(want)─ B    the sessions that A lacks, and the ids of those that B lacks
  *   A ──sync(…)──────────────▶ B    each `sync` is answered with `synced`
  *
- * An empty node sends empty lists, so a join is such a round too.
+ * An empty node sends empty lists, so a bootstrap is such a round too.
  *
  * A periodic round skips sessions whose push is still in flight. A *thorough* one does not.
  */
@@ -55,8 +57,8 @@ import { type Outboxes, sliceSizeOf } from "./outbox.js";
 import type { Moment, Retention } from "./retention.js";
 
 /**
- * How many slices are open at once. Several hide the round trips, but all may be answered in one
- * turn.
+ * How many batches of hash partitions (slices) are in progress at once. Several hide the round-trip
+ * time, but their answers may all have to be handled in one event-loop turn.
  */
 const OPEN_SLICES_MAX = 6;
 
@@ -64,7 +66,7 @@ const ALL_PARTITIONS = Array.from({ length: PARTITION_COUNT }, (_, partition) =>
 
 export type AuditEvent = Extract<EventBody, { type: "audit-finished" }>;
 
-/** The components that both sides of an audit work with. */
+/** The components that both sides of an anti-entropy round use. */
 export interface RepairParts {
   readonly context: Context;
   readonly membership: Membership;
@@ -78,7 +80,7 @@ interface Slice {
   readonly openedAt: Moment;
   /** A copy that had expired by this time counts as missing. */
   readonly expiredByMs: Millis;
-  /** The expired copies that this slice's list left out. */
+  /** The sessions that were left out of this slice's `list` message because they had expired. */
   readonly unlisted: Set<SessionId>;
 }
 
@@ -88,16 +90,18 @@ export class Round {
   /** If the round completes, each node has everything that either node had at this time. */
   readonly provesSinceMs: Millis;
   progressAtMs: Millis;
-  /** The partitions that differ and are in no slice yet. */
+  /** The hash partitions that differ, and whose repair has not begun. */
   readonly waiting: Set<number> = new Set();
-  /** The roots were equal. */
+  /** Whether the two nodes' overall checksums were equal. */
   isEqual = false;
   /** Whether the round skipped expired copies, which may then still differ. */
   hasSkippedExpired = false;
   readonly #parts: RepairParts;
   readonly #startedAtMs: Millis;
   #number = 0;
-  /** How many cells were requested last; 0 for the sums by partition. */
+  /**
+   * How many IBLT cells the last `audit` message requested; 0 if it asked for the partition sums.
+   */
   #cells = 0;
   /**
    * The differing partitions and the peer's partition sizes. Set once the peer's sums have arrived.
@@ -105,16 +109,16 @@ export class Round {
   #sums: { differing: readonly number[]; sizes: readonly number[] | undefined } | undefined;
   /** When the unanswered `audit` message was sent. */
   #askedAtMs: Millis | undefined;
-  /** Slices that wait for `compared`, by their first partition. */
+  /** The slices that await a `compared` reply, keyed by their first partition. */
   readonly #compared = new Map<number, Slice>();
-  /** Slices that wait for `listed`, which come in order. */
+  /** The slices that await a `listed` reply. Those replies arrive in order. */
   readonly #listed: Slice[] = [];
   /**
    * Slices tend to differ by similar amounts, so each asks for as many cells as the last one
    * needed.
    */
   #sliceCells = CELLS_FIRST;
-  /** How the differences were found. Events call it `rung`. */
+  /** How the differences were found. Events report it in the field `rung`. */
   #method: AuditEvent["rung"] = "none";
   #sent = 0;
   #received = 0;
@@ -148,7 +152,9 @@ export class Round {
     return [...this.#compared.values(), ...this.#listed];
   }
 
-  /** The partitions in the slices that are in work and were opened at `sinceMs` or later. */
+  /**
+   * The hash partitions under repair, counting only slices that were opened at `sinceMs` or later.
+   */
   openPartitions(sinceMs: Millis = Number.NEGATIVE_INFINITY): number[] {
     const slices = this.#slices.filter(({ openedAt }) => openedAt.elapsedMs >= sinceMs);
     return slices.flatMap(({ partitions }) => partitions);
@@ -173,7 +179,7 @@ export class Round {
     this.#number = number;
     this.#sums = undefined;
     if (this.#parts.membership.links.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
-    // Digests of another version all look different, so nothing is compared.
+    // The peer computes digests differently, so send everything without comparing.
     this.#method = "everything";
     for (const partition of ALL_PARTITIONS) this.waiting.add(partition);
   }
@@ -219,7 +225,7 @@ export class Round {
     const sums = this.#parts.sessions.table.currentSums();
     const differing = sums.differing(message.sums);
     this.#parts.retention.compared(this.peer, differing);
-    // A peer that answers a request for cells with sums again is too old to have cells.
+    // A second `partitions` reply means that the peer's version does not support IBLT cells.
     const hasCells = this.#sums === undefined;
     this.#sums = { differing, sizes: message.sizes };
     const cells = cellsForPartitions(differing.length);
@@ -243,8 +249,8 @@ export class Round {
   }
 
   /**
-   * Repairs the sessions that the cells of the whole table identified. Expired ones are left to a
-   * slice.
+   * Repairs the sessions that the table's IBLT identified. If one has expired here, its whole hash
+   * partition is compared instead, which leaves expired sessions out.
    */
   #repairSessions(sessions: readonly SessionId[]): void {
     const { retention } = this.#parts;
@@ -265,7 +271,7 @@ export class Round {
 
   // Slices
 
-  /** Opens one more slice if there is space for it, and returns its partitions. */
+  /** Starts repairing the next batch of hash partitions, if there is capacity, and returns them. */
   openSlice(): readonly number[] {
     const { outboxes, sessions } = this.#parts;
     const hasSpace = this.#slices.length < OPEN_SLICES_MAX && outboxes.hasSpace(this.peer);
@@ -300,7 +306,8 @@ export class Round {
     // A draining node may hold the only copy of an expired session that a missing member has used
     // since, so it hands expired copies over too (P7).
     const isLast = membership.roster.self.draining && retention.mayBeRevived;
-    // Copies that are kept for a vanished member must stay on several nodes through deploys (P1).
+    // Also replicate expired copies that are kept for a former member, so they survive deploys
+    // (P1).
     const isHandedOver = isLast || (this.isThorough && sessions.history.vanished.count > 0);
     if (!isHandedOver) this.hasSkippedExpired = true;
     const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
@@ -376,7 +383,7 @@ export class Round {
       if (partitions.includes(partitionOf(id)) && !table.elementOf(id)) entries.push(skipEntry(id));
     }
     this.#method = "lists";
-    // The sums may be old by now, so the list claims no partition to be equal.
+    // Report all partitions as differing, because the compared sums may be outdated by now.
     this.#sendList(slice, { partitions, entries, differing: ALL_PARTITIONS, lacking: [] });
   }
 
@@ -430,7 +437,8 @@ export class Round {
     if (!this.hasCompared) return;
     this.#received += items.length;
     this.progressAtMs = this.#parts.context.elapsedMs();
-    // The copy that had expired here may have writes that the live one lacks.
+    // The peer sent a session that had expired here. Send ours back: it may have writes the peer
+    // lacks.
     for (const { unlisted } of this.#listed) {
       if (unlisted.size > 0) this.#offer(items.map(idOf).filter((id) => unlisted.delete(id)));
     }

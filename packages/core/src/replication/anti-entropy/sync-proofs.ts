@@ -1,27 +1,28 @@
 /**
- * Since when this node is in sync with each peer: what the audits on the current link have proved.
+ * Records since when this node has been in sync with each peer, as proved by anti-entropy.
  *
- * A complete audit proves that each side has all that the other had when the audit began. The
- * bootstrap, the drain, reads and the collection of tombstones all ask here, and differ only in the
- * moment that they need. A new link starts without proof: the peer may have come back empty.
+ * A complete round proves that each side has all that the other had when the round began.
+ * Bootstrap, drain, reads and tombstone collection all rely on this, each for a different start
+ * time. A new link starts without proof, because the peer may have restarted empty.
  */
 import type { Context } from "../../context.js";
 import type { Millis, NodeId } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
 
-/** Whose sessions have reached the other side. An audit may skip expired copies. */
+/**
+ * A direction of sync: the peer's sessions are here, or ours are there, optionally with expired
+ * ones.
+ */
 export type Copies = "theirs" | "ours" | "ours-with-expired";
 
-/**
- * Added to each mark, so that it is later than earlier events even if the clock has not advanced.
- */
+/** Added by each `mark`, so that its time is later than earlier events in the same millisecond. */
 const MARK_STEP_MS: Millis = 0.001;
 
 export class SyncProofs {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sinceMs = new Map<NodeId, Partial<Record<Copies, Millis>>>();
-  /** Peers with any finished audit since they were last suspected, or this node was paused. */
+  /** The peers with a finished round since they were last suspected, or this node last stalled. */
   readonly #compared = new Set<NodeId>();
   #markMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -30,23 +31,23 @@ export class SyncProofs {
     this.#membership = membership;
   }
 
-  /** The time to record for an audit that begins now. It is never before a mark. */
+  /** The start time to record for a new round. It is never before the latest `mark`. */
   get nowMs(): Millis {
     return Math.max(this.#context.elapsedMs(), this.#markMs);
   }
 
-  /** Returns a time that is later than the start of every audit so far. */
+  /** Returns a time that is later than the start of every anti-entropy round so far. */
   mark(): Millis {
     return (this.#markMs = this.nowMs + MARK_STEP_MS);
   }
 
-  /** Whether an audit has proved that these copies, as they were at `sinceMs` or later, arrived. */
+  /** Whether a round that began at or after `sinceMs` has completed in the direction `copies`. */
   isCompleteSince(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
     const provedMs = this.#sinceMs.get(peer)?.[copies];
     return provedMs !== undefined && provedMs >= sinceMs;
   }
 
-  /** The peer has all that this node had before this time. */
+  /** The time up to which the peer is known to have all of this node's data. */
   deliveredUntilMs(peer: NodeId): Millis {
     return this.#sinceMs.get(peer)?.ours ?? Number.NEGATIVE_INFINITY;
   }
@@ -59,14 +60,14 @@ export class SyncProofs {
     return !wasPaused && this.#compared.has(peer) && roster.isTrusted(peer);
   }
 
-  /** An audit has found all differences, except perhaps in sessions whose push was in flight. */
+  /** Records a finished round, even one that skipped sessions whose push was in flight. */
   compared(peer: NodeId): void {
     this.#compared.add(peer);
   }
 
   /**
-   * Records a complete audit. Leave out `beganAtMs` if the peer began it: its frames may have waited
-   * here during a stall, so only the opening of the link is known to be earlier.
+   * Records a complete round. Omit `beganAtMs` if the peer started it: its frames may have been
+   * delayed by a stall, so the time at which the link opened is used as a safe lower bound.
    */
   proved(peer: NodeId, copies: readonly Copies[], beganAtMs?: Millis): void {
     const sinceMs = beganAtMs ?? this.#membership.links.linkedAtMs(peer);

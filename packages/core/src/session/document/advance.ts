@@ -1,9 +1,12 @@
 /**
- * Continuing after a commit.
+ * Computes the base for a request's next diff, for requests that commit more than once.
  *
- * A request can go on using its value after a commit. Concurrent writes are then in the document
- * but not in that value, and the next diff must not undo them. So the new base shows exactly the
- * committed value: with the document's views where they agree, and the earlier ones elsewhere.
+ * The new base must show exactly the value that the request committed, without concurrent writes.
+ * It reuses the document's views where they match that value, and the earlier views elsewhere.
+ *
+ * Example: A and B read `{ a: 1 }`. B commits `b = 2`, then A commits `a = 3`. The document is now
+ * `{ a: 3, b: 2 }`, but A's object has no `b`. If the document were A's new base, A's next diff
+ * would delete `b`. So its base is `{ a: 3 }`.
  */
 import type { Difference, Operation, Touched } from "./diff.js";
 import { positionBetween, rankOf } from "./keys.js";
@@ -23,11 +26,11 @@ import {
 type ListContent = Extract<Content, { kind: "list" }>;
 
 /**
- * A fast path for the base after a commit. It applies if the operations only set scalars, and
- * `root` shows exactly the committed value with the same list elements. Otherwise it returns
- * undefined.
+ * A fast path for the base of the next diff. It applies if the commit only set scalars, and the
+ * document's new view, `root`, equals the committed value, with the same list elements. Otherwise
+ * it returns undefined.
  *
- * It saves about 50 µs, up to 6 % of a page that calls `save`.
+ * It saves about 50 µs, up to 6 % of a request that calls `save`.
  */
 export function keepBase(
   { base, value }: Snapshot,
@@ -47,7 +50,7 @@ export function keepBase(
   for (let i = 0; i < views.length; i++) {
     const name = names[i] as string;
     const view = views[i] as View;
-    // The diff has just compared the attributes whose view is unchanged.
+    // Only check attributes whose view has changed. The diff has just compared the others.
     if (view !== (isAligned ? before.views[i] : before.get(name))) {
       if (!Object.hasOwn(value, name) || !isUntouchedField(fields, i, value[name]))
         return undefined;
@@ -58,7 +61,7 @@ export function keepBase(
   return { root, identities, handedOut, intents: undefined };
 }
 
-/** Whether there are list elements within `view` that are told apart by their identity. */
+/** Whether `view` contains list elements that the diff matches by object identity, not by value. */
 function holdsElements(view: View): boolean {
   if (view.shown !== "object" && view.shown !== "list") return false;
   return ((view.memo ??= {}).holdsElements ??=
@@ -92,12 +95,14 @@ function areKnown(view: View, value: unknown, identities: Base["identities"]): b
   return true;
 }
 
-/** The base for the next diff after `difference` was committed. `root` is the result. */
+/**
+ * The base for the next diff, once `difference` is committed. `root` is the document's new view.
+ */
 export function baseAfter(base: Base, difference: Difference, root: View | undefined): Base {
   return new LazyBase(base, difference, root);
 }
 
-/** Most requests never compare again, so nothing is computed before the first use. */
+/** A base that is computed on first use, because most requests commit only once. */
 class LazyBase implements Base {
   readonly handedOut: Base["handedOut"];
   intents: CounterIntents | undefined;
@@ -131,7 +136,7 @@ class LazyBase implements Base {
   }
 }
 
-/** Once it is committed, a counter that was declared or reset is only its number. */
+/** Replaces counters by plain numbers. Their declarations and resets have been committed. */
 function withoutIntents(content: Content): Content {
   if (content.kind === "counter") return { kind: "scalar", value: content.total };
   if (content.kind === "list") return { ...content, items: content.items.map(withoutIntents) };
@@ -144,7 +149,7 @@ function withoutIntents(content: Content): Content {
 class Advancing {
   readonly identities: Map<unknown, View>;
   readonly #identitiesBefore: Base["identities"];
-  /** The object or list that each key holds now. */
+  /** For each key, the application's object or array that is now stored there. */
   readonly #sources = new Map<string, object>();
 
   constructor(identitiesBefore: Base["identities"]) {
@@ -159,7 +164,7 @@ class Advancing {
     const contents = new Map<string, Content>();
     for (const [name, content] of touched.contents) contents.set(name, withoutIntents(content));
     const root = this.#object(before, now, contents, kept);
-    // If the request puts a replaced object back, that is another assignment.
+    // Forget objects that were replaced, so that putting one back counts as a new assignment.
     for (const [source, { key, rank }] of this.identities) {
       const isReplaced = rank === undefined && (this.#sources.get(key) ?? source) !== source;
       if (isReplaced) this.identities.delete(source);
@@ -167,7 +172,9 @@ class Advancing {
     return root;
   }
 
-  /** A view that shows `content`. Undefined if there is none, as inside a removed element. */
+  /**
+   * Finds or builds a view equal to `content`. Undefined if impossible, as in a removed element.
+   */
   #view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
     for (const view of [now, before]) {
       if (!view || !equalsView(view, content)) continue;
@@ -219,15 +226,16 @@ class Advancing {
       const fresh = old ? current.get(old.key) : takeEqual(added, content, low);
       const shown = this.#view(old, fresh, content);
       if (!shown) return;
-      // An element that another request moved keeps the rank that this one read. An element that
-      // this request moved and another removed has no rank.
+      // Choose the sort key. An element that this request did not move keeps the rank that it read,
+      // even if another request moved it. If this request moved it and another removed it, it has
+      // no rank, and `withRanks` assigns one.
       const rank = old && isKept[j] ? old.rank : fresh?.rank;
       if (rank !== undefined) low = rank;
       kept.push({ ...shown, rank, memo: undefined });
       sources.push(content);
     });
     const placed = withRanks(kept);
-    // If the ranks leave no space, fall back to the document's list.
+    // If no sort key fits between two neighbours, fall back to the document's list.
     if (!placed) return model;
     placed.forEach((view, i) => this.#identify(sources[i] as Content, view));
     return { ...model, items: placed, memo: undefined };
@@ -258,7 +266,7 @@ class Advancing {
   }
 }
 
-/** Takes the first element after the rank `low` that shows `content`. */
+/** Removes and returns the first of `views` that equals `content` and sorts after `low`. */
 function takeEqual(views: Set<View>, content: Content, low: string | undefined): View | undefined {
   for (const view of views) {
     if (!isAbove(view.rank, low) || !equalsView(view, content)) continue;
@@ -268,7 +276,7 @@ function takeEqual(views: Set<View>, content: Content, low: string | undefined):
   return undefined;
 }
 
-/** Fills in missing ranks between their neighbours. Returns undefined if there is no space. */
+/** Gives list elements without a sort key one between their neighbours. Undefined if none fits. */
 function withRanks(views: readonly View[]): View[] | undefined {
   let low: string | undefined;
   const placed: View[] = [];

@@ -1,15 +1,21 @@
 /**
- * `atomic` marks an object, and not a place. So `session.order = atomic(session.cart)` marks the cart
- * too, whose concurrent changes must go on merging.
+ * Limits the effect of `atomic` when one object is stored at two paths.
+ *
+ * `atomic` marks the object itself, so `session.order = atomic(session.cart)` also marks the cart.
+ * Only the order should become atomic: concurrent changes to the cart must still merge.
  */
 import { parseKey } from "./keys.js";
 import { type KeepsMerging, originalOf } from "./values.js";
 import type { Base } from "./view.js";
 
-/** The objects that an earlier save found twice. The next save may find them only once. */
+/** Objects that a save found at two paths. They keep merging after the second path is removed. */
 const ALIASED = new WeakSet<object>();
 
-/** An object keeps merging at the path that it was read from, if `session` also holds it elsewhere. */
+/**
+ * Returns a test for whether an object that is marked `atomic` should still merge at a path. It
+ * should if it was read from that path as a non-atomic value, and `session` also holds it
+ * elsewhere.
+ */
 export function mergingAliases(base: Base, session: unknown): KeepsMerging {
   let repeated: ReadonlySet<object> | undefined;
   return (source, path) => {
@@ -20,7 +26,7 @@ export function mergingAliases(base: Base, session: unknown): KeepsMerging {
   };
 }
 
-/** A list element may have moved, so any index matches. */
+/** Whether `key` refers to `path`. Any list index matches, because the element may have moved. */
 function isPathOf(key: string, path: readonly (string | number)[]): boolean {
   const steps = parseKey(key)?.steps ?? [];
   if (steps.length !== path.length) return false;

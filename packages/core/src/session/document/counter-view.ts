@@ -1,4 +1,13 @@
-/** The value of a PN-counter: its start, plus each writer's totals above their floors (M8). */
+/**
+ * Computes the value of a PN-counter (M8).
+ *
+ * Each writer has a *cell* with the totals that it has added and subtracted. A reset records the
+ * totals that it has read as that cell's *floor*. The value is the start value plus whatever the
+ * cells hold above their floors.
+ *
+ * Example: A's cell is +5. B resets the counter, writing start 0 and floor +5. Concurrently, A adds
+ * 2, so its cell is +7. The value is 0 + (7 - 5) = 2.
+ */
 import type { WriterId } from "../../ids.js";
 import { type CellView, type CounterView, type Entry, laterEntry } from "./view.js";
 
@@ -9,7 +18,7 @@ export interface CounterParts {
   floors: Map<WriterId, readonly Entry[]> | undefined;
 }
 
-/** The counter, if it has a start value or a cell above its floor. */
+/** The counter's view. Undefined if it has no start value and no increments since its reset. */
 export function counterView(branch: CounterParts): CounterView | undefined {
   const isStarted = branch.start?.leaf.kind === "scalar";
   if (!isStarted && !branch.cells) return undefined;

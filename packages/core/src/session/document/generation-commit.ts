@@ -1,4 +1,7 @@
-/** How a local commit begins, continues or deletes a generation. */
+/**
+ * Rewrites local commits for keys that can be deleted and created again, such as Redis keys. Each
+ * creation begins a *generation*; `life/generations.ts` explains them.
+ */
 import { type Hlc, HLC_ZERO, type Millis } from "../../ids.js";
 import type { Envelope, ShellFields, NamedField } from "../../messages.js";
 import type { Operation } from "./diff.js";
@@ -15,20 +18,20 @@ import {
 } from "../life/generations.js";
 
 /**
- * While a member is missing, expired generations stay, because it may have renewed them. Beyond this
- * number the oldest are ended.
+ * The maximum number of generations of a key; beyond it, the oldest are ended. They accumulate
+ * while a member is unreachable, because it may have renewed one that has expired here.
  */
 const GENERATIONS_MAX = 16;
 
 /** What a commit does to the generations. Without it, the commit continues the newest. */
 export type GenerationChange =
-  /** `endsEarlier`: no member can have renewed the generations that this node holds. */
+  /** Creates the key. Set `endsEarlier` if no member can have renewed its earlier generations. */
   | { readonly kind: "begin"; readonly endsEarlier: boolean }
   | { readonly kind: "delete"; readonly keptUntilMs: Millis }
-  /** Lets the proof of a deletion expire now. */
+  /** Lets the record of a deletion expire now, instead of at its `keptUntilMs`. */
   | { readonly kind: "release" };
 
-/** The part of a commit that generations change. */
+/** The parts of a commit that `intoGeneration` rewrites. */
 export interface Writes {
   readonly operations: readonly Operation[];
   readonly idleMs?: Millis | undefined;
@@ -44,8 +47,9 @@ interface CommitMoment {
 }
 
 /**
- * Rewrites a commit for its generation: its operations, and the expiry in `idleMs` and `EXACT_END`.
- * `born` identifies the generation, unless it is the plain one.
+ * Directs a commit at the key's newest generation: prefixes the keys of its operations, and moves
+ * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's `born`
+ * is the generation's clock, and is absent for the plain generation, which has no prefix.
  */
 export function intoGeneration(
   writes: Writes,
@@ -71,7 +75,8 @@ export function intoGeneration(
     const key = operation.key.slice(prefixIn(operation.key).length);
     for (const { prefix } of shown) {
       operations.push({ ...operation, key: prefix + key });
-      // Each generation forgets its deleted names by itself, so each needs a deletion.
+      // Writes go to the newest generation only. Deletions go to every visible one, because each
+      // discards its old deletions independently.
       if (operation.kind !== "clear") break;
     }
   }
@@ -85,7 +90,7 @@ export function intoGeneration(
   return { operations, fields: written.size > 0 ? written : undefined, born: newest.born };
 }
 
-/** Adds the fields that end earlier generations to `written`, and returns the new one. */
+/** Returns a new generation. Adds to `written` the metadata fields that end earlier ones. */
 function begin(
   endsEarlier: boolean,
   known: Generations | undefined,
@@ -95,8 +100,8 @@ function begin(
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.born;
   if (ended !== undefined) written.set(ENDED, { join: "max", value: ended });
-  // This field only marks the session as having generations. A deletion writes it with the join
-  // `last`, which prevails over `max`.
+  // Here `KEPT` only marks the session as having generations. A deletion writes its real value with
+  // the merge rule `last`, which wins over `max`.
   if (!known) written.set(KEPT, { join: "max", value: 0 });
   return { born: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

@@ -1,4 +1,4 @@
-/** What a document with generations shows. */
+/** Computes the visible content of a key that was created more than once (its generations). */
 import type { Hlc } from "../../ids.js";
 import { rawClock, type StoredEntry } from "./codec.js";
 import { Entries } from "./entries.js";
@@ -6,8 +6,8 @@ import { type Generation, prefixIn } from "../life/generations.js";
 import type { View } from "./view.js";
 
 /**
- * The view of the only generation that has content. `undefined` if none has, and "several" if they
- * have to be merged.
+ * If exactly one visible generation of a key has content, returns its view. Returns undefined if
+ * none has, and "several" if the content must go through `MergedGenerations`.
  */
 export function soleView(
   root: View | undefined,
@@ -26,7 +26,7 @@ export function soleView(
 /** The entries of several generations as one document. Later writes are added one by one. */
 export class MergedGenerations {
   readonly entries: Entries = new Entries();
-  /** For each prefix, the clock from which its entries count. */
+  /** For each generation's key prefix, the clock before which its entries are ignored. */
   readonly #since: ReadonlyMap<string, Hlc>;
 
   constructor(since: ReadonlyMap<string, Hlc>, entries: readonly StoredEntry[]) {

@@ -1,9 +1,13 @@
 /**
- * Which elements of a list are the ones that were read.
+ * Matches the elements of a saved list to those that the request read, so that the diff can tell
+ * edits and moves from insertions and removals.
  *
- * Elements are matched first by object identity, wherever they are now. Between those that kept
- * their order, equal elements are matched by longest common subsequence. Remaining objects between
- * the same neighbours count as assigned (M14). Everything else is new or removed.
+ * 1. Objects are matched by identity, wherever they are now.
+ * 2. Between those that kept their order, equal values are matched by longest common subsequence.
+ * 3. Remaining objects between the same neighbours are paired, and count as assigned (M14).
+ *
+ * Everything else is inserted or removed. For example, `["a", "b", "c"]` saved as `["a", "c", "d"]`
+ * removes "b" and inserts "d", so it does not undo a concurrent removal of "c".
  */
 import type { Content } from "./values.js";
 import {
@@ -21,7 +25,7 @@ import {
  */
 const LCS_CELLS_MAX = 65_536;
 
-/** Whether changing the element `view` into `content` is an edit of it. */
+/** Whether `content` can update the element `view` in place: both objects, both lists, or equal. */
 function isEdit(view: View, content: Content): boolean {
   if (content.kind === "object" || content.kind === "list") {
     if (view.shown === content.kind) return true;
@@ -43,7 +47,7 @@ export function matchItems(
 export class Matching {
   /** For each element, its index in the list that was read, or -1 if it is new. */
   readonly indexes: number[];
-  /** For each element, whether it kept its order. */
+  /** For each element, whether it keeps its position, as opposed to being moved or inserted. */
   readonly isKept: boolean[];
   /** Whether any element is one that was read, or equal to one. */
   keepsElements = false;
@@ -178,12 +182,12 @@ function longestAscent(values: readonly number[]): number[] {
 
 function commonSubsequence(views: readonly View[], items: readonly Content[]): Pair[] {
   if (views.length === 0 || items.length === 0) return [];
-  // Most elements of a new list have no equal, and their hashes show that (bench: list).
+  // Compare cheap hashes first: in a replaced list, most elements have no match (bench: list).
   const [viewHashes, itemHashes] = [views.map(hashOfView), items.map(hashOfContent)];
   const ofViews = new Set(viewHashes);
   const shared = new Set(itemHashes.filter((hash) => ofViews.has(hash)));
   if (shared.size === 0) return [];
-  // No canonical text is empty or a space.
+  // Elements without a matching hash get the placeholders "" and " ", which match nothing.
   return subsequenceOfTexts(
     views.map((view, i) => (shared.has(viewHashes[i] as number) ? canonicalView(view) : "")),
     items.map((item, j) => (shared.has(itemHashes[j] as number) ? canonicalContent(item) : " ")),
@@ -212,7 +216,7 @@ function subsequenceOfTexts(a: readonly string[], b: readonly string[]): Pair[] 
   return pairs;
 }
 
-/** Pairs each text of `b` with the first free equal one of `a`, and keeps the longest ascent. */
+/** Pairs each text of `b` with the first unused equal one of `a`. Keeps the most pairs in order. */
 function firstFitSubsequence(a: readonly string[], b: readonly string[]): Pair[] {
   const free = new Map<string, number[]>();
   for (let i = a.length - 1; i >= 0; i--) {

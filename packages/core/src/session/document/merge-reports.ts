@@ -1,8 +1,8 @@
 /**
- * Reports concurrent writes that have met, for events and metrics.
+ * Detects conflicts between concurrent writes, for events and metrics.
  *
- * Two writes are concurrent if neither author had seen the other's. Reports are best effort and
- * never affect the result: commits are only known while the document stays in memory.
+ * Two writes are concurrent if neither writer had seen the other's. Detection is best effort and
+ * never affects the merge: what a writer had seen is known only while the document stays unpacked.
  */
 import type { Law } from "../../events.js";
 import type { Stamp } from "../../ids.js";
@@ -12,18 +12,19 @@ import type { Leaf } from "./values.js";
 import { compareEntries, type Entry } from "./view.js";
 import { isOfAssignment } from "./wholes.js";
 
-/** Two concurrent writes that met. */
+/** A conflict between two concurrent writes, and the merge rule that resolved it. */
 export interface Merge {
   readonly law: Law;
-  /** The path on which they met. It may hold user data: hash it before it leaves the process. */
+  /** The path of the conflict. It may hold user data: hash it before it leaves the process. */
   readonly key: string;
   readonly winner: Stamp;
   readonly loser: Stamp;
 }
 
 /**
- * Call once for each new attribute or element, after it is merged. `branch` is the one at its key,
- * or the removed element that it lies in. `rival` was the entry there before.
+ * Returns the conflict that `entry` caused, if any. Call once for each new attribute or element,
+ * after merging it. `branch` is the branch at its key, or the removed element that contains it.
+ * `rival` is the previous entry there.
  */
 export function mergeOf(
   entries: ReadonlyMap<string, ParsedEntry>,

@@ -5,7 +5,7 @@
 
 const WIDTH_MAX = 64;
 
-/** How to compute one result from all values. Each node keeps its part. */
+/** An aggregate over all values, such as their size. Each tree node caches its subtree's result. */
 export interface Summary<Value, Result> {
   of(name: string, value: Value): Result;
   join(a: Result, b: Result): Result;
@@ -25,7 +25,7 @@ export function searchName(names: readonly string[], name: string): number {
   return low;
 }
 
-/** It is never empty. All trees that derive from one use the same `Summary`. */
+/** A non-empty B-tree. Copies share cached aggregates, so they must all use the same `Summary`. */
 export class NameTree<Value, Result> {
   /** The names of the values, or the first name in each child. */
   readonly #names: readonly string[];

@@ -1,32 +1,51 @@
 /**
- * Values that stay whole: an assigned object or list (M14), and a group of attributes (M15).
+ * Makes an assigned object or list (M14), or a group of attributes (M15), win or lose as a whole.
  *
- * Such a value is written leaf by leaf like any other, so that later changes in place can merge. Its
- * entries carry a role as their fourth element, which decides what is shown and never what is kept.
- * Version 0.6 therefore holds the same entries, and passes the roles on without reading them.
+ * Such a value is written as one entry per field like any other, so that later changes in place can
+ * merge. An object or list also has an entry at its own key, its *marker*. Each entry's fourth
+ * element, its *role*, ties them together. Example, with B's commit the later one:
+ *
+ * - A assigns `user = { id: 1, admin: true }`: `/user`, `/user/id` and `/user/admin`.
+ * - B assigns `user = { id: 2, name: "Bo" }`: `/user`, `/user/id` and `/user/name`.
+ *
+ * The markers have the role `ASSIGNED`, and the fields `PART`. Nothing overwrites `/user/admin`,
+ * but B's marker hides it, so the result is exactly B's object.
+ *
+ * Roles decide only what is visible, never what is stored. Version 0.6, which ignores them,
+ * therefore holds the same entries.
  */
 import type { Stamp } from "../../ids.js";
 import { fieldKey, ROOT_KEY } from "./keys.js";
 
-/** The entry hides everything older beneath it, except counters. */
+/**
+ * The role of an assigned value's top entry. It hides older entries beneath it, except counters.
+ */
 export const ASSIGNED = 1;
 
 /**
- * The entry is shown only while the entry above it is of the same commit. So no remainder of a value
- * shows after a concurrent request has deleted or replaced its marker.
+ * The role of an entry inside an assigned value. It is visible only while its parent's entry comes
+ * from the same commit, so it disappears if a concurrent request deletes or replaces the parent.
  */
 export const PART = 2;
 
 /** The entry is an assigned value, or a part of one (M14, M15). */
 type AssignmentRole = typeof ASSIGNED | typeof PART;
 
-/** On a list that began with several elements, and on each of those: a hash of that list (M5). */
+/**
+ * The hash of a list that was created with several elements. The list and these elements carry it,
+ * so that an equal list from a concurrent request is recognized as a duplicate (M5).
+ */
 type ListHash = string;
 
-/** At {@link SEEN_STEP}: the fields that the deletion of an object saw, as in `/id/role` (M4). */
+/**
+ * A deletion note: the fields that a request had read of an object it deleted, as `/id/role` (M4).
+ */
 export type SeenFields = string;
 
-/** The entry's key tells the two notes apart. Version 0.11 passes them on without reading them. */
+/**
+ * A role that is a string: a deletion note if the entry's key ends in `SEEN_STEP`, and otherwise a
+ * list's hash. Version 0.11 replicates notes but ignores them.
+ */
 type Note = ListHash | SeenFields;
 
 export type Role = AssignmentRole | Note;
@@ -46,15 +65,18 @@ export function isOfAssignment({ role }: { readonly role?: Role | undefined }): 
   return role === ASSIGNED || role === PART;
 }
 
-/** Leads from a deleted object to its note. That entry is a deletion, and is forgotten like one. */
+/**
+ * Appended to a deleted object's key, this gives the key of its deletion note. The note's entry has
+ * no payload, so it counts as a deletion and is discarded with other old deletions.
+ */
 export const SEEN_STEP: string = fieldKey(ROOT_KEY, "\0seen");
 
-/** The note holds each name as the last step of its key. */
+/** Splits a deletion note into key steps: `/id/role` gives `/id` and `/role`. */
 export function namesInNote(note: SeenFields): Set<string> {
   return new Set(note.match(/\/[^/]*/g));
 }
 
-/** The note of a list with this canonical text. It has 52 bits, from two multiplicative hashes. */
+/** Hashes a list's canonical text to 52 bits, with two multiplicative hashes. */
 export function noteOfList(text: string): ListHash {
   let [high, low] = [1, 1];
   for (let i = 0; i < text.length; i++) {
@@ -67,7 +89,9 @@ export function noteOfList(text: string): ListHash {
 
 type Written = Stamp & { readonly role: Role | undefined };
 
-/** Whether a later commit has begun the list of this element again, with equal elements. */
+/**
+ * Whether `element` is a duplicate: a later commit has created the same list with equal elements.
+ */
 export function hasLaterCopy(element: Written, list: Written | undefined): boolean {
   return isNote(element.role) && element.role === list?.role && !isSameCommit(element, list);
 }
@@ -76,14 +100,17 @@ export function isSameCommit(a: Stamp, b: Stamp): boolean {
   return a.hlc === b.hlc && a.writer === b.writer;
 }
 
-/** The session has no marker of its own. If it is one group, this entry stands above its parts. */
+/** If the whole session is one group, the entry at this key acts as the root object's marker. */
 export const SESSION_MARKER_KEY: string = fieldKey(ROOT_KEY, "\0whole");
 
-/** What a request's changes keep whole. Without these rules, every object merges field by field. */
+/** Which values win or lose as a whole in a merge. Without rules, objects merge field by field. */
 export interface MergeRules {
   /** Top-level attributes that belong together, or the whole session. No name is in two groups. */
   readonly groups: readonly (readonly string[])[] | "all";
-  /** Whether a top-level attribute is the store's own. It merges field by field, and is in no group. */
+  /**
+   * Whether a top-level attribute belongs to the session store, not to the application. Such an
+   * attribute merges field by field, and is in no group.
+   */
   isExempt(name: string): boolean;
 }
 
@@ -93,14 +120,15 @@ export function isWithin(key: string, above: string): boolean {
   return key === above || key[above.length] === "/" || key.startsWith("~@", above.length);
 }
 
-/** What decides whether the entries directly beneath a key are shown. */
+/** The state of a parent object or list that decides which of its children are visible. */
 export interface Above {
-  /** The entry at the key, unless it is hidden. */
+  /** The stamp of the parent's own entry, unless that is deleted or hidden. */
   readonly marker: Stamp | undefined;
-  /** The latest assignment at or above the key. */
+  /** The stamp of the latest assignment to the parent or to one of its ancestors. */
   readonly assigned: Stamp | undefined;
 }
 
+/** Whether an entry is part of a replaced value, or is older than an assignment above it. */
 export function isHidden({ hlc, writer, role }: Written, { marker, assigned }: Above): boolean {
   if (role === PART && (hlc !== marker?.hlc || writer !== marker.writer)) return true;
   return assigned !== undefined && (hlc - assigned.hlc || writer - assigned.writer) < 0;

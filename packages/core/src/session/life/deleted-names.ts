@@ -1,15 +1,17 @@
 /**
- * A session forgets the names that were deleted long ago (M3).
+ * Discards the deletion entries of attributes that were deleted long ago (M3).
  *
- * A deletion is kept so that it can beat an earlier write that arrives late. With many of them, a
- * commit raises the envelope's field `forgot`, and every node drops the deletions up to that clock.
+ * A deletion is stored so that it wins over an earlier write that arrives late. When there are too
+ * many, a commit raises the metadata field `forgot`, and every node drops the deletions up to that
+ * clock.
  *
- * A late write then survives on a node that has dropped the deletion, and loses on one that has not.
- * Their vectors are equal, so two more rules make such a session converge, as in an observed-remove
- * set (Bieniusa et al. 2012, https://arxiv.org/abs/1210.3368):
+ * Example: A sets `x` at clock 10, and B deletes it at 20. A node that gets A's write first drops
+ * it in favour of the deletion. A node that gets it after discarding the deletion shows `x`. Their
+ * state vectors are equal, so two more rules make them converge, as in an observed-remove set
+ * (Bieniusa et al. 2012, https://arxiv.org/abs/1210.3368):
  *
- * 1. Its digest covers which entries it keeps.
- * 2. A whole copy removes the entries that its vector covers and that it lacks.
+ * 1. The session's digest also covers which entries it keeps, so the difference is noticed.
+ * 2. Merging a full copy removes the entries that its sender has seen and dropped, here `x`.
  */
 import type { Limits } from "../../config.js";
 import { type Hlc, hlcFromMillis, isHlc, type Millis } from "../../ids.js";
@@ -19,24 +21,29 @@ import { NO_FIELDS } from "./named-fields.js";
 export const FORGOT = "forgot";
 
 /**
- * Forgetting rebuilds the document, so it waits until this share of the period can be forgotten.
+ * Discarding deletions rebuilds the document, so it is done in batches: only when the oldest is
+ * overdue by this fraction of `goneAfterMs`.
  */
 const STEP_SHARE = 1 / 4;
 
-/** The deleted names of a document. */
+/** Statistics on a document's deleted attributes. */
 export interface DeletedNames {
   readonly count: number;
   /** A lower bound on the clocks of the deletions. */
   readonly hlcMin: number;
 }
 
-/** The clock up to which a session has forgotten its deletions; undefined if it never has. */
+/**
+ * The clock up to which a session has discarded its deletion entries; undefined if it never has.
+ */
 export function forgottenUpTo({ named }: Pick<Envelope, "named">): Hlc | undefined {
   const value = named === NO_FIELDS ? undefined : named.get(FORGOT)?.value;
   return isHlc(value) ? value : undefined;
 }
 
-/** The field by which a commit forgets old deletions, if that is due. */
+/**
+ * The metadata field that a commit must write to discard old deletions, or undefined if not due.
+ */
 export function fieldsToForget(
   { count, hlcMin }: DeletedNames,
   nowMs: Millis,

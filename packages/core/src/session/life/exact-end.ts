@@ -1,10 +1,13 @@
-/** Reads the exact end that a sidecar's key has beside its rounded last use. */
+/** Reads the exact expiry time of a sidecar's key. Ordinary sessions only have a rounded one. */
 import { compareStamps, type Hlc, HLC_ZERO, type Millis } from "../../ids.js";
 import { END_IDLE, EXACT_END } from "./field-names.js";
 import { generationsIn } from "./generations.js";
 import type { NamedFields } from "./named-fields.js";
 
-/** When a session with this idle time ends. Infinite for never, and 0 if it is deleted. */
+/**
+ * The exact expiry time: infinite if there is none, and 0 if the key is deleted. If it was computed
+ * from an idle time other than `idleMs`, it moves by the difference.
+ */
 export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
   const generations = generationsIn(fields);
   if (generations) return generations.endMs;
@@ -16,7 +19,7 @@ export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
   return isOfEnd ? end.value + (idleMs - assumed.value) : end.value;
 }
 
-/** The clock that a write must exceed to replace that end. */
+/** The clock that a write must exceed to replace the key's expiry time. */
 export function endClockIn(fields: NamedFields): Hlc {
   const clocks = generationsIn(fields)?.all.map(({ born, stamp }) => stamp?.hlc ?? born) ?? [];
   return Math.max(fields.get(EXACT_END)?.stamp.hlc ?? HLC_ZERO, ...clocks) as Hlc;

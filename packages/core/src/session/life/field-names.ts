@@ -1,6 +1,9 @@
-/** The named fields of an envelope that more than one module of core interprets. */
+/** The names of the session metadata fields that several modules of core use. */
 
-/** When a life began. An earlier life that lasted until then is the same session. */
+/**
+ * The prefix of the fields that hold when a reused id began a new session (a *life*). If an earlier
+ * life turns out to have lasted until then, the two are merged.
+ */
 export const LIFE_START = "life-from.";
 
 /**
@@ -10,13 +13,13 @@ export const LIFE_START = "life-from.";
 export const EXACT_END = "x";
 
 /**
- * The idle time from which `EXACT_END` was computed, if both have the same stamp. An end with this
- * field follows a concurrent change of the idle time (M10).
+ * The field with the idle time from which `EXACT_END` was computed. It applies if one commit wrote
+ * both, and lets a concurrent change of the idle time move the expiry accordingly (M10).
  */
 export const END_IDLE = "xi";
 
 /** The time of a "log out everywhere" (P13). A session with this field holds nothing else. */
 export const CUTOFF = "cutoff";
 
-/** The sealed name of a sidecar's key. Every session that holds such a key has this field. */
+/** The field with the encrypted name of a sidecar's key. Every session that holds a key has it. */
 export const KEY_NAME = "n";

@@ -12,8 +12,8 @@
  * drops both once it has ended, so the session does not grow. Generations that were live at the same
  * time show as one value.
  *
- * Entries without that prefix are the plain generation, which is all that version 0.5 writes. It
- * began at 0, or with the first stand-in after the last deletion.
+ * Entries without that prefix form the *plain* generation, the only one that version 0.5 writes.
+ * It began at clock 0, or with the first provisional session after the last deletion.
  */
 import { compareStamps, type Hlc, HLC_ZERO, isHlc, type Millis, type Stamp } from "../../ids.js";
 import type { Envelope } from "../../messages.js";
@@ -21,13 +21,15 @@ import { EXACT_END, LIFE_START } from "./field-names.js";
 
 type NamedFields = Envelope["named"];
 
-/** `[start, end, time to live]`. An end of 0 is never; a time to live of 0 says that none was set. */
+/**
+ * The prefix of each generation's metadata field, whose value is `[start, end, time to live]`. An
+ * end of 0 means never, and a time to live of 0 means that none was set.
+ */
 export const GENERATION = "g.";
-/** The clock up to which generations have ended. */
+/** The field with a clock: all generations that began at or before it have ended. */
 export const ENDED = "ended";
 /**
- * Until when a deleted session is kept as proof of the deletion. No deleted copy is live after
- * that.
+ * The field with the time until which a deletion is remembered. By then, older copies have expired.
  */
 export const KEPT = "kept";
 
@@ -35,22 +37,22 @@ const KEY_PREFIX = "/@";
 
 export interface Generation {
   readonly born: Hlc;
-  /** What the keys of its entries begin with. */
+  /** The key prefix of this generation's entries. Empty for the plain generation. */
   readonly prefix: string;
   readonly startMs: Millis;
-  /** Infinite for never. */
+  /** When the generation expires. Infinite for never. */
   readonly endMs: Millis;
   readonly ttlMs: Millis | undefined;
-  /** The commit that set its expiry, if one did. */
+  /** The stamp of the commit that set this generation's expiry, if one did. */
   readonly stamp: Stamp | undefined;
 }
 
-/** What an envelope says about generations. */
+/** A key's generations (one for each time it was created), parsed from its metadata. */
 export interface Generations {
   readonly ended: Hlc | undefined;
   /** The generations that have not ended, newest first. A deleted session has none. */
   readonly all: readonly Generation[];
-  /** The newest generation, and the earlier ones that had not expired when the next began. */
+  /** The visible generations: the newest, and earlier ones that were live when the next began. */
   readonly shown: readonly Generation[];
   /** The expiry that was set last (M10). Infinite for never, and 0 for a deleted session. */
   readonly endMs: Millis;
@@ -65,7 +67,7 @@ export function hasGenerations(fields: NamedFields): boolean {
   return fields.size > 0 && fields.has(KEPT);
 }
 
-/** Undefined for a session that has only ever been plain. */
+/** Parses the generations from a session's metadata. Undefined if it does not use generations. */
 export function generationsIn(fields: NamedFields): Generations | undefined {
   if (!hasGenerations(fields)) return undefined;
   let generations = parsed.get(fields);
@@ -118,7 +120,7 @@ function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | unde
   let born = ended === undefined ? HLC_ZERO : undefined;
   for (const name of ended === undefined ? [] : fields.keys()) {
     const since = clockAfter(LIFE_START, name);
-    // A life that starts at 0 only continues the one before it.
+    // Ignore lives with a start time of 0: they only change the writer id, and create nothing.
     const isLater = since !== undefined && since > (ended as Hlc) && numberIn(fields, name) > 0;
     if (isLater && since < (born ?? Number.POSITIVE_INFINITY)) born = since;
   }
@@ -130,19 +132,19 @@ function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | unde
   return { born, prefix: "", startMs, endMs, ttlMs: undefined, stamp };
 }
 
-/** Whether a field belongs to a generation that has ended by either of two envelopes. */
+/** Whether the field `name` describes a generation that has ended according to `a` or `b`. */
 export function isEndedField(name: string, a: NamedFields, b: NamedFields): boolean {
   const born = clockAfter(GENERATION, name);
   return born !== undefined && born <= Math.max(endedIn(a) ?? -1, endedIn(b) ?? -1);
 }
 
-/** The clock up to which generations have ended, if any has. */
+/** The clock at or before which all generations have ended. Undefined if none has. */
 export function endedIn(fields: NamedFields): Hlc | undefined {
   const value = fields.size > 0 ? fields.get(ENDED)?.value : undefined;
   return isHlc(value) ? value : undefined;
 }
 
-/** Whether an entry can never be shown again. */
+/** Whether an entry belongs to a generation that has ended, so that it can be dropped. */
 export function isEndedEntry(raw: unknown, ended: Hlc): boolean {
   if (!Array.isArray(raw) || typeof raw[0] !== "string") return false;
   const prefix = prefixIn(raw[0]);
@@ -151,7 +153,7 @@ export function isEndedEntry(raw: unknown, ended: Hlc): boolean {
   );
 }
 
-/** The part of a key that names its generation; empty for the plain one. */
+/** The generation prefix of a key, such as `/@1a2b`. Empty if the key has none. */
 export function prefixIn(key: string): string {
   if (!key.startsWith(KEY_PREFIX)) return "";
   const end = key.indexOf("/", 1);

@@ -1,4 +1,7 @@
-/** Several sessions under one id: one after the other, or as a stand-in beside the original. */
+/**
+ * Rules for a session id that is used again: after its session expired, or for a provisional
+ * session while the original is unreachable. Each such use of the id is called a *life*.
+ */
 import {
   type Hlc,
   HLC_ZERO,
@@ -20,12 +23,13 @@ import { versionOf } from "./version-vector.js";
 //
 //   id   ├─ one session ── idle ┄┄┄ expired, dropped      ├─ the next ────
 //
-// Two sessions that are live at once, begun on both sides of a network cut, are one session.
-// `deadMs` is the time by which expiry is certain on every clock within the margin.
+// Two sessions with one id that are live at the same time, as on both sides of a network partition,
+// are merged. `deadMs` is the current time minus `clockMarginMs`: a session that had expired by
+// then has expired on every node.
 
 /**
- * Whether a delta belongs to this session, and not to an earlier or later one with the same id. If
- * that is in doubt, the node fetches a whole copy, whose times decide.
+ * Whether a delta certainly belongs to this session, and not to an earlier or later one with the
+ * same id. If not, the node fetches a full copy, and compares the creation and expiry times.
  */
 export function isSurelyOf(
   own: Envelope,
@@ -38,50 +42,52 @@ export function isSurelyOf(
 }
 
 /**
- * Tells which of two copies had expired before the other was created. The later copy replaces it.
+ * Which of two copies with one id had expired before the other was created. The caller replaces
+ * that copy instead of merging it. Undefined if they should be merged.
  */
 export function outlived(
   own: Envelope,
   other: Envelope,
   deadMs: Millis,
 ): "own" | "other" | undefined {
-  // These are one session, even if a clock that went back has dated its end before its creation.
+  // Equal creation times mean the same session, even if a clock error put its expiry before that.
   if (own.createdAtMs === other.createdAtMs) return undefined;
-  // A wrong clock can date a session too late. Then both copies are still live, and they merge.
+  // Also require that the former copy has expired by now, because a fast clock can make the other
+  // copy seem newer than it is.
   const isOutlived = (former: Envelope, latter: Envelope): boolean =>
     expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, deadMs) !== "live";
   if (isOutlived(own, other)) return "own";
   return isOutlived(other, own) ? "other" : undefined;
 }
 
-// Stand-ins (P9)
+// Provisional sessions (P9)
 //
-// A stand-in takes the place of a session that may still be live on an unreachable node.
+// A user whose session may still be live on an unreachable node gets an empty, provisional session
+// with the same id. The API calls it a stand-in.
 //
-//   here       ├─ life 0 ── expired ┄┄┄ ├─ stand-in ──────────┐
+//   here       ├─ life 0 ── expired ┄┄┄ ├─ provisional ───────┐
 //   elsewhere  ├─ life 0 ─────────── touched ── touched ──────┴─ one session
 //
-// All lives share one document. The stand-in shows only what was written since it began, until a
-// copy arrives that was touched in between. Named fields that join by maximum say when each life
-// ends, so older versions pass them on. An envelope without them has one life.
+// All lives share one document. The provisional session shows only what was written since it began,
+// until a copy arrives which proves that the original had not expired. Extension fields record when
+// each life expires. A session without those fields has only one life.
 
 /**
- * The field that says when a life ends. Its name ends with the clock of the life's first commit, or
- * with 0 for the first life.
+ * The prefix of the fields that hold when each life (each use of the id) expires. The suffix is the
+ * clock of the life's first commit, or 0 for the original session.
  */
 const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
 /**
- * The field that names a life's author. Its name ends with the life's clock and the new writer id
- * that the process took, or 0 if it kept its own. Several nodes can begin a life with the same
- * clock.
+ * The prefix of the fields that record who began a life: `life-by.<clock>.<writer>`. The writer is
+ * the process's new id, or 0 if it kept its own. Several nodes can begin a life at the same clock.
  */
 const LIFE_AUTHOR = "life-by.";
 
-/** The start of a stand-in. */
+/** The start of a new life of a session id, such as a provisional session. */
 export interface Beginning {
-  /** The clock of its first commit. */
+  /** The clock of the life's first commit. */
   readonly since: Hlc;
   /** The cluster's time. The clock of a commit can be far ahead of it. */
   readonly nowMs: Millis;
@@ -90,7 +96,7 @@ export interface Beginning {
   readonly newAuthor?: WriterId | undefined;
 }
 
-/** The fields that begin a stand-in. `expired` is the expired local copy, if there is one. */
+/** The metadata that starts a provisional session. `expired` is the expired local copy, if any. */
 export function beginningOf(
   { since, nowMs, idleMs, newAuthor }: Beginning,
   expired: Envelope | undefined,
@@ -98,24 +104,32 @@ export function beginningOf(
   const fields = new Map<string, NamedField>();
   const endedAtMs = expired ? idleEndMs(expired) : 0;
   if (!expired || !hasLives(expired.named)) fields.set(FIRST_LIFE, maxField(endedAtMs));
-  // The envelope's end is rounded up, so it can still be ahead when the shell sees the session end.
+  // Start after the old session's expiry, or the two would merge. That expiry is rounded up, so it
+  // can still be in the future when the host already treats the session as ended.
   const fromMs = Math.max(nowMs, expired ? endedAtMs + 1 : 0);
   fields.set(LIFE_END + since, maxField(nowMs + idleMs));
   fields.set(`${LIFE_AUTHOR}${since}.${newAuthor ?? 0}`, maxField(0));
   return fields.set(LIFE_START + since, maxField(fromMs));
 }
 
-/** The fields of a life that continues the one before it. It only gives its process a new writer id. */
+/** The metadata that gives a process a new writer id in a session, without hiding any content. */
 export function continuationOf(beginning: Beginning, envelope: Envelope): NamedFields {
   return new Map(beginningOf(beginning, envelope)).set(LIFE_START + beginning.since, maxField(0));
 }
 
-/** The clock from which entries are visible, or undefined if all of them are. */
+/**
+ * The clock from which entries are visible, or undefined if all are. Entries of an earlier session
+ * with the same id are hidden, unless it was still live when the later one began.
+ *
+ * Example: the original expires here at 10:00, and a provisional session begins at 10:05. Only its
+ * own writes are visible. Then a peer's copy shows that the original was renewed until 10:20. The
+ * two overlap, so the entries of both become visible.
+ */
 export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined {
   if (!hasLives(named)) return undefined;
   const [latest, ...earlier] = livesIn(named);
   let since = latest?.since ?? HLC_ZERO;
-  // No early exit: a life that ended too soon can lie between two that overlap.
+  // Check all earlier lives: even if one expired too early, an older one may still overlap.
   for (const life of earlier) {
     const start = named.get(LIFE_START + since)?.value;
     const startMs = typeof start === "number" ? start : hlcToMillis(since);
@@ -124,16 +138,16 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
   return since === HLC_ZERO ? undefined : since;
 }
 
-/** The writer id that a process uses in one life only. */
+/** Derives a writer id for one life of a session: `own` plus the life's clock, wrapping around. */
 export function writerIn(life: Hlc, own: WriterId): WriterId {
   const headroom = Number.MAX_SAFE_INTEGER - own;
   return (life <= headroom ? own + life : life - headroom) as WriterId;
 }
 
 /**
- * The writer id under which a process commits. After dropping a session, the process no longer
- * knows its earlier revisions. Under the same id it would reuse their numbers, and peers that still
- * have them would ignore the new commits.
+ * The writer id under which process `own` commits to this session: its latest derived id, if it has
+ * used one. A process needs a derived id when it recreates a session that it had dropped. Otherwise
+ * it would number its commits from 1 again, and peers with the old commits would ignore them.
  */
 export function authorIn(
   { named, revisions }: Pick<Envelope, "named" | "revisions">,
@@ -144,7 +158,7 @@ export function authorIn(
   return authors.find((author) => versionOf(revisions, author) > 0) ?? own;
 }
 
-/** The inverse of `authorIn`, among the processes that `isProcess` recognizes. */
+/** Maps a derived writer id back to its process's own id, among those that `isProcess` accepts. */
 export function processOf(
   { named }: Pick<Envelope, "named">,
   author: WriterId,
@@ -158,7 +172,10 @@ export function processOf(
   return processes.find(isProcess) ?? author;
 }
 
-/** The writer id for increments. A counter keeps a total per writer, and a stand-in starts at 0. */
+/**
+ * The writer id for counter increments. Counters keep a running total per writer, so a provisional
+ * session needs an id of its own to count from 0.
+ */
 export function counterWriterIn(
   life: Hlc | undefined,
   { author, own }: { author: WriterId; own: WriterId },
@@ -168,8 +185,8 @@ export function counterWriterIn(
 }
 
 /**
- * Whether the stamp's writer may use this counter id: its own, or one of a life begun by that
- * clock.
+ * Whether an entry with this stamp may update the counter totals of the id `counter`. That must be
+ * the writer's own id, or one derived from it for a life that had begun by the stamp's clock.
  */
 export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): boolean {
   return counter === writer || lifeOf(counter, writer) <= hlc;
@@ -181,9 +198,9 @@ function lifeOf(counter: WriterId, writer: WriterId): number {
 }
 
 /**
- * Whether the totals that `writer` keeps under the id `counter` began in a life from `since` on. A
- * node with a slow clock can still add to the totals of a hidden life, which include old
- * increments.
+ * Whether the counter totals that `writer` keeps under the id `counter` belong to a life that began
+ * at or after `since`. The entry's clock cannot tell: a node with a slow clock can still add to the
+ * expired session's totals, which include increments that must stay hidden.
  */
 export function isCountedSince(
   since: Hlc,
@@ -201,20 +218,21 @@ export function isCountedSince(
 function mayHaveBegun(fields: NamedFields, life: Hlc, writer: WriterId): boolean {
   const prefix = `${LIFE_AUTHOR}${life}.`;
   if (fields.has(prefix + writer)) return true;
-  // Version 0.5 does not name the author, so it may be any writer.
+  // Version 0.5 did not record who began a life, so without such a field any writer may have.
   return ![...fields.keys()].some((name) => name.startsWith(prefix));
 }
 
-/** Whether a life began after this clock. */
+/** Whether a new life of this session id, such as a provisional session, began after this clock. */
 export function hasLifeAfter({ named }: Pick<Envelope, "named">, hlc: Hlc): boolean {
   return hasLives(named) && livesIn(named).some(({ since }) => since > hlc);
 }
 
+/** Whether the metadata records more than one life, as it does for a provisional session. */
 export function hasLives(fields: NamedFields): boolean {
   return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }
 
-/** The lives of a session, latest first. */
+/** Each use (life) of the session's id, with its first clock and its expiry. Latest first. */
 function livesIn(fields: NamedFields): { since: Hlc; endsAtMs: Millis }[] {
   const lives = [];
   for (const [name, { value }] of fields) {
@@ -229,19 +247,26 @@ function nameOfLatestLife(fields: NamedFields): string {
   return LIFE_END + (livesIn(fields)[0]?.since ?? 0);
 }
 
-/** The fields that tell a peer which life a change belongs to. */
+/**
+ * The names of the metadata fields that tell a peer which life of a reused id a change belongs to.
+ */
 export function namesOfLife(fields: NamedFields): string[] {
   return hasLives(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
 }
 
-/** Extends the latest life to the end of the session. */
+/**
+ * For a reused id, raises the recorded expiry of its latest life to the session's current expiry.
+ */
 export function withLatestLife(envelope: Envelope): Envelope {
   if (!hasLives(envelope.named)) return envelope;
   const end = maxField(idleEndMs(envelope));
   return withNamed(envelope, new Map([[nameOfLatestLife(envelope.named), end]]));
 }
 
-/** If only one of two copies knows of several lives, the other one extends the first life. */
+/**
+ * Completes the merge of two copies of which only one knows that the id was reused. The other is a
+ * copy of the original session, so its expiry extends the first life.
+ */
 export function joinLives(a: Envelope, b: Envelope, joined: NamedFields): NamedFields {
   if (hasLives(a.named) === hasLives(b.named)) return joined;
   const endsAtMs = idleEndMs(hasLives(a.named) ? b : a);

@@ -1,18 +1,18 @@
 /**
- * The named fields of an envelope. Each names its own join, so a version that does not know a field
- * still merges it and passes it on.
+ * The extension fields of a session's metadata. Each field carries its merge rule (`join`), so a
+ * version that does not know a field can still merge and replicate it.
  */
 import { compareStamps, HLC_ZERO, type Stamp, type WriterId } from "../../ids.js";
 import type { Envelope, NamedField, ShellFields } from "../../messages.js";
 import { endedIn, isEndedField } from "./generations.js";
 
-/** The named fields of an envelope, by name. */
+/** The extension fields of a session's metadata, by name. */
 export type NamedFields = Envelope["named"];
 
-/** The named fields of most sessions. */
+/** The empty map, shared by all sessions that have no extension fields. */
 export const NO_FIELDS: NamedFields = new Map();
 
-/** The stamp of fields whose join ignores when they were written. */
+/** A placeholder stamp for `min` and `max` fields, which merge by value and not by time. */
 export const NO_STAMP: Stamp = { hlc: HLC_ZERO, writer: 0 as WriterId };
 
 /** A copy with some parts replaced. Spelled out, because a spread takes microseconds in V8. */
@@ -36,7 +36,9 @@ export function overlay(
   return below && above ? new Map([...below, ...above]) : (below ?? above);
 }
 
-/** The join, the stamp and a short value of a named field in a record. */
+/**
+ * The estimated bytes of one stored field without its name: merge rule, stamp and a short value.
+ */
 const FIELD_BYTES = 28;
 
 /** The estimated size of the named fields in a record. */
@@ -75,6 +77,9 @@ export function withNamed(envelope: Envelope, fields: NamedFields): Envelope {
   return named === envelope.named ? envelope : replaced(envelope, { named });
 }
 
+/**
+ * Merges two sets of fields, dropping those of ended generations. Returns `a` if `b` adds nothing.
+ */
 export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
   if (a === b) return a;
   let joined: Map<string, NamedField> | undefined;
@@ -88,7 +93,7 @@ export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
   return joined;
 }
 
-/** Whether the join of `a` and `b` is `a`. */
+/** Whether `a` wins when it is merged with `b`. */
 function prevails(a: NamedField, b: NamedField): boolean {
   if (a.join !== b.join) return a.join < b.join;
   const byStamp = compareStamps(a.stamp, b.stamp);

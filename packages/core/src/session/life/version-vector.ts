@@ -8,7 +8,7 @@ import type { VersionVector } from "../../messages.js";
 /** The vector without writers. */
 export const EMPTY_VECTOR: VersionVector = [];
 
-/** The count of `writer`. */
+/** The vector's count for `writer`, or 0 if it has none. */
 export function versionOf(vector: VersionVector, writer: WriterId): number {
   for (let i = 0; i < vector.length; i += 2) {
     if (vector[i] === writer) return vector[i + 1] as number;
@@ -58,7 +58,7 @@ export function beyond(a: VersionVector, b: VersionVector): VersionVector {
   return ahead;
 }
 
-/** The vector with the version of `from` under `to`. */
+/** A copy in which the count of writer `from` has moved to writer `to`. */
 export function withRenamed(vector: VersionVector, from: WriterId, to: WriterId): VersionVector {
   const others = vector.filter((_, at) => vector[at & ~1] !== from);
   return others.length === vector.length

@@ -1,29 +1,30 @@
 /**
- * Whose revisions may still be spreading (P5). A session names every process that ever wrote to it,
- * so without this record each write and each rollout would name them all in version cookies.
+ * Tracks which writers have recent revisions that may not have reached every node (P5). A session's
+ * version vector lists every process that ever wrote to it. Version cookies need only these
+ * writers.
  */
 import type { Context } from "../../context.js";
 import type { Millis, SessionId, WriterId } from "../../ids.js";
 import type { StateItem, VersionVector } from "../../messages.js";
 import { versionOf } from "../life/version-vector.js";
 
-/** Beyond this many authors, all count as spreading until the members have everything again. */
+/** The most writers tracked. After an overflow, all writers count as not fully replicated. */
 const AUTHORS_MAX = 4_096;
 
 /**
- * How many pairs of session and author are remembered: a minute of 2,000 written sessions a second,
- * in about 4 MB. Beyond it, a spreading author counts as spreading in every session.
+ * The most (session, writer) pairs tracked: a minute of 2,000 written sessions a second, in about 4
+ * MB. After an overflow, tracking is only by writer.
  */
 export const PAIRS_MAX = 131_072;
 
 export class Arrivals {
-  /** Until it is filled, a node takes its peers' word for what their members have. */
+  /** True during bootstrap, when this node relies on its peers to say what is fully replicated. */
   isJoining = true;
   readonly #context: Pick<Context, "elapsedMs">;
   /** When the last new revision of each author came to this node, in any session. */
   readonly #atMs = new Map<WriterId, Millis>();
   #overflowedAtMs: Millis | undefined;
-  /** The same by {@link pairKeyOf} session and author, oldest first. */
+  /** Like `#atMs`, but for each session and writer ({@link pairKeyOf}). Oldest first. */
   readonly #pairsAtMs = new Map<number, Millis>();
   #pairsOverflowedAtMs: Millis | undefined;
 
@@ -35,7 +36,7 @@ export class Arrivals {
     return this.#overflowedAtMs !== undefined || this.#atMs.has(author);
   }
 
-  /** False if all members have had the author's revisions of this session. */
+  /** Whether some member may still lack this writer's revisions of this session. */
   isSpreadingIn(session: SessionId, author: WriterId): boolean {
     return (
       this.#pairsOverflowedAtMs !== undefined || this.#pairsAtMs.has(pairKeyOf(session, author))
@@ -56,11 +57,11 @@ export class Arrivals {
     }
     const key = pairKeyOf(session, author);
     this.#pairsAtMs.delete(key);
-    // A whole number needs no allocation.
+    // Round down, because V8 stores small integers without allocating.
     this.#pairsAtMs.set(key, Math.floor(nowMs));
   }
 
-  /** Adds the authors of the revisions that a copy has beyond `held`. */
+  /** Records the writers for which a peer's copy is ahead of the local revisions, `held`. */
   addCopy({ session, envelope: { revisions }, spreading }: StateItem, held: VersionVector): void {
     for (let i = 0; i < revisions.length; i += 2) {
       const author = revisions[i] as WriterId;
@@ -69,7 +70,9 @@ export class Arrivals {
     }
   }
 
-  /** A copy for a peer, which says whose revisions are still spreading unless all are. */
+  /**
+   * Adds to an outgoing copy the writers that are not fully replicated. No list means all of them.
+   */
   annotate(copy: StateItem): StateItem {
     const { kind, session, envelope, hlcMax, update } = copy;
     const spreading = (envelope.revisions as readonly WriterId[]).filter(
@@ -79,7 +82,7 @@ export class Arrivals {
     return { kind, session, envelope, hlcMax, update, spreading };
   }
 
-  /** All members have what came before this time. Later members get it from them. */
+  /** Drops what arrived before this time, which all members have. New members get it from them. */
   settle(beforeMs: Millis): void {
     for (const [author, atMs] of this.#atMs) if (atMs < beforeMs) this.#atMs.delete(author);
     if ((this.#overflowedAtMs ?? Infinity) < beforeMs) this.#overflowedAtMs = undefined;
@@ -91,7 +94,7 @@ export class Arrivals {
   }
 }
 
-/** FNV-1a. Two pairs with one key both count as spreading, which costs a cookie and nothing else. */
+/** An FNV-1a hash of session and writer. A collision only causes a needless version cookie. */
 function pairKeyOf(session: SessionId, author: WriterId): number {
   let hash = author ^ (author / 2 ** 32);
   for (let i = 0; i < session.length; i += 1)

@@ -1,10 +1,8 @@
 /**
- * The expired sessions that the host has yet to hear of.
+ * Queues expired sessions until the host takes them, to notify the application.
  *
- *   sweeper ──add──▶ queue ──take──▶ host        the next sweep may drop the session
- *
- * A session stays in the table until the host has taken it, so the queue holds only ids. The sweep
- * pauses while the queue is not empty, which bounds the queue by one slice.
+ * A session stays in the table until it has been taken, so the queue needs no content. The next
+ * sweep may then drop it. The sweep pauses while the queue is not empty, which bounds the queue.
  */
 import { assert } from "../../errors.js";
 import type { Millis, SessionId } from "../../ids.js";
@@ -16,17 +14,17 @@ import { Session } from "./session.js";
 import type { SessionSummary, SessionTable } from "./table.js";
 
 /**
- * How many reported ends are remembered, since a peer can send a dropped session again. Those of
- * sessions that are still in the table are remembered in any number. Each takes about 100 bytes.
+ * How many reported expiries are remembered, to avoid a second report if a peer sends the session
+ * again. Sessions that are still in the table are remembered beyond it. Each takes about 100 bytes.
  */
 const REPORTED_MAX = 131_072;
 
-/** An expired session, as it was at its end. */
+/** An expired session, with its last content. */
 export interface Expiry {
   readonly session: SessionId;
   readonly createdAtMs: Millis;
   readonly expiredAtMs: Millis;
-  /** Its visible content. It is a copy, which later inputs leave alone. */
+  /** The session's visible content, as an immutable copy. */
   readonly root: View | undefined;
 }
 
@@ -34,7 +32,7 @@ export class ExpiryQueue {
   readonly #table: SessionTable;
   readonly #onDue: () => void;
   readonly #queue: SessionSummary[] = [];
-  /** The latest end that was reported for each session, the oldest entry first. */
+  /** The last expiry time that was reported for each session, oldest entry first. */
   readonly #reported = new Map<SessionId, Millis>();
   readonly #oldest = this.#reported.entries();
 
@@ -65,14 +63,14 @@ export class ExpiryQueue {
     return undefined;
   }
 
-  /** Takes a session ahead of the sweep, if it has expired and has not been reported. */
+  /** Reports an expired session without waiting for the sweep, unless it was already reported. */
   takeEarly(id: SessionId, nowMs: Millis): Expiry | undefined {
     const session = this.#table.get(id);
     if (!session || lifetimeAt(session, nowMs) === "live") return undefined;
     return this.#isDue(id, expiresAtMs(session)) ? this.#report(id) : undefined;
   }
 
-  /** Whether the table still holds a session whose end has been reported. */
+  /** Whether the table still holds a session whose expiry has been reported. */
   isReported(id: SessionId): boolean {
     const endMs = this.#reported.get(id);
     const session = endMs === undefined ? undefined : this.#table.get(id);
@@ -88,7 +86,7 @@ export class ExpiryQueue {
   #report(session: SessionId): Expiry {
     const item = this.#table.toItem(session);
     assert(item?.kind === "state", "a session in the table has no copy", session);
-    // Opening the table's own object would push a live session out of the hot ones.
+    // Use a temporary copy: unpacking the table's own would evict a live session from the cache.
     const copy = new Session(session, item.envelope, this.#table.digester);
     copy.applyState(item);
     const expiredAtMs = expiresAtMs(copy);
@@ -98,7 +96,7 @@ export class ExpiryQueue {
 
   #remember(session: SessionId, endMs: Millis): void {
     this.#reported.set(session, endMs);
-    // With two steps for each new entry, the map also shrinks again.
+    // Check two old entries for each new one, so that an oversized map shrinks again.
     for (let step = 0; step < 2 && this.#reported.size > REPORTED_MAX; step++) {
       const [id, itsEndMs] = this.#oldest.next().value as [SessionId, Millis];
       this.#reported.delete(id);

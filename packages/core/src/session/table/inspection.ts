@@ -11,7 +11,7 @@ export interface InspectedCopy {
   readonly digest: string;
   /** The size of its document on the wire, or 0 for a tombstone. */
   readonly bytes: Bytes;
-  /** By what is committed. A renewal that waits is in neither this nor the digest. */
+  /** The committed expiry time. Like the digest, it ignores a deferred renewal. */
   readonly expiresAtMs: Millis | undefined;
 }
 

@@ -1,8 +1,8 @@
-/** Tells the table which sessions are worth keeping hot. */
+/** Approximate usage statistics, which decide whether a session is worth keeping unpacked. */
 import type { Millis, SessionId } from "../../ids.js";
 import { hashOf } from "./records.js";
 
-/** Several times the sessions that one process serves in ten seconds. */
+/** The hash table's size: several times the sessions that one process serves in ten seconds. */
 const SLOTS = 2 ** 17;
 
 /** Remembers in fixed memory which sessions were used lately. It misses some of them. */
@@ -45,7 +45,7 @@ export class RecentReads {
     this.#windowMs = windowMs;
   }
 
-  /** Notes a read, and returns the count with it. */
+  /** Records a read. Returns the session's reads in this window, including this one. */
   count(session: SessionId, nowMs: Millis): number {
     const slots = this.#slots;
     if (nowMs - this.#sinceMs >= this.#windowMs) {

@@ -1,6 +1,6 @@
 /**
- * A record is a cold session, with its envelope, in the memory of records.ts. It never leaves the
- * process, so its layout is free to change.
+ * Encodes a packed session and its metadata as a *record*: bytes in a `RecordMap`. Records never
+ * leave the process, so their layout is free to change.
  */
 import type { Bytes, Hlc, Millis, WriterId } from "../../ids.js";
 import type { Envelope, Join, NamedField, VersionVector } from "../../messages.js";
@@ -23,7 +23,7 @@ interface PublicContent extends Envelope {
   readonly pushedSeq: number;
 }
 
-/** The private ones. */
+/** The private fields of a session that its record keeps. */
 interface PrivateContent {
   readonly digest: Digest;
   readonly fieldsDigest: FieldsDigest | undefined;
@@ -71,7 +71,7 @@ export function packSession(
   return out.end();
 }
 
-/** The content of a record, with which it shares no memory. */
+/** Decodes a record. The result shares no memory with it. */
 export function unpackSession(record: RecordView): PublicContent & PrivateContent {
   const reader = new RecordReader(record).skip(AT.changedAt);
   const changedAtMs = reader.float();
@@ -122,7 +122,7 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
   };
 }
 
-/** Audits and the search for expired sessions read these offsets without unpacking the record. */
+/** Fixed field offsets, so that anti-entropy and the expiry sweep need not decode whole records. */
 const AT = {
   a: 0,
   b: 4,
@@ -133,22 +133,22 @@ const AT = {
   added: 40,
 } as const;
 
-/** The digest in a record. */
+/** Reads the session's digest from its record. */
 export function digestIn({ view, fromInclusive }: RecordView): Digest {
   return { a: view.getUint32(fromInclusive + AT.a), b: view.getUint32(fromInclusive + AT.b) };
 }
 
-/** When the session in a record last changed. */
+/** Reads from a record when its session last changed. */
 export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
   return view.getFloat64(fromInclusive + AT.changedAt);
 }
 
-/** `isEstimated` of the session in a record. */
+/** Whether the record's session has changed since its size was last measured. */
 export function isEstimatedIn({ view, fromInclusive }: RecordView): boolean {
   return view.getUint8(fromInclusive + AT.added) > 0;
 }
 
-/** The lifetimes in a record. */
+/** Reads the fields of a record that decide when its session expires. */
 export function lifetimesIn({ view, fromInclusive }: RecordView): Lifetimes {
   return {
     absoluteExpiresAtMs: view.getFloat64(fromInclusive + AT.absoluteExpiresAt),

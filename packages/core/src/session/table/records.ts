@@ -15,8 +15,9 @@ import type { RecordView } from "../document/bytes.js";
 
 // Records by session id
 //
-// Each partition is a hash table of addresses with linear probing, so an audit can list one without
-// walking the others. An entry costs its id and about 23 bytes, where a Map of objects costs 200.
+// Each partition is a hash table of addresses with linear probing, so anti-entropy can list one
+// without walking the others. An entry costs its id and about 23 bytes, where a Map of objects
+// costs 200.
 
 /** A slot contains an address plus one, or 0 if it is empty. */
 interface RecordPartition {
@@ -25,11 +26,11 @@ interface RecordPartition {
    * For each slot, the hash of its id, so that probing need not read the records that it passes.
    */
   hashes: Uint32Array;
-  /** For each slot, the second in which its record falls due. */
+  /** For each slot, the time at which its session expires, in whole seconds. */
   dues: Uint32Array;
-  /** For each slot, the milliseconds within that second, or `NEVER_LIVE`. */
+  /** For each slot, the milliseconds part of the expiry time, or `NEVER_LIVE`. */
   dueMillis: Uint16Array;
-  /** No record falls due before this second. */
+  /** A lower bound on `dues`, so that a search can skip a partition where nothing has expired. */
   dueMin: number;
   count: number;
 }
@@ -44,7 +45,7 @@ const SPARE_SHARE = 1 / 4;
 const NEVER_DUE = 2 ** 32 - 1;
 const NEVER_LIVE = 2 ** 16 - 1;
 
-/** Session → bytes, divided by {@link partitionOf}. */
+/** A compact map from session id to bytes, with one hash table per hash partition. */
 export class RecordMap {
   readonly #slab = new Slab((from, to) => this.#moved(from, to));
   readonly #partitions: readonly RecordPartition[] = Array.from(
@@ -73,7 +74,7 @@ export class RecordMap {
     return this.#slotOf(this.#partition(session), session) >= 0;
   }
 
-  /** Valid until the map next changes. It can be longer than the record that was set. */
+  /** A session's record, possibly followed by padding. Valid until the map next changes. */
   get(session: SessionId): RecordView | undefined {
     const partition = this.#partition(session);
     const slot = this.#slotOf(partition, session);
@@ -81,8 +82,8 @@ export class RecordMap {
   }
 
   /**
-   * Sets a session's record to a copy of `record`. {@link visitDue} finds it from `dueAtMs` on.
-   * Until then it counts as live, unless it is only a proof.
+   * Stores a copy of `record`, which expires at `dueAtMs`. Until then it counts as live, unless
+   * `isProof` says that it only records a deletion or a revocation.
    */
   set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0, isProof = false): void {
     const partition = this.#partition(session);
@@ -93,7 +94,7 @@ export class RecordMap {
     partition.dueMin = Math.min(partition.dueMin, due);
   }
 
-  /** Returns the record's slot. */
+  /** Stores a record, in place if it fits, and returns its slot in the hash table. */
   #put(partition: RecordPartition, session: SessionId, record: Uint8Array): number {
     let slot = this.#slotOf(partition, session);
     if (slot >= 0) {
@@ -137,7 +138,7 @@ export class RecordMap {
     }
   }
 
-  /** Like {@link visit}, for the records that are due by the end of the second of `atMs`. */
+  /** Like {@link visit}, but only for records that expire in or before the second of `atMs`. */
   visitDue(index: number, atMs: Millis, visit: (record: RecordView) => void): void {
     const partition = this.#partitions[index];
     const second = secondOf(atMs);
@@ -267,7 +268,7 @@ export class RecordMap {
   }
 }
 
-/** An empty record, which only lists its session. */
+/** An empty record. It keeps a session in the index while the data lives in a `Session` object. */
 export const PLACEHOLDER: Uint8Array = new Uint8Array(0);
 
 export function isPlaceholder({ fromInclusive, toExclusive }: RecordView): boolean {
@@ -309,9 +310,8 @@ function addressIn({ slots }: RecordPartition, slot: number): Address {
 }
 
 /**
- * Taking the remainder orders the slots differently in tables of different sizes. Otherwise a node
- * that receives sessions in the order of a peer's large table would put them all into one run of
- * slots in its own small table.
+ * The first slot to probe. Taking the remainder gives tables of different sizes different orders.
+ * Otherwise sessions that arrive in the order of a peer's large table would cluster in a small one.
  */
 function firstSlot(slots: Uint32Array, hash: number): number {
   return hash % slots.length;
@@ -337,7 +337,7 @@ function secondOf(atMs: Millis): number {
 const HASH_START = 0x811c9dc5;
 const HASH_PRIME = 0x01000193;
 
-/** 31 bits of all characters, because a peer's ids need not be random. */
+/** A 31-bit hash of a session id. It uses all characters, since a peer's ids need not be random. */
 export function hashOf(session: SessionId): number {
   let hash = HASH_START;
   for (let i = 0; i < SESSION_ID_LENGTH; i++) {
@@ -378,7 +378,7 @@ class Slab {
   readonly #moved: (from: Address, to: Address) => void;
   readonly #segments: (Segment | undefined)[] = [];
   readonly #vacant: number[] = [];
-  /** Released segments, kept because the system has to zero new memory first. */
+  /** Released segments that are kept for reuse, which saves zeroing new memory. */
   readonly #spare: Segment[] = [];
   #open = -1;
   #totalBytes: Bytes = 0;
@@ -389,7 +389,7 @@ class Slab {
     this.#moved = moved;
   }
 
-  /** All memory taken, live and dead. */
+  /** All allocated memory, including that of freed records. */
   get totalBytes(): Bytes {
     return this.#totalBytes;
   }
@@ -419,7 +419,7 @@ class Slab {
     else if (this.#deadBytes > SEGMENT_BYTES + this.#totalBytes * DEAD_SHARE_MAX) this.#compact();
   }
 
-  /** How many bytes fit where a record lies. */
+  /** The size of the space that is allocated for the record at `address`. */
   capacityOf(address: Address): Bytes {
     return this.#segmentAt(segmentOf(address)).view.getUint32(offsetOf(address)) - SIZE_BYTES;
   }

@@ -5,23 +5,25 @@ import { lifetimeAt } from "../life/expiry.js";
 import type { ExpiryQueue } from "./expiry-queue.js";
 import type { SessionSummary, SessionTable } from "./table.js";
 
-/** Such a slice takes a few milliseconds. */
+/** How many sessions and tombstones one step of a sweep checks. That takes a few milliseconds. */
 const EXPIRY_CHECKS_PER_SLICE = 1_000;
 /** A sweep ends early when it has met this many expired sessions that must stay. */
 const KEPT_PER_SWEEP_MAX = 20_000;
 
-/** What keeps sessions and tombstones although they have ended for good. */
+/** Reasons to keep expired sessions and tombstones that could otherwise be dropped. */
 interface Holds {
-  /** If it is above 0, the sessions from before it stay, and so do all tombstones. */
+  /**
+   * If above 0, sessions that were created before this time are kept, and so are all tombstones.
+   */
   readonly keptBeforeMs?: Millis;
   readonly keepsTombstones?: boolean;
-  /** Whether an idle-expired session is kept for a member that is no longer waited for. */
+  /** Whether an idle-expired session must be kept for a former member that may return. */
   readonly isOwed?: (session: SessionId) => boolean;
   /** A session stays until the host has taken it from this queue. */
   readonly expiries?: ExpiryQueue | undefined;
 }
 
-/** The position of a table's sweep. */
+/** Sweeps a table for expired sessions and tombstones, a few hash partitions at a time. */
 export class Sweeper {
   readonly #table: SessionTable;
   readonly #limits: Limits;

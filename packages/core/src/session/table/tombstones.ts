@@ -23,7 +23,7 @@ export type DatedTombstone = Tombstone & { readonly destroyedAtMs: Millis };
 
 const WORDS = 7;
 const LOAD_MAX = 0.84;
-/** The load right after a table has grown or shrunk. */
+/** The hash table's load factor right after it was resized. */
 const LOAD_MIN = 0.7;
 const LOAD_TO_SHRINK = 0.55;
 const SLOTS_MIN = 4;
@@ -37,13 +37,10 @@ const DATE_MS_MAX = 2 ** 43 - 1;
 const ID_BITS = 0xf << 24;
 const IS_USED = 1 << 28;
 const IS_REGENERATED = 1 << 29;
-/**
- * Flags a tombstone that the words cannot hold exactly, such as one with a fraction of a
- * millisecond.
- */
+/** Marks a tombstone that does not fit a slot exactly, as with fractional times. A map holds it. */
 const IS_ODD = 1 << 30;
 
-/** What such a tombstone takes beside its words, roughly. */
+/** The approximate extra memory of a tombstone that is held in the overflow map. */
 const ODD_BYTES: Bytes = 160;
 
 /** How many tombstones are looked at to find the age of the oldest ones. */
@@ -52,15 +49,15 @@ const SAMPLE_COUNT = 4_096;
 interface TombstonePartition {
   words: Uint32Array;
   count: number;
-  /** Lower bounds, which spare a search where nothing is due. */
+  /** Lower bounds on the expiry and destruction times, so that a search can skip this partition. */
   endMsMin: Millis;
   dateMsMin: Millis;
 }
 
 /**
- * Whether a tombstone must be kept until its session's absolute end. The sidecar of version 0.5
- * numbers the instances of a key by their tombstones, so forgetting one would hide a live key. Such
- * tombstones are recognized by an end on a full minute.
+ * Whether a tombstone is exempt from early collection. Version 0.5's sidecar finds a key's current
+ * session by counting its tombstones, so dropping one would hide a live key. These tombstones are
+ * recognized by an absolute expiry on a full minute.
  */
 export function isPinned(absoluteExpiresAtMs: Millis): boolean {
   return absoluteExpiresAtMs % 60_000 === 0;
@@ -81,7 +78,7 @@ export class Tombstones {
   readonly #odd = new Map<SessionId, DatedTombstone>();
   #nextSampled = 0;
 
-  /** All memory taken. */
+  /** The memory that all tombstones take. */
   get bytes(): Bytes {
     const oddBytes = this.#odd.size * ODD_BYTES;
     return this.#partitions.reduce((sum, { words }) => sum + words.byteLength, oddBytes);
@@ -98,7 +95,7 @@ export class Tombstones {
     return words[at + 6] === 0 ? undefined : this.#read(words, at);
   }
 
-  /** Adds or joins a tombstone. Returns whether anything changed. */
+  /** Adds a tombstone, or merges it with the existing one. Returns whether anything changed. */
   add(session: SessionId, tombstone: DatedTombstone): boolean {
     const known = this.get(session);
     const joined = known ? join(known, tombstone) : tombstone;
@@ -139,7 +136,7 @@ export class Tombstones {
     }
   }
 
-  /** The tombstones of one partition whose sessions have ended by every clock. */
+  /** The tombstones of one hash partition whose sessions have expired on every node's clock. */
   forgettable(index: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
     const partition = this.#at(index);
     if (tombstoneForgottenAtMs(partition.endMsMin, clockMarginMs) > nowMs) return [];
@@ -156,7 +153,8 @@ export class Tombstones {
   }
 
   /**
-   * The unpinned tombstones of one partition from before a time. The caller must remove them all.
+   * One hash partition's collectable tombstones from before `horizonMs`. The caller must remove
+   * them.
    */
   before(index: number, horizonMs: Millis): SessionId[] {
     const partition = this.#at(index);
@@ -173,9 +171,7 @@ export class Tombstones {
     return due;
   }
 
-  /**
-   * A time that about `count` tombstones lie {@link before}. Ids are random, so a sample is enough.
-   */
+  /** Estimates, from a sample, the time before which `count` collectable tombstones are dated. */
   horizonFor(count: number): Millis {
     const dates: Millis[] = [];
     for (let i = 0; i < PARTITION_COUNT && dates.length < SAMPLE_COUNT; i++) {
@@ -210,7 +206,7 @@ export class Tombstones {
 }
 
 const NO_WORDS = new Uint32Array(0);
-/** For a number from a peer that names no partition. */
+/** An empty partition, returned when a peer sends a partition number that is out of range. */
 const NO_PARTITION: TombstonePartition = {
   words: NO_WORDS,
   count: 0,
@@ -218,7 +214,7 @@ const NO_PARTITION: TombstonePartition = {
   dateMsMin: Infinity,
 };
 
-/** The later of each time, or `a` itself if `b` adds nothing. */
+/** Merges two tombstones by taking the later of each time. Returns `a` if `b` adds nothing. */
 function join(a: DatedTombstone, b: DatedTombstone): DatedTombstone {
   const absoluteExpiresAtMs = Math.max(a.absoluteExpiresAtMs, b.absoluteExpiresAtMs);
   const regeneratedAtMs = Math.max(a.regeneratedAtMs, b.regeneratedAtMs);
@@ -233,7 +229,9 @@ function join(a: DatedTombstone, b: DatedTombstone): DatedTombstone {
 const ID = new Uint32Array(5);
 const KEY = new Uint32Array(WORDS);
 
-/** A slot with only the id in it, valid until the next call. */
+/**
+ * Encodes a session id in a slot's layout, for lookups. The buffer is valid until the next call.
+ */
 function keyOf(session: SessionId): Uint32Array {
   wordsOfSessionId(session, ID);
   const tail = ID[4] as number;

@@ -1,26 +1,33 @@
 /**
- * How much memory the sessions of a table take, as its limits count it.
+ * Counts the memory of a table's sessions, for `sessionsBytesMax`.
  *
- * A change adds its size to its session, and what it has overwritten counts until the session is
- * measured again. That takes an encoding, so a node with room puts it off. The fuller the node, the
- * fewer bytes may be estimated. So the count is nearly exact wherever something depends on it, and
- * a refusal has little left to measure.
+ * After a change, a session's size is only *estimated*: the change is added, and what it overwrote
+ * may still count. *Measuring* makes the size exact, but needs an encoding, so a node with free
+ * space puts it off. The fuller the node, the fewer bytes may be estimated. The count is therefore
+ * nearly exact by the time a limit depends on it.
  */
 import type { Limits } from "../../config.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { type Category, proofIn, type Session, type Writable } from "./session.js";
 
-/** From this share of `sessionsBytesMax` on, a sidecar evicts cached keys. Warnings come later. */
+/**
+ * From this share of `sessionsBytesMax` on, sizes must be nearly exact: a sidecar starts evicting.
+ */
 const EXACT_SHARE = 3 / 4;
-/** Below it, each free byte allows this many estimated ones. So up to 60 %, nothing is measured. */
+/**
+ * The estimated bytes allowed per free byte below `EXACT_SHARE`. Up to 60 % full, none is measured.
+ */
 const ESTIMATED_PER_FREE_BYTE = 4;
 /** This much may always be estimated, so that a burst of writes to a session is measured once. */
 const SLACK_BYTES_MAX: Bytes = 1_024 * 1_024;
 const SLACK_SHARE = 1 / 64;
 
-/** From this share on, estimated sessions are listed as they change. A search finds the others. */
+/**
+ * From this share of `sessionsBytesMax` on, changed sessions are queued for measuring. Those that
+ * changed earlier are found by scanning the table.
+ */
 const LISTING_SHARE = 1 / 2;
-/** The slack holds fewer than half as many sessions. Each takes about 100 bytes in the list. */
+/** The length limit of the measuring queue: over twice the sessions that fit `SLACK_BYTES_MAX`. */
 const LISTED_MAX = 16_384;
 
 /**
@@ -32,14 +39,14 @@ const DEFERRED_BYTES_MIN: Bytes = 32 * 1_024;
 const DEFERRED_BYTES_PER_MS = 256;
 const DEFERRED_GROWTH = 1 / 16;
 
-/** A part of the sessions. */
+/** The number and total size of the sessions in one category. */
 export interface Share {
   readonly count: number;
   readonly bytes: Bytes;
 }
 
 export class Usage {
-  /** The memory that all sessions would take when cold. */
+  /** The memory that all sessions would take if they were packed. */
   bytes: Bytes = 0;
   readonly #limits: Limits;
   readonly #estimatedIn: (partition: number) => readonly SessionId[];
@@ -49,7 +56,7 @@ export class Usage {
     estimated: { count: 0, bytes: 0 },
     deferred: { count: 0, bytes: 0 },
   };
-  /** Some of the estimated sessions, oldest first. */
+  /** The queue of sessions to measure, oldest first. It may lack some with estimated sizes. */
   readonly #listed = new Set<SessionId>();
   #nextPartition = 0;
   /** The large sessions that were measured lately. `sessionsBytesMax` bounds their number. */
@@ -69,7 +76,7 @@ export class Usage {
     return this.bytes - this.#shares.deleted.bytes - this.#shares.cutoffs.bytes;
   }
 
-  /** Whether more is estimated than a node this full may leave unmeasured. */
+  /** Whether too many bytes are only estimated, given how full the node is. */
   get isTooVague(): boolean {
     const { sessionsBytesMax } = this.#limits;
     const slackBytes = Math.min(SLACK_BYTES_MAX, sessionsBytesMax * SLACK_SHARE);
@@ -101,7 +108,9 @@ export class Usage {
     this.#deferrals.set(id, { untilMs, bytesMax: takenBytes * (1 + DEFERRED_GROWTH) });
   }
 
-  /** Ends the deferrals that are due. `objectOf` finds a session, since a large one is no record. */
+  /**
+   * Makes deferred sessions due for measuring once their delay is over. `objectOf` looks one up.
+   */
   endDeferrals(elapsedMs: Millis, objectOf: (id: SessionId) => Session | undefined): void {
     for (const [id, { untilMs }] of this.#deferrals) {
       if (untilMs > elapsedMs) continue;
@@ -111,12 +120,13 @@ export class Usage {
     }
   }
 
-  /** The session to measure next, if any is estimated. */
+  /** The next session whose size should be measured, or undefined if none is due. */
   takeEstimated(): SessionId | undefined {
     const listed = this.#listed;
     const { count } = this.#shares.estimated;
     if (count === 0) return undefined;
-    // The last unlisted ones are searched for bit by bit, before a refusal needs them all at once.
+    // When few remain, scan gradually for unqueued ones, so that a full node need not scan all at
+    // once.
     if (listed.size < count && count <= LISTED_MAX / 2) this.#searchPartition();
     for (let i = 0; i < PARTITION_COUNT && listed.size === 0; i++) this.#searchPartition();
     const id = listed.values().next().value;
@@ -141,7 +151,7 @@ export class Usage {
   }
 }
 
-/** Notes that a session is counted as it is now. That holds for one just read from its record. */
+/** Stores a session's current size and category on it, without changing the totals. */
 export function noteCounted(session: Session, deferredBytesMax: Bytes = 0): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
   const bytes = session.takenBytes;
