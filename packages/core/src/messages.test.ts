@@ -1,4 +1,4 @@
-/** What goes into a frame is measured before it is encoded, so the guess must not miss what is large. */
+/** Frames are filled by estimated item sizes, so the estimate must include every large part. */
 import { expect, test } from "vitest";
 import type { Hlc, SessionId } from "./ids.js";
 import { type Item, itemBytes, type NamedField } from "./messages.js";

@@ -6,7 +6,7 @@ import { TestNode } from "../model/node.suite.js";
 
 const SESSION_BYTES = 4_000;
 const SESSION_COUNT = 400;
-/** Eight sessions, and in one slice the record of the members. */
+/** The most records in a small checkpoint batch: eight sessions, plus the record of members. */
 const SMALL_SLICE_COUNT = 9;
 const { persistBatchBytesMax, persistRetryMs } = DEFAULT_LIMITS;
 

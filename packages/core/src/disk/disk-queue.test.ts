@@ -1,4 +1,4 @@
-/** What goes to the disk, and when it may be called durable: against a disk that fails as it likes. */
+/** The order of disk writes and when they count as durable, tested with a disk that can fail. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Durability, type Limits } from "../config.js";
@@ -16,7 +16,7 @@ import { decodeRecord } from "./stored-records.js";
 const named = (name: string): SessionId => name.padEnd(SESSION_ID_LENGTH, "_") as SessionId;
 const nameOf = (session: SessionId): string => session.replaceAll("_", "");
 
-/** A table whose sessions count their changes in their idle time, and the disk beneath it. */
+/** A session table with a fake disk. Each session's idle time serves as its version number. */
 class Bench {
   readonly diskQueue: DiskQueue;
   readonly held = new Map<string, number>();
@@ -66,7 +66,7 @@ class Bench {
     if (this.delays.shift() !== undefined) this.#persister.fire();
   }
 
-  /** The disk ends the batch under way; says whether there was one. */
+  /** Completes or fails the running batch. Returns false if there is none. */
   end(isWell = true): boolean {
     const batch = this.batches.shift();
     if (!batch) return false;
@@ -88,7 +88,7 @@ class Bench {
   }
 }
 
-/** What one of those sessions counts for in a batch. */
+/** The size of one test session in a batch. */
 const RECORD_BYTES = (() => {
   const bench = new Bench();
   bench.change("a");

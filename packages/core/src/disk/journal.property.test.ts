@@ -68,7 +68,7 @@ class Machine {
     if (this.node.replica.health().storage.waiting === 0) this.#storedAt = this.#states.length - 1;
   }
 
-  /** Ends the running batch, and cuts the power on trial before each of its parts. */
+  /** Completes the running batch, and checks recovery from a power cut at each of its stages. */
   endBatch(outcome: "stored" | "failed" | "failed though stored" = "stored"): boolean {
     this.node.pass(0);
     const batch = this.node.batches.shift();
@@ -81,7 +81,9 @@ class Machine {
     return true;
   }
 
-  /** If the batch has a slice of a checkpoint, a rest of the same length follows. */
+  /**
+   * Completes a batch after `ms`. If it was part of a checkpoint, an equally long pause follows.
+   */
   endSlowBatch(ms: number): void {
     this.node.pass(ms);
     this.endBatch();
@@ -144,7 +146,7 @@ test("P10: a power cut at any moment loses nothing that the disk had confirmed",
       if (isWrite && !isDestroyed) node.write(n, { [`k${count % 3}`]: value });
       else if (what === "touch") node.replica.touch(IDS[n]!);
       else if (what === "destroy") node.replica.destroy(IDS[n]!);
-      // An expired session is dropped, and its id can then begin another.
+      // The long wait lets sessions expire and be dropped, so that their ids are reused.
       else if (what === "wait") node.pass(n === 0 ? 700_000 : n * 300);
       else if (what === "full") machine.refuseAppends(n);
       else if (what === "slow") machine.endSlowBatch(1 + 10 * n);

@@ -1,4 +1,4 @@
-/** Records: what was stored comes back as it was, and nothing else comes back at all. */
+/** Stored records survive a round trip, and altered ones are rejected. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SessionId } from "../ids.js";

@@ -1,4 +1,4 @@
-/** What an application may do to sessions on its own node, and what it is told. */
+/** Local reads, commits, touches and logouts, and their results. */
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "../config.js";
 import { hlcFromMillis } from "../ids.js";

@@ -1,4 +1,4 @@
-/** Which renewals wait, for how long, and which later change takes their place. */
+/** Which renewals are deferred, for how long, and which later changes override them. */
 import { expect, test } from "vitest";
 import type { Hlc } from "../ids.js";
 import { sessionId } from "../model/node.suite.js";

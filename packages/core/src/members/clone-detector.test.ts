@@ -1,4 +1,4 @@
-/** A node whose files come from the machine of node o. */
+/** Clone detection on a node whose files were copied from the machine of node "o". */
 import { expect, test } from "vitest";
 import type { NodeId } from "../ids.js";
 import { connect, settle, TestNode } from "../model/node.suite.js";

@@ -1,4 +1,4 @@
-/** A slow or distant peer is not a missing peer. */
+/** Deadlines adapt, so that a slow or distant peer is not treated as unreachable. */
 import { describe, expect, test } from "vitest";
 import type { ReplicaConfig } from "../config.js";
 import { connect, dropping, sessionId, settle, TestNode } from "../model/node.suite.js";

@@ -1,4 +1,4 @@
-/** How facts about members spread. */
+/** How gossip spreads changes of members' states. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { MemberState } from "../events.js";
@@ -22,7 +22,7 @@ describe("dissemination", () => {
   });
   const FACTS = fc.array(FACT, { maxLength: 60 });
 
-  /** A node that says what it sends, by link. */
+  /** A node that records the gossip that it sends on each link. */
   class Node {
     readonly roster: Roster;
     readonly dissemination: Dissemination;
@@ -55,7 +55,7 @@ describe("dissemination", () => {
       if (member) member.link = link as LinkId;
     }
 
-    /** What it sent by a link since it was last asked. */
+    /** The member entries sent on `link` since the last call. */
     sentBy(link: number): MemberFact[] {
       const sent = this.sent.filter((each) => each.link === link).flatMap(({ members }) => members);
       this.sent.length = 0;
@@ -135,7 +135,7 @@ describe("dissemination", () => {
     node.roster.gossipQueue.heard(3 as LinkId, [{ ...fact, state: "alive" }]);
     node.dissemination.tick();
     expect(node.sent.map(({ link }) => link)).toEqual([3, 4]);
-    // No peer has reported the fact that supersedes it.
+    // No peer knows this newer state yet, so it goes to all of them.
     node.sent.length = 0;
     node.hear([{ ...fact, state: "down" }]);
     node.dissemination.tick();

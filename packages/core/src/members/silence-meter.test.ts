@@ -48,7 +48,7 @@ describe("the silence meter", () => {
     meter.forgive(59_000, afterMs);
     expect(meter.isSilent(afterMs)).toBe(false);
     expect(meter.isSilent(afterMs + 3_200)).toBe(true);
-    // What was heard just before the tick that noticed the stall does not count from later than now.
+    // Discounting a stall must not move the time of a frame that has just arrived into the future.
     meter.hear(afterMs);
     meter.forgive(59_000, afterMs);
     expect(meter.isSilent(afterMs + 3_200)).toBe(true);

@@ -7,7 +7,7 @@ import { sessionId, TableNode } from "../session/model/table.suite.js";
 export const S = sessionId(1);
 export const B = writerOf("b");
 
-/** The session after so many commits of peer b. */
+/** A full copy of the session after `rev` commits by peer b. */
 export function copyAt(rev: number): WholeItem {
   const author = new TableNode(B);
   for (let n = 1; n <= rev; n++) author.write(S, (value) => (value["n"] = n));

@@ -25,7 +25,7 @@ const itemsOf = (messages: Message[]): Item[] =>
   messages.flatMap((each) => (each.type === "push" ? each.items : []));
 const ACK: Message = { type: "ack", seq: 1 };
 
-/** Keeps repair from doing the work of replication. */
+/** Drops anti-entropy's messages, so that only pushes can deliver changes. */
 const PUSH_ONLY = dropping("audit");
 
 /** A node that has pushed its first change to these peers. */
@@ -340,7 +340,8 @@ describe("a pusher", () => {
       (limits, steps) => {
         const [a, b] = pair(limits);
         const third = new TableNode(writerOf("t"));
-        // A peer with other digests is no donor, and one that drains does not count as an acker.
+        // Add a bystander: its digest version rules out fetching from it, and draining voids its
+        // acks.
         a.meet("t", { digestVersion: 0 }).hearDraining("t");
         connect(a, b);
         const unacked = new Map<number, number>();

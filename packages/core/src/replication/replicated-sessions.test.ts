@@ -161,7 +161,10 @@ describe("an update from a peer", () => {
 describe("P4: an id that is reused after its session expired", () => {
   const HOUR = 3_600_000;
 
-  /** One process that used a name twice: what it pushed each time, and its copies. */
+  /**
+   * Two successive sessions that one process created with the same id: their deltas and full
+   * copies.
+   */
   function twoLives(): Record<"former" | "latter", { item: DeltaItem; whole: StateItem }> {
     const author = new TableNode(22, { idleMs: HOUR, absoluteMs: 30 * DAY });
     const live = (name: string): { item: DeltaItem; whole: StateItem } => {

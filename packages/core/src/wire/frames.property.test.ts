@@ -1,4 +1,4 @@
-/** Every message survives the way through bytes, and so does what a newer version added. */
+/** Every message survives encoding and decoding, also with fields that a newer version appended. */
 import * as fc from "fast-check";
 import { Packr, Unpackr } from "msgpackr";
 import { describe, expect, test } from "vitest";
@@ -75,7 +75,7 @@ describe("P11: frames from a newer version", () => {
   test("trailing fields of any message are ignored", () => {
     const property = fc.property(MESSAGE, PLAIN, (message, extra) => {
       const wire = toWire(message);
-      // The last fields of a heartbeat are left out where they say nothing.
+      // A heartbeat omits its empty last fields, so pad it before appending the unknown one.
       if (message.type === "heartbeat") wire.push(null, null);
       expect(decodeFrame(packr.pack([...wire, extra]))).toEqual(message);
     });

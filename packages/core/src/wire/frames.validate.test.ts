@@ -13,13 +13,13 @@ import { MESSAGE } from "../model/arbitraries.suite.js";
 const packr = new Packr({ useRecords: false });
 const pack = (value: unknown): Uint8Array => packr.pack(value);
 
-/** What decoding says of `frame`, the frame untouched and the verdict an error or a message. */
+/** Decodes `frame`, checks that it was not modified, and returns "error" or "message". */
 function verdictOn(frame: Uint8Array): string {
   const before = Uint8Array.from(frame);
   const message = decodeFrame(frame);
   expect(Uint8Array.from(frame)).toEqual(before);
   if (message.type === "decode-error") return "error";
-  // What decoded is a message of ours: it can be encoded, and is then the same.
+  // Whatever decodes must also survive another round trip.
   expect(decodeFrame(encodeMessage(message))).toEqual(passedOn(message));
   return "message";
 }

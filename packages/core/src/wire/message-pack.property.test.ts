@@ -6,7 +6,7 @@ import { isWellFormed, KEPT_BUFFER_BYTES_MAX, NESTING_MAX, pack } from "./messag
 import { PLAIN } from "../model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });
-// Maps with any keys: messages have none, but the scan knows nothing of that.
+// Decodes maps with keys of any type. Messages have none, but the scan accepts them.
 const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: false });
 
 function canDecode(bytes: Uint8Array): boolean {

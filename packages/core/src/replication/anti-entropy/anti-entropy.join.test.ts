@@ -1,4 +1,4 @@
-/** A starting node and its donors, all of them real replicas. */
+/** A bootstrapping node and the peers that it fetches from, all of them real replicas. */
 import { describe, expect, test } from "vitest";
 import { PARTITION_COUNT } from "../../ids.js";
 import type { Message } from "../../messages.js";

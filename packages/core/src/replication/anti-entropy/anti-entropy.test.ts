@@ -1,4 +1,4 @@
-/** Audits between two real replicas whose pushes are lost. */
+/** Anti-entropy between two real replicas whose pushes are lost. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Limits } from "../../config.js";

@@ -77,7 +77,8 @@ describe("a flipped bit", () => {
       for (const bit of [1, 128]) {
         const record = recordOn(b, 1);
         record[at]! ^= bit;
-        // The first timer may only pay for the last answer.
+        // Fire twice: the first timer may only pause, to keep the previous answer within the rate
+        // limit.
         for (const node of [a, a, b, b]) node.replica.fire({ kind: "scrub" });
         settle([a, b]);
         const findings = findingsOf([a, b]);
@@ -109,7 +110,7 @@ test("a process that is set back to a snapshot and writes once is reported", () 
   forgotten.write(1, { role: "old" });
   settle([a, forgotten]);
   const [, b] = atSnapshot();
-  // It sends the write on the link that it remembers, so nothing shows that it has forgotten one.
+  // The rolled-back node writes before it reconnects, so its sequence number hides the rollback.
   b.write(1, { role: "new" });
   b.pass(100);
   connect(a, b);

@@ -1,4 +1,6 @@
-/** P14: a session of any size that merging can produce travels, in parts of the usual form. */
+/**
+ * P14: a session that merging has made too large for one frame is sent as several valid updates.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
@@ -7,7 +9,7 @@ import { SessionDocument } from "./document.js";
 import { readSnapshot } from "./view.js";
 
 const BYTES_MAX = 2_000;
-/** Beside the largest entry: writers, clocks and lengths. */
+/** A part's allowance for writer ids, clocks and lengths, in addition to its largest entry. */
 const OVERHEAD_BYTES = 400;
 
 /** What several writers put into one session, each with some of it written over. */

@@ -1,4 +1,4 @@
-/** Equal elements are found however they are stored, although most are told apart by a hash. */
+/** List matching finds equal elements in any stored form, despite its hash-based pre-filter. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";

@@ -1,4 +1,4 @@
-/** The envelope is a lattice: copies merge to one, in whatever order and however often. */
+/** Session metadata converges, whatever the order and number of merges. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";

@@ -1,4 +1,4 @@
-/** P4: a session ends after the last lifetime that it was given, however long it was to live before. */
+/** P4: a session expires by its latest idle time, even if an earlier one was much longer. */
 import { expect, test } from "vitest";
 import { hlcFromMillis, type WriterId } from "../../ids.js";
 import type { Envelope } from "../../messages.js";

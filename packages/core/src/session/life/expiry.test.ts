@@ -1,4 +1,4 @@
-/** P4: when a session is dead, to the millisecond, and that nothing but a touch puts it off. */
+/** P4: a session's exact expiry time, which only a use can postpone. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ENVELOPE } from "../../model/arbitraries.suite.js";

@@ -1,4 +1,6 @@
-/** P4, P9: a stand-in shows nothing of what had expired, until a copy shows that it had not. */
+/**
+ * P4, P9: a provisional session hides the original's content until a copy proves that it was live.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Hlc, hlcFromMillis, type WriterId } from "../../ids.js";
@@ -25,7 +27,7 @@ const ORIGINAL = createEnvelope({
   stamp: stampAt(0),
 });
 
-/** The copy of a node that begins a stand-in, of `known` or of nothing. */
+/** The metadata of a provisional session. `known` is the node's expired copy, if it has one. */
 function standIn(atMs: number, known: Envelope | undefined): Envelope {
   const nowMs = START_MS + atMs;
   const stamp = stampAt(atMs);
@@ -142,7 +144,7 @@ test("a peer learns the new end of a stand-in whose idle time grows without a to
 
 test("a peer that receives every delta has the same envelope", () => {
   const change = fc.record({
-    // No two commits of a writer have one clock.
+    // At least 1 ms, because a writer never uses one clock for two commits.
     afterMs: fc.integer({ min: 1, max: 400 }),
     idleMs: fc.option(fc.constantFrom(500, 2_000), { nil: undefined }),
     isField: fc.boolean(),

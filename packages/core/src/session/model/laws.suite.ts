@@ -15,7 +15,7 @@ type Part = string;
 /** A scalar; bytes are left to the unit tests. */
 export type ModelScalar = string | number | boolean | null;
 
-/** What a commit says. */
+/** One write of a commit, in the model's terms. */
 export type Fact =
   | { t: "own"; path: readonly Part[]; value: Own | undefined; stamp: ModelStamp }
   | { t: "element"; path: readonly Part[]; value: Own; stamp: ModelStamp }
@@ -26,7 +26,7 @@ export type Fact =
 
 type Own = { scalar: ModelScalar } | "object" | "list";
 
-/** A value as the application has it, list elements named. */
+/** A value as the application has it, with a unique id for each list element. */
 export type Tree =
   | { k: "scalar"; value: ModelScalar }
   | { k: "counter"; total: number; resetTo?: number }
@@ -72,7 +72,7 @@ function kindOf(fact: Alive, path: readonly Part[]): Shown {
   return typeof fact.value === "object" ? "scalar" : (fact.value as Shown);
 }
 
-/** What shows in a session in which `facts` are known. */
+/** The visible value of a session that has received these writes. */
 export class ModelView {
   readonly #alive: readonly Alive[];
 

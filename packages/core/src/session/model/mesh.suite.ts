@@ -63,7 +63,7 @@ export class Mesh {
   readonly commits: Commit[] = [];
   readonly counts = { commits: 0, gaps: 0, duplicates: 0, merges: 0, overlaps: 0 };
   readonly #isCausal: boolean;
-  /** Above 0, lists fold their removals into ranges. */
+  /** If above 0, lists compact their removals into ranges. */
   removalsMax = 0;
   #uid = 0;
   #increment = 0;
@@ -180,7 +180,7 @@ export class Mesh {
     const stamp = { hlc: replica.clock as Hlc, writer: replica.writer };
     const clockBefore = versionOf(replica.document.stateVector, replica.writer);
     const facts = open.view.factsFor(open.tree, [stamp.hlc, stamp.writer], () => ++this.#increment);
-    // Moves alone are no facts for the model, which does not know of order.
+    // The model ignores list order, so a commit that only moves elements gives it no writes.
     const isUnchanged = facts.length === 0 && before === open.before;
     expectSame(operations.length === 0, isUnchanged, "an unchanged session writes nothing");
     const update = replica.document.commit(

@@ -149,7 +149,7 @@ export const ACTIONS = {
   setList: (request: Request, dice: Dice): void => {
     const items = dice[2] % 3 === 0 ? [] : elements(request, dice[2] >> 2, true);
     const list: Tree = { k: "list", items };
-    // It may stand in place of a list of objects.
+    // The new list may replace a list of objects, which counts as removing them.
     touched.set(list, "removed");
     put(request, dice, list);
   },

@@ -83,7 +83,7 @@ export class TableNode {
     return { kind: "tombstone", session, absoluteExpiresAtMs, regeneratedAtMs };
   }
 
-  /** Takes in what another node says. */
+  /** Merges an item from another node, and returns the verdict. */
   integrate(item: Item): string {
     if (item.kind === "tombstone") {
       return this.table.destroy(item.session, item) ? "applied" : "known";
@@ -95,7 +95,7 @@ export class TableNode {
     ).verdict;
   }
 
-  /** Takes in all that `other` holds. */
+  /** Merges all sessions and tombstones of `other`. */
   syncFrom(other: TableNode): void {
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
       for (const { session } of other.table.elementsOf(partition)) {
@@ -111,7 +111,7 @@ export class TableNode {
     return this.table.get(session)?.open().read().value;
   }
 
-  /** The sums made afresh from everything held. */
+  /** The partition sums, recomputed from all sessions and tombstones. */
   freshSums(): PartitionSums {
     const sums = new PartitionSums();
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {

@@ -24,7 +24,7 @@ test("an author spreads in a session until its latest revision there has settled
 
 test("P5: all authors spread in all sessions until a revision that found no space has settled", () => {
   const { arrivals, clock } = arrivalsWithClock();
-  // A few keys collide.
+  // Add extra pairs to be sure of an overflow, because a few of their hashes collide.
   for (let n = 0; n < PAIRS_MAX + 1_000; n++) arrivals.add(id(n), A);
   clock.nowMs = 10;
   arrivals.add(id("late"), B);

@@ -1,4 +1,4 @@
-/** Coded cells: of two sets that share almost all, the first few tell what differs, and nothing else. */
+/** The first few IBLT cells identify exactly the differences between two nearly equal sets. */
 import { expect, test } from "vitest";
 import { createPrng, type Prng } from "../../context.js";
 import { type SessionId, sessionIdFrom, wordsOfSessionId } from "../../ids.js";

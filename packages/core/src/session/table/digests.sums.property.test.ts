@@ -1,4 +1,4 @@
-/** Sums are a function of the set alone: no order, no history, and any difference shows. */
+/** Partition sums depend only on the set of digests, and reveal any difference in it. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../../ids.js";

@@ -1,4 +1,4 @@
-/** Packing gives back what was packed, whatever it was, and makes sessions smaller. */
+/** Packing is lossless for any input, and makes sessions smaller. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
@@ -8,7 +8,7 @@ import { PackedDocument } from "./packed-document.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 import { SessionDocument } from "../document/document.js";
 
-/** Bytes as they stand in updates, and such as look like parts of entries. */
+/** Random bytes, mixed with sequences that look like parts of entries. */
 const piece = fc.oneof(
   fc.uint8Array({ maxLength: 20 }),
   fc.constantFrom(116, 117, 2, 3, 119, 123, 0, 127, 128, 255).map((byte) => Uint8Array.of(byte)),

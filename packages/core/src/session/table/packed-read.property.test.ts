@@ -1,4 +1,4 @@
-/** A read of packed bytes gives what the open document gives, and leads to the same write. */
+/** Reading a packed session gives the same value and the same diff as reading it unpacked. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WriterId } from "../../ids.js";

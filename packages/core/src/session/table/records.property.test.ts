@@ -1,4 +1,4 @@
-/** The map of records is a map, whatever is set, moved and cleared out, and its memory stays bounded. */
+/** `RecordMap` behaves like a Map through writes, removals and compaction, in bounded memory. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createPrng } from "../../context.js";
@@ -6,12 +6,12 @@ import { PARTITION_COUNT, partitionOf, type SessionId } from "../../ids.js";
 import { sessionId } from "../model/table.suite.js";
 import { RecordMap, sessionOf } from "./records.js";
 
-/** A record of that length that no other looks like. */
+/** A record of this length, with bytes that depend on `salt`. */
 function recordOf(length: number, salt: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (i * 31 + salt) & 0xff);
 }
 
-/** Whether the map holds this of a session; told by hand, for the records are long. */
+/** Whether the session's record starts with `expected`. A plain loop is faster for long records. */
 function isIn(map: RecordMap, session: SessionId, expected: Uint8Array): boolean {
   const record = map.get(session);
   if (!record) return false;
@@ -21,7 +21,7 @@ function isIn(map: RecordMap, session: SessionId, expected: Uint8Array): boolean
 
 const step = fc.record({
   which: fc.nat(40),
-  // Ids of one partition meet in one hash table.
+  // Whether to use ids of one hash partition, so that they compete for slots.
   isCrowded: fc.boolean(),
   length: fc.oneof(
     { weight: 5, arbitrary: fc.nat(600) },

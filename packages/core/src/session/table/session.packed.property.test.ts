@@ -1,4 +1,4 @@
-/** A packed session that merges a whole copy ends with the document that an open one ends with. */
+/** Merging a full copy gives the same document whether the session is packed or not. */
 import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import type { StateItem } from "../../messages.js";

@@ -11,7 +11,7 @@ const SESSIONS = Array.from({ length: 6 }, (_, i) => sessionId(i * 64));
 const LIFE = { idleMs: 60_000, absoluteMs: 600_000 };
 /** One hot session is enough for reads to leave the others packed. */
 const COLD = { hotSessionsMax: 1, hotBytesMax: 64_000, coldDeltasMax: 2 };
-/** Longer than what is kept as a record. */
+/** A value that makes its session too large to be stored as a record. */
 const LONG = "x".repeat(9_000);
 
 const which = fc.nat(SESSIONS.length - 1);
@@ -23,7 +23,9 @@ const step = fc.oneof(
   fc.record({ do: fc.constantFrom("destroy", "collect", "wait"), which, n: fc.nat(30_000) }),
 );
 
-/** What a peer may say in a field that no record can keep. */
+/**
+ * An extension field. For 0 its value is a BigInt, which a peer can send but no record can store.
+ */
 const fieldsOf = (n: number): ShellFields =>
   new Map([["note", { join: "last", value: n === 0 ? 5n : { n: [1, "é"] } }]]);
 
@@ -42,11 +44,11 @@ class Pair {
     for (const node of [this.cold, this.warm]) this.#act(node, what, session, n);
     if (what === "wait") this.peer.nowMs += n;
     if (what === "merge") this.#merge(session, n);
-    // The warm one never evicts: all that it holds are live documents.
+    // Keep all sessions of the reference table unpacked.
     for (const stored of this.warm.table.sessions()) this.warm.table.use(stored);
   }
 
-  /** The next step then meets an object that is open, although its session counts as packed. */
+  /** Reads through `show`, which leaves an unpacked object for a session that counts as packed. */
   #show(session: (typeof SESSIONS)[number]): void {
     const stored = this.cold.table.get(session);
     if (!stored) return;

@@ -1,4 +1,4 @@
-/** The table's invariants on random runs of three nodes whose news arrives in any order, or twice. */
+/** The table's invariants on random runs of three nodes, with reordered and duplicated changes. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Item } from "../../messages.js";
@@ -104,7 +104,7 @@ function checkInvariants(node: TableNode): void {
   expect(hot).toBeLessThanOrEqual(LIMITS.hotSessionsMax);
 }
 
-/** What a session counts for is near what it takes, hot or cold. */
+/** Checks that each session's counted size is close to its real size, packed or not. */
 function checkBytes(node: TableNode): void {
   for (const stored of node.table.sessions()) {
     const counted = stored.countedBytes - RECORD_BYTES;

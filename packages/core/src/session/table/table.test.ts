@@ -7,7 +7,7 @@ import { sessionId, START_MS, TableNode } from "../model/table.suite.js";
 const S = sessionId(1);
 const DAY = 86_400_000;
 
-/** Writes `change` to a session of a new node, and gives both. */
+/** A new node with one session, to which `change` has been applied. */
 function nodeWith(change: (value: Record<string, unknown>) => void): TableNode {
   const node = new TableNode(11);
   node.write(S, change);
@@ -254,7 +254,7 @@ describe("collecting", () => {
     expect(node.table.counts.tombstones).toBe(0);
     expect(node.sums.count).toBe(0);
     expect(node.sums.root()).toEqual(new TableNode(1).sums.root());
-    // A copy that comes back now is dead by its own envelope.
+    // A copy that arrives now has already expired, so it needs no tombstone.
     if (copy) node.integrate(copy);
     node.sweeper.collect(endMs + 2 * limits.clockMarginMs, nowhere);
     expect(node.table.get(S)).toBeUndefined();

@@ -1,4 +1,6 @@
-/** Overwritten values fill no node (P14), and freeing them does not stall a full one. */
+/**
+ * Overwritten values do not count towards a full node (P14), and freeing them does not stall it.
+ */
 import { expect, test, vi } from "vitest";
 import { TestRuntime } from "../../model/node.suite.js";
 import { sessionId, START_MS, TableNode } from "../model/table.suite.js";
