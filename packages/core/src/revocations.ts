@@ -315,9 +315,7 @@ export function isMarked(fields: DescribedFields): boolean {
   return fields.has(USER);
 }
 
-/**
- * The login of a session. One dated after `latestMs` counts as the oldest: every cutoff ends it.
- */
+/** Reads a session's login. A time after `latestMs` counts as 0, so that any revocation ends it. */
 export function loginIn(fields: DescribedFields, latestMs: Millis): Login | undefined {
   const value = fields.get(USER)?.value;
   if (!Array.isArray(value)) return undefined;

@@ -7,7 +7,9 @@
 import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
 
-/** A busy processor makes some slices slow. If all are slow for this long, the disk is the cause. */
+/**
+ * If all batches of a checkpoint are slow for this long, the cause is the disk and not a busy CPU.
+ */
 const SLOW_DISK_MS: Millis = 5_000;
 
 export class CheckpointPace {
@@ -17,7 +19,7 @@ export class CheckpointPace {
    * The checkpoint's lead over new writes: records stored, minus twice the records added meanwhile.
    */
   #leadCount = 0;
-  /** For how long every slice has been slow. */
+  /** The total time of the current run of consecutive slow batches. */
   #slowMs: Millis = 0;
 
   constructor(context: Context) {

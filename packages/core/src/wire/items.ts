@@ -117,7 +117,7 @@ export function isWhole(item: Item): item is WholeItem {
   return item.kind === "unreadable" ? !item.isChange : item.kind !== "delta";
 }
 
-/** Returns undefined for an unknown kind. A malformed item affects only its own session. */
+/** Decodes an item. An unknown kind gives undefined, and a malformed one an `unreadable` item. */
 export function readItem(value: unknown): Item | undefined {
   const w = readArray(value, "item");
   const id = readSession(w[0]);

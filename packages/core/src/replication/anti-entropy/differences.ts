@@ -26,7 +26,7 @@ export function cellsForPartitions(count: number): number {
   return Math.min(CELLS_MAX, cellsForSessions(differences));
 }
 
-/** Whether the cells fit into a message, and are shorter than a list of `sessionCount` sessions. */
+/** Whether this many IBLT cells fit a message, and take less space than listing the sessions. */
 export function areCellsShorter(cells: number, sessionCount: number): boolean {
   return cells <= CELLS_MAX && cells * CELL_BYTES < sessionCount * LIST_ENTRY_BYTES;
 }

@@ -113,10 +113,7 @@ export class Round {
   readonly #compared = new Map<number, Slice>();
   /** The slices that await a `listed` reply. Those replies arrive in order. */
   readonly #listed: Slice[] = [];
-  /**
-   * Slices tend to differ by similar amounts, so each asks for as many cells as the last one
-   * needed.
-   */
+  /** How many IBLT cells the next slice requests. It adapts to the differences in the last one. */
   #sliceCells = CELLS_FIRST;
   /** How the differences were found. Events report it in the field `rung`. */
   #method: AuditEvent["rung"] = "none";

@@ -21,7 +21,8 @@ import {
 } from "./view.js";
 
 /**
- * Above this product of lengths, a cheaper search finds a subsequence that may not be the longest.
+ * The largest table (old length × new length) for the exact longest common subsequence. Larger
+ * lists use a cheaper approximation.
  */
 const LCS_CELLS_MAX = 65_536;
 

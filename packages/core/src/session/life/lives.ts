@@ -92,7 +92,7 @@ export interface Beginning {
   /** The cluster's time. The clock of a commit can be far ahead of it. */
   readonly nowMs: Millis;
   readonly idleMs: Millis;
-  /** The writer id that its process takes for this life, if it needs a new one. */
+  /** The new writer id that the process uses from this life on, if it needs one. */
   readonly newAuthor?: WriterId | undefined;
 }
 

@@ -41,7 +41,7 @@ export function overlay(
  */
 const FIELD_BYTES = 28;
 
-/** The estimated size of the named fields in a record. */
+/** The estimated stored size of a session's extension fields. */
 export function sizeOfFields(fields: NamedFields): number {
   if (fields === NO_FIELDS) return 0;
   let size = 0;

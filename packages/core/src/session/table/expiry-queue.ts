@@ -46,7 +46,7 @@ export class ExpiryQueue {
     return this.#queue.length === 0;
   }
 
-  /** Queues a session that no member can revive. Returns false if there is nothing to report. */
+  /** Queues a session that has expired on all members. Returns false if it needs no report. */
   add(summary: SessionSummary): boolean {
     if (!this.#isDue(summary.session, expiresAtMs(summary))) return false;
     if (this.#queue.push(summary) === 1) this.#onDue();

@@ -366,7 +366,7 @@ const SEGMENT_BYTES = 256 * 1_024;
 const UNITS_PER_SEGMENT = SEGMENT_BYTES / UNIT_BYTES;
 /** The first segments are small, so that a table with few sessions takes little memory. */
 const SEGMENT_BYTES_MIN = 4_096;
-/** A larger record has a segment of its own. */
+/** Records up to this size share a segment. A larger one gets its own. */
 const SHARED_BYTES_MAX = SEGMENT_BYTES / 8;
 const SPARE_MAX = 4;
 const SIZE_BYTES = 4;

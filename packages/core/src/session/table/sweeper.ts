@@ -1,4 +1,4 @@
-/** Drops what has expired from a table, in slices that do not hold up requests. */
+/** Drops expired sessions and tombstones, in small steps that do not hold up requests. */
 import type { Limits } from "../../config.js";
 import { type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { lifetimeAt } from "../life/expiry.js";
@@ -36,9 +36,8 @@ export class Sweeper {
   }
 
   /**
-   * Does the next slice of a sweep over all partitions, which drops expired sessions and tombstones.
-   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). Returns
-   * whether the sweep has more slices.
+   * Runs one step of the sweep, and returns whether more remain. An idle-expired session is dropped
+   * only if `isSettled` says that no member can have renewed it (P4).
    */
   collect(
     nowMs: Millis,

@@ -18,7 +18,7 @@ const EXACT_SHARE = 3 / 4;
  * The estimated bytes allowed per free byte below `EXACT_SHARE`. Up to 60 % full, none is measured.
  */
 const ESTIMATED_PER_FREE_BYTE = 4;
-/** This much may always be estimated, so that a burst of writes to a session is measured once. */
+/** This many bytes may always stay unmeasured, so that a burst of writes is measured only once. */
 const SLACK_BYTES_MAX: Bytes = 1_024 * 1_024;
 const SLACK_SHARE = 1 / 64;
 
@@ -31,9 +31,9 @@ const LISTING_SHARE = 1 / 2;
 const LISTED_MAX = 16_384;
 
 /**
- * Measuring takes time in proportion to a session, however small the change. So a large session is
- * not measured again for a while, unless it grows by `DEFERRED_GROWTH` or a refusal depends on it.
- * A hash of 5,000 fields and 600 KB waits about 2 s.
+ * Measuring a session's size takes time in proportion to that size, however small the change. So a
+ * session this large is not measured again for a while, unless it grows by `DEFERRED_GROWTH` or a
+ * write would be refused. A hash of 5,000 fields and 600 KB waits about 2 s.
  */
 const DEFERRED_BYTES_MIN: Bytes = 32 * 1_024;
 const DEFERRED_BYTES_PER_MS = 256;
