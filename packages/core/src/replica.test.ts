@@ -76,7 +76,7 @@ describe("P1: a wait for a peer", () => {
 describe("P5: a large session that comes in parts", () => {
   const VALUE = { a: "a".repeat(500), b: "b".repeat(500), c: "c".repeat(500) };
 
-  /** A node that has all parts but the last. */
+  /** A node that has received all but the last part of a large session. */
   function halfWay() {
     const author = new TableNode(B);
     author.write(S, (value) => Object.assign(value, VALUE));

@@ -1,4 +1,4 @@
-/** What a replay makes of a journal from which something is missing. */
+/** Replaying a journal that has lost some of its writes. */
 import { expect, test } from "vitest";
 import type { SessionId } from "../ids.js";
 import type { StateItem } from "../messages.js";

@@ -1,8 +1,8 @@
 /**
- * Turns the journal that a crash has left into whole records.
+ * Replays the journal after a crash, producing full records.
  *
- * A name's last whole record in the journal counts, or else the stored one. The changes after it are
- * applied in order. A checkpoint may have put some of them into the stored record already.
+ * Each record starts from its last full copy in the journal, or else from the stored one. The later
+ * changes are applied in order. A checkpoint may already have stored some of them.
  */
 import type { StorageBatch } from "../context.js";
 import type { SessionId } from "../ids.js";
@@ -24,7 +24,7 @@ import {
   type RecordKey,
 } from "./stored-records.js";
 
-/** The stored record of a name, without the journal. */
+/** Reads a record from storage, ignoring the journal. */
 type ReadRecord = (name: SessionId) => Uint8Array | undefined;
 
 export class JournalReplay {
@@ -82,7 +82,7 @@ export class JournalReplay {
     const { verdict } = session.applyState(base);
     if (verdict === "gap" || verdict === "rejected") return base;
     session.advance(base.envelope);
-    // Most sessions were only used, which leaves their document alone.
+    // Unpack only if there are commits. Most changes are renewals, which affect only the metadata.
     if (changes.some(({ commit }) => commit)) session.open();
     if (!changes.every((change) => apply(session, change))) this.damagedCount += 1;
     return session.toState();
@@ -126,8 +126,8 @@ export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord)
 }
 
 /**
- * Clears the stored horizons and contacts. The next node will not see the damage, and must not
- * mistake a lost session for a logout.
+ * Clears the stored tombstone horizons and sync times after damage. The next process will not see
+ * the damage, and could otherwise mistake a lost session for a logout.
  */
 function withoutProofs(members: Uint8Array, key: RecordKey): Uint8Array {
   const cluster = decodeMembers(members, key);

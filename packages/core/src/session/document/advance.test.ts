@@ -28,7 +28,7 @@ class Desk {
     return this.document.read().value;
   }
 
-  /** Commits what `reader` holds; returns the reader, carried over, and how much was written. */
+  /** Commits the reader's value. Returns the reader with its next base, and the operation count. */
   commit(reader: Snapshot): { reader: Snapshot; count: number } {
     const difference = differenceOf(reader.base, reader.value, LIMITS);
     const { operations } = difference;
@@ -57,7 +57,7 @@ interface Shown {
   list: Item[];
   object?: Item;
   own: Item;
-  /** Equal ones among them. */
+  /** A list that may contain duplicates. */
   tags: string[];
   n?: number;
   gone?: Item;
@@ -230,7 +230,7 @@ test.each(WAYS)("repeated commits with %s never duplicate, lose or restore a val
       expect(desk.value).toEqual(after);
     };
     acts.forEach((one, i) => {
-      // An element removed and one added by the same commit would be one that was edited.
+      // Commit a removal by itself: together with an insertion, the diff could see it as an edit.
       const isAlone = ["commit", "read", "remove"].includes(one.what);
       if (isAlone) commit(one.who);
       if (one.what === "read") readers[one.who] = desk.document.read();

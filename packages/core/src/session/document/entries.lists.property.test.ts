@@ -1,7 +1,6 @@
 /**
- * M5–M7 on random runs of three replicas against the model: lists and their elements.
- *
- * The model knows which elements a list holds; in which order, the properties of M5 say.
+ * M5–M7 (lists) on random runs of three replicas. The model checks which elements a list holds, and
+ * separate properties check their order.
  */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
