@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Message } from "./messages.js";
 import {
   connect,
-  factOf,
+  memberInfoOf,
   sessionId,
   settle,
   START_MS,
@@ -11,7 +11,7 @@ import {
   writerOf,
 } from "./model/node.suite.js";
 import { answer, B, copyAt, S, trio } from "./model/trio.suite.js";
-import { UNASKED } from "./replication/replicated-sessions.js";
+import { UNSOLICITED } from "./replication/replicated-sessions.js";
 import { TableNode } from "./session/model/table.suite.js";
 
 const pathsOf = (node: TestNode): string[] =>
@@ -55,7 +55,10 @@ describe("P1: a wait for a peer", () => {
   }
 
   test.each<[string, Message]>([
-    ["drains", { type: "members", members: [factOf("b", { incarnation: 2, draining: true })] }],
+    [
+      "drains",
+      { type: "members", members: [memberInfoOf("b", { incarnation: 2, draining: true })] },
+    ],
     ["leaves", { type: "leave" }],
   ])("is degraded as soon as that peer %s", (_, message) => {
     const { node, outcome } = waiting();
@@ -83,7 +86,7 @@ describe("P5: a large session that comes in parts", () => {
     const parts = author.table.toParts(S, 600);
     const node = new TestNode().meet("b");
     for (const part of parts.slice(0, -1))
-      node.hear("b", { type: "sync", request: UNASKED, items: [part] });
+      node.hear("b", { type: "sync", request: UNSOLICITED, items: [part] });
     return { node, parts };
   }
 
@@ -134,7 +137,7 @@ describe("a link that is lost", () => {
     const key = keys.find((each) => b.replica.beginDecision(each) !== undefined)!;
     const outcome = a.wait((ticket) => a.replica.requestDecision(ticket, key, Uint8Array.of(1)));
     a.lose("b");
-    a.meet("b", { member: factOf("b", { writer, incarnation: 2 }) });
+    a.meet("b", { member: memberInfoOf("b", { writer, incarnation: 2 }) });
     expect(outcome()).toEqual(status && expect.objectContaining({ status }));
   });
 });

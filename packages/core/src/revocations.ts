@@ -26,7 +26,7 @@ import type { ShellFields } from "./messages.js";
 import { CUTOFF } from "./session/life/field-names.js";
 
 /** A user's revocations within this period are stored in one session, which limits their number. */
-const HOLDER_PERIOD_MS: Millis = 86_400_000;
+const CUTOFF_PERIOD_MS: Millis = 86_400_000;
 
 /** The maximum number of aliases of one login. */
 export const ALIASES_MAX = 7;
@@ -109,9 +109,9 @@ export class Revocations {
 
   /** The ids of the sessions that may store a revocation of this login, if those last `keptMs`. */
   *holdersOf(login: Login, keptMs: Millis): Iterable<SessionId> {
-    const fromMs = Math.max(login.sinceMs, this.#parts.wallMs() - keptMs - HOLDER_PERIOD_MS);
-    const last = Math.floor(this.#latestMs() / HOLDER_PERIOD_MS);
-    for (let period = Math.floor(fromMs / HOLDER_PERIOD_MS); period <= last; period++) {
+    const fromMs = Math.max(login.sinceMs, this.#parts.wallMs() - keptMs - CUTOFF_PERIOD_MS);
+    const last = Math.floor(this.#latestMs() / CUTOFF_PERIOD_MS);
+    for (let period = Math.floor(fromMs / CUTOFF_PERIOD_MS); period <= last; period++) {
       for (const name of namesOf(login)) yield this.#parts.cutoffIdOf(name, period);
     }
   }
@@ -155,9 +155,9 @@ export class Revocations {
   }
 
   #commit(replica: RevokedSessions, cutoff: Cutoff, keptMs: Millis): CommitResult {
-    const period = Math.floor(cutoff.atMs / HOLDER_PERIOD_MS);
+    const period = Math.floor(cutoff.atMs / CUTOFF_PERIOD_MS);
     const { clockMarginMs } = this.#parts.limits;
-    const endsAtMs = (period + 1) * HOLDER_PERIOD_MS + keptMs + 2 * clockMarginMs;
+    const endsAtMs = (period + 1) * CUTOFF_PERIOD_MS + keptMs + 2 * clockMarginMs;
     const lifeMs = endsAtMs - this.#parts.wallMs();
     const change = {
       operations: [],
@@ -185,7 +185,7 @@ export class UserIndex {
   readonly #sessions = new Map<UserName, SessionId | Set<SessionId>>();
   readonly #cutoffs = new Map<UserName, Millis>();
   /** The sessions that store a revocation instead of application data. */
-  readonly #holders = new Map<SessionId, Cutoff>();
+  readonly #cutoffSessions = new Map<SessionId, Cutoff>();
 
   /** How many users have a revocation that can still end a session. */
   get cutoffCount(): number {
@@ -194,7 +194,7 @@ export class UserIndex {
 
   /** Whether a session stores a revocation instead of application data. */
   isHolder(session: SessionId): boolean {
-    return this.#holders.has(session);
+    return this.#cutoffSessions.has(session);
   }
 
   /** The time of the user's latest revocation, if any. */
@@ -223,7 +223,7 @@ export class UserIndex {
 
   /** Records which session stores a revocation. */
   hold(session: SessionId, cutoff: Cutoff): void {
-    this.#holders.set(session, cutoff);
+    this.#cutoffSessions.set(session, cutoff);
   }
 
   /** Records the user of a session, or that it has none. */
@@ -239,9 +239,9 @@ export class UserIndex {
   /** Removes a destroyed or dropped session from the index. */
   forget(session: SessionId): void {
     this.place(session, undefined);
-    const cutoff = this.#holders.get(session);
+    const cutoff = this.#cutoffSessions.get(session);
     if (!cutoff) return;
-    this.#holders.delete(session);
+    this.#cutoffSessions.delete(session);
     // If this was the user's latest cutoff, drop it: all sessions that it could end have expired.
     if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
   }

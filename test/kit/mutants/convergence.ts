@@ -31,7 +31,7 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "convergence: a forgotten deletion reveals the value of another generation",
     file: `${CORE}/session/document/entries.ts`,
-    find: "if (rival && compareEntries(rival, deletion) < 0) yield rival;",
+    find: "if (existing && compareEntries(existing, deletion) < 0) yield existing;",
     replace: "",
     tests: SEARCH,
   },

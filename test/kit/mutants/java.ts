@@ -71,7 +71,7 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   {
     name: "a sign-on that was just logged out counts as live",
     file: `${MAIN}/login/SignOn.java`,
-    find: "if (result == Saved.Status.GONE)",
+    find: "if (result == SaveResult.Status.GONE)",
     replace: "if (false)",
     tests: [`${TEST}/login/SignOnStoreTest.java`],
   },

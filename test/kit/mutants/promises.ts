@@ -19,8 +19,8 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   {
     name: "P4: a heartbeat that waited during a stall sets the clock",
     file: "packages/core/src/members/gossip.ts",
-    find: "if (this.#stalls.frameAgeMs === 0) this.#roster.heardClock(member, wallMs);",
-    replace: "this.#roster.heardClock(member, wallMs);",
+    find: "if (this.#stalls.frameAgeMs === 0) this.#roster.recordClock(member, wallMs);",
+    replace: "this.#roster.recordClock(member, wallMs);",
     tests: ["packages/core/src/members/membership.test.ts"],
   },
   {

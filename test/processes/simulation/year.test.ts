@@ -13,7 +13,7 @@ test("a quarter of a year levels off, refuses no login, and follows the formula"
 test.each([
   {
     name: "a session from before the horizon is believed",
-    file: "budgets/inference.ts",
+    file: "budgets/logout-inference.ts",
     find: "generations && !newest",
     replace: "true",
     failure: /the logout of "regular \d+" is final/,

@@ -50,7 +50,7 @@ function canary(
 export const APP_CANARIES: readonly Canary[] = [
   canary("merged-assignment", "an assigned object merges field by field", MIXED, "handles", {
     file: `${CORE}/session/document/diff.ts`,
-    find: "!this.#keepsWhole || keepsElements ||",
+    find: "!this.#assignsAsWhole ||\n      keepsElements ||",
     replace: "true ||",
   }),
   canary("adapter-without-groups", "the adapters ignore `together`", MIXED, "adapter", {
@@ -86,7 +86,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter",
     {
       file: `${CORE}/reads/missed-changes.ts`,
-      find: "return this.isBehind && !this.#current.has(session);",
+      find: "return this.isBehind && !this.#upToDateSessions.has(session);",
       replace: "return false;",
     },
   ),

@@ -47,7 +47,7 @@ export const KEY_CANARIES: readonly Canary[] = [
   }),
   canary("shared-counter", "a node counts in two generations under one name", ["M8 in a key"], {
     file: "packages/core/src/local/id-reuse.ts",
-    find: "writes.born ?? ",
+    find: "writes.createdHlc ?? ",
     replace: "",
   }),
 ];

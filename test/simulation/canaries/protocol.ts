@@ -183,7 +183,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       },
       {
         file: `${CORE}/members/roster.ts`,
-        find: "fact.incarnation < this.self.incarnation ||",
+        find: "info.incarnation < this.self.incarnation ||",
         replace: "accuser ||",
       },
       {
@@ -251,8 +251,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/pusher.ts`,
-        find: "      wholes.set(session, this.log.headSeq);\n",
-        replace: `      wholes.set(session, this.log.headSeq);
+        find: "      sentCopies.set(session, this.log.headSeq);\n",
+        replace: `      sentCopies.set(session, this.log.headSeq);
       if (bytes + itemBytes(item) >= this.#context.limits.syncChunkBytesMax) continue;
 `,
       },

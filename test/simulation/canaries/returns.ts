@@ -23,12 +23,12 @@ function canary(
 
 export const RETURN_CANARIES: readonly Canary[] = [
   canary("believed-old-disk", "a node believes a session whose logout it has forgotten", REVIVED, [
-    `${CORE}/budgets/inference.ts`,
+    `${CORE}/budgets/logout-inference.ts`,
     "generations && !newest",
     "true",
   ]),
   canary("guessed-logout", "absence proves the end of a session that a node never had", LOST, [
-    `${CORE}/budgets/inference.ts`,
+    `${CORE}/budgets/logout-inference.ts`,
     '"ended" : "unproven"',
     '"ended" : "ended"',
   ]),
@@ -74,7 +74,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
   ]),
   canary("empty-voucher", "a node vouches before it is up to date", UNMARKED, [
     `${CORE}/reads/missed-changes.ts`,
-    "(member.doubts & DOUBTS.missed) === 0",
+    "(member.doubts & WARNING_FLAGS.missed) === 0",
     "true",
   ]),
 ];

@@ -30,8 +30,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/life/expiry.ts`,
-        find: "return Math.ceil(nowMs / quantumMs) * quantumMs;",
-        replace: "return Math.ceil(nowMs / quantumMs + 1) * quantumMs;",
+        find: "return Math.ceil(nowMs / stepMs) * stepMs;",
+        replace: "return Math.ceil(nowMs / stepMs + 1) * stepMs;",
       },
     ],
   },
@@ -319,7 +319,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, whole: 8 } } },
     edits: [
       {
-        file: `${CORE}/session/document/wholes.ts`,
+        file: `${CORE}/session/document/assignments.ts`,
         find: "role === PART && ",
         replace: "false && ",
       },
@@ -362,7 +362,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/document/overlaps.ts`,
-        find: "isStarted(operation, operations, entries, present)",
+        find: "listAlreadyExists(operation, operations, entries, current)",
         replace: "false",
       },
     ],
@@ -375,7 +375,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
     edits: [
       {
-        file: `${CORE}/session/document/wholes.ts`,
+        file: `${CORE}/session/document/assignments.ts`,
         find: "isNote(element.role) && ",
         replace: "false && ",
       },

@@ -10,7 +10,7 @@ import type {
   VersionVector,
 } from "../../../packages/core/src/messages.js";
 import { sessionId, START_MS, TestRuntime } from "../../../packages/core/src/model/node.suite.js";
-import { UNASKED } from "../../../packages/core/src/replication/replicated-sessions.js";
+import { UNSOLICITED } from "../../../packages/core/src/replication/replicated-sessions.js";
 import { readSnapshot, type Snapshot } from "../../../packages/core/src/session/document/view.js";
 import { PackedRead } from "../../../packages/core/src/session/table/packed-read.js";
 import { packItem } from "../../../packages/core/src/wire/items.js";
@@ -201,7 +201,7 @@ export class Engine {
   mergeParts(early: readonly StateItem[], last: StateItem | undefined, nowMs: number): void {
     const { parts } = this.#core.sessions;
     for (const part of early)
-      parts.keep(PEER, { type: "sync", request: UNASKED, items: [{ ...part }] });
+      parts.keep(PEER, { type: "sync", request: UNSOLICITED, items: [{ ...part }] });
     const items = last ? [{ ...last }] : [];
     const gathered = parts.take(PEER, { type: "sync", request: 1, items }) ?? [];
     for (const item of [...gathered, ...items]) this.merge(item, nowMs);

@@ -30,7 +30,7 @@ export class CheckpointPace {
    * Whether the checkpoint is pausing. It pauses only while it stores records twice as fast as
    * writes add them, so its backlog shrinks, and its total work at most doubles.
    */
-  get isResting(): boolean {
+  get isPausing(): boolean {
     return this.#hasTimer && this.#leadCount >= 0;
   }
 

@@ -53,7 +53,7 @@ class Bench {
       named(name),
       createEnvelope({ nowMs: START_MS, idleMs, absoluteMs: 1e6, stamp }),
     );
-    if (options.isUrgent !== false) this.diskQueue.urge(named(name));
+    if (options.isUrgent !== false) this.diskQueue.prioritize(named(name));
   }
 
   forget(name: string): void {
@@ -195,7 +195,7 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
   const step = fc.oneof(
     fc.record({ do: fc.constant("change"), name: fc.constantFrom("a", "b", "c", "d", "e", "f") }),
     fc.record({ do: fc.constant("bulk"), name: fc.constantFrom("a", "b", "g", "h") }),
-    fc.record({ do: fc.constant("urge"), name: fc.constantFrom("a", "b", "g", "h") }),
+    fc.record({ do: fc.constant("prioritize"), name: fc.constantFrom("a", "b", "g", "h") }),
     fc.record({ do: fc.constant("fire"), name: fc.constant("") }),
     fc.record({ do: fc.constantFrom("end", "end", "fail"), name: fc.constant("") }),
   );
@@ -216,8 +216,8 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
       for (const { do: what, name } of steps) {
         if (what === "change") bench.change(name);
         if (what === "bulk") bench.change(name, { isUrgent: false });
-        if (what === "urge") bench.diskQueue.urge(named(name));
-        if (what === "change" || what === "urge") promise(name);
+        if (what === "prioritize") bench.diskQueue.prioritize(named(name));
+        if (what === "change" || what === "prioritize") promise(name);
         if (what === "fire") bench.fire();
         if (what === "end") bench.end();
         if (what === "fail") bench.end(false);

@@ -99,7 +99,7 @@ export function readJournal(file: Uint8Array, key: RecordKey): JournalContent {
     for (const write of read) writes.push(write);
     at = length = end;
   }
-  const tail = judgeTail(file, length, key);
+  const tail = classifyTail(file, length, key);
   if (tail === "damaged") damagedCount += 1;
   return { writes, length, isTorn: tail === "torn", damagedCount };
 }
@@ -119,7 +119,7 @@ function readEntry(file: Uint8Array, at: Bytes, end: Bytes, key: RecordKey): Wri
 }
 
 /** Classifies the bytes after the last complete entry. */
-function judgeTail(file: Uint8Array, at: Bytes, key: RecordKey): "clean" | "torn" | "damaged" {
+function classifyTail(file: Uint8Array, at: Bytes, key: RecordKey): "clean" | "torn" | "damaged" {
   const isZero = (from: Bytes, to?: Bytes): boolean =>
     file.subarray(from, to).every((b) => b === 0);
   const entryEnd = endOfEntry(file, at, key);

@@ -7,7 +7,7 @@ import { documentWithGap } from "../model/trio.suite.js";
 import { Replica } from "../replica.js";
 import { positionBetween, slotIdOf, slotKey } from "../session/document/keys.js";
 import { slotPayload } from "../session/document/values.js";
-import { FORGOT } from "../session/life/deleted-names.js";
+import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { encodeEntry, readJournal, type Write } from "./journal-format.js";
 import { checkpointOf } from "./journal-replay.js";
 import {
@@ -81,7 +81,7 @@ test("P10: a touch is replayed, and is damage if it follows a lost change", () =
 });
 
 test("P10: a move of a missing list element, which version 0.17 accepted, is no damage", () => {
-  const fields = new Map([[FORGOT, { join: "max", value: 1 } as const]]);
+  const fields = new Map([[DELETIONS_DISCARDED, { join: "max", value: 1 } as const]]);
   const forget = (node: TestNode) => node.replica.commit(ID, { operations: [], fields });
   const move = (node: TestNode) => {
     const key = slotKey("/cart", slotIdOf(node.config.writer, 0));

@@ -119,7 +119,7 @@ export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord)
   const { isTorn, damagedCount } = replay;
   if (damagedCount > 0) {
     const members = writes.get(MEMBERS_RECORD)?.record ?? read(MEMBERS_RECORD);
-    const record = members && withoutProofs(members, key);
+    const record = members && withoutSyncHistory(members, key);
     writes.set(MEMBERS_RECORD, { name: MEMBERS_RECORD, record });
   }
   return { batch: { ...batchOf([...writes.values()]), journal: "end" }, isTorn, damagedCount };
@@ -129,7 +129,7 @@ export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord)
  * Clears the stored tombstone horizons and sync times after damage. The next process will not see
  * the damage, and could otherwise mistake a lost session for a logout.
  */
-function withoutProofs(members: Uint8Array, key: RecordKey): Uint8Array {
+function withoutSyncHistory(members: Uint8Array, key: RecordKey): Uint8Array {
   const cluster = decodeMembers(members, key);
   if (typeof cluster === "string" || !cluster.history) return members;
   const history = { ...cluster.history, horizonMs: 0, deletionHorizonMs: 0, contacts: [] };

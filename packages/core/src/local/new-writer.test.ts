@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { connect, sessionId, settle, TestNode } from "../model/node.suite.js";
 import { diff } from "../session/document/diff.js";
 import type { Snapshot } from "../session/document/view.js";
-import { FORGOT } from "../session/life/deleted-names.js";
+import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 
 /** Node b as the snapshot has it. Nodes are deterministic, so each call gives the same pair. */
 function atSnapshot(): [TestNode, TestNode] {
@@ -53,7 +53,7 @@ test.each([
   const forgetful = (): [TestNode, TestNode] => {
     const [a, b] = atSnapshot();
     b.write(1, { items: [{ id: 1 }, { id: 2 }] });
-    const fields = new Map([[FORGOT, { join: "max", value: 1 } as const]]);
+    const fields = new Map([[DELETIONS_DISCARDED, { join: "max", value: 1 } as const]]);
     b.replica.commit(sessionId(1), { operations: [], fields });
     settle([a, b]);
     return [a, b];

@@ -9,7 +9,7 @@ import { type Hlc, hlcAfter, type Millis, type SessionId } from "../ids.js";
 import type { ShellFields } from "../messages.js";
 
 /** How long renewals are collected before the next tick commits them. */
-const GATHER_MS: Millis = 750;
+const BATCH_DELAY_MS: Millis = 750;
 
 /** A batch of this many renewals is committed at once, so that no batch blocks for long. */
 const RENEWALS_MAX = 500;
@@ -18,7 +18,7 @@ const RENEWALS_MAX = 500;
 const EARLY_SHARE_MAX = 0.05;
 
 /** The longest time that a renewal is assumed to stay deferred. It counts against the 5 %. */
-const RELIED_ON_MS: Millis = 2_000;
+const DEFERRAL_MS_MAX: Millis = 2_000;
 
 /**
  * The allowance for this node's estimate of the cluster's time, which lags by the network delay.
@@ -29,7 +29,7 @@ const CLOCK_LAG_MS: Millis = 1_000;
  * The clock with which a renewal is written: slightly before its use, but after the expiry that it
  * extends. A peer's later change of the expiry then wins, even if that peer's clock lags (M10).
  */
-export function renewalRankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): Hlc {
+export function renewalClockOf(usedAtMs: Millis, { idleMs, endClock }: CommittedExpiry): Hlc {
   return hlcAfter(usedAtMs - Math.min(CLOCK_LAG_MS, idleMs * EARLY_SHARE_MAX), endClock);
 }
 
@@ -37,11 +37,11 @@ export function renewalRankOf(usedAtMs: Millis, { idleMs, endClock }: Ending): H
  * By how much a renewal may extend the expiry and still be deferred. 0 for idle times up to 40 s.
  */
 export function renewalSlackMs(idleMs: Millis): Millis {
-  return Math.max(0, idleMs * EARLY_SHARE_MAX - RELIED_ON_MS);
+  return Math.max(0, idleMs * EARLY_SHARE_MAX - DEFERRAL_MS_MAX);
 }
 
 /** A session's committed expiry, without deferred renewals. */
-interface Ending {
+interface CommittedExpiry {
   readonly idleMs: Millis;
   readonly expiresAtMs: Millis;
   readonly exactEndMs: Millis | undefined;
@@ -65,7 +65,7 @@ export interface Renewal {
 }
 
 /** Whether the expiry or idle time has changed since the renewal, and that change wins over it. */
-export function isSuperseded({ end }: Renewal, now: Ending): boolean {
+export function isSuperseded({ end }: Renewal, now: CommittedExpiry): boolean {
   if (!end) return false;
   const { exactEndMs = 0 } = now;
   return now.idleMs !== end.idleMs || exactEndMs < end.fromMs || now.endClock > end.rank;
@@ -80,7 +80,7 @@ export class Renewals {
   }
 
   /** Defers a renewal. Returns false if it must be committed now instead. */
-  add(id: SessionId, renewal: Renewal, now: Ending, elapsedMs: Millis): boolean {
+  add(id: SessionId, renewal: Renewal, now: CommittedExpiry, elapsedMs: Millis): boolean {
     const { usedAtMs } = renewal;
     const { idleMs } = now;
     const slackMs = renewalSlackMs(idleMs);
@@ -106,6 +106,6 @@ export class Renewals {
   }
 
   isDue(elapsedMs: Millis): boolean {
-    return elapsedMs - this.#sinceMs >= GATHER_MS;
+    return elapsedMs - this.#sinceMs >= BATCH_DELAY_MS;
   }
 }

@@ -148,8 +148,8 @@ export class Dialer {
         continue;
       }
       if (this.isUnlisted(address)) {
-        const sought = roster.processAt(address);
-        const isOver = sought === undefined || sought === attempt.displaced;
+        const expectedWriter = roster.processAt(address);
+        const isOver = expectedWriter === undefined || expectedWriter === attempt.displaced;
         if (isOver) this.failed(address, "empty");
         // Dial only once at a time: another installation at this address would report repeated
         // attempts.
@@ -211,7 +211,7 @@ export class Dialer {
   }
 
   /** Records that an unlisted address now belongs to a different process, which stops its dials. */
-  answeredByStranger(address: string, roster: Roster): void {
+  answeredByOtherProcess(address: string, roster: Roster): void {
     const attempt = this.#attempts.get(address);
     if (attempt) attempt.displaced = roster.processAt(address);
   }

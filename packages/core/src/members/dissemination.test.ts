@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { MemberState } from "../events.js";
 import type { LinkId, NodeId, WriterId } from "../ids.js";
-import type { MemberFact, MembersMessage } from "../messages.js";
+import type { MemberInfo, MembersMessage } from "../messages.js";
 import { TestRuntime } from "../model/node.suite.js";
 import { Dissemination } from "./dissemination.js";
 import type { Roster } from "./roster.js";
@@ -12,7 +12,7 @@ import { decodeFrame } from "../wire/frames.js";
 describe("dissemination", () => {
   const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left"];
 
-  const FACT: fc.Arbitrary<MemberFact> = fc.record({
+  const FACT: fc.Arbitrary<MemberInfo> = fc.record({
     node: fc.nat(40).map((n) => `n${n}` as NodeId),
     incarnation: fc.integer({ min: 1, max: 3 }),
     state: fc.constantFrom(...STATES),
@@ -26,48 +26,48 @@ describe("dissemination", () => {
   class Node {
     readonly roster: Roster;
     readonly dissemination: Dissemination;
-    readonly sent: { link: LinkId; members: readonly MemberFact[] }[] = [];
+    readonly sent: { link: LinkId; members: readonly MemberInfo[] }[] = [];
 
-    constructor(name: string, facts: readonly MemberFact[]) {
+    constructor(name: string, infos: readonly MemberInfo[]) {
       const runtime = new TestRuntime(name, { writer: 9 as WriterId, address: "" });
       runtime.send = (link, frame) =>
         this.sent.push({ link, members: (decodeFrame(frame) as MembersMessage).members });
       const { context, roster } = runtime.components();
       this.roster = roster;
-      this.hear(facts);
+      this.hear(infos);
       this.dissemination = new Dissemination(context, roster);
     }
 
-    hear(facts: readonly MemberFact[]): void {
-      for (const fact of facts) {
-        if (fact.node !== this.roster.self.node) this.roster.hear(fact);
+    hear(infos: readonly MemberInfo[]): void {
+      for (const info of infos) {
+        if (info.node !== this.roster.self.node) this.roster.hear(info);
       }
     }
 
     link(node: string, link: number): void {
-      const fact = {
+      const info = {
         node: node as NodeId,
         incarnation: 1,
         state: "alive",
         draining: false,
       } as const;
-      const member = this.roster.meet({ ...fact, writer: 1 as WriterId, address: "" });
+      const member = this.roster.meet({ ...info, writer: 1 as WriterId, address: "" });
       if (member) member.link = link as LinkId;
     }
 
     /** The member entries sent on `link` since the last call. */
-    sentBy(link: number): MemberFact[] {
+    sentBy(link: number): MemberInfo[] {
       const sent = this.sent.filter((each) => each.link === link).flatMap(({ members }) => members);
       this.sent.length = 0;
       return sent;
     }
 
-    get view(): MemberFact[] {
-      return this.roster.facts().sort((a, b) => (a.node < b.node ? -1 : 1));
+    get view(): MemberInfo[] {
+      return this.roster.infos().sort((a, b) => (a.node < b.node ? -1 : 1));
     }
   }
 
-  const greet = (from: Node, sums: readonly number[] | undefined): MemberFact[] => {
+  const greet = (from: Node, sums: readonly number[] | undefined): MemberInfo[] => {
     from.dissemination.greet(1 as LinkId, { node: "to" as NodeId, outdated: [], sums });
     return from.sentBy(1);
   };
@@ -80,15 +80,15 @@ describe("dissemination", () => {
       // What the node hears after its hello makes no difference.
       for (const to of [one, other]) to.hear(his);
       one.hear(greet(from, sums));
-      other.hear(from.roster.facts());
+      other.hear(from.roster.infos());
       expect(one.view).toEqual(other.view);
     });
     fc.assert(property, { numRuns: 500 });
   });
 
   test("a peer with the same roster gets an empty greeting that is marked complete", () => {
-    const facts = fc.sample(FACT, { numRuns: 50, seed: 1 });
-    const from = new Node("from", facts);
+    const infos = fc.sample(FACT, { numRuns: 50, seed: 1 });
+    const from = new Node("from", infos);
     from.sent.length = 0;
     from.dissemination.greet(1 as LinkId, {
       node: "to" as NodeId,
@@ -102,7 +102,7 @@ describe("dissemination", () => {
     "P11: a peer with missing or incompatible sums gets the whole roster: %j",
     (sums) => {
       const from = new Node("from", fc.sample(FACT, { numRuns: 50, seed: 1 }));
-      expect(greet(from, sums)).toEqual(from.roster.facts());
+      expect(greet(from, sums)).toEqual(from.roster.infos());
     },
   );
 
@@ -114,9 +114,9 @@ describe("dissemination", () => {
     node.hear([{ ...node.roster.self, node: "elsewhere" as NodeId }]);
     node.link("to", 1);
     node.dissemination.greet(1 as LinkId, { node: "to" as NodeId, outdated: [], sums: undefined });
-    expect(node.sentBy(2).map((fact) => fact.node)).toEqual(["to"]);
+    expect(node.sentBy(2).map((info) => info.node)).toEqual(["to"]);
     node.dissemination.tick();
-    expect(node.sentBy(2).map((fact) => fact.node)).toEqual(["elsewhere"]);
+    expect(node.sentBy(2).map((info) => info.node)).toEqual(["elsewhere"]);
   });
 
   test("a new fact goes to all peers except those that reported the same fact", () => {
@@ -129,15 +129,15 @@ describe("dissemination", () => {
       node.link(name, link);
     node.dissemination.tick();
     node.sent.length = 0;
-    const fact: MemberFact = { ...node.roster.self, node: "x" as NodeId, state: "suspect" };
-    node.hear([fact]);
-    node.roster.gossipQueue.heard(2 as LinkId, [fact]);
-    node.roster.gossipQueue.heard(3 as LinkId, [{ ...fact, state: "alive" }]);
+    const info: MemberInfo = { ...node.roster.self, node: "x" as NodeId, state: "suspect" };
+    node.hear([info]);
+    node.roster.gossipQueue.heard(2 as LinkId, [info]);
+    node.roster.gossipQueue.heard(3 as LinkId, [{ ...info, state: "alive" }]);
     node.dissemination.tick();
     expect(node.sent.map(({ link }) => link)).toEqual([3, 4]);
     // No peer knows this newer state yet, so it goes to all of them.
     node.sent.length = 0;
-    node.hear([{ ...fact, state: "down" }]);
+    node.hear([{ ...info, state: "down" }]);
     node.dissemination.tick();
     expect(node.sent.map(({ link }) => link)).toEqual([2, 3, 4]);
   });

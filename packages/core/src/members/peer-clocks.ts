@@ -50,10 +50,10 @@ export class PeerClocks {
   readonly #self: NodeId;
   readonly #leadMs = new Map<NodeId, Millis>();
   readonly #sortedMs: Millis[] = [];
-  readonly #elders = new Set<NodeId>();
-  readonly #leapt = new Set<NodeId>();
+  readonly #bootstrappedEarlier = new Set<NodeId>();
+  readonly #jumped = new Set<NodeId>();
   /** The peer that breaks the tie between two middle clocks; undefined if this node does. */
-  #guide: NodeId | undefined;
+  #tieBreaker: NodeId | undefined;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -62,38 +62,38 @@ export class PeerClocks {
   /**
    * Records how far a peer's clock is ahead of the local monotonic one. Undefined removes the peer.
    */
-  put(peer: NodeId, leadMs: Millis | undefined, isElder: boolean): void {
+  put(peer: NodeId, leadMs: Millis | undefined, bootstrappedFirst: boolean): void {
     const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
     this.#place(peer, leadMs);
     assert(this.#sortedMs.length === this.#leadMs.size, "the sorted clocks differ from the peers'");
-    if (isOther || this.#elders.has(peer) !== isElder) {
-      if (isElder) this.#elders.add(peer);
-      else this.#elders.delete(peer);
-      this.#guide = this.#findGuide();
+    if (isOther || this.#bootstrappedEarlier.has(peer) !== bootstrappedFirst) {
+      if (bootstrappedFirst) this.#bootstrappedEarlier.add(peer);
+      else this.#bootstrappedEarlier.delete(peer);
+      this.#tieBreaker = this.#findTieBreaker();
     }
   }
 
-  get hasAnyLeapt(): boolean {
-    return this.#leapt.size > 0;
+  get hasAnyUnconfirmedJump(): boolean {
+    return this.#jumped.size > 0;
   }
 
   /** Records whether a node's clock has recently jumped by more than `clockMarginMs`. */
-  setLeapt(node: NodeId, hasLeapt: boolean): void {
-    if (this.#leapt.has(node) === hasLeapt) return;
-    if (hasLeapt) this.#leapt.add(node);
-    else this.#leapt.delete(node);
-    this.#guide = this.#findGuide();
+  setUnconfirmedJump(node: NodeId, hasUnconfirmedJump: boolean): void {
+    if (this.#jumped.has(node) === hasUnconfirmedJump) return;
+    if (hasUnconfirmedJump) this.#jumped.add(node);
+    else this.#jumped.delete(node);
+    this.#tieBreaker = this.#findTieBreaker();
   }
 
-  #findGuide(): NodeId | undefined {
+  #findTieBreaker(): NodeId | undefined {
     const all = [this.#self, ...this.#leadMs.keys()];
-    const steady = all.filter((node) => !this.#leapt.has(node));
+    const steady = all.filter((node) => !this.#jumped.has(node));
     const nodes = steady.length > 0 ? steady : all;
-    const guide =
+    const tieBreaker =
       all.length === 2 && nodes.length === 2
-        ? nodes.find((node) => this.#elders.has(node))
+        ? nodes.find((node) => this.#bootstrappedEarlier.has(node))
         : nodes.reduce((lowest, node) => (node < lowest ? node : lowest));
-    return guide === this.#self ? undefined : guide;
+    return tieBreaker === this.#self ? undefined : tieBreaker;
   }
 
   #place(peer: NodeId, leadMs: Millis | undefined): void {
@@ -114,8 +114,8 @@ export class PeerClocks {
     const lowMs = this.#leadAt(count >> 1, ownLeadMs) - ownLeadMs;
     const highMs = this.#leadAt((count + 1) >> 1, ownLeadMs) - ownLeadMs;
     if (lowMs === highMs) return Math.round(lowMs) + 0;
-    const guideLeadMs = this.#guide && this.#leadMs.get(this.#guide);
-    return Math.round((guideLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
+    const tieBreakerLeadMs = this.#tieBreaker && this.#leadMs.get(this.#tieBreaker);
+    return Math.round((tieBreakerLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
   }
 
   /** How far this node's clock is ahead of the slowest one, or 0. */

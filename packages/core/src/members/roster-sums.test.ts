@@ -3,13 +3,13 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { MemberState } from "../events.js";
 import type { NodeId, WriterId } from "../ids.js";
-import type { MemberFact } from "../messages.js";
+import type { MemberInfo } from "../messages.js";
 import { partOf, PARTS_MAX, partsFor, RosterSums } from "./roster-sums.js";
 
 describe("roster sums", () => {
   const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
 
-  const FACT: fc.Arbitrary<MemberFact> = fc.record({
+  const FACT: fc.Arbitrary<MemberInfo> = fc.record({
     node: fc.nat(20).map((n) => `n${n}` as NodeId),
     incarnation: fc.integer({ min: 1, max: 2 ** 50 }),
     state: fc.constantFrom(...STATES),
@@ -18,19 +18,19 @@ describe("roster sums", () => {
     address: fc.string({ maxLength: 20 }),
   });
 
-  const sumsOf = (facts: Iterable<MemberFact>): RosterSums => {
+  const sumsOf = (infos: Iterable<MemberInfo>): RosterSums => {
     const sums = new RosterSums();
-    for (const fact of facts) sums.replace(undefined, fact);
+    for (const info of infos) sums.replace(undefined, info);
     return sums;
   };
 
   test("depend only on the current facts, not on their order", () => {
-    const property = fc.property(fc.array(FACT, { maxLength: 40 }), (facts) => {
-      const table = new Map<NodeId, MemberFact>();
+    const property = fc.property(fc.array(FACT, { maxLength: 40 }), (infos) => {
+      const table = new Map<NodeId, MemberInfo>();
       const sums = new RosterSums();
-      for (const fact of facts) {
-        sums.replace(table.get(fact.node), fact);
-        table.set(fact.node, fact);
+      for (const info of infos) {
+        sums.replace(table.get(info.node), info);
+        table.set(info.node, info);
       }
       const fresh = sumsOf([...table.values()].reverse());
       expect(sums.inParts(PARTS_MAX)).toEqual(fresh.inParts(PARTS_MAX));
@@ -40,19 +40,19 @@ describe("roster sums", () => {
 
   test("differ only in the part that holds a changed fact", () => {
     const fields = ["incarnation", "state", "draining", "writer", "address"] as const;
-    const property = fc.property(FACT, FACT, fc.constantFrom(...fields), (fact, other, field) => {
-      const [a, b] = [{ ...fact, state: "alive" } as const, { ...fact, [field]: other[field] }];
+    const property = fc.property(FACT, FACT, fc.constantFrom(...fields), (info, other, field) => {
+      const [a, b] = [{ ...info, state: "alive" } as const, { ...info, [field]: other[field] }];
       fc.pre(a[field] !== b[field]);
       const [one, two] = [a, b].map((each) => sumsOf([each]).inParts(PARTS_MAX) ?? []);
-      const unlike = one?.flatMap((sum, part) => (sum === two?.[part] ? [] : [part]));
-      expect(unlike).toEqual([partOf(fact)]);
+      const differingFrom = one?.flatMap((sum, part) => (sum === two?.[part] ? [] : [part]));
+      expect(differingFrom).toEqual([partOf(info)]);
     });
     fc.assert(property);
   });
 
   test("can be folded from more parts into fewer", () => {
-    const property = fc.property(fc.array(FACT, { maxLength: 40 }), (facts) => {
-      const sums = sumsOf(facts);
+    const property = fc.property(fc.array(FACT, { maxLength: 40 }), (infos) => {
+      const sums = sumsOf(infos);
       const fine = sums.inParts(16) ?? [];
       const coarse = fine.slice(0, 8).map((sum, part) => (sum + (fine[part + 8] ?? 0)) >>> 0);
       expect(sums.inParts(8)).toEqual(coarse);

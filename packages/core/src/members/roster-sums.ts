@@ -3,7 +3,7 @@
  * from their hellos. Members are divided into parts by name, with one checksum each. The hash is
  * part of the protocol. A collision (1 in 2^32) is repaired by the next full exchange.
  */
-import type { MemberFact } from "../messages.js";
+import type { MemberInfo } from "../messages.js";
 
 /** The most parts that a roster is divided into. Their number is always a power of two. */
 export const PARTS_MAX = 128;
@@ -16,7 +16,7 @@ const MEMBERS_PER_PART = 8;
 export class RosterSums {
   readonly #sums = new Uint32Array(PARTS_MAX);
 
-  replace(before: MemberFact | undefined, after: MemberFact | undefined): void {
+  replace(before: MemberInfo | undefined, after: MemberInfo | undefined): void {
     if (before && before.state !== "gone") this.#add(before, -1);
     if (after && after.state !== "gone") this.#add(after, 1);
   }
@@ -35,16 +35,16 @@ export class RosterSums {
   /**
    * The roster entries in the parts whose checksums differ from `sums`; all if `sums` is unusable.
    */
-  unlike(sums: readonly number[], facts: () => MemberFact[]): MemberFact[] {
+  differingFrom(sums: readonly number[], infos: () => MemberInfo[]): MemberInfo[] {
     const own = this.inParts(sums.length);
-    if (!own) return facts();
+    if (!own) return infos();
     if (own.every((sum, part) => sum === sums[part])) return [];
-    const isUnlike = (part: number): boolean => own[part] !== sums[part];
-    return facts().filter((fact) => isUnlike(partOf(fact) % sums.length));
+    const differs = (part: number): boolean => own[part] !== sums[part];
+    return infos().filter((info) => differs(partOf(info) % sums.length));
   }
 
-  #add(fact: MemberFact, sign: 1 | -1): void {
-    const { part, hash } = hashOfFact(fact);
+  #add(info: MemberInfo, sign: 1 | -1): void {
+    const { part, hash } = hashOfMember(info);
     this.#sums[part] = (this.#sums[part] as number) + sign * hash;
   }
 }
@@ -57,10 +57,10 @@ export function partsFor(members: number): number {
 }
 
 /** The index of the checksum that covers this member. It depends only on the node's name. */
-export const partOf = ({ node }: MemberFact): number => scramble(hashText(0, node)) % PARTS_MAX;
+export const partOf = ({ node }: MemberInfo): number => scramble(hashText(0, node)) % PARTS_MAX;
 
-function hashOfFact(fact: MemberFact): { part: number; hash: number } {
-  const { node, incarnation, state, draining, writer, address } = fact;
+function hashOfMember(info: MemberInfo): { part: number; hash: number } {
+  const { node, incarnation, state, draining, writer, address } = info;
   const name = hashText(0, node);
   let hash = hashText(hashNumber(name, incarnation), state);
   hash = hashNumber(hashWord(hash, Number(draining)), writer);

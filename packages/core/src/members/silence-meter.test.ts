@@ -45,12 +45,12 @@ describe("the silence meter", () => {
   test("a local stall neither counts as the peer's silence nor extends later timeouts", () => {
     const { meter, nowMs } = meterAfter(Array.from({ length: 50 }, () => 1_000));
     const afterMs = nowMs + 60_000;
-    meter.forgive(59_000, afterMs);
+    meter.discountStall(59_000, afterMs);
     expect(meter.isSilent(afterMs)).toBe(false);
     expect(meter.isSilent(afterMs + 3_200)).toBe(true);
     // Discounting a stall must not move the time of a frame that has just arrived into the future.
     meter.hear(afterMs);
-    meter.forgive(59_000, afterMs);
+    meter.discountStall(59_000, afterMs);
     expect(meter.isSilent(afterMs + 3_200)).toBe(true);
   });
 });

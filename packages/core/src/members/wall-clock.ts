@@ -14,12 +14,12 @@ import type { Millis } from "../ids.js";
 
 export class WallClock {
   /** When the wall clock last jumped by more than `clockMarginMs`, in monotonic time. */
-  leaptAtMs: Millis = Number.NEGATIVE_INFINITY;
+  largeJumpAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   /** How far the wall clock was ahead of the monotonic one when it was last read. */
   #leadMs: Millis;
   #hasJumped = false;
-  #leap: { readonly atMs: Millis; readonly formerLeadMs: Millis } | undefined;
+  #largeJump: { readonly atMs: Millis; readonly formerLeadMs: Millis } | undefined;
   #start: { readonly atMs: Millis; readonly wallMs: Millis } | undefined;
 
   constructor(context: Context) {
@@ -36,14 +36,14 @@ export class WallClock {
   /**
    * Whether the wall clock has jumped by more than `clockMarginMs`, and is not trusted again yet.
    */
-  get hasLeapt(): boolean {
+  get hasUnconfirmedJump(): boolean {
     this.#observe();
-    return this.#leap !== undefined;
+    return this.#largeJump !== undefined;
   }
 
   /** Whether the clock is unconfirmed, after a large jump or a start with a disk. */
-  get isInDoubt(): boolean {
-    return this.hasLeapt || this.#start !== undefined;
+  get isUnconfirmed(): boolean {
+    return this.hasUnconfirmedJump || this.#start !== undefined;
   }
 
   /**
@@ -54,10 +54,10 @@ export class WallClock {
     return this.#start?.wallMs ?? 0;
   }
 
-  /** The time that the clock would show without its jump. Undefined unless `hasLeapt`. */
+  /** The time that the clock would show without its jump. Undefined unless `hasUnconfirmedJump`. */
   get formerMs(): Millis | undefined {
     this.#observe();
-    return this.#leap && Math.floor(this.#context.elapsedMs() + this.#leap.formerLeadMs);
+    return this.#largeJump && Math.floor(this.#context.elapsedMs() + this.#largeJump.formerLeadMs);
   }
 
   /** The earlier of `timeMs` and the time without an unconfirmed clock jump. */
@@ -78,20 +78,20 @@ export class WallClock {
    * Trusts the local clock again if it agrees with a peer that trusts its own. The peer must have
    * been running (since `sinceMs`) before the local jump or start.
    */
-  heardSteady(wallMs: Millis, sinceMs: Millis): void {
+  confirmWithPeer(wallMs: Millis, sinceMs: Millis): void {
     const offMs = Math.abs(wallMs - this.#context.wallMs());
-    if (!this.isInDoubt || offMs > this.#context.limits.clockMarginMs) return;
-    this.#endDoubtsFrom((atMs) => sinceMs <= atMs);
+    if (!this.isUnconfirmed || offMs > this.#context.limits.clockMarginMs) return;
+    this.#confirmIf((atMs) => sinceMs <= atMs);
   }
 
   ticked(): void {
     const { elapsedMs, limits } = this.#context;
     this.#hasJumped = false;
-    this.#endDoubtsFrom((atMs) => elapsedMs() - atMs >= limits.goneAfterMs);
+    this.#confirmIf((atMs) => elapsedMs() - atMs >= limits.goneAfterMs);
   }
 
-  #endDoubtsFrom(isOver: (atMs: Millis) => boolean): void {
-    if (this.#leap && isOver(this.#leap.atMs)) this.#leap = undefined;
+  #confirmIf(isOver: (atMs: Millis) => boolean): void {
+    if (this.#largeJump && isOver(this.#largeJump.atMs)) this.#largeJump = undefined;
     if (this.#start && isOver(this.#start.atMs)) this.#start = undefined;
   }
 
@@ -102,10 +102,10 @@ export class WallClock {
     const jumpMs = Math.abs(leadMs - this.#leadMs);
     if (jumpMs > suspectFloorMs / 2) this.#hasJumped = true;
     if (jumpMs > clockMarginMs) {
-      const formerLeadMs = this.#leap?.formerLeadMs ?? this.#leadMs;
+      const formerLeadMs = this.#largeJump?.formerLeadMs ?? this.#leadMs;
       const isBack = Math.abs(leadMs - formerLeadMs) <= clockMarginMs;
-      this.leaptAtMs = atMs;
-      this.#leap = isBack ? undefined : { atMs, formerLeadMs };
+      this.largeJumpAtMs = atMs;
+      this.#largeJump = isBack ? undefined : { atMs, formerLeadMs };
     }
     this.#leadMs = leadMs;
   }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../config.js";
 import type { NodeId } from "../ids.js";
-import { factOf, TestNode } from "../model/node.suite.js";
+import { memberInfoOf, TestNode } from "../model/node.suite.js";
 import { type Evidence, existenceOf } from "./pulls.js";
 import { sessionId } from "../session/model/table.suite.js";
 import { answer, arrive, copyAt, S, trio } from "../model/trio.suite.js";
@@ -88,7 +88,7 @@ describe("P9: a pull", () => {
 
   test("ends as unknown when a joining node has heard of a member but has no link to it", () => {
     const node = new TestNode().meet("b");
-    node.hear("b", { type: "members", members: [factOf("c")] });
+    node.hear("b", { type: "members", members: [memberInfoOf("c")] });
     const outcome = pull(node);
     answer(node, "b");
     node.pass(150);
@@ -141,11 +141,11 @@ describe("P9: a pull", () => {
 
   test("P9: asks again when a member that it had no link to has left meanwhile", () => {
     const node = trio();
-    node.hear("b", { type: "members", members: [factOf("d")] });
+    node.hear("b", { type: "members", members: [memberInfoOf("d")] });
     const outcome = pull(node);
     answer(node, "b");
     node.pass(1);
-    node.hear("b", { type: "members", members: [factOf("d", { state: "left" })] });
+    node.hear("b", { type: "members", members: [memberInfoOf("d", { state: "left" })] });
     answer(node, "c");
     answer(node, "b", copyAt(1));
     expect(outcome()).toMatchObject({ status: "found" });
@@ -165,7 +165,7 @@ describe("P9: a pull", () => {
 
   test("closes the link of a member that has left, even if its close was lost", () => {
     const node = trio({ suspectFloorMs: 60_000 });
-    node.hear("b", { type: "members", members: [factOf("c", { state: "left" })] });
+    node.hear("b", { type: "members", members: [memberInfoOf("c", { state: "left" })] });
     node.pass(DEFAULT_LIMITS.suspicionMs + 500);
     expect(new Set(node.closed)).toEqual(new Set([node.links.get("c")]));
   });
@@ -203,7 +203,7 @@ describe("P9: a pull", () => {
     expect(alone()).toMatchObject({ status: "unknown" });
 
     node.open("c", "b:1");
-    node.hello("c", { member: factOf("c", { address: "b:1" }) });
+    node.hello("c", { member: memberInfoOf("c", { address: "b:1" }) });
     // An earlier dial ends only now, and no further one follows.
     timeOut();
     const outcome = pullNew();

@@ -1,6 +1,6 @@
 /** A starting node fetches the sessions, and becomes ready. */
 import { describe, expect, test } from "vitest";
-import { factOf, TestNode, writerOf } from "../model/node.suite.js";
+import { memberInfoOf, TestNode, writerOf } from "../model/node.suite.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
 
 describe("a starting node", () => {
@@ -48,7 +48,10 @@ describe("a starting node", () => {
 
   test("waits for a member that a peer suspects, until its own dial shows that it died", () => {
     const node = joined("a");
-    node.hear("a", { type: "members", members: [factOf("a"), factOf("b", { state: "suspect" })] });
+    node.hear("a", {
+      type: "members",
+      members: [memberInfoOf("a"), memberInfoOf("b", { state: "suspect" })],
+    });
     node.pass(250);
     node.answerAudit("a");
     node.pass(250);
@@ -65,7 +68,7 @@ describe("a starting node", () => {
     node.hear("a", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
     expect(node.take("a", "ack")).toMatchObject([{ seq: 1 }]);
     node.open("a");
-    node.hello("a", { member: factOf("a", { writer: writerOf("A") }), filledForMs: 0 });
+    node.hello("a", { member: memberInfoOf("a", { writer: writerOf("A") }), filledForMs: 0 });
     expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true, haveSeq: 0 }]);
   });
 

@@ -82,7 +82,7 @@ export class Bootstrap {
 
   /** Requests a round with each bootstrapped peer that needs one. Returns whether all are done. */
   #auditAll(): boolean {
-    if (this.#membership.view.mayMeetMore) return false;
+    if (this.#membership.view.mayLinkMore) return false;
     const isDone = this.#filledPeers().map((peer) =>
       this.#antiEntropy.require(peer, ANY_TIME, "theirs"),
     );
@@ -96,7 +96,7 @@ export class Bootstrap {
 
   #filledPeers(): NodeId[] {
     const filled = this.#membership.roster.trusted().filter(({ isFilled }) => isFilled);
-    return filled.map(({ fact }) => fact.node);
+    return filled.map(({ info }) => info.node);
   }
 
   #share(): number {

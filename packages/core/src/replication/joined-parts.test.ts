@@ -3,9 +3,9 @@ import { describe, expect, test } from "vitest";
 import { HLC_ZERO, hlcAfter } from "../ids.js";
 import type { StateItem } from "../messages.js";
 import { TestNode } from "../model/node.suite.js";
-import { FORGOT } from "../session/life/deleted-names.js";
+import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
-import { UNASKED } from "./replicated-sessions.js";
+import { UNSOLICITED } from "./replicated-sessions.js";
 
 const S = sessionId(1);
 const cartIn = (value: Record<string, unknown>) => value["cart"] as Record<string, number>[];
@@ -16,7 +16,7 @@ function forget({ table, nowMs, writer }: TableNode): void {
   table.commit(session, {
     operations: [],
     idleMs: undefined,
-    fields: new Map([[FORGOT, { join: "max", value: session.hlcMax }]]),
+    fields: new Map([[DELETIONS_DISCARDED, { join: "max", value: session.hlcMax }]]),
     nowMs,
     stamp: { hlc: hlcAfter(nowMs, HLC_ZERO, session.hlcMax), writer },
   });
@@ -33,7 +33,7 @@ function sendParts(from: TableNode, to: TestNode, heartbeatAt?: number): void {
   const parts = from.table.toParts(S, 1);
   for (const [i, part] of parts.entries()) {
     if (i === heartbeatAt) to.hear("b", { type: "heartbeat", wallMs: to.nowMs, haveSeq: 0 });
-    to.hear("b", { type: "sync", request: i < parts.length - 1 ? UNASKED : 1, items: [part] });
+    to.hear("b", { type: "sync", request: i < parts.length - 1 ? UNSOLICITED : 1, items: [part] });
   }
 }
 

@@ -1,7 +1,7 @@
 /** Puts the parts of a large copy together again. */
 import type { StateItem } from "../messages.js";
 import { SessionDocument } from "../session/document/document.js";
-import { forgottenUpTo } from "../session/life/deleted-names.js";
+import { deletionsDiscardedUpTo } from "../session/life/deleted-names.js";
 import type { SessionTable } from "../session/table/table.js";
 
 /**
@@ -20,7 +20,10 @@ export function joinParts(items: readonly StateItem[], table: SessionTable): Sta
   return [...copies.values()].flatMap((parts) => {
     const last = parts.at(-1) as StateItem;
     const own = table.get(last.session);
-    if ((forgottenUpTo(last.envelope) ?? (own && forgottenUpTo(own))) === undefined) return parts;
+    if (
+      (deletionsDiscardedUpTo(last.envelope) ?? (own && deletionsDiscardedUpTo(own))) === undefined
+    )
+      return parts;
     const document = SessionDocument.create();
     for (const { update } of parts) {
       const { verdict } = document.apply(update, 2);

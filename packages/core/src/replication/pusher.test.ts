@@ -8,7 +8,7 @@ import {
   connect,
   deliver,
   dropping,
-  factOf,
+  memberInfoOf,
   settle,
   TestNode,
   writerOf,
@@ -126,7 +126,7 @@ describe("P1: a wait for acknowledgements", () => {
     const node = pushedTo(["b", "c"]);
     node.hear("b", ACK);
     node.hearDraining("b");
-    const twin = factOf("b", { writer: writerOf("B"), incarnation: 3 });
+    const twin = memberInfoOf("b", { writer: writerOf("B"), incarnation: 3 });
     node.hear("c", { type: "members", members: [twin] });
     const outcome = awaitAcks(node, 1, 1);
     node.pass(100);
@@ -399,7 +399,7 @@ describe("a pusher", () => {
   test("starts from the first change for a restarted peer", () => {
     const node = pushedTo(["b"]);
     node.hear("b", ACK);
-    node.meet("b", { member: factOf("b", { writer: writerOf("B") }) });
+    node.meet("b", { member: memberInfoOf("b", { writer: writerOf("B") }) });
     expect(node.take("b", "push")).toMatchObject([{ fromSeqExclusive: 0 }]);
     expect(isAcked(node, 1)).toBe(false);
   });

@@ -14,7 +14,7 @@ import {
 export type Wire = readonly unknown[];
 
 /** Removes trailing nulls in place, so that absent fields at the end are not sent. */
-export function withoutTail(wire: unknown[]): Wire {
+export function withoutTrailingNulls(wire: unknown[]): Wire {
   while (wire.length > 0 && wire.at(-1) === null) wire.pop();
   return wire;
 }

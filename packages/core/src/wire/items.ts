@@ -28,7 +28,7 @@ import {
   readVector,
   readWriter,
   type Wire,
-  withoutTail,
+  withoutTrailingNulls,
 } from "./fields.js";
 
 /** The number of each kind of item on the wire. */
@@ -47,16 +47,22 @@ export function itemToWire(item: Item): Wire {
   switch (item.kind) {
     case "tombstone": {
       const { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs = null } = item;
-      return withoutTail([item.session, code, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs]);
+      return withoutTrailingNulls([
+        item.session,
+        code,
+        absoluteExpiresAtMs,
+        regeneratedAtMs,
+        destroyedAtMs,
+      ]);
     }
     case "state":
-      return withoutTail([
+      return withoutTrailingNulls([
         item.session,
         code,
         envelopeToWire(item.envelope),
         item.hlcMax,
         item.update,
-        item.spreading ?? null,
+        item.unsharedWriters ?? null,
       ]);
     case "delta": {
       const commit = item.commit ? commitToWire(item.commit) : null;
@@ -75,7 +81,7 @@ export function packItem(item: Item): Uint8Array {
 export function envelopeToWire(
   fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>,
 ): Wire {
-  return withoutTail([
+  return withoutTrailingNulls([
     fields.createdAtMs ?? null,
     fields.absoluteExpiresAtMs ?? null,
     fields.idleMs ?? null,
@@ -166,9 +172,9 @@ function readableItem(id: SessionId, w: readonly unknown[]): ReadableItem | unde
     }
     case ITEM_CODES.state: {
       const envelope = readWholeEnvelope(w[2]);
-      const [hlcMax, update, spreading] = [readHlc(w[3]), readBytes(w[4]), w[5]];
-      return Array.isArray(spreading) && spreading.every(isWriterId)
-        ? { kind: "state", session: id, envelope, hlcMax, update, spreading }
+      const [hlcMax, update, unsharedWriters] = [readHlc(w[3]), readBytes(w[4]), w[5]];
+      return Array.isArray(unsharedWriters) && unsharedWriters.every(isWriterId)
+        ? { kind: "state", session: id, envelope, hlcMax, update, unsharedWriters }
         : { kind: "state", session: id, envelope, hlcMax, update };
     }
     case ITEM_CODES.delta: {

@@ -21,7 +21,7 @@ import type {
   PartitionsMessage,
   SyncMessage,
 } from "../../messages.js";
-import { UNASKED } from "../replicated-sessions.js";
+import { UNSOLICITED } from "../replicated-sessions.js";
 import type { Responder } from "./responder.js";
 import { type Copies, SyncProofs } from "./sync-proofs.js";
 import { JoinReport } from "./join-report.js";
@@ -166,7 +166,7 @@ export class AntiEntropy {
 
   #shuffledPeers(): NodeId[] {
     return this.#context.random.auditOrder.shuffle(
-      this.#membership.roster.trusted().map(({ fact }) => fact.node),
+      this.#membership.roster.trusted().map(({ info }) => info.node),
     );
   }
 
@@ -298,7 +298,7 @@ export class AntiEntropy {
   #finish(round: Round): void {
     const { rung: method } = round.report();
     if (method === "everything") {
-      this.#membership.links.send(round.peer, { type: "sync", request: UNASKED, items: [] });
+      this.#membership.links.send(round.peer, { type: "sync", request: UNSOLICITED, items: [] });
     } else {
       this.syncProofs.compared(round.peer);
     }

@@ -8,7 +8,7 @@ import {
   type SessionId,
 } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
-import { DOUBTS } from "../../messages.js";
+import { WARNING_FLAGS } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
 import type { AuditElement } from "../../session/table/digests.js";
 import { lifetimeAt } from "../../session/life/expiry.js";
@@ -44,7 +44,7 @@ export class Retention {
   /** The last comparison with each member, and when the partitions that differed were last equal. */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last IBLT comparison with each member, and the sessions that differed in it. */
-  readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
+  readonly #sessionComparisons = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
   /**
    * For each member and partition, a moment at which the member had no live copy of any session
    * that had expired here.
@@ -76,7 +76,7 @@ export class Retention {
    * one partition could keep each other from being dropped.
    */
   comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
-    this.#exact.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
+    this.#sessionComparisons.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
   }
 
   /**
@@ -136,13 +136,13 @@ export class Retention {
   /** Whether every node that may still serve a session is answering. */
   get isEveryoneInReach(): boolean {
     const { view, links } = this.#membership;
-    return !this.#mayLeaverServe && view.everyExpected((member) => links.isResponsive(member));
+    return !this.#mayLeftMemberServe && view.everyExpected((member) => links.isResponsive(member));
   }
 
   /** Discards the comparisons with a peer whose process has ended. */
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);
-    this.#exact.delete(peer);
+    this.#sessionComparisons.delete(peer);
     this.#cleared.delete(peer);
     for (const moments of this.#settled.values()) moments.delete(peer);
   }
@@ -151,17 +151,18 @@ export class Retention {
   collect(expiries: ExpiryQueue | undefined): boolean {
     if (expiries?.isEmpty === false) return true;
     const { unreadable, replaced } = this.#sessions;
-    const members = expiries && this.#mayLeaverServe ? undefined : this.#membership.view.expected();
+    const members =
+      expiries && this.#mayLeftMemberServe ? undefined : this.#membership.view.expected();
     const isSettled = (summary: SessionSummary): boolean =>
       members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
     const { keptBeforeMs } = this.#membership.wallClock;
     // A peer that distrusts its clock keeps its tombstones, so anti-entropy would bring ours back.
     const peers = this.#membership.roster.trusted();
-    const keepsTombstones = peers.some(({ doubts }) => (doubts & DOUBTS.clock) !== 0);
+    const keepsTombstones = peers.some(({ doubts }) => (doubts & WARNING_FLAGS.clock) !== 0);
     const hasMore = this.#sweeper.collect(this.now().earliestMs, isSettled, {
       keptBeforeMs,
       keepsTombstones,
-      isOwed: (session) => this.#isOwedToVanished(session),
+      isRetained: (session) => this.#isKeptForFormerMember(session),
       expiries,
     });
     if (hasMore) return true;
@@ -175,7 +176,7 @@ export class Retention {
    * Whether a member that left with a disk may have restarted behind a network partition. Expiries
    * are not reported meanwhile: it may be renewing the session, and a report cannot be taken back.
    */
-  get #mayLeaverServe(): boolean {
+  get #mayLeftMemberServe(): boolean {
     const ageMs = this.#membership.view.silentLeaverAgeMs ?? Infinity;
     if (ageMs >= this.#context.limits.goneAfterMs) return false;
     return this.#sessions.history.vanished.list().some(({ hasLeft }) => hasLeft);
@@ -193,7 +194,7 @@ export class Retention {
     }
   }
 
-  #isOwedToVanished(id: SessionId): boolean {
+  #isKeptForFormerMember(id: SessionId): boolean {
     const { table, history } = this.#sessions;
     const session = history.vanished.count > 0 ? table.get(id) : undefined;
     return session !== undefined && history.vanished.mayLack(session);
@@ -201,7 +202,7 @@ export class Retention {
 
   #cannotRevive(member: NodeId, summary: SessionSummary): boolean {
     const { session, changedAtMs } = summary;
-    const exact = this.#exact.get(member);
+    const exact = this.#sessionComparisons.get(member);
     const moments = [
       exact && !exact.differing.has(session) ? exact.moment : NEVER,
       this.#equalAt(member, partitionOf(session)),

@@ -227,8 +227,8 @@ export class Round {
     this.#sums = { differing, sizes: message.sizes };
     const cells = cellsForPartitions(differing.length);
     const listedCount = (sums.count * differing.length) / PARTITION_COUNT;
-    const mayBeNamed = this.#missingCount(differing) < CELLS_MAX;
-    if (hasCells && mayBeNamed && areCellsShorter(cells, listedCount)) this.#ask(cells);
+    const mayFitCells = this.#missingCount(differing) < CELLS_MAX;
+    if (hasCells && mayFitCells && areCellsShorter(cells, listedCount)) this.#ask(cells);
     else this.#repairPartitions(differing);
   }
 
@@ -302,10 +302,11 @@ export class Round {
     const openedAt = retention.now();
     // A draining node may hold the only copy of an expired session that a missing member has used
     // since, so it hands expired copies over too (P7).
-    const isLast = membership.roster.self.draining && retention.mayBeRevived;
+    const mayHoldLastCopy = membership.roster.self.draining && retention.mayBeRevived;
     // Also replicate expired copies that are kept for a former member, so they survive deploys
     // (P1).
-    const isHandedOver = isLast || (this.isThorough && sessions.history.vanished.count > 0);
+    const isHandedOver =
+      mayHoldLastCopy || (this.isThorough && sessions.history.vanished.count > 0);
     if (!isHandedOver) this.hasSkippedExpired = true;
     const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
     return { partitions, openedAt, expiredByMs, unlisted: new Set() };
@@ -330,7 +331,7 @@ export class Round {
     const slice = this.#compared.get(message.slice);
     if (!slice || !this.#isAnswer(message)) return;
     this.#compared.delete(message.slice);
-    if (message.isEqual) return this.#clear(slice, []);
+    if (message.isEqual) return this.#recordNoLiveCopies(slice, []);
     const count = message.cells.length / CELL_BYTES;
     if (count === 0) return this.#listPartitions(slice);
     const { partitions, expiredByMs } = slice;
@@ -338,14 +339,14 @@ export class Round {
     const sessions = cells.differing(message.cells);
     if (!sessions) return this.#compare(slice, count * 4);
     this.#sliceCells = cellsForSessions(sessions.size * 1.25);
-    this.#clear(slice, [...sessions]);
+    this.#recordNoLiveCopies(slice, [...sessions]);
     if (sessions.size > 0) this.#listSessions(slice, [...sessions], ALL_PARTITIONS);
   }
 
   /**
    * Records the partitions in which the peer has no live copy of a session that has expired here.
    */
-  #clear(slice: Slice, differing: readonly SessionId[]): void {
+  #recordNoLiveCopies(slice: Slice, differing: readonly SessionId[]): void {
     const revived = partitionsOf(differing.filter((session) => this.#isExpired(session, slice)));
     const partitions = slice.partitions.filter((partition) => !revived.includes(partition));
     if (slice.expiredByMs > 0) this.#parts.retention.cleared(this.peer, partitions, slice.openedAt);

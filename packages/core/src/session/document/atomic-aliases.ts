@@ -16,7 +16,7 @@ const ALIASED = new WeakSet<object>();
  * should if it was read from that path as a non-atomic value, and `session` also holds it
  * elsewhere.
  */
-export function mergingAliases(base: Base, session: unknown): KeepsMerging {
+export function aliasMergeTestOf(base: Base, session: unknown): KeepsMerging {
   let repeated: ReadonlySet<object> | undefined;
   return (source, path) => {
     const view = base.identities.get(source);

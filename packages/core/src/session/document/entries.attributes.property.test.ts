@@ -29,10 +29,14 @@ test("M4: deleting an object leaves what the deleter had not seen in it", () => 
 
 test("canary: a merge in which the last arrival wins is caught", () => {
   const { add } = Entries.prototype;
-  let arrivals = 0;
+  let recentWriters = 0;
   Entries.prototype.add = function addAsLast(stored, context) {
     const [key, hlc, ...payload] = stored.raw as [string, number, unknown];
-    return add.call(this, { ...stored, raw: [key, hlc + ++arrivals * 1000, ...payload] }, context);
+    return add.call(
+      this,
+      { ...stored, raw: [key, hlc + ++recentWriters * 1000, ...payload] },
+      context,
+    );
   };
   try {
     expect(() => checkLaw({ actions: ["set"], runs })).toThrow(/Property failed/);

@@ -31,7 +31,7 @@ export type GenerationChange =
   /** Lets the record of a deletion expire now, instead of at its `keptUntilMs`. */
   | { readonly kind: "release" };
 
-/** The parts of a commit that `intoGeneration` rewrites. */
+/** The parts of a commit that `rewriteForGeneration` rewrites. */
 export interface Writes {
   readonly operations: readonly Operation[];
   readonly idleMs?: Millis | undefined;
@@ -48,14 +48,14 @@ interface CommitMoment {
 
 /**
  * Directs a commit at the key's newest generation: prefixes the keys of its operations, and moves
- * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's `born`
+ * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's `createdHlc`
  * is the generation's clock, and is absent for the plain generation, which has no prefix.
  */
-export function intoGeneration(
+export function rewriteForGeneration(
   writes: Writes,
   fields: Envelope["named"],
   moment: CommitMoment,
-): Writes & { readonly born?: Hlc } {
+): Writes & { readonly createdHlc?: Hlc } {
   const { generation: change, idleMs } = writes;
   const known = generationsIn(fields);
   if (!change && !known) return writes;
@@ -85,9 +85,13 @@ export function intoGeneration(
   written.delete(EXACT_END);
   if (change || endMs !== undefined) {
     const value = [newest.startMs, endMs ?? 0, endMs === undefined ? 0 : (idleMs ?? 0)];
-    written.set(GENERATION + newest.born, { join: "last", value });
+    written.set(GENERATION + newest.createdHlc, { join: "last", value });
   }
-  return { operations, fields: written.size > 0 ? written : undefined, born: newest.born };
+  return {
+    operations,
+    fields: written.size > 0 ? written : undefined,
+    createdHlc: newest.createdHlc,
+  };
 }
 
 /** Returns a new generation. Adds to `written` the metadata fields that end earlier ones. */
@@ -96,12 +100,12 @@ function begin(
   known: Generations | undefined,
   { hlc, seen, nowMs }: CommitMoment,
   written: Map<string, Pick<NamedField, "join" | "value">>,
-): Pick<Generation, "born" | "prefix" | "startMs"> {
+): Pick<Generation, "createdHlc" | "prefix" | "startMs"> {
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
-  const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.born;
+  const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.createdHlc;
   if (ended !== undefined) written.set(ENDED, { join: "max", value: ended });
   // Here `KEPT` only marks the session as having generations. A deletion writes its real value with
   // the merge rule `last`, which wins over `max`.
   if (!known) written.set(KEPT, { join: "max", value: 0 });
-  return { born: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
+  return { createdHlc: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

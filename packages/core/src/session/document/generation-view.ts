@@ -9,7 +9,7 @@ import type { View } from "./view.js";
  * If exactly one visible generation of a key has content, returns its view. Returns undefined if
  * none has, and "several" if the content must go through `MergedGenerations`.
  */
-export function soleView(
+export function singleGenerationView(
   root: View | undefined,
   shown: readonly Generation[],
 ): View | undefined | "several" {

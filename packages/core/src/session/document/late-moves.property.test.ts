@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { HLC_ZERO, hlcAfter } from "../../ids.js";
 import type { DeltaItem, ShellFields } from "../../messages.js";
-import { FORGOT } from "../life/deleted-names.js";
+import { DELETIONS_DISCARDED } from "../life/deleted-names.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 import { declareCounter, diff } from "./diff.js";
-import { intoGeneration } from "./generation-commit.js";
+import { rewriteForGeneration } from "./generation-commit.js";
 import { readSnapshot, type Snapshot } from "./view.js";
 
 const S = sessionId(1);
@@ -48,8 +48,10 @@ function commit(node: TableNode, action: Action, n: number, { base, value }: Sna
   const { table, nowMs, writer } = node;
   const session = table.use(table.get(S)!);
   const hlc = hlcAfter(nowMs + n, HLC_ZERO, session.hlcMax);
-  const forgot: ShellFields = new Map([[FORGOT, { join: "max", value: session.hlcMax }]]);
-  const { operations, fields } = intoGeneration(
+  const forgot: ShellFields = new Map([
+    [DELETIONS_DISCARDED, { join: "max", value: session.hlcMax }],
+  ]);
+  const { operations, fields } = rewriteForGeneration(
     {
       operations: diff(base, value, { bytesMax: 1_000_000 }),
       fields: action === "forget" ? forgot : undefined,

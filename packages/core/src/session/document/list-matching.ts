@@ -75,7 +75,7 @@ export class Matching {
       this.indexes[j] = i;
       this.#isUsed[i] = this.keepsElements = true;
     });
-    for (const j of longestAscent(this.indexes)) this.isKept[j] = true;
+    for (const j of longestIncreasingSubsequence(this.indexes)) this.isKept[j] = true;
   }
 
   matchBetweenAnchors(): void {
@@ -161,7 +161,7 @@ function indexesWhere(from: number, to: number, isWanted: (index: number) => boo
 }
 
 /** The indexes of a longest strictly ascending subsequence. Values of -1 are skipped. */
-function longestAscent(values: readonly number[]): number[] {
+function longestIncreasingSubsequence(values: readonly number[]): number[] {
   const tails: number[] = [];
   const before: number[] = [];
   values.forEach((value, j) => {
@@ -176,9 +176,9 @@ function longestAscent(values: readonly number[]): number[] {
     before[j] = low > 0 ? (tails[low - 1] as number) : -1;
     tails[low] = j;
   });
-  const ascent: number[] = [];
-  for (let j = tails.at(-1) ?? -1; j >= 0; j = before[j] as number) ascent.push(j);
-  return ascent.reverse();
+  const subsequence: number[] = [];
+  for (let j = tails.at(-1) ?? -1; j >= 0; j = before[j] as number) subsequence.push(j);
+  return subsequence.reverse();
 }
 
 function commonSubsequence(views: readonly View[], items: readonly Content[]): Pair[] {
@@ -227,5 +227,5 @@ function firstFitSubsequence(a: readonly string[], b: readonly string[]): Pair[]
     else free.set(text, [i]);
   }
   const fits = b.map((text) => free.get(text)?.pop() ?? -1);
-  return longestAscent(fits).map((j) => [fits[j] as number, j]);
+  return longestIncreasingSubsequence(fits).map((j) => [fits[j] as number, j]);
 }

@@ -10,7 +10,7 @@ import { versionOf } from "../life/version-vector.js";
 import type { Branch, ParsedEntry } from "./entry-tree.js";
 import type { Leaf } from "./values.js";
 import { compareEntries, type Entry } from "./view.js";
-import { isOfAssignment } from "./wholes.js";
+import { isOfAssignment } from "./assignments.js";
 
 /** A conflict between two concurrent writes, and the merge rule that resolved it. */
 export interface Merge {
@@ -24,31 +24,31 @@ export interface Merge {
 /**
  * Returns the conflict that `entry` caused, if any. Call once for each new attribute or element,
  * after merging it. `branch` is the branch at its key, or the removed element that contains it.
- * `rival` is the previous entry there.
+ * `existing` is the previous entry there.
  */
-export function mergeOf(
+export function conflictOf(
   entries: ReadonlyMap<string, ParsedEntry>,
   entry: ParsedEntry,
   parent: Branch,
   branch: Branch | undefined,
-  rival: ParsedEntry | undefined,
+  existing: ParsedEntry | undefined,
 ): Merge | undefined {
   if (!entry.context) return undefined;
   const sibling = parent.lastWritten;
   parent.lastWritten = entry;
   const isElement = branch?.isElement === true;
-  if (rival && areConcurrent(entry, rival)) {
-    const isAssigned = isOfAssignment(entry) || isOfAssignment(rival);
-    const isWhole = isAssigned && entry.leaf.kind === rival.leaf.kind;
-    const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
-    return report(law, entry, rival, entries.get(entry.key) === entry);
+  if (existing && areConcurrent(entry, existing)) {
+    const isAssigned = isOfAssignment(entry) || isOfAssignment(existing);
+    const isWhole = isAssigned && entry.leaf.kind === existing.leaf.kind;
+    const law = isWhole ? "M2" : ruleForSameKey(isElement, entry.leaf, existing.leaf);
+    return report(law, entry, existing, entries.get(entry.key) === entry);
   }
   if (entry.leaf.kind === "cleared") {
     const child = branch?.lastWritten;
-    const isMet = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
-    return isMet ? report("M4", entry, child) : undefined;
+    const isConflict = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
+    return isConflict ? report("M4", entry, child) : undefined;
   }
-  if (rival) return undefined;
+  if (existing) return undefined;
   const deletion = concurrentDeletion(entries, parent, entry);
   if (deletion) return report("M4", entry, deletion);
   if (!sibling || sibling.leaf.kind === "cleared" || !areConcurrent(entry, sibling)) {
@@ -59,7 +59,7 @@ export function mergeOf(
 }
 
 /** Call once for each new entry of a counter, after it is merged. */
-export function counterMergeOf(counter: Branch, entry: ParsedEntry): Merge | undefined {
+export function counterConflictOf(counter: Branch, entry: ParsedEntry): Merge | undefined {
   for (const cell of counter.cells?.values() ?? []) {
     if (areConcurrent(entry, cell)) return report("M8", entry, cell);
   }
@@ -83,7 +83,7 @@ function areConcurrent(entry: Entry, other: Entry): boolean {
   return other.context.rev > seen && entry.context.rev > seenByOther;
 }
 
-function lawOfOneKey(isElement: boolean, a: Leaf, b: Leaf): Law {
+function ruleForSameKey(isElement: boolean, a: Leaf, b: Leaf): Law {
   if (isElement) return a.kind === b.kind ? "M2" : "M6";
   if (a.kind === "cleared" || b.kind === "cleared") return a.kind === b.kind ? "M2" : "M3";
   if (a.kind !== b.kind) return "M12";

@@ -18,7 +18,7 @@ import { type Hlc, hlcFromMillis, isHlc, type Millis } from "../../ids.js";
 import type { Envelope, ShellFields } from "../../messages.js";
 import { NO_FIELDS } from "./named-fields.js";
 
-export const FORGOT = "forgot";
+export const DELETIONS_DISCARDED = "forgot";
 
 /**
  * Discarding deletions rebuilds the document, so it is done in batches: only when the oldest is
@@ -36,15 +36,15 @@ export interface DeletedNames {
 /**
  * The clock up to which a session has discarded its deletion entries; undefined if it never has.
  */
-export function forgottenUpTo({ named }: Pick<Envelope, "named">): Hlc | undefined {
-  const value = named === NO_FIELDS ? undefined : named.get(FORGOT)?.value;
+export function deletionsDiscardedUpTo({ named }: Pick<Envelope, "named">): Hlc | undefined {
+  const value = named === NO_FIELDS ? undefined : named.get(DELETIONS_DISCARDED)?.value;
   return isHlc(value) ? value : undefined;
 }
 
 /**
  * The metadata field that a commit must write to discard old deletions, or undefined if not due.
  */
-export function fieldsToForget(
+export function fieldsToDiscardDeletions(
   { count, hlcMin }: DeletedNames,
   nowMs: Millis,
   { deletedNamesMax, goneAfterMs, clockMarginMs }: Limits,
@@ -52,5 +52,5 @@ export function fieldsToForget(
   if (count <= deletedNamesMax) return undefined;
   const untilMs = nowMs - goneAfterMs - clockMarginMs;
   if (hlcMin >= hlcFromMillis(untilMs - goneAfterMs * STEP_SHARE)) return undefined;
-  return new Map([[FORGOT, { join: "max", value: hlcFromMillis(untilMs) }]]);
+  return new Map([[DELETIONS_DISCARDED, { join: "max", value: hlcFromMillis(untilMs) }]]);
 }

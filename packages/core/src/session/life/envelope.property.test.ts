@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { Envelope, Join, NamedField } from "../../messages.js";
 import { createEnvelope, joinEnvelopes, withIdle, withTouch } from "./envelope.js";
-import { touchQuantum } from "./expiry.js";
+import { roundUpUseTime } from "./expiry.js";
 import { ENDED, endedIn, GENERATION } from "./generations.js";
 import { maxField, withNamed } from "./named-fields.js";
 
@@ -134,8 +134,8 @@ describe("changing one copy", () => {
   });
 
   test("P4: a touch is rounded up to the next quantum, and is no write within one", () => {
-    expect(touchQuantum(1, 60_000)).toBe(3_000);
-    expect(touchQuantum(3_000, 60_000)).toBe(3_000);
+    expect(roundUpUseTime(1, 60_000)).toBe(3_000);
+    expect(roundUpUseTime(3_000, 60_000)).toBe(3_000);
     expect(born.touchedAtMs).toBe(1_002_000);
     expect(withTouch(born, 1_001_999)).toBe(born);
     expect(withTouch(born, 1_002_001).touchedAtMs).toBe(1_005_000);
@@ -143,8 +143,8 @@ describe("changing one copy", () => {
   });
 
   test("a very short idle time does not divide by zero", () => {
-    expect(touchQuantum(5, 0)).toBe(5);
-    expect(touchQuantum(5.5, 7)).toBe(6);
+    expect(roundUpUseTime(5, 0)).toBe(5);
+    expect(roundUpUseTime(5.5, 7)).toBe(6);
   });
 
   test("setting the same idle time changes nothing", () => {

@@ -21,6 +21,7 @@ export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
 
 /** The clock that a write must exceed to replace the key's expiry time. */
 export function endClockIn(fields: NamedFields): Hlc {
-  const clocks = generationsIn(fields)?.all.map(({ born, stamp }) => stamp?.hlc ?? born) ?? [];
+  const clocks =
+    generationsIn(fields)?.all.map(({ createdHlc, stamp }) => stamp?.hlc ?? createdHlc) ?? [];
   return Math.max(fields.get(EXACT_END)?.stamp.hlc ?? HLC_ZERO, ...clocks) as Hlc;
 }

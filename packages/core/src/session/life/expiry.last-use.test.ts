@@ -3,7 +3,13 @@ import { expect, test } from "vitest";
 import { hlcFromMillis, type WriterId } from "../../ids.js";
 import type { Envelope } from "../../messages.js";
 import { createEnvelope, joinEnvelopes, withChange, withTouch } from "./envelope.js";
-import { EXACT_USE, expiresAtMs, hasOwnUse, knewIdle, withVagueUse } from "./expiry.js";
+import {
+  EXACT_USE,
+  expiresAtMs,
+  hasSeparateLastUse,
+  hasSeenIdleChange,
+  withEstimatedUse,
+} from "./expiry.js";
 import { ENDED, KEPT } from "./generations.js";
 import { maxField } from "./named-fields.js";
 
@@ -38,10 +44,10 @@ test("a session stays alive while it is used, and follows the next lifetime it i
 
 test("a commit of a node that did not know of the shorter lifetime counts as a use", () => {
   const ending = shortened(LONG, 1, 2_000);
-  const merged = withVagueUse(joinEnvelopes(ending, LONG), START_MS + 1_000);
+  const merged = withEstimatedUse(joinEnvelopes(ending, LONG), START_MS + 1_000);
   expect(endsInMs(merged)).toBeGreaterThanOrEqual(3_000);
   expect(endsInMs(merged)).toBeLessThanOrEqual(3_100);
-  expect(withVagueUse(merged, START_MS + 500)).toBe(merged);
+  expect(withEstimatedUse(merged, START_MS + 500)).toBe(merged);
 });
 
 test("copies agree on the expiry when joined in any order", () => {
@@ -53,7 +59,7 @@ test("copies agree on the expiry when joined in any order", () => {
 
 test("only a shorter lifetime needs an exact last use", () => {
   const envelopes = [LONG, shortened(LONG, 1, 60 * DAY_MS), shortened(LONG, 1, 2_000)];
-  expect(envelopes.map(({ named }) => hasOwnUse(named))).toEqual([false, false, true]);
+  expect(envelopes.map(({ named }) => hasSeparateLastUse(named))).toEqual([false, false, true]);
 });
 
 test.each([
@@ -72,7 +78,7 @@ test("P11: a use after the rounded one is visible to versions that know no exact
 
 test("a writer knew of the shorter lifetime if it had seen the revision that set it", () => {
   const { envelope } = withChange(LONG, { idleMs: 2_000, nowMs: START_MS, stamp: stampAt(1) }, 3);
-  expect([2, 3].map((rev) => knewIdle(envelope, [7, rev]))).toEqual([false, true]);
+  expect([2, 3].map((rev) => hasSeenIdleChange(envelope, [7, rev]))).toEqual([false, true]);
 });
 
 test("P3: a deleted key is kept for as long as it says, whatever its idle time", () => {

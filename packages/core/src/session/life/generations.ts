@@ -36,7 +36,7 @@ export const KEPT = "kept";
 const KEY_PREFIX = "/@";
 
 export interface Generation {
-  readonly born: Hlc;
+  readonly createdHlc: Hlc;
   /** The key prefix of this generation's entries. Empty for the plain generation. */
   readonly prefix: string;
   readonly startMs: Millis;
@@ -82,7 +82,7 @@ export function isDeleted(fields: NamedFields): boolean {
 /** Whether a generation began or ended after this clock. */
 export function hasGenerationAfter(fields: NamedFields, hlc: Hlc): boolean {
   const generations = generationsIn(fields);
-  return Math.max(generations?.ended ?? 0, generations?.all[0]?.born ?? 0) > hlc;
+  return Math.max(generations?.ended ?? 0, generations?.all[0]?.createdHlc ?? 0) > hlc;
 }
 
 function parse(fields: NamedFields): Generations {
@@ -90,19 +90,19 @@ function parse(fields: NamedFields): Generations {
   const plain = plainIn(fields, ended);
   const all = plain ? [plain] : [];
   for (const [name, { value, stamp }] of fields) {
-    const born = clockAfter(GENERATION, name);
-    if (born === undefined || born <= (ended ?? -1) || !isTimes(value)) continue;
+    const createdHlc = clockAfter(GENERATION, name);
+    if (createdHlc === undefined || createdHlc <= (ended ?? -1) || !isTimes(value)) continue;
     const [startMs, endMs, ttlMs] = value;
     all.push({
-      born,
-      prefix: prefixOf(born),
+      createdHlc,
+      prefix: prefixOf(createdHlc),
       startMs,
       endMs: endMs || Number.POSITIVE_INFINITY,
       ttlMs,
       stamp: ttlMs > 0 ? stamp : undefined,
     });
   }
-  all.sort((a, b) => b.born - a.born || b.prefix.length - a.prefix.length);
+  all.sort((a, b) => b.createdHlc - a.createdHlc || b.prefix.length - a.prefix.length);
   const shown: Generation[] = [];
   let startMs = Number.NEGATIVE_INFINITY;
   let last: Generation | undefined;
@@ -117,25 +117,25 @@ function parse(fields: NamedFields): Generations {
 }
 
 function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | undefined {
-  let born = ended === undefined ? HLC_ZERO : undefined;
+  let createdHlc = ended === undefined ? HLC_ZERO : undefined;
   for (const name of ended === undefined ? [] : fields.keys()) {
     const since = clockAfter(LIFE_START, name);
     // Ignore lives with a start time of 0: they only change the writer id, and create nothing.
     const isLater = since !== undefined && since > (ended as Hlc) && numberIn(fields, name) > 0;
-    if (isLater && since < (born ?? Number.POSITIVE_INFINITY)) born = since;
+    if (isLater && since < (createdHlc ?? Number.POSITIVE_INFINITY)) createdHlc = since;
   }
-  if (born === undefined) return undefined;
+  if (createdHlc === undefined) return undefined;
   const end = fields.get(EXACT_END);
-  const stamp = end && end.stamp.hlc >= born ? end.stamp : undefined;
+  const stamp = end && end.stamp.hlc >= createdHlc ? end.stamp : undefined;
   const endMs = (stamp && numberIn(fields, EXACT_END)) || Number.POSITIVE_INFINITY;
-  const startMs = numberIn(fields, LIFE_START + born);
-  return { born, prefix: "", startMs, endMs, ttlMs: undefined, stamp };
+  const startMs = numberIn(fields, LIFE_START + createdHlc);
+  return { createdHlc, prefix: "", startMs, endMs, ttlMs: undefined, stamp };
 }
 
 /** Whether the field `name` describes a generation that has ended according to `a` or `b`. */
 export function isEndedField(name: string, a: NamedFields, b: NamedFields): boolean {
-  const born = clockAfter(GENERATION, name);
-  return born !== undefined && born <= Math.max(endedIn(a) ?? -1, endedIn(b) ?? -1);
+  const createdHlc = clockAfter(GENERATION, name);
+  return createdHlc !== undefined && createdHlc <= Math.max(endedIn(a) ?? -1, endedIn(b) ?? -1);
 }
 
 /** The clock at or before which all generations have ended. Undefined if none has. */
@@ -160,8 +160,8 @@ export function prefixIn(key: string): string {
   return end < 0 ? key : key.slice(0, end);
 }
 
-export function prefixOf(born: Hlc): string {
-  return KEY_PREFIX + born.toString(36);
+export function prefixOf(createdHlc: Hlc): string {
+  return KEY_PREFIX + createdHlc.toString(36);
 }
 
 function clockAfter(prefix: string, name: string): Hlc | undefined {

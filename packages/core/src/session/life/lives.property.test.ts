@@ -14,7 +14,13 @@ import {
   withTouch,
 } from "./envelope.js";
 import { EXACT_END } from "./field-names.js";
-import { authorIn, beginningOf, processOf, shownSince, writerIn } from "./lives.js";
+import {
+  currentWriterIdIn,
+  provisionalLifeFields,
+  processOf,
+  shownSince,
+  writerIdForLife,
+} from "./lives.js";
 
 const START_MS = Date.UTC(2026, 0, 1);
 const IDLE_MS = 1_000;
@@ -31,7 +37,7 @@ const ORIGINAL = createEnvelope({
 function standIn(atMs: number, known: Envelope | undefined): Envelope {
   const nowMs = START_MS + atMs;
   const stamp = stampAt(atMs);
-  const fields = beginningOf({ since: stamp.hlc, nowMs, idleMs: IDLE_MS }, known);
+  const fields = provisionalLifeFields({ since: stamp.hlc, nowMs, idleMs: IDLE_MS }, known);
   const own = known ?? createEnvelope({ nowMs, idleMs: IDLE_MS, absoluteMs: 1e9, stamp });
   return withChange(own, { idleMs: undefined, fields, nowMs, stamp }).envelope;
 }
@@ -90,7 +96,7 @@ test("a stand-in with a fast clock does not hide a life that was still in use", 
   const beginning = { since, nowMs: START_MS + 5_000, idleMs: IDLE_MS };
   const stamp = { hlc: since, writer: 7 as WriterId };
   const change = { idleMs: undefined, nowMs: beginning.nowMs, stamp };
-  const fields = beginningOf(beginning, ORIGINAL);
+  const fields = provisionalLifeFields(beginning, ORIGINAL);
   const { envelope } = withChange(ORIGINAL, { ...change, fields });
   expect(shownSince(envelope)).toBe(since);
   expect(shownSince(joinEnvelopes(envelope, used))).toBeUndefined();
@@ -181,10 +187,10 @@ test("the writer id of a blank stand-in leads back to its process", () => {
   const property = fc.property(writer, writer, fc.nat(8_000), (process, other, beganMs) => {
     fc.pre(process !== other);
     const began = standIn(beganMs, undefined);
-    const author = writerIn(hlcAt(beganMs), process);
+    const author = writerIdForLife(hlcAt(beganMs), process);
     const own = { ...began, revisions: [author, 1] };
-    expect(authorIn(own, process)).toBe(author);
-    expect(authorIn(own, other)).toBe(other);
+    expect(currentWriterIdIn(own, process)).toBe(author);
+    expect(currentWriterIdIn(own, other)).toBe(other);
     expect(processOf(own, author, (each) => each === process)).toBe(process);
     expect(processOf(own, other, (each) => each === other)).toBe(other);
   });

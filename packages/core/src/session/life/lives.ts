@@ -31,21 +31,21 @@ import { versionOf } from "./version-vector.js";
  * Whether a delta certainly belongs to this session, and not to an earlier or later one with the
  * same id. If not, the node fetches a full copy, and compares the creation and expiry times.
  */
-export function isSurelyOf(
+export function isDeltaOfSameSession(
   own: Envelope,
   commit: Commit | undefined,
   clockMarginMs: Millis,
   deadMs: Millis,
 ): boolean {
-  const isSinceBirth = !commit || hlcToMillis(commit.hlc) >= own.createdAtMs - clockMarginMs;
-  return isSinceBirth && lifetimeAt(own, deadMs) === "live";
+  const isAfterCreation = !commit || hlcToMillis(commit.hlc) >= own.createdAtMs - clockMarginMs;
+  return isAfterCreation && lifetimeAt(own, deadMs) === "live";
 }
 
 /**
  * Which of two copies with one id had expired before the other was created. The caller replaces
  * that copy instead of merging it. Undefined if they should be merged.
  */
-export function outlived(
+export function supersededCopy(
   own: Envelope,
   other: Envelope,
   deadMs: Millis,
@@ -54,10 +54,10 @@ export function outlived(
   if (own.createdAtMs === other.createdAtMs) return undefined;
   // Also require that the former copy has expired by now, because a fast clock can make the other
   // copy seem newer than it is.
-  const isOutlived = (former: Envelope, latter: Envelope): boolean =>
+  const expiredBefore = (former: Envelope, latter: Envelope): boolean =>
     expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, deadMs) !== "live";
-  if (isOutlived(own, other)) return "own";
-  return isOutlived(other, own) ? "other" : undefined;
+  if (expiredBefore(own, other)) return "own";
+  return expiredBefore(other, own) ? "other" : undefined;
 }
 
 // Provisional sessions (P9)
@@ -86,7 +86,7 @@ const FIRST_LIFE = `${LIFE_END}0`;
 const LIFE_AUTHOR = "life-by.";
 
 /** The start of a new life of a session id, such as a provisional session. */
-export interface Beginning {
+export interface LifeStart {
   /** The clock of the life's first commit. */
   readonly since: Hlc;
   /** The cluster's time. The clock of a commit can be far ahead of it. */
@@ -97,8 +97,8 @@ export interface Beginning {
 }
 
 /** The metadata that starts a provisional session. `expired` is the expired local copy, if any. */
-export function beginningOf(
-  { since, nowMs, idleMs, newAuthor }: Beginning,
+export function provisionalLifeFields(
+  { since, nowMs, idleMs, newAuthor }: LifeStart,
   expired: Envelope | undefined,
 ): NamedFields {
   const fields = new Map<string, NamedField>();
@@ -113,8 +113,11 @@ export function beginningOf(
 }
 
 /** The metadata that gives a process a new writer id in a session, without hiding any content. */
-export function continuationOf(beginning: Beginning, envelope: Envelope): NamedFields {
-  return new Map(beginningOf(beginning, envelope)).set(LIFE_START + beginning.since, maxField(0));
+export function continuedLifeFields(beginning: LifeStart, envelope: Envelope): NamedFields {
+  return new Map(provisionalLifeFields(beginning, envelope)).set(
+    LIFE_START + beginning.since,
+    maxField(0),
+  );
 }
 
 /**
@@ -139,7 +142,7 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
 }
 
 /** Derives a writer id for one life of a session: `own` plus the life's clock, wrapping around. */
-export function writerIn(life: Hlc, own: WriterId): WriterId {
+export function writerIdForLife(life: Hlc, own: WriterId): WriterId {
   const headroom = Number.MAX_SAFE_INTEGER - own;
   return (life <= headroom ? own + life : life - headroom) as WriterId;
 }
@@ -149,12 +152,12 @@ export function writerIn(life: Hlc, own: WriterId): WriterId {
  * used one. A process needs a derived id when it recreates a session that it had dropped. Otherwise
  * it would number its commits from 1 again, and peers with the old commits would ignore them.
  */
-export function authorIn(
+export function currentWriterIdIn(
   { named, revisions }: Pick<Envelope, "named" | "revisions">,
   own: WriterId,
 ): WriterId {
   if (!hasLives(named)) return own;
-  const authors = livesIn(named).map(({ since }) => writerIn(since, own));
+  const authors = livesIn(named).map(({ since }) => writerIdForLife(since, own));
   return authors.find((author) => versionOf(revisions, author) > 0) ?? own;
 }
 
@@ -180,8 +183,8 @@ export function counterWriterIn(
   life: Hlc | undefined,
   { author, own }: { author: WriterId; own: WriterId },
 ): WriterId {
-  const isOfLife = life === undefined || author === writerIn(life, own);
-  return isOfLife ? author : writerIn(life, author);
+  const isOfLife = life === undefined || author === writerIdForLife(life, own);
+  return isOfLife ? author : writerIdForLife(life, author);
 }
 
 /**
@@ -192,7 +195,7 @@ export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): bool
   return counter === writer || lifeOf(counter, writer) <= hlc;
 }
 
-/** The inverse of `writerIn`. */
+/** The inverse of `writerIdForLife`. */
 function lifeOf(counter: WriterId, writer: WriterId): number {
   return counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
 }
@@ -210,8 +213,8 @@ export function isCountedSince(
 ): boolean {
   if (counter !== writer) return lifeOf(counter, writer) >= since;
   return livesIn(fields).some((life) => {
-    const isStandIn = life.since >= since && fields.get(LIFE_START + life.since)?.value !== 0;
-    return isStandIn && mayHaveBegun(fields, life.since, writer);
+    const isProvisional = life.since >= since && fields.get(LIFE_START + life.since)?.value !== 0;
+    return isProvisional && mayHaveBegun(fields, life.since, writer);
   });
 }
 
@@ -250,7 +253,7 @@ function nameOfLatestLife(fields: NamedFields): string {
 /**
  * The names of the metadata fields that tell a peer which life of a reused id a change belongs to.
  */
-export function namesOfLife(fields: NamedFields): string[] {
+export function lifeFieldNames(fields: NamedFields): string[] {
   return hasLives(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
 }
 

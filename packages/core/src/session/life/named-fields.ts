@@ -85,8 +85,8 @@ export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
   let joined: Map<string, NamedField> | undefined;
   for (const [name, field] of b) {
     const own = a.get(name);
-    const isNews = own === undefined ? !isEndedField(name, a, b) : !prevails(own, field);
-    if (isNews) (joined ??= new Map(a)).set(name, field);
+    const hasNewData = own === undefined ? !isEndedField(name, a, b) : !winsOver(own, field);
+    if (hasNewData) (joined ??= new Map(a)).set(name, field);
   }
   if (!joined || endedIn(joined) === endedIn(a)) return joined ?? a;
   for (const name of joined.keys()) if (isEndedField(name, a, b)) joined.delete(name);
@@ -94,7 +94,7 @@ export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
 }
 
 /** Whether `a` wins when it is merged with `b`. */
-function prevails(a: NamedField, b: NamedField): boolean {
+function winsOver(a: NamedField, b: NamedField): boolean {
   if (a.join !== b.join) return a.join < b.join;
   const byStamp = compareStamps(a.stamp, b.stamp);
   if (a.join === "last" && byStamp !== 0) return byStamp > 0;

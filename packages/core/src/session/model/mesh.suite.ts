@@ -220,9 +220,9 @@ export class Mesh {
   }
 
   #exchange(to: Replica, from: Replica): void {
-    const isNews = [...from.has].some((commit) => !to.has.has(commit));
+    const hasNewData = [...from.has].some((commit) => !to.has.has(commit));
     const { verdict } = to.document.apply(from.document.encode(), 2);
-    expectSame(verdict, isNews ? "applied" : "known", "the verdict of a whole document");
+    expectSame(verdict, hasNewData ? "applied" : "known", "the verdict of a whole document");
     for (const commit of from.has) to.has.add(commit);
     this.#read(to);
   }

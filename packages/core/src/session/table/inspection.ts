@@ -32,7 +32,7 @@ export function inspectTable(table: SessionTable): Inspection {
     for (const { session: id, digest, expiresAtMs } of table.elementsOf(partition)) {
       const item = table.toItem(id);
       const state = item?.kind === "state" ? item : undefined;
-      const vector = state && SessionDocument.hydrate(state.update).digestedUnder(state.envelope);
+      const vector = state && SessionDocument.hydrate(state.update).digestInput(state.envelope);
       const expected = vector ? table.digester.ofSession(id, vector, state.envelope) : digest;
       fresh.change(id, undefined, expected);
       copies.set(id, { digest: hexOf(digest), bytes: state?.update.length ?? 0, expiresAtMs });

@@ -77,7 +77,7 @@ test("a packed session returns base and deltas, whether added before or after a 
         if (i === at) document = throughRecord(document);
       });
       expect(document.unpack()).toEqual({ base, deltas });
-      expect(document.unpackBriefly()).toEqual({ base, deltas });
+      expect(document.unpackToScratch()).toEqual({ base, deltas });
       expect(throughRecord(document).unpack()).toEqual({ base, deltas });
     },
   );

@@ -7,7 +7,7 @@ import type { Envelope, Join, NamedField, VersionVector } from "../../messages.j
 import { ByteWriter, RecordReader, type RecordView } from "../document/bytes.js";
 import { readValue } from "../document/codec.js";
 import type { Digest, FieldsDigest } from "./digests.js";
-import { hasOwnUse, type Lifetimes, usedAtMs } from "../life/expiry.js";
+import { hasSeparateLastUse, type Lifetimes, usedAtMs } from "../life/expiry.js";
 import { hasLoneSurrogate } from "../document/keys.js";
 import { NO_FIELDS } from "../life/named-fields.js";
 import { NO_BYTES, PackedDocument } from "./packed-document.js";
@@ -63,7 +63,7 @@ export function packSession(
   if (idleWriterNumber === 0) out.number(idleStamp.writer);
   out.number(fieldBytes.length);
   if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
-  if (hasOwnUse(session.named)) out.float(session.touchedAtMs);
+  if (hasSeparateLastUse(session.named)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
   out.number(measuredBytes);
@@ -94,7 +94,7 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
   const writer = idleWriterNumber === 0 ? reader.number() : writers[idleWriterNumber - 1];
   const fieldsDigest = readFields(reader);
   const named = fieldsDigest?.of ?? NO_FIELDS;
-  const touchedAtMs = hasOwnUse(named) ? reader.float() : lastUseMs;
+  const touchedAtMs = hasSeparateLastUse(named) ? reader.float() : lastUseMs;
   const documentHlcMax = (hlc + reader.number()) as Hlc;
   const heardAtMs = reader.number();
   const pushedSeq = reader.number();

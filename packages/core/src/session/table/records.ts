@@ -27,11 +27,11 @@ interface RecordPartition {
    */
   hashes: Uint32Array;
   /** For each slot, the time at which its session expires, in whole seconds. */
-  dues: Uint32Array;
+  expirySeconds: Uint32Array;
   /** For each slot, the milliseconds part of the expiry time, or `NEVER_LIVE`. */
-  dueMillis: Uint16Array;
-  /** A lower bound on `dues`, so that a search can skip a partition where nothing has expired. */
-  dueMin: number;
+  expiryMillis: Uint16Array;
+  /** A lower bound on `expirySeconds`, so that a search can skip a partition where nothing has expired. */
+  expirySecondMin: number;
   count: number;
 }
 
@@ -53,9 +53,9 @@ export class RecordMap {
     () => ({
       slots: NO_SLOTS,
       hashes: NO_SLOTS,
-      dues: NO_SLOTS,
-      dueMillis: NO_MILLIS,
-      dueMin: NEVER_DUE,
+      expirySeconds: NO_SLOTS,
+      expiryMillis: NO_MILLIS,
+      expirySecondMin: NEVER_DUE,
       count: 0,
     }),
   );
@@ -83,15 +83,15 @@ export class RecordMap {
 
   /**
    * Stores a copy of `record`, which expires at `dueAtMs`. Until then it counts as live, unless
-   * `isProof` says that it only records a deletion or a revocation.
+   * `isMarkerOnly` says that it only records a deletion or a revocation.
    */
-  set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0, isProof = false): void {
+  set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0, isMarkerOnly = false): void {
     const partition = this.#partition(session);
     const slot = this.#put(partition, session, record);
     const due = secondOf(dueAtMs);
-    partition.dues[slot] = due;
-    partition.dueMillis[slot] = isProof ? NEVER_LIVE : Math.max(0, dueAtMs) % 1_000;
-    partition.dueMin = Math.min(partition.dueMin, due);
+    partition.expirySeconds[slot] = due;
+    partition.expiryMillis[slot] = isMarkerOnly ? NEVER_LIVE : Math.max(0, dueAtMs) % 1_000;
+    partition.expirySecondMin = Math.min(partition.expirySecondMin, due);
   }
 
   /** Stores a record, in place if it fits, and returns its slot in the hash table. */
@@ -142,16 +142,16 @@ export class RecordMap {
   visitDue(index: number, atMs: Millis, visit: (record: RecordView) => void): void {
     const partition = this.#partitions[index];
     const second = secondOf(atMs);
-    if (!partition || partition.dueMin > second) return;
-    const { slots, dues } = partition;
-    let dueMin = NEVER_DUE;
+    if (!partition || partition.expirySecondMin > second) return;
+    const { slots, expirySeconds } = partition;
+    let expirySecondMin = NEVER_DUE;
     for (let slot = 0; slot < slots.length; slot++) {
       if (slots[slot] === 0) continue;
-      const due = dues[slot] as number;
-      if (due < dueMin) dueMin = due;
+      const due = expirySeconds[slot] as number;
+      if (due < expirySecondMin) expirySecondMin = due;
       if (due <= second) visit(this.#recordAt(addressIn(partition, slot)));
     }
-    partition.dueMin = dueMin;
+    partition.expirySecondMin = expirySecondMin;
   }
 
   /** How many records are live at `atMs`. Reads only the index (benchmark: `scrape`). */
@@ -236,22 +236,22 @@ export class RecordMap {
   }
 
   #grow(partition: RecordPartition): void {
-    const { slots, hashes, dues, dueMillis } = partition;
+    const { slots, hashes, expirySeconds, expiryMillis } = partition;
     const length = Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH));
     partition.slots = new Uint32Array(length);
     partition.hashes = new Uint32Array(length);
-    partition.dues = new Uint32Array(length);
-    partition.dueMillis = new Uint16Array(length);
+    partition.expirySeconds = new Uint32Array(length);
+    partition.expiryMillis = new Uint16Array(length);
     for (let from = 0; from < slots.length; from++) {
       if (slots[from] === 0) continue;
       const slot = occupySlot(partition, hashes[from] as number, (slots[from] as number) - 1);
-      partition.dues[slot] = dues[from] as number;
-      partition.dueMillis[slot] = dueMillis[from] as number;
+      partition.expirySeconds[slot] = expirySeconds[from] as number;
+      partition.expiryMillis[slot] = expiryMillis[from] as number;
     }
   }
 
   /** Empties a slot, and moves up the entries that probing would no longer reach. */
-  #closeGap({ slots, hashes, dues, dueMillis }: RecordPartition, from: number): void {
+  #closeGap({ slots, hashes, expirySeconds, expiryMillis }: RecordPartition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
       const first = firstSlot(slots, hashes[slot] as number);
@@ -260,8 +260,8 @@ export class RecordMap {
       if (fromFirst < fromGap) continue;
       slots[gap] = slots[slot] as number;
       hashes[gap] = hashes[slot] as number;
-      dues[gap] = dues[slot] as number;
-      dueMillis[gap] = dueMillis[slot] as number;
+      expirySeconds[gap] = expirySeconds[slot] as number;
+      expiryMillis[gap] = expiryMillis[slot] as number;
       gap = slot;
     }
     slots[gap] = 0;
@@ -291,16 +291,16 @@ const NO_SLOTS = new Uint32Array(0);
 const NO_MILLIS = new Uint16Array(0);
 
 function liveCountIn(
-  { slots, dues, dueMillis }: RecordPartition,
+  { slots, expirySeconds, expiryMillis }: RecordPartition,
   atMs: Millis,
   fromInclusive = 0,
   toExclusive = slots.length,
 ): number {
   let count = 0;
   for (let slot = fromInclusive; slot < toExclusive; slot++) {
-    const millis = dueMillis[slot] as number;
+    const millis = expiryMillis[slot] as number;
     if (slots[slot] === 0 || millis === NEVER_LIVE) continue;
-    if ((dues[slot] as number) * 1_000 + millis > atMs) count += 1;
+    if ((expirySeconds[slot] as number) * 1_000 + millis > atMs) count += 1;
   }
   return count;
 }

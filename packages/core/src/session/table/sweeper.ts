@@ -11,14 +11,14 @@ const EXPIRY_CHECKS_PER_SLICE = 1_000;
 const KEPT_PER_SWEEP_MAX = 20_000;
 
 /** Reasons to keep expired sessions and tombstones that could otherwise be dropped. */
-interface Holds {
+interface RetentionOptions {
   /**
    * If above 0, sessions that were created before this time are kept, and so are all tombstones.
    */
   readonly keptBeforeMs?: Millis;
   readonly keepsTombstones?: boolean;
   /** Whether an idle-expired session must be kept for a former member that may return. */
-  readonly isOwed?: (session: SessionId) => boolean;
+  readonly isRetained?: (session: SessionId) => boolean;
   /** A session stays until the host has taken it from this queue. */
   readonly expiries?: ExpiryQueue | undefined;
 }
@@ -42,7 +42,7 @@ export class Sweeper {
   collect(
     nowMs: Millis,
     isSettled: (summary: SessionSummary) => boolean,
-    { keptBeforeMs = 0, keepsTombstones = false, isOwed, expiries }: Holds = {},
+    { keptBeforeMs = 0, keepsTombstones = false, isRetained, expiries }: RetentionOptions = {},
   ): boolean {
     const table = this.#table;
     const { clockMarginMs } = this.#limits;
@@ -61,12 +61,12 @@ export class Sweeper {
           keptBeforeMs > 0 && (table.get(summary.session)?.createdAtMs ?? 0) < keptBeforeMs;
         const hasEnded = !isKept && (isOver || isSettled(summary));
         if (hasEnded && expiries?.add(summary)) continue;
-        if (hasEnded && (isOver || !isOwed?.(summary.session)))
+        if (hasEnded && (isOver || !isRetained?.(summary.session)))
           table.drop(summary.session, isOver ? "absolute" : "idle");
         else sweep.keptCount += 1;
       }
       if (keptBeforeMs > 0 || keepsTombstones) continue;
-      for (const id of table.tombstones.forgettable(partition, nowMs, clockMarginMs)) {
+      for (const id of table.tombstones.collectable(partition, nowMs, clockMarginMs)) {
         forgotten.push(id);
       }
     }

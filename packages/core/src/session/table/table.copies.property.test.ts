@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { type Hlc, hlcAfter } from "../../ids.js";
 import type { DeltaItem, ShellFields, StateItem } from "../../messages.js";
 import { declareCounter, diff, resetCounter } from "../document/diff.js";
-import { intoGeneration } from "../document/generation-commit.js";
+import { rewriteForGeneration } from "../document/generation-commit.js";
 import { readSnapshot, type Snapshot } from "../document/view.js";
-import { FORGOT } from "../life/deleted-names.js";
+import { DELETIONS_DISCARDED } from "../life/deleted-names.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 
 const S = sessionId(1);
@@ -69,10 +69,12 @@ function commit(node: TableNode, action: Write, n: number, removalsMax: number):
   const begins = action === "begin" || action === "replace";
   const snapshot = readSnapshot(begins ? undefined : session.shown);
   if (action !== "forget") EDITS[begins ? "push" : action](snapshot.value as Value, n, snapshot);
-  const forgot: ShellFields = new Map([[FORGOT, { join: "max", value: session.hlcMax }]]);
+  const forgot: ShellFields = new Map([
+    [DELETIONS_DISCARDED, { join: "max", value: session.hlcMax }],
+  ]);
   const { nowMs, writer } = node;
   const hlc = hlcAfter(nowMs + n, 0 as Hlc, session.hlcMax);
-  const { operations, fields } = intoGeneration(
+  const { operations, fields } = rewriteForGeneration(
     {
       operations: diff(snapshot.base, snapshot.value, { bytesMax: 1_000_000 }),
       fields: action === "forget" ? forgot : undefined,

@@ -98,11 +98,11 @@ test("P3: a tombstone can go twice the margin after its end, and not before", ()
   const tombstones = new Tombstones();
   tombstones.add(S, at(9_999, 1_000));
   tombstones.add(sessionId(2), at(0, 2_000));
-  const forgettable = (nowMs: number): SessionId[] =>
-    [S, sessionId(2)].flatMap((id) => tombstones.forgettable(partitionOf(id), nowMs, 60));
-  expect(forgettable(1_119)).toEqual([]);
-  expect(forgettable(1_120)).toEqual([S]);
-  expect(forgettable(2_120)).toEqual([S, sessionId(2)]);
+  const collectable = (nowMs: number): SessionId[] =>
+    [S, sessionId(2)].flatMap((id) => tombstones.collectable(partitionOf(id), nowMs, 60));
+  expect(collectable(1_119)).toEqual([]);
+  expect(collectable(1_120)).toEqual([S]);
+  expect(collectable(2_120)).toEqual([S, sessionId(2)]);
 });
 
 test("P11: a tombstone that numbers a key of version 0.5 lies before no horizon", () => {
@@ -120,7 +120,7 @@ test("P3: a tombstone that is due takes no other of its partition with it", () =
   const all = [at(1, 1_000), at(2, 1_000.5), at(2, 2_000), at(1, 120_000)];
   const ids = randomIds(all.length).map(inOnePartition);
   ids.forEach((id, i) => tombstones.add(id, all[i]!));
-  expect(tombstones.forgettable(partitionOf(ids[0]!), 1_000, 0)).toEqual([ids[0]]);
+  expect(tombstones.collectable(partitionOf(ids[0]!), 1_000, 0)).toEqual([ids[0]]);
   expect(before(tombstones, 2)).toEqual([ids[0]]);
   tombstones.remove(ids[0]!);
   expect(before(tombstones, 3).sort()).toEqual([ids[1], ids[2]].sort());

@@ -38,10 +38,10 @@ const ID_BITS = 0xf << 24;
 const IS_USED = 1 << 28;
 const IS_REGENERATED = 1 << 29;
 /** Marks a tombstone that does not fit a slot exactly, as with fractional times. A map holds it. */
-const IS_ODD = 1 << 30;
+const IS_OVERFLOW = 1 << 30;
 
 /** The approximate extra memory of a tombstone that is held in the overflow map. */
-const ODD_BYTES: Bytes = 160;
+const OVERFLOW_BYTES: Bytes = 160;
 
 /** How many tombstones are looked at to find the age of the oldest ones. */
 const SAMPLE_COUNT = 4_096;
@@ -75,13 +75,13 @@ export class Tombstones {
       dateMsMin: Infinity,
     }),
   );
-  readonly #odd = new Map<SessionId, DatedTombstone>();
+  readonly #overflow = new Map<SessionId, DatedTombstone>();
   #nextSampled = 0;
 
   /** The memory that all tombstones take. */
   get bytes(): Bytes {
-    const oddBytes = this.#odd.size * ODD_BYTES;
-    return this.#partitions.reduce((sum, { words }) => sum + words.byteLength, oddBytes);
+    const overflowBytes = this.#overflow.size * OVERFLOW_BYTES;
+    return this.#partitions.reduce((sum, { words }) => sum + words.byteLength, overflowBytes);
   }
 
   countOf(partition: number): number {
@@ -105,7 +105,7 @@ export class Tombstones {
     if ((partition.count + 1) * WORDS > partition.words.length * LOAD_MAX) resize(partition);
     const key = keyOf(session);
     const at = probe(partition.words, key, 0);
-    if (!write(partition.words, at, key, joined)) this.#odd.set(session, joined);
+    if (!write(partition.words, at, key, joined)) this.#overflow.set(session, joined);
     partition.count += 1;
     this.count += 1;
     if (isPinned(joined.absoluteExpiresAtMs)) this.pinnedCount += 1;
@@ -120,7 +120,7 @@ export class Tombstones {
     const at = partition.count === 0 ? 0 : probe(words, keyOf(session), 0);
     if (!words[at + 6]) return;
     if (isPinned(this.#read(words, at).absoluteExpiresAtMs)) this.pinnedCount -= 1;
-    this.#odd.delete(session);
+    this.#overflow.delete(session);
     closeGap(words, at);
     partition.count -= 1;
     this.count -= 1;
@@ -137,7 +137,7 @@ export class Tombstones {
   }
 
   /** The tombstones of one hash partition whose sessions have expired on every node's clock. */
-  forgettable(index: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
+  collectable(index: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
     const partition = this.#at(index);
     if (tombstoneForgottenAtMs(partition.endMsMin, clockMarginMs) > nowMs) return [];
     const { words } = partition;
@@ -192,13 +192,13 @@ export class Tombstones {
 
   #endIn(words: Uint32Array, at: number): Millis {
     const high = words[at + 6] as number;
-    if (high & IS_ODD) return this.#read(words, at).absoluteExpiresAtMs;
+    if (high & IS_OVERFLOW) return this.#read(words, at).absoluteExpiresAtMs;
     return (high & 0x1fff) * TWO_32 + (words[at + 4] as number);
   }
 
   #read(words: Uint32Array, at: number): DatedTombstone {
     const high = words[at + 6] as number;
-    if (high & IS_ODD) return this.#odd.get(sessionIn(words, at)) as DatedTombstone;
+    if (high & IS_OVERFLOW) return this.#overflow.get(sessionIn(words, at)) as DatedTombstone;
     const destroyedAtMs = dateIn(words, at);
     const regeneratedAtMs = high & IS_REGENERATED ? destroyedAtMs : 0;
     return { absoluteExpiresAtMs: this.#endIn(words, at), regeneratedAtMs, destroyedAtMs };
@@ -262,7 +262,8 @@ function write(words: Uint32Array, at: number, key: Uint32Array, of: DatedTombst
     endMs === of.absoluteExpiresAtMs &&
     dateMs === of.destroyedAtMs &&
     (of.regeneratedAtMs === 0 || of.regeneratedAtMs === dateMs);
-  const flags = IS_USED | (of.regeneratedAtMs > 0 ? IS_REGENERATED : 0) | (isExact ? 0 : IS_ODD);
+  const flags =
+    IS_USED | (of.regeneratedAtMs > 0 ? IS_REGENERATED : 0) | (isExact ? 0 : IS_OVERFLOW);
   const highBits = Math.floor(endMs / TWO_32) | (Math.floor(dateMs / TWO_32) << 13);
   words.set(key, at);
   words[at + 4] = endMs;

@@ -8,7 +8,7 @@
  */
 import type { Limits } from "../../config.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
-import { type Category, proofIn, type Session, type Writable } from "./session.js";
+import { type Category, markerKindOf, type Session, type Writable } from "./session.js";
 
 /**
  * From this share of `sessionsBytesMax` on, sizes must be nearly exact: a sidecar starts evicting.
@@ -77,7 +77,7 @@ export class Usage {
   }
 
   /** Whether too many bytes are only estimated, given how full the node is. */
-  get isTooVague(): boolean {
+  get needsMeasuring(): boolean {
     const { sessionsBytesMax } = this.#limits;
     const slackBytes = Math.min(SLACK_BYTES_MAX, sessionsBytesMax * SLACK_SHARE);
     const freeBytes = sessionsBytesMax * EXACT_SHARE - this.limitedBytes;
@@ -87,7 +87,7 @@ export class Usage {
   /** Counts a session that is new or has changed. */
   count(session: Session): void {
     this.#tally(session, -1);
-    noteCounted(session, this.#deferrals.get(session.id)?.bytesMax);
+    storeCountedSize(session, this.#deferrals.get(session.id)?.bytesMax);
     this.#tally(session, 1);
     const listed = this.#listed;
     const isListing = this.bytes > this.#limits.sessionsBytesMax * LISTING_SHARE;
@@ -152,7 +152,7 @@ export class Usage {
 }
 
 /** Stores a session's current size and category on it, without changing the totals. */
-export function noteCounted(session: Session, deferredBytesMax: Bytes = 0): void {
+export function storeCountedSize(session: Session, deferredBytesMax: Bytes = 0): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
   const bytes = session.takenBytes;
   const category = categoryOf(session);
@@ -162,5 +162,5 @@ export function noteCounted(session: Session, deferredBytesMax: Bytes = 0): void
 }
 
 export function categoryOf(session: Session): Category | undefined {
-  return proofIn(session.named) ?? (session.isEstimated ? "estimated" : undefined);
+  return markerKindOf(session.named) ?? (session.isEstimated ? "estimated" : undefined);
 }

@@ -17,7 +17,7 @@ const AUTHORS_MAX = 4_096;
  */
 export const PAIRS_MAX = 131_072;
 
-export class Arrivals {
+export class RecentWriters {
   /** True during bootstrap, when this node relies on its peers to say what is fully replicated. */
   isJoining = true;
   readonly #context: Pick<Context, "elapsedMs">;
@@ -32,12 +32,12 @@ export class Arrivals {
     this.#context = context;
   }
 
-  isSpreading(author: WriterId): boolean {
+  mayBeUnshared(author: WriterId): boolean {
     return this.#overflowedAtMs !== undefined || this.#atMs.has(author);
   }
 
   /** Whether some member may still lack this writer's revisions of this session. */
-  isSpreadingIn(session: SessionId, author: WriterId): boolean {
+  mayBeUnsharedIn(session: SessionId, author: WriterId): boolean {
     return (
       this.#pairsOverflowedAtMs !== undefined || this.#pairsAtMs.has(pairKeyOf(session, author))
     );
@@ -62,10 +62,13 @@ export class Arrivals {
   }
 
   /** Records the writers for which a peer's copy is ahead of the local revisions, `held`. */
-  addCopy({ session, envelope: { revisions }, spreading }: StateItem, held: VersionVector): void {
+  addCopy(
+    { session, envelope: { revisions }, unsharedWriters }: StateItem,
+    held: VersionVector,
+  ): void {
     for (let i = 0; i < revisions.length; i += 2) {
       const author = revisions[i] as WriterId;
-      if (this.isJoining && spreading?.includes(author) === false) continue;
+      if (this.isJoining && unsharedWriters?.includes(author) === false) continue;
       if ((revisions[i + 1] as number) > versionOf(held, author)) this.add(session, author);
     }
   }
@@ -75,11 +78,12 @@ export class Arrivals {
    */
   annotate(copy: StateItem): StateItem {
     const { kind, session, envelope, hlcMax, update } = copy;
-    const spreading = (envelope.revisions as readonly WriterId[]).filter(
-      (author, i) => i % 2 === 0 && this.isSpreading(author) && this.isSpreadingIn(session, author),
+    const unsharedWriters = (envelope.revisions as readonly WriterId[]).filter(
+      (author, i) =>
+        i % 2 === 0 && this.mayBeUnshared(author) && this.mayBeUnsharedIn(session, author),
     );
-    if (2 * spreading.length === envelope.revisions.length) return copy;
-    return { kind, session, envelope, hlcMax, update, spreading };
+    if (2 * unsharedWriters.length === envelope.revisions.length) return copy;
+    return { kind, session, envelope, hlcMax, update, unsharedWriters };
   }
 
   /** Drops what arrived before this time, which all members have. New members get it from them. */

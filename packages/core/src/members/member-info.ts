@@ -5,9 +5,9 @@
  * Example: "suspect, 3" overrides "alive, 3". The member refutes it by announcing "alive, 4".
  */
 import type { MemberState } from "../events.js";
-import type { MemberFact } from "../messages.js";
+import type { MemberInfo } from "../messages.js";
 
-const GRAVITY: Readonly<Record<MemberState, number>> = {
+const SEVERITY: Readonly<Record<MemberState, number>> = {
   alive: 0,
   suspect: 1,
   down: 2,
@@ -15,18 +15,18 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
   left: 4,
 };
 
-export function supersedes(fact: MemberFact, known: MemberFact): boolean {
-  if (fact.incarnation !== known.incarnation) return fact.incarnation > known.incarnation;
-  return GRAVITY[fact.state] > GRAVITY[known.state];
+export function supersedes(info: MemberInfo, known: MemberInfo): boolean {
+  if (info.incarnation !== known.incarnation) return info.incarnation > known.incarnation;
+  return SEVERITY[info.state] > SEVERITY[known.state];
 }
 
 /** Whether a member may hold sessions, now or when it returns: it has not left and is not gone. */
-export const isExpected = ({ state }: MemberFact): boolean => state !== "left" && state !== "gone";
+export const isExpected = ({ state }: MemberInfo): boolean => state !== "left" && state !== "gone";
 
 /** Whether a member is known only from a disk. It has incarnation 0, so any live report wins. */
-export const isRemembered = ({ incarnation }: MemberFact): boolean => incarnation === 0;
+export const isKnownOnlyFromDisk = ({ incarnation }: MemberInfo): boolean => incarnation === 0;
 
-export function isSame(a: MemberFact, b: MemberFact): boolean {
+export function isSame(a: MemberInfo, b: MemberInfo): boolean {
   if (a.incarnation !== b.incarnation || a.state !== b.state) return false;
   return a.draining === b.draining && a.writer === b.writer && a.address === b.address;
 }

@@ -4,10 +4,10 @@
  */
 import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
-import { DOUBTS } from "../messages.js";
+import { WARNING_FLAGS } from "../messages.js";
 import type { WallClock } from "./wall-clock.js";
 
-export class OwnDoubts {
+export class OwnWarnings {
   readonly #context: Context;
   readonly #wallClock: WallClock;
   #isUpToDate = false;
@@ -32,12 +32,17 @@ export class OwnDoubts {
     this.#evictedAtMs = this.#context.elapsedMs();
   }
 
-  /** The warning flags ({@link DOUBTS}) that this node reports to its peers. */
+  /** The warning flags ({@link WARNING_FLAGS}) that this node reports to its peers. */
   get flags(): number {
-    const { isInDoubt, hasLeapt } = this.#wallClock;
-    const ofClock = (isInDoubt ? DOUBTS.clock : 0) | (hasLeapt ? DOUBTS.leap : 0);
+    const { isUnconfirmed, hasUnconfirmedJump } = this.#wallClock;
+    const ofClock =
+      (isUnconfirmed ? WARNING_FLAGS.clock : 0) | (hasUnconfirmedJump ? WARNING_FLAGS.leap : 0);
     const { elapsedMs, limits } = this.#context;
     const hasDropped = elapsedMs() - this.#evictedAtMs < limits.goneAfterMs;
-    return ofClock | (this.#isUpToDate ? 0 : DOUBTS.missed) | (hasDropped ? DOUBTS.dropped : 0);
+    return (
+      ofClock |
+      (this.#isUpToDate ? 0 : WARNING_FLAGS.missed) |
+      (hasDropped ? WARNING_FLAGS.dropped : 0)
+    );
   }
 }

@@ -1,6 +1,6 @@
 /** Encodes and decodes members and the cluster's history, for messages and the disk. */
 import type { MemberState } from "../events.js";
-import type { HistoryFacts, MemberFact, UpgradeFacts } from "../messages.js";
+import type { ClusterHistory, MemberInfo, UpgradeFields } from "../messages.js";
 import {
   Malformed,
   readArray,
@@ -10,17 +10,17 @@ import {
   readTime,
   readWriter,
   type Wire,
-  withoutTail,
+  withoutTrailingNulls,
 } from "./fields.js";
 
 /** The order in which member states are numbered on the wire. */
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
 
-export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
+export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFields): Wire {
   return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
 }
 
-export function historyToWire(history: HistoryFacts): Wire {
+export function historyToWire(history: ClusterHistory): Wire {
   const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
   return [
     horizonMs,
@@ -28,18 +28,18 @@ export function historyToWire(history: HistoryFacts): Wire {
     beganAtMs,
     contacts.map(({ writer, atMs }) => [writer, atMs]),
     vanished.map(({ node, address, sinceMs, goneAtMs, hasLeft }) =>
-      withoutTail([node, address, sinceMs, goneAtMs, hasLeft || null]),
+      withoutTrailingNulls([node, address, sinceMs, goneAtMs, hasLeft || null]),
     ),
   ];
 }
 
-export function memberToWire(member: MemberFact): Wire {
+export function memberToWire(member: MemberInfo): Wire {
   const state = MEMBER_STATES.indexOf(member.state);
   const { node, incarnation, draining, writer, address } = member;
   return [node, incarnation, state, draining, writer, address];
 }
 
-export function readUpgrade(value: unknown): UpgradeFacts {
+export function readUpgrade(value: unknown): UpgradeFields {
   const w = readArray(value, "upgrade");
   return {
     sinceMs: readTime(w[0], "sinceMs"),
@@ -49,7 +49,7 @@ export function readUpgrade(value: unknown): UpgradeFacts {
   };
 }
 
-export function readHistory(value: unknown): HistoryFacts {
+export function readHistory(value: unknown): ClusterHistory {
   const [horizon, deletionHorizon, beganAt, contacts, vanished] = readArray(value, "history");
   return {
     horizonMs: readTime(horizon, "horizonMs"),
@@ -72,7 +72,7 @@ export function readHistory(value: unknown): HistoryFacts {
   };
 }
 
-export function readMemberFact(value: unknown): MemberFact {
+export function readMemberInfo(value: unknown): MemberInfo {
   const w = readArray(value, "member");
   const state = MEMBER_STATES[readCount(w[2], "state")];
   if (!state) throw new Malformed("unknown member state");

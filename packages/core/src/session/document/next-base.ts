@@ -56,7 +56,7 @@ export function keepBase(
         return undefined;
     }
     if (primitives[i] !== undefined || !holdsElements(view)) continue;
-    if (!areKnown(view, value[name], identities)) return undefined;
+    if (!identitiesMatch(view, value[name], identities)) return undefined;
   }
   return { root, identities, handedOut, intents: undefined };
 }
@@ -73,14 +73,14 @@ function hasIdentity(item: View): boolean {
 }
 
 /** Whether `identities` maps every list element in `value` to its counterpart in `view`. */
-function areKnown(view: View, value: unknown, identities: Base["identities"]): boolean {
+function identitiesMatch(view: View, value: unknown, identities: Base["identities"]): boolean {
   if (view.shown === "list") {
     return view.items.every((item, i) => {
       if (!hasIdentity(item)) return true;
       const live = (value as readonly unknown[])[i];
       return (
         live === null ||
-        (identities.get(live)?.key === item.key && areKnown(item, live, identities))
+        (identities.get(live)?.key === item.key && identitiesMatch(item, live, identities))
       );
     });
   }
@@ -90,7 +90,7 @@ function areKnown(view: View, value: unknown, identities: Base["identities"]): b
     if (primitives[i] !== undefined) continue;
     const field = views[i] as View;
     const live = (value as Record<string, unknown>)[names[i] as string];
-    if (holdsElements(field) && !areKnown(field, live, identities)) return false;
+    if (holdsElements(field) && !identitiesMatch(field, live, identities)) return false;
   }
   return true;
 }
@@ -113,10 +113,10 @@ class LazyBase implements Base {
     // V8 would allocate `this.#state = () => …` in its old generation, where it keeps the request
     // alive until the next full collection (bench: young).
     const compute = (): Pick<Base, "root" | "identities"> => {
-      const advancing = new Advancing(before.identities);
+      const builder = new NextBaseBuilder(before.identities);
       return {
-        root: advancing.session(before.root, now, difference.touched),
-        identities: advancing.identities,
+        root: builder.session(before.root, now, difference.touched),
+        identities: builder.identities,
       };
     };
     this.#state = compute;
@@ -146,7 +146,7 @@ function withoutIntents(content: Content): Content {
   return { ...content, fields };
 }
 
-class Advancing {
+class NextBaseBuilder {
   readonly identities: Map<unknown, View>;
   readonly #identitiesBefore: Base["identities"];
   /** For each key, the application's object or array that is now stored there. */
@@ -178,7 +178,7 @@ class Advancing {
   #view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
     for (const view of [now, before]) {
       if (!view || !equalsView(view, content)) continue;
-      this.#note(view, content);
+      this.#identifyNested(view, content);
       return view;
     }
     if (content.kind === "object") return this.#object(before, now, content.fields);
@@ -196,8 +196,8 @@ class Advancing {
     contents: ReadonlyMap<string, Content>,
     kept = new Map<string, View>(),
   ): View | undefined {
-    const model = [now, before].find((view) => view?.shown === "object");
-    if (!model) return undefined;
+    const template = [now, before].find((view) => view?.shown === "object");
+    if (!template) return undefined;
     for (const [name, content] of contents) {
       const view = this.#view(before?.fields.get(name), now?.fields.get(name), content);
       if (!view) continue;
@@ -206,14 +206,14 @@ class Advancing {
     }
     const names = [...kept.keys()].sort();
     const views = names.map((name) => kept.get(name) as View);
-    return { ...model, fields: Fields.of(names, views), memo: undefined };
+    return { ...template, fields: Fields.of(names, views), memo: undefined };
   }
 
   #list(before: View | undefined, now: View | undefined, { items }: ListContent): View | undefined {
     const was = before?.shown === "list" ? before : undefined;
     const is = now?.shown === "list" ? now : undefined;
-    const model = is ?? was;
-    if (!model) return undefined;
+    const template = is ?? was;
+    if (!template) return undefined;
     const { indexes, isKept } = matchItems(was?.items ?? [], items, this.#identitiesBefore);
     const current = new Map(is?.items.map((view) => [view.key, view]));
     const added = new Set(is?.items);
@@ -236,24 +236,24 @@ class Advancing {
     });
     const placed = withRanks(kept);
     // If no sort key fits between two neighbours, fall back to the document's list.
-    if (!placed) return model;
+    if (!placed) return template;
     placed.forEach((view, i) => this.#identify(sources[i] as Content, view));
-    return { ...model, items: placed, memo: undefined };
+    return { ...template, items: placed, memo: undefined };
   }
 
   /** Records the identities of the objects and lists in `content`, which equals `view`. */
-  #note(view: View, content: Content): void {
+  #identifyNested(view: View, content: Content): void {
     if (content.kind === "object") {
       for (const [name, field] of content.fields) {
         const part = view.fields.get(name);
         if (!part) continue;
-        this.#note(part, field);
+        this.#identifyNested(part, field);
         this.#identify(field, part);
       }
     } else if (content.kind === "list" && view.shown === "list") {
       content.items.forEach((item, i) => {
         const part = view.items[i] as View;
-        this.#note(part, item);
+        this.#identifyNested(part, item);
         this.#identify(item, part);
       });
     }

@@ -11,7 +11,7 @@
  */
 import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
-import { DOUBTS, type Envelope, type Horizons } from "../messages.js";
+import { WARNING_FLAGS, type Envelope, type Horizons } from "../messages.js";
 import { CUTOFF } from "../session/life/field-names.js";
 import { GENERATION, generationsIn } from "../session/life/generations.js";
 import { processOf } from "../session/life/lives.js";
@@ -20,12 +20,12 @@ import { isPinned } from "../session/table/tombstones.js";
 /**
  * Whether a session was logged out. `unproven`: it may have been, but is kept as that is uncertain.
  */
-export type Inference = "ended" | "unproven" | "lives";
+export type LogoutVerdict = "ended" | "unproven" | "lives";
 
 /**
  * One of the two nodes: the one that has the session (holder), or the one that lacks it (witness).
  */
-export interface Party {
+export interface NodeHistory {
   readonly writer: WriterId;
   readonly horizons: Horizons;
   /** When this node first started, or the oldest node that it was ever in sync with, if earlier. */
@@ -35,19 +35,19 @@ export interface Party {
   contactWith(writer: WriterId): Millis;
 }
 
-export interface Meeting {
-  readonly witness: Party;
-  readonly holder: Party;
+export interface LogoutEvidence {
+  readonly witness: NodeHistory;
+  readonly holder: NodeHistory;
   /** When holder and witness were last in sync, directly or through other nodes; 0 for never. */
   readonly sharedMs: Millis;
   readonly nowMs: Millis;
 }
 
-export function infer(
+export function inferLogout(
   { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named }: Envelope,
-  { witness, holder, sharedMs, nowMs }: Meeting,
+  { witness, holder, sharedMs, nowMs }: LogoutEvidence,
   { goneAfterMs }: Limits,
-): Inference {
+): LogoutVerdict {
   const generations = generationsIn(named);
   const [newest] = generations?.all ?? [];
   if ((generations && !newest) || named.has(CUTOFF)) return "lives";
@@ -56,20 +56,20 @@ export function infer(
   const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);
   const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
-  const partedAtMs = witness.contactWith(holder.writer);
+  const lastSyncMs = witness.contactWith(holder.writer);
   // The witness met the holder recently, so it still has every tombstone that the holder may have
   // missed (tombstone-holds.ts).
-  if (partedAtMs > nowMs - goneAfterMs) return "lives";
+  if (lastSyncMs > nowMs - goneAfterMs) return "lives";
   // The witness may have dropped the session as expired, because it was full or its clock jumped.
-  if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
+  if (witness.doubts & (WARNING_FLAGS.dropped | WARNING_FLAGS.leap)) return "unproven";
 
-  const endStamp = newest && named.get(GENERATION + newest.born)?.stamp;
+  const endStamp = newest && named.get(GENERATION + newest.createdHlc)?.stamp;
   const stamp = endStamp ?? idleStamp;
   const stampedAtMs = Math.max(beganMs, hlcToMillis(stamp.hlc));
   // The holder may have renewed the session during a network partition, while it expired on the
   // witness (P4). Renewals carry no stamp, so the check below would miss that.
-  const isUsedApart = !endStamp && partedAtMs > 0 && touchedAtMs > partedAtMs;
-  if (isUsedApart && stampedAtMs + idleMs < nowMs) return "unproven";
+  const wasUsedInPartition = !endStamp && lastSyncMs > 0 && touchedAtMs > lastSyncMs;
+  if (wasUsedInPartition && stampedAtMs + idleMs < nowMs) return "unproven";
 
   const isKnown = (writer: WriterId): boolean =>
     writer === witness.writer || witness.contactWith(writer) > 0;
