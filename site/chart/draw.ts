@@ -4,11 +4,11 @@ import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import { CHART, type Cost, costs, describe, README, withFigures } from "./figures.js";
 
-const WIDTH = 760;
-const ROW_HEIGHT = 26;
-const MARGIN = { marginTop: 92, marginRight: 12, marginBottom: 30, marginLeft: 176 };
-/** The scale reaches this factor beyond the longest bar, to leave room for its label. */
-const LABEL_ROOM = 3.2;
+/** A phone shrinks the chart to about 340 pixels, where its text still has more than 11. */
+const WIDTH = 430;
+const LINE_HEIGHT = 18;
+/** Where each column of text is anchored, and where the bars begin. */
+const COLUMNS = { clicks: 8, figure: 86, ours: 214, theirs: 276, ratio: 326, bars: 332 };
 
 // Colour-blind readers can tell these two apart, and both show on either background.
 const CHEAPER = "#2f81f7";
@@ -18,69 +18,91 @@ const DEARER = "#db6d28";
 const STYLE = `svg { color: #1f2328; background: #fff; font-size: 14px }
 @media (prefers-color-scheme: dark) { svg { color: #e6edf3; background: #161b22 } }`;
 
-const CLICKS: Record<string, string> = {
-  "5 % write": "5 % of clicks write",
-  "all write": "all clicks write",
-};
+interface Text {
+  readonly text: string;
+  readonly line: number;
+}
 
-function draw(bars: readonly Cost[], document: Document): Element {
-  const rowOf = ({ site, clicks }: Cost): string => `${site}\t${CLICKS[clicks] ?? clicks}`;
-  const rows = [...new Set(bars.flatMap((bar) => [bar.site, rowOf(bar)]))];
-  const figures = [...new Set(bars.map(({ figure }) => figure))];
-  const ratios = [1, ...bars.map(({ ratio }) => ratio)];
-  const [lowest, highest] = [Math.min(...ratios) / LABEL_ROOM, Math.max(...ratios) * LABEL_ROOM];
-  const place = { fx: "figure", y: rowOf };
-  const labels = (isShown: (bar: Cost) => boolean, side: Plot.TextOptions) =>
-    Plot.text(bars.filter(isShown), { ...place, x: "ratio", text: "label", ...side });
-  const atLeft = { fx: () => figures[0], dx: 14 - MARGIN.marginLeft, textAnchor: "start" } as const;
-  const heading = (text: string, options: Plot.TextOptions) =>
-    Plot.text([text], { ...atLeft, frameAnchor: "top-left", ...options });
+/** Gives each heading and each bar its line, with a gap between the kinds of clicks. */
+function layOut(all: readonly Cost[]) {
+  const [sites, clicks]: [Text[], Text[]] = [[], []];
+  let line = 3;
+  const bars = all.map((bar, at) => {
+    const isNewSite = bar.site !== all[at - 1]?.site;
+    if (isNewSite) sites.push({ text: bar.site, line: line + 1.9 });
+    const isNewGroup = isNewSite || bar.clicks !== all[at - 1]?.clicks;
+    line += isNewSite ? 4.1 : isNewGroup ? 1.4 : 1;
+    if (isNewGroup) clicks.push({ text: bar.clicks, line });
+    return { ...bar, line };
+  });
+  return { sites, clicks, bars, lineCount: line + 1 };
+}
+
+function draw(all: readonly Cost[], document: Document): Element {
+  const { sites, clicks, bars, lineCount } = layOut(all);
+  // Both sides reach equally far, so a loss is as long as a win by the same factor.
+  const reach = Math.max(...all.flatMap(({ ratio }) => [ratio, 1 / ratio]));
+  const column = (name: keyof typeof COLUMNS, rows: readonly object[], more?: Plot.TextOptions) =>
+    Plot.text(rows, {
+      y: "line",
+      text: "text",
+      frameAnchor: "left",
+      dx: COLUMNS[name] - COLUMNS.bars,
+      textAnchor: name === "clicks" || name === "figure" ? "start" : "end",
+      ...more,
+    });
+  const heads = (text: string): Text[] => sites.map(({ line }) => ({ text, line: line + 1.1 }));
+  const atAxis = (rows: readonly object[], side: -1 | 1, more: Plot.TextOptions) =>
+    Plot.text(rows, {
+      x: 1,
+      y: "line",
+      dx: 3 * side,
+      fontSize: 13,
+      textAnchor: side < 0 ? "end" : "start",
+      ...more,
+    });
+  const span = (lines: number) => ({
+    y1: ({ line }: Text) => line - lines / 2,
+    y2: ({ line }: Text) => line + lines / 2,
+  });
 
   return Plot.plot({
     document,
     width: WIDTH,
-    height: MARGIN.marginTop + rows.length * ROW_HEIGHT + MARGIN.marginBottom,
-    ...MARGIN,
-    fx: { domain: figures, label: null },
-    x: {
-      type: "log",
-      domain: [lowest, highest],
-      ticks: [0.25, 1, 4, 16, 64].filter((tick) => tick >= lowest && tick <= highest),
-      tickFormat: (ratio) => `${ratio}×`,
-      label: null,
-    },
-    y: { domain: rows, axis: null, padding: 0.3 },
+    height: Math.round(lineCount * LINE_HEIGHT),
+    margin: 0,
+    marginLeft: COLUMNS.bars,
+    marginRight: COLUMNS.clicks,
+    x: { type: "log", domain: [1 / reach, reach], axis: null },
+    y: { domain: [lineCount, 0], axis: null },
     marks: [
-      heading("session-mesh's time as a multiple of the alternative's", {
-        dy: -78,
+      column("clicks", [{ text: "What a click costs", line: 0.9 }], {
         fontSize: 17,
         fontWeight: "bold",
       }),
-      heading("Bars to the left of 1× are better, and bars to the right are worse. Log scale.", {
-        dy: -54,
-      }),
-      Plot.text(rows, {
-        ...atLeft,
-        frameAnchor: "left",
-        y: (row: string) => row,
-        text: (row: string) => row.split("\t")[1] ?? "",
-      }),
-      Plot.text([...new Set(bars.map(({ site }) => site))], {
-        ...atLeft,
-        frameAnchor: "left",
-        y: (site: string) => site,
-        fontWeight: "bold",
-      }),
-      Plot.barX(bars, {
-        ...place,
+      column("clicks", [
+        { text: "Median and p99 latency, and all servers' processor time.", line: 2.1 },
+        { text: "Bars show the ratio of the two times, on a log scale.", line: 3.1 },
+      ]),
+      column("clicks", sites, { fontWeight: "bold" }),
+      column("ours", heads("session-mesh"), { fillOpacity: 0.75 }),
+      column("theirs", heads("other"), { fillOpacity: 0.75 }),
+      column("ratio", heads("ratio"), { fillOpacity: 0.75 }),
+      atAxis(heads("better"), -1, { text: "text", fill: CHEAPER }),
+      atAxis(heads("worse"), 1, { text: "text", fill: DEARER }),
+      column("clicks", clicks),
+      column("figure", bars, { text: ({ figure }: Cost) => figure.split(" ")[0] }),
+      column("ours", bars, { text: "ours" }),
+      column("theirs", bars, { text: "theirs" }),
+      Plot.rect(bars, {
+        ...span(0.75),
         x1: 1,
         x2: "ratio",
         fill: ({ ratio }: Cost) => (ratio < 1 ? CHEAPER : DEARER),
         ariaLabel: describe,
       }),
-      Plot.tickX(bars, { ...place, x: 1, inset: -4 }),
-      labels(({ ratio }) => ratio < 1, { textAnchor: "end", dx: -5 }),
-      labels(({ ratio }) => ratio >= 1, { textAnchor: "start", dx: 5 }),
+      Plot.ruleX(bars, { ...span(1), x: 1 }),
+      column("ratio", bars, { text: "label" }),
     ],
   });
 }

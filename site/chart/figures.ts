@@ -10,11 +10,15 @@ export const CHART: string = join(ROOT, "docs/guides/images/costs.svg");
 const BENCHMARKS = "docs/reference/BENCHMARKS.md";
 const SIZING = "docs/guides/STORAGE-AND-SIZING.md";
 
-/** Each heading of Benchmarks, with the name that its peer has in the chart. */
-const PEERS = {
-  Tomcat: "DeltaManager",
-  "Spring Boot": "Spring Session with Redis",
-  Express: "connect-redis",
+/** The sections of Benchmarks that the chart shows. */
+const SITES = ["Tomcat", "Spring Boot", "Express"];
+
+/** The columns that the chart compares with, and their names in it. */
+const PEERS: Readonly<Record<string, string>> = {
+  DeltaManager: "DeltaManager",
+  "Spring Session": "Spring Session on Redis",
+  "Spring Session JDBC": "Spring Session on PostgreSQL",
+  "connect-redis": "connect-redis",
 };
 
 /** One bar of the chart. */
@@ -22,26 +26,42 @@ export interface Cost {
   readonly site: string;
   readonly clicks: string;
   readonly figure: string;
+  /** Both times, with their unit. */
+  readonly ours: string;
+  readonly theirs: string;
   /** Our time, divided by the peer's. */
   readonly ratio: number;
   readonly label: string;
 }
 
 export function costs(): Cost[] {
-  return Object.entries(PEERS).flatMap(([heading, peer]) => {
-    const rows = rowsOf(BENCHMARKS, heading).filter((row) => row["users"] === "sticky");
-    if (rows.length === 0) throw new Error(`${BENCHMARKS} has no sticky users in "${heading}".`);
-    return rows.map(({ clicks = "", figure = "", ratio = "" }) => {
+  return SITES.flatMap((heading) => costsIn(heading, rowsOf(BENCHMARKS, heading)));
+}
+
+/** The bars of one table. Its column "ratio" belongs to its first peer. */
+export function costsIn(heading: string, table: readonly Record<string, string>[]): Cost[] {
+  const rows = table.filter((row) => row["users"] === "sticky");
+  const peers = Object.keys(rows[0] ?? {}).filter((column) => column in PEERS);
+  if (peers.length === 0) throw new Error(`"${heading}" needs a peer and sticky users.`);
+  const msOf = (time: string): number => {
+    if (!/^[\d,.]+ ms$/.test(time)) throw new Error(`"${time}" in "${heading}" is not in ms.`);
+    return Number.parseFloat(time.replaceAll(",", ""));
+  };
+  return peers.flatMap((peer, at) =>
+    rows.map((row) => {
+      const { clicks = "", figure = "", "session-mesh": ours = "", [peer]: theirs = "" } = row;
+      const quotient = (msOf(ours) / msOf(theirs)).toPrecision(2);
+      const ratio = at === 0 ? row["ratio"] : quotient;
       if (!(Number(ratio) > 0)) throw new Error(`"${ratio}" in "${heading}" is not a ratio.`);
-      const site = `${heading}, against ${peer}`;
-      return { site, clicks, figure, ratio: Number(ratio), label: `${ratio}×` };
-    });
-  });
+      const site = `${heading} vs. ${PEERS[peer]}`;
+      return { site, clicks, figure, ours, theirs, ratio: Number(ratio), label: `${ratio}×` };
+    }),
+  );
 }
 
 /** What a screen reader says for a bar. */
-export function describe({ site, clicks, figure, label }: Cost): string {
-  return `${site}, ${clicks}, ${figure}: ${label}`;
+export function describe({ site, clicks, figure, ours, theirs, label }: Cost): string {
+  return `${site}, ${clicks}, ${figure}: ${ours} against ${theirs}, ${label}`;
 }
 
 /** Returns the README with the current figures. Each is found by the words before it. */

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Library from "session-mesh";
+import type * as Admin from "session-mesh/admin";
 import type * as Express from "session-mesh/express";
 import type * as Lmdb from "session-mesh/lmdb";
 
@@ -26,6 +27,10 @@ export async function libraryOf(checkout: string): Promise<typeof Library> {
 
 export async function expressOf(checkout: string): Promise<typeof Express> {
   return (await import(urlOf(checkout, "adapters/express.js"))) as typeof Express;
+}
+
+export async function adminOf(checkout: string): Promise<typeof Admin> {
+  return (await import(urlOf(checkout, "observe/admin.js"))) as typeof Admin;
 }
 
 export async function lmdbOf(checkout: string): Promise<typeof Lmdb> {

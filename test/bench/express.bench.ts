@@ -6,6 +6,7 @@ import { ROOT } from "../kit/sources.js";
 import { Child } from "./children.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMostTimes, informative, median, type Result } from "./result.js";
+import { startScraping } from "./scraping.js";
 import { type Action, homeOf, reportFaults, Site } from "./site.js";
 import type { Collections, Settings } from "./site-app.js";
 import { REST_MS } from "./site-peak.js";
@@ -25,11 +26,14 @@ async function withShops(
   measure: (ours: Shop, theirs: Shop) => Promise<Result[]>,
 ): Promise<Result[]> {
   const started: Child[] = [];
+  const scrapers: (() => void)[] = [];
   const start = async (name: string, all: Settings[], stores: number[] = []): Promise<Shop> => {
     const apps = all.map((settings) => new Child("site-app", JSON.stringify(settings)));
     started.push(...apps);
     const addresses = await Promise.all(apps.map((app) => app.said<AddressInfo>()));
     const ports = addresses.map(({ port }) => port);
+    const adminPorts = all.flatMap((settings) => ("url" in settings ? [] : settings.adminPort));
+    scrapers.push(startScraping(adminPorts.map((port) => `http://127.0.0.1:${port}`)));
     return { site: new Site(name, ports, [...stores, ...apps.map(({ pid }) => pid)]), apps };
   };
   try {
@@ -41,13 +45,15 @@ async function withShops(
     reportFaults(ours.site, theirs.site);
     return results;
   } finally {
+    for (const stop of scrapers) stop();
     await Promise.all(started.map((child) => child.stop()));
   }
 }
 
 async function nodesOf(checkout: string): Promise<Settings[]> {
-  const first = { checkout, port: await freePort(), seeds: [] };
-  return [first, { checkout, port: await freePort(), seeds: [`127.0.0.1:${first.port}`] }];
+  const node = async () => ({ checkout, port: await freePort(), adminPort: await freePort() });
+  const first = { ...(await node()), seeds: [] };
+  return [first, { ...(await node()), seeds: [`127.0.0.1:${first.port}`] }];
 }
 
 export function expressBench(crowd: Crowd, peer: Peer): Promise<Result[]> {

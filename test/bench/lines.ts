@@ -9,7 +9,7 @@ export interface Request {
   readonly reply: Pick<RegExp, "test">;
 }
 
-const SILENCE_MS = 20_000;
+const SILENCE_MS = 60_000;
 
 /** A command of the Redis protocol. */
 export function commandText(...args: readonly string[]): string {

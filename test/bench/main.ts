@@ -22,6 +22,7 @@ import { printResults, type Result } from "./result.js";
 import { loadRuns, saveRun, tableOf } from "./runs.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
+import { scrapeBench } from "./scrape.bench.js";
 import { scrubBench } from "./scrub.bench.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
@@ -60,6 +61,7 @@ const benches: Record<string, Part> = {
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
   expiry: () => expiryBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
+  scrape: () => scrapeBench(scale.sessions, ROOT),
   scrub: async () => scrubBench(scale.sessions),
   scale: () => scaleBench(scale, ROOT),
 };
@@ -76,6 +78,7 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   "memory-peak": (other) => memoryPeakBench(sized(20_000), other),
   "large-keys": largeKeysBench,
   save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
+  scrape: inTurn((checkout) => scrapeBench(scale.sessions, checkout)),
   transfer: inTurn((checkout) => transferBench(sized(20_000), checkout)),
   scale: inTurn((checkout) => scaleBench(scale, checkout)),
 };
@@ -108,8 +111,8 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
 
   --only NAME    one part, or several; without it those of the manual, which take one to two hours
   --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
-  --sessions N   the size of reads, commands, expiry, save and scale (${DEFAULT_SCALE.sessions}); the other
-                 parts, except login, memory, sizes and large-keys, grow and shrink with it
+  --sessions N   the size of reads, commands, expiry, save, scrape and scale (${DEFAULT_SCALE.sessions});
+                 the others, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
                  their other phases, tomcat-peak and idle grow and shrink with it

@@ -6,6 +6,7 @@ import { ROOT } from "../kit/sources.js";
 import { until } from "../kit/until.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, type Request } from "./lines.js";
+import { startScraping } from "./scraping.js";
 import { type RedisServer, startRedis } from "../kit/sidecars/redis.js";
 
 export const PASSWORD = "the password of the benchmarks";
@@ -46,7 +47,7 @@ export type Route = (port: number) => Promise<number> | number;
 
 const portOf = (address: string): number => Number(address.split(":").at(-1));
 
-/** Two sidecars that have compared their sessions. The second one dials the first by `route`. */
+/** Two scraped sidecars that have compared their sessions. The second dials the first by `route`. */
 export async function startPair(
   config: SidecarConfig,
   {
@@ -58,12 +59,17 @@ export async function startPair(
   const seeds = [`127.0.0.1:${await route(portOf(first.mesh))}`];
   const [second] = (await startSidecars(1, { ...config, seeds }, program)) as [Sidecar];
   await untilLinked(first.address.port);
+  const admins = [first, second].flatMap(({ admin }) => admin ?? []);
+  const stopScraping = startScraping(admins);
   return {
     port: first.address.port,
     peerPort: second.address.port,
-    admins: [first, second].flatMap(({ admin }) => admin ?? []),
+    admins,
     pids: [first.pid, second.pid],
-    stop: async () => void (await Promise.all([first.stop(), second.stop()])),
+    stop: async () => {
+      stopScraping();
+      await Promise.all([first.stop(), second.stop()]);
+    },
   };
 }
 

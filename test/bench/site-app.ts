@@ -6,11 +6,16 @@ import express, { type RequestHandler } from "express";
 import session from "express-session";
 import { createClient } from "redis";
 import { until } from "../kit/until.js";
-import { expressOf, libraryOf } from "./builds.js";
+import { adminOf, expressOf, libraryOf } from "./builds.js";
 
 export type Settings =
   | { readonly url: string }
-  | { readonly checkout: string; readonly port: number; readonly seeds: string[] };
+  | {
+      readonly checkout: string;
+      readonly port: number;
+      readonly adminPort: number;
+      readonly seeds: string[];
+    };
 
 /** The minor collections since the last question. */
 export interface Collections {
@@ -28,10 +33,11 @@ async function middlewareOf(settings: Settings): Promise<RequestHandler> {
     const store = new RedisStore({ client, ttl: IDLE_MS / 1_000 });
     return session({ store, secret: SECRET, resave: false, saveUninitialized: false });
   }
-  const { checkout, port, seeds } = settings;
+  const { checkout, port, adminPort, seeds } = settings;
   const [{ createMesh }, { meshSession }] = [await libraryOf(checkout), await expressOf(checkout)];
   const listen = { host: "127.0.0.1", port };
   const mesh = await createMesh({ listen, seeds, secret: SECRET, idleMs: IDLE_MS, log: () => {} });
+  await (await adminOf(checkout)).createAdmin(mesh).listen({ ...listen, port: adminPort });
   await until("the node is ready", () => mesh.readiness().ready);
   return meshSession(mesh, { secret: SECRET });
 }

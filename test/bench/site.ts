@@ -41,6 +41,8 @@ export interface SiteOptions {
   /** The URLs of the sidecars' admin ports. */
   readonly admins?: readonly string[];
   readonly journals?: Journals;
+  /** A store whose processes come and go, so that `pids` cannot list them. */
+  readonly database?: { cpuMicros(): number };
 }
 
 interface User {
@@ -117,7 +119,8 @@ export class Site {
 
   /** The processor time so far, without the JVMs' compilers, which a long run would not see. */
   cpuMicros(): number {
-    return cpuMicrosOf(this.pids) - cpuMicrosOf(this.pids.flatMap(compilersOf));
+    const database = this.options.database?.cpuMicros() ?? 0;
+    return database + cpuMicrosOf(this.pids) - cpuMicrosOf(this.pids.flatMap(compilersOf));
   }
 
   /** The writes so far that too few nodes confirmed in time. */

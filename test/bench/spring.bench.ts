@@ -1,4 +1,7 @@
-/** A stock Spring Boot application on two servers: with the starter, with Spring Session, and plain. */
+/**
+ * A stock Spring Boot application on two servers: with the starter, with Spring Session on Redis
+ * and on PostgreSQL, and plain.
+ */
 import { randomUUID } from "node:crypto";
 import { startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
@@ -8,7 +11,9 @@ import { Site as Machines, missing } from "../kit/sites/spring-boot/site.js";
 import { sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";
+import { type Postgres, startPostgres } from "./postgres.js";
 import type { Result } from "./result.js";
+import { startScraping } from "./scraping.js";
 import { AS_INIT, DEFAULTS, JAVA, PASSWORD } from "./set-ups.js";
 import { type Browsing, reportFaults, Site, type SiteOptions } from "./site.js";
 import { compareLogins, compareSites, type Crowd } from "./site-traffic.js";
@@ -16,6 +21,12 @@ import { compareLogins, compareSites, type Crowd } from "./site-traffic.js";
 const SPRING_SESSION = [
   starter("data-redis"),
   "org.springframework.session:spring-session-data-redis",
+];
+
+const SPRING_SESSION_JDBC = [
+  starter("jdbc"),
+  "org.springframework.session:spring-session-jdbc",
+  "org.postgresql:postgresql",
 ];
 
 const tokenIn = (page: string): string => /name="_csrf"[^>]* value="([^"]+)"/.exec(page)![1]!;
@@ -33,15 +44,28 @@ const browse: Browsing = async (ask, action, notes) => {
 
 export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Result[]> {
   if (missing) return [];
+  const database = await startPostgres();
+  if (!database) console.warn("Spring Session JDBC is left out: install Debian's postgresql");
+  try {
+    return await compare(crowd, redis, database);
+  } finally {
+    await database?.stop();
+  }
+}
+
+async function compare(crowd: Crowd, redis: RedisServer, database?: Postgres): Promise<Result[]> {
   const sidecars = await startSidecars(2, { ...AS_INIT, ...DEFAULTS }, sidecarOf(ROOT));
   const [builder, machines] = [new Builder(), Machines.beside(sidecars, PASSWORD, JAVA)];
-  const properties = {
+  const stopScraping = startScraping(sidecars.map(({ admin }) => admin!));
+  const properties = (machine: number) => ({
     "server.tomcat.max-keep-alive-requests": -1,
     "server.tomcat.keep-alive-timeout": "1h",
     "spring.data.redis.url": redis.url,
+    "spring.datasource.url": database?.jdbcUrl ?? "",
+    "spring.session.jdbc.initialize-schema": machine === 0 ? "always" : "never",
     // The default, which the kit raises for tests.
     "session-mesh.timeout-ms": 2_000,
-  };
+  });
   const start = async (
     name: string,
     variant: Variant,
@@ -49,7 +73,7 @@ export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Res
     options?: SiteOptions,
   ) => {
     const jar = await builder.build(BOOT_3, { ...variant, sources: ["bench"] });
-    const apps = await machines.startBoth(jar, () => properties);
+    const apps = await machines.startBoth(jar, properties);
     const pids = [...stores, ...apps.map(({ program }) => program.child)].map(({ pid }) => pid!);
     const ports = apps.map(({ port }) => port);
     return new Site(name, ports, pids, { browse, ...options });
@@ -61,11 +85,13 @@ export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Res
       machines.redisPort(0),
     );
     const ours = await start("session-mesh", {}, sidecars, { journals });
-    const peers = [
+    const jdbc = { ...plain, dependencies: SPRING_SESSION_JDBC };
+    const sharing = [
       await start("Spring Session", { ...plain, dependencies: SPRING_SESSION }, [redis]),
-      await start("plain servers", plain, []),
+      ...(database ? [await start("Spring Session JDBC", jdbc, [], { database })] : []),
     ];
-    // Three sites of such pages share two cores.
+    const peers = [...sharing, await start("plain servers", plain, [])];
+    // Four sites of such pages share two cores.
     const users = Math.ceil(crowd.users * 0.3);
     const plan = { ...crowd, users, writingMs: crowd.readingMs / 3 };
     const results = [
@@ -73,10 +99,11 @@ export async function springBench(crowd: Crowd, redis: RedisServer): Promise<Res
       ...(await compareLogins(ours, peers, users, users / 10)),
     ];
     // Only a shared session is known to the other server.
-    for (const site of [ours, peers[0]!]) await site.visit(0, 1, "read");
+    for (const site of [ours, ...sharing]) await site.visit(0, 1, "read");
     reportFaults(ours, ...peers);
     return results;
   } finally {
+    stopScraping();
     await machines.close();
     builder.close();
   }

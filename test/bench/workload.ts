@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 
 /** The unit of /proc/PID/stat. */
-const MICROS_PER_TICK = 10_000;
+export const MICROS_PER_TICK = 10_000;
 
 /** A node packs a changed session, and computes its digest, about a second later. */
 export const SETTLE_MS = 1_300;
