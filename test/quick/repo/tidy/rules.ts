@@ -37,18 +37,18 @@ export function pureCore(files: readonly Source[]): Findings {
  * records for the disk, and what is loaded from the disk is merged like data from a peer.
  */
 const CORE_LAYERS = `
-  errors ids config events messages wire/message-pack wire/fields wire/facts wire/items wire context
+  errors ids config events messages wire/message-pack wire/fields wire/members wire/items wire context
   disk/stored-records disk/disk-queue
   session/life session/document session/table
-  members/wall-clock members/facts members/peer-clocks members/name-conflicts members/roster-sums
+  members/wall-clock members/member-info members/peer-clocks members/name-conflicts members/roster-sums
   members/gossip-queue members/roster members/dissemination members/dialer
-  members/silence-meter members/stall-detector members/cluster-clock members/own-doubts
+  members/silence-meter members/stall-detector members/cluster-clock members/own-warnings
   members/link-table members/membership-view members/failure-detector members/gossip
   members/connector members/membership members replication/joined-parts
   replication/replicated-sessions replication/anti-entropy replication/change-log replication/stream
   replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk
-  budgets/inference budgets/tombstone-holds budgets
+  budgets/logout-inference budgets/tombstone-holds budgets
   local/id-reuse local/renewals local/session-state local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
   reads/open reads

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
 import { declareCounter, diff, differenceOf, resetCounter } from "./diff.js";
-import { baseAfter, keepBase } from "./next-base.js";
+import { baseAfter, keepBase } from "./next-baseline.js";
 import { SessionDocument } from "./document.js";
 import type { Snapshot } from "./view.js";
 
