@@ -3,11 +3,11 @@
  *
  *   entry = MARK, length[4], check[4], record, MARK
  *
- * `record` has `length` bytes and its own checksum. `check` covers the length and the entry's offset,
- * so a reader finds the next entry after a damaged one.
+ * `record` has `length` bytes and its own checksum. `check` covers the length and the entry's
+ * offset, so a reader finds the next entry after a damaged one.
  *
- * The file is extended with zeros before an entry is written, and always ends with one. A write that
- * a power cut interrupts therefore leaves zeros, and any other fault in an entry is damage.
+ * The file is extended with zeros before an entry is written, and always ends with one. A write
+ * that a power cut interrupts therefore leaves zeros, and any other fault in an entry is damage.
  */
 import type { Bytes, SessionId } from "../ids.js";
 import { Malformed, readArray, readBytes } from "../wire/fields.js";

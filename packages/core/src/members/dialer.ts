@@ -15,7 +15,10 @@ const FIRST_DELAY_MS = 100;
 /** An absent member is dialled at least this often, since it may return without any seeds. */
 const MEMBER_PERIOD_MS = 1_000;
 
-/** The retry delay for an address where this node reached itself. Other nodes may share it. */
+/**
+ * The retry delay for an address at which this node reached itself. It is still retried, because
+ * one address can lead to several nodes.
+ */
 const OWN_DELAY_MS = 60_000;
 
 /** The maximum number of pending dials tracked per address. Transports time out within seconds. */
@@ -201,7 +204,7 @@ export class Dialer {
     attempt.nextAtMs = this.#context.elapsedMs() + attempt.delayMs;
   }
 
-  /** A link was lost: try at once, then back off anew. */
+  /** Call when a link is lost. Makes the next dial due at once, and resets the backoff. */
   lost(address: string): void {
     const attempt = this.#attempts.get(address);
     if (!attempt) return;

@@ -40,8 +40,9 @@ export class ClockReadings {
  *
  * With an even number of clocks there are two middle ones. Their mean could be wrong for every
  * node: 10:00 and 12:00 would give 11:00. So one node breaks the tie, and the middle clock nearer
- * to its own is used. Of two nodes, that is the one that bootstrapped first; of more, the one with
- * the lowest name. A node whose clock has jumped breaks the tie only if all clocks have jumped.
+ * to its own is used. With two nodes, the one that bootstrapped first breaks the tie. With more,
+ * the one with the lowest name does. A node whose clock has jumped breaks the tie only if all
+ * clocks have jumped.
  *
  * Each clock is stored as its lead over the monotonic clock, so setting the local wall clock does
  * not change the peers' readings. Network delay is ignored, since it is far below `clockMarginMs`.

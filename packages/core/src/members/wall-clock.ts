@@ -1,13 +1,14 @@
 /**
- * Tracks whether this node's wall clock can be trusted. A *leap* is a jump beyond `clockMarginMs`.
+ * Tracks whether this node's wall clock can be trusted. A jump by more than `clockMarginMs` makes
+ * it *unconfirmed*.
  *
- * Example: the clock leaps a day ahead, so most sessions look expired. The node cannot tell whether
+ * Example: the clock jumps a day ahead, so most sessions look expired. The node cannot tell whether
  * that is an error or a correction. For `goneAfterMs` it therefore also tracks the time without the
- * leap, and does nothing irreversible, such as dropping a session, unless both times allow it.
- * After a start with a disk it has no earlier time to compare with, so it keeps all stored
- * sessions.
+ * jump, and does nothing irreversible, such as dropping a session, unless both times allow it. The
+ * clock is also unconfirmed after a start with a disk. There is no earlier time to compare with
+ * then, so the node keeps all stored sessions for that period.
  *
- * The clock is trusted again sooner if it leaps back, or if a peer with a steady clock agrees.
+ * The clock is trusted again sooner if it jumps back, or if a peer with a steady clock agrees.
  */
 import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
@@ -47,8 +48,8 @@ export class WallClock {
   }
 
   /**
-   * While the clock is unconfirmed after a start, sessions created before this time are kept. Else
-   * 0.
+   * The node's start time while its clock is unconfirmed after a start with a disk, and otherwise
+   * 0. The expiry sweep keeps the sessions that were created before this time.
    */
   get keptBeforeMs(): Millis {
     return this.#start?.wallMs ?? 0;

@@ -5,9 +5,9 @@ import { deletionsDiscardedUpTo } from "../session/life/deleted-names.js";
 import type { SessionTable } from "../session/table/table.js";
 
 /**
- * Joins the parts of each session that has forgotten deletions, here or on the sender. A late move
- * is recognized by its element's fields, which can be in another part. Other sessions merge the same
- * part by part, and are spared the work.
+ * Joins the parts of a copy into one item if this node or the sender has discarded old deletions of
+ * that session. Detecting the move of a removed list element then needs the element's fields, which
+ * can be in another part. Other sessions are returned as parts, which merge to the same result.
  */
 export function joinParts(items: readonly StateItem[], table: SessionTable): StateItem[] {
   const copies = new Map<string, StateItem[]>();

@@ -1,4 +1,6 @@
-/** The fields of messages and records. Each `read…` returns a valid value, or throws `Malformed`. */
+/**
+ * The fields of messages and records. Each `read…` returns a valid value, or throws `Malformed`.
+ */
 import {
   type Hlc,
   isHlc,

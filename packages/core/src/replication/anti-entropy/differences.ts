@@ -1,4 +1,9 @@
-/** Calculations that both sides of an anti-entropy round must make in the same way. */
+/**
+ * Calculations that both sides of an anti-entropy round must make in the same way.
+ *
+ * A round finds differing sessions with an invertible Bloom lookup table (IBLT). Its size, in
+ * *cells*, depends on the number of differences and not on the number of sessions.
+ */
 import type { Context } from "../../context.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";

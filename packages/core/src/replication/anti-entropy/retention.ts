@@ -41,7 +41,9 @@ export class Retention {
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #sweeper: Sweeper;
-  /** The last comparison with each member, and when the partitions that differed were last equal. */
+  /**
+   * The last comparison with each member, and when the partitions that differed were last equal.
+   */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last IBLT comparison with each member, and the sessions that differed in it. */
   readonly #sessionComparisons = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
@@ -93,7 +95,9 @@ export class Retention {
     return this.#equalAt(peer, partitionOf(session)).earliestMs;
   }
 
-  /** At `moment`, `peer` had no live copy of any session of these partitions that had expired here. */
+  /**
+   * At `moment`, `peer` had no live copy of any session of these partitions that had expired here.
+   */
   cleared(peer: NodeId, partitions: readonly number[], moment: Moment): void {
     const moments = this.#cleared.get(peer) ?? Array.from({ length: PARTITION_COUNT }, () => NEVER);
     for (const partition of partitions) moments[partition] = moment;

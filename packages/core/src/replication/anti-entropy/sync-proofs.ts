@@ -10,8 +10,8 @@ import type { Millis, NodeId } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
 
 /**
- * A direction of sync: the peer's sessions are here, or ours are there, optionally with expired
- * ones.
+ * What a round has proved: that this node has the peer's sessions, or that the peer has this
+ * node's, with or without the expired ones.
  */
 export type Copies = "theirs" | "ours" | "ours-with-expired";
 

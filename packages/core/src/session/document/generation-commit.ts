@@ -25,7 +25,10 @@ const GENERATIONS_MAX = 16;
 
 /** What a commit does to the generations. Without it, the commit continues the newest. */
 export type GenerationChange =
-  /** Creates the key. Set `endsEarlier` if no member can have renewed its earlier generations. */
+  /**
+   * Creates the key. `endsEarlier` also ends the earlier generations: set it only if no member can
+   * have renewed them.
+   */
   | { readonly kind: "begin"; readonly endsEarlier: boolean }
   | { readonly kind: "delete"; readonly keptUntilMs: Millis }
   /** Lets the record of a deletion expire now, instead of at its `keptUntilMs`. */
@@ -48,8 +51,9 @@ interface CommitMoment {
 
 /**
  * Directs a commit at the key's newest generation: prefixes the keys of its operations, and moves
- * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's `createdHlc`
- * is the generation's clock, and is absent for the plain generation, which has no prefix.
+ * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's
+ * `createdHlc` is the generation's clock, and is absent for the plain generation, which has no
+ * prefix.
  */
 export function rewriteForGeneration(
   writes: Writes,

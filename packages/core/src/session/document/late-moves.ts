@@ -1,17 +1,18 @@
 /**
- * Keeps a list element removed after its removal is forgotten (M6).
+ * Keeps a removed list element from reappearing after the entry of its removal was discarded (M6).
  *
- * A move rewrites the element's own entry, but not its fields. So a move that arrives after the
- * removal was forgotten would bring the element back as `{}`. Two rules prevent that:
+ * A move rewrites the element's own entry, but not its fields. For example, A removes the element
+ * `{ id: 7 }` while the unreachable B moves it. If B's move arrives after A has discarded the
+ * removal, the element would return as `{}`. Two rules prevent that:
  *
  * 1. When copies merge, a move is dropped if the other side lacks the element, and has seen and
  *    dropped its content.
  * 2. A delta does not show that content. If it moves a missing element, it is a gap, and the node
  *    fetches a whole copy.
  *
- * A vector that covers the id of a missing element does not prove a removal. A node that has merged
- * half of a large copy lacks the elements whose moves are in the other half. And a process that was
- * set back to a snapshot gives its new elements ids that the vectors of its peers cover.
+ * It would not be enough to check that the element's insertion was seen and the element is missing.
+ * That is also true on a node that has merged only half of a large copy. And a process that was
+ * restored from a snapshot gives its new elements ids that its peers have already seen.
  */
 import type { VersionVector } from "../../messages.js";
 import { prefixIn } from "../life/generations.js";
@@ -27,7 +28,9 @@ interface Side {
   readonly vector: VersionVector;
 }
 
-/** A copy as a side. A span that lacks its beginning says nothing about what was seen. */
+/**
+ * Converts a peer's copy to a `Side`. A writer counts as seen only if its span starts at index 0.
+ */
 export function sideOf(copy: readonly WriterSpan[]): Side {
   let vector = EMPTY_VECTOR;
   for (const { writer, fromInclusive, toExclusive } of copy) {
@@ -55,8 +58,9 @@ export function movesMissingElement(delta: readonly WriterSpan[], own: Entries):
 }
 
 /**
- * The places of the elements whose content `mover` has and `other` has dropped. `other` may have
- * later fields, which arrived after it forgot the removal.
+ * The list elements, as keys without a generation prefix, whose content `mover` has and `other` has
+ * dropped. `other` may still hold newer fields of them, which arrived after it discarded the
+ * removal.
  */
 function emptiedElements(mover: Side, other: Side): Set<string> {
   const oldestFields = new Map<string, number>();
@@ -73,7 +77,7 @@ function emptiedElements(mover: Side, other: Side): Set<string> {
   return new Set(dropped.flatMap((it) => elementsAround(it).filter((at) => isOldest(it, at))));
 }
 
-/** Tells whether these entries remove the element at a place, in any generation. */
+/** Returns a test for whether `entries` remove a list element, in any generation. */
 function removalsAmong(entries: readonly StoredEntry[]): (place: string) => boolean {
   const singles = new Set(entries.filter((entry) => !hasPayload(entry)).map(placeOf));
   const ranges = entries.filter(hasPayload).flatMap((entry) => {
@@ -85,7 +89,10 @@ function removalsAmong(entries: readonly StoredEntry[]): (place: string) => bool
     ranges.some(({ list, ids }) => list === listKeyOf(place) && ids.has(idIn(place)));
 }
 
-/** An element's id names the entry that inserted it, so any other entry with that id moves it. */
+/**
+ * Whether an entry moves a list element. The element's id is the writer and index of the entry that
+ * inserted it, so any other entry with a value at that key is a move.
+ */
 function isMove(entry: StoredEntry): boolean {
   const key = keyOf(entry);
   if (listKeyOf(key) === undefined || !hasPayload(entry)) return false;
@@ -108,7 +115,10 @@ function keyOf({ raw }: StoredEntry): string {
   return Array.isArray(raw) && typeof raw[0] === "string" ? raw[0] : "";
 }
 
-/** A place is a key without its generation, since several generations can show as one value. */
+/**
+ * A *place* is a key without its generation prefix. Several generations can be visible as one
+ * value.
+ */
 const placeAt = (key: string): string => key.slice(prefixIn(key).length);
 const placeOf = (entry: StoredEntry): string => placeAt(keyOf(entry));
 const idIn = (key: string): string => key.slice(key.lastIndexOf("@") + 1);

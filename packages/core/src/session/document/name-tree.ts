@@ -1,6 +1,6 @@
 /**
- * An immutable map that is sorted by name: a B-tree whose copies share all nodes off the changed
- * path. Nodes split when they are full and go when they are empty.
+ * An immutable map that is sorted by name: a B-tree in which a change copies only the nodes on its
+ * path. Nodes are split when they are full, and removed when they are empty.
  */
 
 const WIDTH_MAX = 64;

@@ -5,8 +5,8 @@ import { generationsIn } from "./generations.js";
 import type { NamedFields } from "./named-fields.js";
 
 /**
- * The exact expiry time: infinite if there is none, and 0 if the key is deleted. If it was computed
- * from an idle time other than `idleMs`, it moves by the difference.
+ * The exact expiry time: infinite if there is none, and 0 if the key is deleted. If the stored time
+ * was computed from an idle time other than `idleMs`, the result is shifted by the difference.
  */
 export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
   const generations = generationsIn(fields);

@@ -13,8 +13,9 @@ export const LIFE_START = "life-from.";
 export const EXACT_END = "x";
 
 /**
- * The field with the idle time from which `EXACT_END` was computed. It applies if one commit wrote
- * both, and lets a concurrent change of the idle time move the expiry accordingly (M10).
+ * The field with the idle time from which `EXACT_END` was computed. If a concurrent request changes
+ * the idle time, the expiry moves by the difference (M10). The field counts only if the same commit
+ * wrote `EXACT_END`.
  */
 export const END_IDLE = "xi";
 

@@ -1,16 +1,16 @@
 /**
  * Sessions that can be deleted and created again under one id, such as the keys of a Redis client.
  *
- * Each creation begins a generation, named by its clock. A deletion ends every generation that began
- * before it, on any node. So a later creation survives it, and a later write to an ended generation
- * does not (M9).
+ * Each creation begins a generation, named by its clock. A deletion ends every generation that
+ * began before it, on any node. So a later creation survives it, and a later write to an ended
+ * generation does not (M9).
  *
  *   node A   ├─ generation 10 ── DEL 30          ├─ generation 50 ────
  *   node B   ├─ generation 10 ───────── write 40 (dropped)
  *
- * A generation has its entries under `/@<clock>`, and its expiry in the field `g.<clock>`. Each node
- * drops both once it has ended, so the session does not grow. Generations that were live at the same
- * time show as one value.
+ * A generation has its entries under `/@<clock>`, and its expiry in the field `g.<clock>`. Each
+ * node drops both once it has ended, so the session does not grow. Generations that were live at
+ * the same time are merged into one visible value.
  *
  * Entries without that prefix form the *plain* generation, the only one that version 0.5 writes.
  * It began at clock 0, or with the first provisional session after the last deletion.

@@ -80,8 +80,9 @@ const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
 /**
- * The prefix of the fields that record who began a life: `life-by.<clock>.<writer>`. The writer is
- * the process's new id, or 0 if it kept its own. Several nodes can begin a life at the same clock.
+ * The prefix of the fields that record who began a life: `life-by.<clock>.<writer>`. `<writer>` is
+ * the process's new writer id, or 0 if it kept its usual one. Several nodes can begin a life at the
+ * same clock.
  */
 const LIFE_AUTHOR = "life-by.";
 
@@ -121,8 +122,8 @@ export function continuedLifeFields(beginning: LifeStart, envelope: Envelope): N
 }
 
 /**
- * The clock from which entries are visible, or undefined if all are. Entries of an earlier session
- * with the same id are hidden, unless it was still live when the later one began.
+ * The clock from which entries are visible, or undefined if all are. The entries of an earlier
+ * session with the same id are hidden, unless that session was still live when the later one began.
  *
  * Example: the original expires here at 10:00, and a provisional session begins at 10:05. Only its
  * own writes are visible. Then a peer's copy shows that the original was renewed until 10:20. The
@@ -230,7 +231,7 @@ export function hasLifeAfter({ named }: Pick<Envelope, "named">, hlc: Hlc): bool
   return hasLives(named) && livesIn(named).some(({ since }) => since > hlc);
 }
 
-/** Whether the metadata records more than one life, as it does for a provisional session. */
+/** Whether the metadata tracks several uses (lives) of the id, as for a provisional session. */
 export function hasLives(fields: NamedFields): boolean {
   return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }

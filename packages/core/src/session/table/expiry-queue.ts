@@ -53,7 +53,9 @@ export class ExpiryQueue {
     return true;
   }
 
-  /** The next session to report. One that has changed since it was queued waits for another sweep. */
+  /**
+   * The next session to report. One that has changed since it was queued waits for another sweep.
+   */
   take(): Expiry | undefined {
     for (let summary = this.#queue.pop(); summary; summary = this.#queue.pop()) {
       const { session } = summary;

@@ -34,7 +34,9 @@ export class RecentUses {
 
 const READ_SLOTS = 4_096;
 
-/** Counts how often each session was read within the current window. It misses some of the reads. */
+/**
+ * Counts how often each session was read within the current window. It misses some of the reads.
+ */
 export class RecentReads {
   /** For each slot, the hash of an id and its count. */
   readonly #slots = new Uint32Array(2 * READ_SLOTS);

@@ -30,7 +30,10 @@ interface RecordPartition {
   expirySeconds: Uint32Array;
   /** For each slot, the milliseconds part of the expiry time, or `NEVER_LIVE`. */
   expiryMillis: Uint16Array;
-  /** A lower bound on `expirySeconds`, so that a search can skip a partition where nothing has expired. */
+  /**
+   * A lower bound on `expirySeconds`, so that a search can skip a partition where nothing has
+   * expired.
+   */
   expirySecondMin: number;
   count: number;
 }
@@ -349,9 +352,9 @@ export function hashOf(session: SessionId): number {
 
 // The slab
 //
-// Records lie one after another in segments, each behind a word with its size and a "dead" bit. When
-// too much memory is dead, `free` compacts one segment. So an address or a view is valid only until
-// the next `allocate` or `free`.
+// Records lie one after another in segments, each behind a word with its size and a "dead" bit.
+// When too much memory is dead, `free` compacts one segment. So an address or a view is valid only
+// until the next `allocate` or `free`.
 
 /** A segment and an offset in it, as one number below 2^32. */
 type Address = number;
