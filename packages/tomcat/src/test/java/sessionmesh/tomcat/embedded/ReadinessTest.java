@@ -89,7 +89,7 @@ class ReadinessTest {
   }
 
   @Test
-  void recoversAfterAnApplicationHasFailedToStart() throws Exception {
+  void tomcatIsReadyAfterAnotherApplicationHasFailedToStart() throws Exception {
     Server server = site.start();
     StandardContext broken = server.application("/broken");
     broken.addApplicationListener("no.such.Listener");
@@ -99,7 +99,7 @@ class ReadinessTest {
   }
 
   @Test
-  void isReadyAgainAfterARestartOfTheServer() throws Exception {
+  void readinessRecoversAfterTomcatIsRestarted() throws Exception {
     Server server = site.prepare(manager -> {});
     server.tomcat.getConnector().setProperty("bindOnInit", "false");
     server.add("");

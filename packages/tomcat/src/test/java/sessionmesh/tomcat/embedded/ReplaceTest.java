@@ -122,7 +122,7 @@ class ReplaceTest {
   }
 
   @Test
-  void holdsRequestsWithHalfOfTheThreadsAtMost() throws Exception {
+  void redeployHoldsRequestsOnAtMostHalfOfTheThreadsAndRejectsTheRest() throws Exception {
     Logs logs = new Logs();
     Server server = site.prepare(manager -> {});
     server.tomcat.getConnector().setProperty("maxThreads", "4");

@@ -45,7 +45,7 @@ class RollTest {
   }
 
   @Test
-  void tellsSidecarsApartWithoutNamesAndCountsTheirPeers() throws Exception {
+  void rollHeaderHasAnAnonymousSidecarIdAndThePeerCount() throws Exception {
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
@@ -59,7 +59,7 @@ class RollTest {
   }
 
   @Test
-  void listsAFailedApplicationUnlessAnotherIsNamed() throws Exception {
+  void rollHeaderListsAFailedApplicationUnlessAnotherOneIsRequested() throws Exception {
     Server good = site.start();
     good.add("/shop");
     Server bad = site.start();
@@ -73,7 +73,7 @@ class RollTest {
   }
 
   @Test
-  void countsAnApplicationAsServingWhileAnyVersionDoes() throws Exception {
+  void rollHeaderListsAnApplicationAsServingIfAnyOfItsVersionsRuns() throws Exception {
     Server server = site.start();
     server.add("/shop##1");
     server.add(broken(server, "/shop##2"));
@@ -82,7 +82,7 @@ class RollTest {
   }
 
   @Test
-  void listsAnApplicationOfAnotherHostWhoseContextFileIsUnreadable() throws Exception {
+  void rollHeaderListsAnotherHostsUnreadableContextAsFailed() throws Exception {
     Server server = site.start();
     StandardHost staff = new StandardHost();
     staff.setName("staff");
@@ -96,7 +96,7 @@ class RollTest {
   }
 
   @Test
-  void followsTheBalancersChecksAndIgnoresThoseOfTheScript() throws Exception {
+  void rollHeaderReportsLoadBalancerChecksButIgnoresRollScriptRequests() throws Exception {
     Server server = site.start();
     for (int i = 0; i < 8; i++) assertEquals(List.of("unknown"), values(server, "", "checks"));
     assertEquals(-1, ServerReadiness.of(server.context("")).facts().indexOf("checkedAgoMs"));

@@ -120,7 +120,7 @@ class StopTest {
   }
 
   @Test
-  void waitsForAnAsynchronousRequest() throws Exception {
+  void stopWaitsForARunningAsynchronousRequest() throws Exception {
     Server server = site.start();
     server.check();
     Gate gate = new Gate();
@@ -162,7 +162,7 @@ class StopTest {
   }
 
   @Test
-  void withDrainMsZeroNeitherWaitsNorWarns() throws Exception {
+  void drainNeitherWaitsNorWarnsIfDrainMsIsZero() throws Exception {
     Logs logs = new Logs();
     Server server = site.start(manager -> manager.setDrainMs(0));
     server.block("/");

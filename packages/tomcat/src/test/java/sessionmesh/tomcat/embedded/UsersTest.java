@@ -45,7 +45,7 @@ class UsersTest {
   }
 
   @Test
-  void theOtherTomcatListsLoginsUnderTheirCurrentIdsAndEndsOne() throws Exception {
+  void meshUsersListsAndEndsAnotherTomcatsLoginsByTheirCurrentIds() throws Exception {
     Browser phone = one.logIn("ada");
     Browser desk = one.logIn("ada");
     one.logIn("bob");

@@ -35,7 +35,7 @@ class BindingTrackerTest {
   }
 
   @Test
-  void afterATakeoverTheNewOwnerUnbindsEarlierValuesAndTheOldOwnerLaterOnes() {
+  void takeOverTransfersOnlyTheValuesThatWereBoundBeforeIt() {
     bindings.onSet("x", new Seat(1));
     BindingTracker successor = bindingsOf(new SessionContent());
     successor.takeOver(bindings);

@@ -148,7 +148,7 @@ class GroupViewsTest {
         "'org','role'",
         "org,role.*"
       })
-  void malformedOptionIsRefusedWithAnExample(String together) {
+  void malformedTogetherOptionIsRejectedWithAnExample(String together) {
     String message = assertThrows(LifecycleException.class, () -> server(together)).getMessage();
     assertTrue(message.contains("org,role;cart,total"), message);
   }

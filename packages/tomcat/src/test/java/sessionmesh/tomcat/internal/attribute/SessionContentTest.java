@@ -130,7 +130,7 @@ class SessionContentTest {
   }
 
   @Test
-  void movingARequestToAnotherSessionKeepsItsOutdatedValuePrivate() {
+  void outdatedValueIsVisibleOnlyToItsRequestAfterThatMovesToAnotherSession() {
     SessionAccess visit = enter();
     receive("x", "old");
     get("x", visit);
@@ -156,7 +156,7 @@ class SessionContentTest {
   }
 
   @Test
-  void aLockedValueRemovesItsDefaultAndIsDroppedIfItsSaveFails() {
+  void deferredSaveRemovesTheDefaultValueAndItsFailureDropsTheAttribute() {
     content.rebase(Map.of("d:x", bytesOf("default")));
     content.set("x", "locked", null);
     List<Snapshot> snapshots = look(null);

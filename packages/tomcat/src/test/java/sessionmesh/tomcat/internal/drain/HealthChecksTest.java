@@ -53,7 +53,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void believesTheSidecarThatChecksHaveStoppedUntilOneArrives() {
+  void checksCountAsStoppedIfTheSidecarSaysSoUntilTheNextCheckArrives() {
     HealthChecks checks = new HealthChecks(Map.of());
     checks.noteAnswer(true);
     assertEquals("unknown", checks.state(false));
@@ -63,7 +63,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void reportsAMuchFasterAskerToo() throws Exception {
+  void reportsBothIntervalsIfOneClientChecksMuchMoreOftenThanAnother() throws Exception {
     HealthChecks checks = new HealthChecks(Map.of());
     Patience.until(
         "it knows both intervals",

@@ -201,7 +201,7 @@ class KeepTest {
   }
 
   @Test
-  void theSurveyLooksIntoASynchronizedArrayList() {
+  void surveyReportsAnUnserializableElementOfASynchronizedList() {
     add("a", Collections.synchronizedList(Arrays.asList(new Base(1))));
     add("b", Collections.synchronizedList(Arrays.asList(new Vector<>())));
     assertEquals("{a=1 UNSERIALIZABLE Base}", findings());

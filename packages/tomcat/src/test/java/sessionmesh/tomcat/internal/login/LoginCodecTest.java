@@ -94,7 +94,7 @@ class LoginCodecTest {
   }
 
   @Test
-  void aRefusedLoginIsKeptForTheTomcatsThatAcceptIt() {
+  void strictTomcatDoesNotEraseAnUnsignedLoginThatLenientTomcatsAccept() {
     Map<String, byte[]> fields = stored(keyless, ada);
     Login refused = strict.read(fields, LoginCodec.USER, "old");
     strict.write(strict.update(refused, null, null), fields, LoginCodec.USER, "old");

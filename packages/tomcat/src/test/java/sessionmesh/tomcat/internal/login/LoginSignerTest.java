@@ -37,7 +37,7 @@ class LoginSignerTest {
 
   /** Jars of other releases check the same bytes. */
   @Test
-  void theSignatureKeepsItsFormat() {
+  void loginSignatureFormatIsUnchanged() {
     assertEquals(
         "67d57024782f9ff10e1581a16ed0fd5b93d1d3aca3ff47dc45d55b394dedac66ec1f9cbecb4d06ce96",
         HexFormat.of().formatHex(signature));

@@ -58,7 +58,7 @@ class SignOnStoreTest {
   }
 
   @Test
-  void aLogoutEndsEachSessionOnce() {
+  void repeatedSignOnLogoutDestroysEachSessionOnlyOnce() {
     join("a", true);
     SignOn signOn = read();
     signOn.logOut(null);

@@ -28,21 +28,21 @@ class ReleaseNameTest {
   }
 
   @Test
-  void takesTheVersionOfTheManifestOrOfMaven() throws IOException {
+  void releaseNameIsTheManifestOrMavenVersion() throws IOException {
     assertEquals("2.1", nameOfWarWith("META-INF/MANIFEST.MF", "Implementation-Version: 2.1\r\n"));
     assertEquals("2.2", nameOfWarWith(POM, "version=2.2"));
     assertTrue(nameOfWarWith(POM, "version=3-SNAPSHOT").matches("3-SNAPSHOT\\+[0-9a-f]{8}"));
   }
 
   @Test
-  void tellsWarsWithoutAVersionApartByTheirContents() throws IOException {
+  void releaseNameOfAWarWithoutAVersionDependsOnItsContents() throws IOException {
     String first = nameOfWarWith("index.jsp", "one");
     assertNotEquals(first, nameOfWarWith("index.jsp", "two"));
     assertEquals(first, nameOfWarWith("index.jsp", "one"));
   }
 
   @Test
-  void namesAFolderAfterTheWarBesideItOnlyIfItHoldsThatRelease() throws IOException {
+  void unpackedFolderGetsItsWarsReleaseNameOnlyIfTheirContentsMatch() throws IOException {
     Path folder = Files.createDirectory(webapps.resolve("shop"));
     Files.write(folder.resolve("index.jsp"), "one".getBytes(StandardCharsets.UTF_8));
     Path war = webapps.resolve("shop.war");
@@ -54,7 +54,7 @@ class ReleaseNameTest {
   }
 
   @Test
-  void givesATruncatedWarNoName() throws IOException {
+  void truncatedWarHasAnEmptyReleaseName() throws IOException {
     Path war = Files.write(webapps.resolve("cut.war"), new byte[] {'P', 'K'});
     assertEquals("", ReleaseName.of(war.toFile()));
   }

@@ -27,7 +27,7 @@ class SessionUsageTest {
   }
 
   @Test
-  void aRequestIsNotCountedTwice() {
+  void sessionIsHeldOnlyOnceByARequestThatIsAddedAndThenCounted() {
     usage.addUncounted(visit);
     usage.count(visit);
     assertTrue(usage.isHeld());

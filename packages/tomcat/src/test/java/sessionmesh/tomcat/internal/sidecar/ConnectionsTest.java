@@ -142,7 +142,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aReportNamesTheLocalAndTheUnreadableAttributes() throws Exception {
+  void reportToTheSidecarListsUnsharedAndUnreadableAttributes() throws Exception {
     Warnings warnings = new Warnings();
     warnings.localNames.add("socket");
     warnings.unreadableNames.add("cart");

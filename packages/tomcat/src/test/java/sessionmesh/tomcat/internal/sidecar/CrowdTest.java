@@ -136,7 +136,7 @@ class CrowdTest {
   }
 
   @Test
-  void aConnectionThatIsAcceptedLateFailsNoCall() throws Exception {
+  void callsSucceedIfTheSidecarAcceptsTheirConnectionsLate() throws Exception {
     server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
     pool = new RespPool(address, "", new Timeouts(50, 30_000, 30_000));

@@ -220,7 +220,7 @@ class LeasesTest {
 
   @ParameterizedTest(name = "extended by {0} ms, {1} ms later: {2}")
   @CsvSource({"2000, 1999, true", "2000, 2000, false", "0, 949, true", "0, 950, false"})
-  void theLastUseIsReportedOnceWithItsAge(int grantedMs, int laterMs, boolean holds) {
+  void lastUseOfALeaseIsReportedOnceWithItsAge(int grantedMs, int laterMs, boolean holds) {
     extensionMs = () -> grantedMs;
     // The lock keeps the thread of the reports out.
     synchronized (reports) {

@@ -83,7 +83,7 @@ class SessionUserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nodeFull", "sessionFull"})
-  void warnsOfALoginThatItCannotIndex(String reason) {
+  void loginThatCannotBeIndexedLogsAWarning(String reason) {
     Logs logs = new Logs();
     assertScenario(reason, "user ann; oldSave; load " + reason, "indexed=false");
     assertEquals(1, logs.with("SM_TOMCAT_USER_UNLISTED").size());
@@ -110,7 +110,7 @@ class SessionUserTest {
   }
 
   @Test
-  void aLoginWhoseSaveHasFailedIsForgotten() {
+  void loginIsUnregisteredIfItsSaveFails() {
     assertScenario("a login", "register ann", "asAnn=true");
     user.onUndone();
     assertFalse(user.isRegistered());

@@ -36,7 +36,7 @@ class UserIndexTest {
   }
 
   @Test
-  void refusesALogoutWithoutAName() {
+  void logOutThrowsForAnEmptyOrNullUserName() {
     assertThrows(IllegalArgumentException.class, () -> index.logOut(""));
     assertThrows(IllegalArgumentException.class, () -> index.logOut(null));
   }

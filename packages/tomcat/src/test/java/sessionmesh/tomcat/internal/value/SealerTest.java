@@ -46,7 +46,7 @@ class SealerTest {
   }
 
   @Test
-  void sealsALongValueAndAShortOneThatBeginsWithZero() {
+  void longValueAndSingleZeroByteAreEncryptedAndSurviveARoundTrip() {
     for (byte[] value :
         Arrays.asList("1234".repeat(20).getBytes(StandardCharsets.UTF_8), new byte[1])) {
       byte[] stored = sealer.seal("session", "f", value);

@@ -39,7 +39,7 @@ class StreamLimitsTest {
   }
 
   @Test
-  void refusesToWriteWhatOverflowsTheStack() {
+  void serializationThrowsExceededExceptionIfNestingOverflowsTheStack() {
     assertThrows(StreamLimits.ExceededException.class, () -> codec.encode(nested(100_000)));
   }
 

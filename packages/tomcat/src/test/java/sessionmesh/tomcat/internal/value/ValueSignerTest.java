@@ -17,7 +17,7 @@ class ValueSignerTest {
 
   /** Jars of other releases check the same bytes. */
   @Test
-  void theSignatureKeepsItsFormat() {
+  void valueSignatureFormatIsUnchanged() {
     assertEquals(
         "0102d28c154503779e3a4808d794a35f6acc5bf4db38c991ab23a94ad2bcbf52a325",
         HexFormat.of().formatHex(signed));
