@@ -11,7 +11,7 @@ import {
   writerOf,
 } from "./model/node.suite.js";
 import { answer, B, copyAt, S, trio } from "./model/trio.suite.js";
-import { UNSOLICITED } from "./replication/replicated-sessions.js";
+import { NO_REPLY_REQUEST } from "./replication/replicated-sessions.js";
 import { TableNode } from "./session/model/table.suite.js";
 
 const pathsOf = (node: TestNode): string[] =>
@@ -86,7 +86,7 @@ describe("P5: a large session that comes in parts", () => {
     const parts = author.table.toParts(S, 600);
     const node = new TestNode().meet("b");
     for (const part of parts.slice(0, -1))
-      node.hear("b", { type: "sync", request: UNSOLICITED, items: [part] });
+      node.hear("b", { type: "sync", request: NO_REPLY_REQUEST, items: [part] });
     return { node, parts };
   }
 

@@ -5,7 +5,7 @@ import {
   cutoffIn,
   fieldsOfCutoff,
   fieldsOfLogin,
-  isMarked,
+  hasUserField,
   loginIn,
   type UserName,
 } from "./revocations.js";
@@ -40,8 +40,8 @@ test("M11: copies of a login join to the later one, of a cutoff to the larger on
 test("a session whose user was removed is marked, and one that never had a user is not", () => {
   const left = asRead(fieldsOfLogin(undefined));
   expect(loginIn(left, LATEST_MS)).toBeUndefined();
-  expect(isMarked(left)).toBe(true);
-  expect(isMarked(fieldsOf([["another", 1]]))).toBe(false);
+  expect(hasUserField(left)).toBe(true);
+  expect(hasUserField(fieldsOf([["another", 1]]))).toBe(false);
 });
 
 test.each([1_001, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY, -1, 0.5, "7", null])(

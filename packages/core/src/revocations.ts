@@ -32,7 +32,10 @@ const CUTOFF_PERIOD_MS: Millis = 86_400_000;
 export const ALIASES_MAX = 7;
 
 /** The session metadata that revocations need. */
-type Held = Pick<SessionDescription, "lifetime" | "fields" | "createdAtMs" | "expiresAtMs">;
+type SessionMetadata = Pick<
+  SessionDescription,
+  "lifetime" | "fields" | "createdAtMs" | "expiresAtMs"
+>;
 
 /** The part of `Replica` that `Revocations` uses. */
 export interface RevokedSessions {
@@ -40,7 +43,7 @@ export interface RevokedSessions {
   get(
     session: SessionId,
     depth: "envelope",
-  ): (Held & { readonly status: "held" }) | { readonly status: "absent" | "destroyed" };
+  ): (SessionMetadata & { readonly status: "held" }) | { readonly status: "absent" | "destroyed" };
   commit(session: SessionId, change: LocalCommit): CommitResult;
   destroy(session: SessionId): unknown;
 }
@@ -104,7 +107,7 @@ export class Revocations {
     const cutoff = cutoffIn(state.fields, this.#latestMs());
     if (!cutoff) return undefined;
     this.index.hold(session, cutoff);
-    return this.index.raise(cutoff) ? this.#endAll(replica, cutoff) : undefined;
+    return this.index.raise(cutoff) ? this.#destroyRevoked(replica, cutoff) : undefined;
   }
 
   /** The ids of the sessions that may store a revocation of this login, if those last `keptMs`. */
@@ -147,7 +150,7 @@ export class Revocations {
     return logins;
   }
 
-  #endAll(replica: RevokedSessions, { user, atMs: cutoffMs }: Cutoff): EventBody {
+  #destroyRevoked(replica: RevokedSessions, { user, atMs: cutoffMs }: Cutoff): EventBody {
     const logins = this.index.sessionsOf(user);
     const over = logins.filter(([, login]) => this.index.isCutOff(login));
     for (const [session] of over) replica.destroy(session);
@@ -311,7 +314,7 @@ export function fieldsOfCutoff({ user, atMs }: Cutoff): ShellFields {
 }
 
 /** Whether a user was ever recorded for the session. */
-export function isMarked(fields: DescribedFields): boolean {
+export function hasUserField(fields: DescribedFields): boolean {
   return fields.has(USER);
 }
 

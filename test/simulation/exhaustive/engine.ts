@@ -10,7 +10,7 @@ import type {
   VersionVector,
 } from "../../../packages/core/src/messages.js";
 import { sessionId, START_MS, TestRuntime } from "../../../packages/core/src/model/node.suite.js";
-import { UNSOLICITED } from "../../../packages/core/src/replication/replicated-sessions.js";
+import { NO_REPLY_REQUEST } from "../../../packages/core/src/replication/replicated-sessions.js";
 import { readSnapshot, type Snapshot } from "../../../packages/core/src/session/document/view.js";
 import { PackedRead } from "../../../packages/core/src/session/table/packed-read.js";
 import { packItem } from "../../../packages/core/src/wire/items.js";
@@ -146,7 +146,7 @@ export class Engine {
   }
 
   observe(value = this.read().value): Observed {
-    const digest = this.#table.elementOf(ID)?.digest;
+    const digest = this.#table.syncEntryOf(ID)?.digest;
     if (!digest) return ABSENT;
     const text = this.#table.tombstone(ID) ? "destroyed" : textOf(value);
     return { digest: `${digest.a}.${digest.b}`, text };
@@ -201,7 +201,7 @@ export class Engine {
   mergeParts(early: readonly StateItem[], last: StateItem | undefined, nowMs: number): void {
     const { parts } = this.#core.sessions;
     for (const part of early)
-      parts.keep(PEER, { type: "sync", request: UNSOLICITED, items: [{ ...part }] });
+      parts.keep(PEER, { type: "sync", request: NO_REPLY_REQUEST, items: [{ ...part }] });
     const items = last ? [{ ...last }] : [];
     const gathered = parts.take(PEER, { type: "sync", request: 1, items }) ?? [];
     for (const item of [...gathered, ...items]) this.merge(item, nowMs);
@@ -214,7 +214,7 @@ export class Engine {
     context.config = { ...context.config, writer: WRITERS[node]! };
     sessions.hlc = HLC_ZERO;
     this.#table.get(ID)?.markWithdrawnBefore(firstSeq);
-    this.#table.wasDropped = ({ createdAtMs }) => createdAtMs < droppedMs;
+    this.#table.wasThisCopyDropped = ({ createdAtMs }) => createdAtMs < droppedMs;
     // Healthy nodes drop an expired copy within `goneAfterMs` of each other.
     this.#table.hasDropped = this.#table.hasJustDropped = () => droppedMs > 0;
   }

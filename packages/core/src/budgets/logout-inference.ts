@@ -13,8 +13,8 @@ import type { Limits } from "../config.js";
 import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
 import { WARNING_FLAGS, type Envelope, type Horizons } from "../messages.js";
 import { CUTOFF } from "../session/life/field-names.js";
-import { GENERATION, generationsIn } from "../session/life/generations.js";
-import { processOf } from "../session/life/lives.js";
+import { GENERATION_FIELD_PREFIX, generationsIn } from "../session/life/generations.js";
+import { baseWriterIdOf } from "../session/life/lives.js";
 import { isPinned } from "../session/table/tombstones.js";
 
 /**
@@ -30,22 +30,22 @@ export interface NodeHistory {
   readonly horizons: Horizons;
   /** When this node first started, or the oldest node that it was ever in sync with, if earlier. */
   readonly beganAtMs: Millis;
-  readonly doubts: number;
+  readonly warningFlags: number;
   /** When this node was last in sync with the given process; 0 for never. */
-  contactWith(writer: WriterId): Millis;
+  lastSyncWith(writer: WriterId): Millis;
 }
 
 export interface LogoutEvidence {
   readonly witness: NodeHistory;
   readonly holder: NodeHistory;
   /** When holder and witness were last in sync, directly or through other nodes; 0 for never. */
-  readonly sharedMs: Millis;
+  readonly lastCommonSyncMs: Millis;
   readonly nowMs: Millis;
 }
 
 export function inferLogout(
   { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named }: Envelope,
-  { witness, holder, sharedMs, nowMs }: LogoutEvidence,
+  { witness, holder, lastCommonSyncMs, nowMs }: LogoutEvidence,
   { goneAfterMs }: Limits,
 ): LogoutVerdict {
   const generations = generationsIn(named);
@@ -55,15 +55,15 @@ export function inferLogout(
   const isKey = generations !== undefined || isPinned(absoluteExpiresAtMs);
   const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);
   const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
-  if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
-  const lastSyncMs = witness.contactWith(holder.writer);
+  if (Math.max(beganMs, lastCommonSyncMs) >= forgottenMs) return "lives";
+  const lastSyncMs = witness.lastSyncWith(holder.writer);
   // The witness met the holder recently, so it still has every tombstone that the holder may have
   // missed (tombstone-holds.ts).
   if (lastSyncMs > nowMs - goneAfterMs) return "lives";
   // The witness may have dropped the session as expired, because it was full or its clock jumped.
-  if (witness.doubts & (WARNING_FLAGS.dropped | WARNING_FLAGS.leap)) return "unproven";
+  if (witness.warningFlags & (WARNING_FLAGS.dropped | WARNING_FLAGS.leap)) return "unproven";
 
-  const endStamp = newest && named.get(GENERATION + newest.createdHlc)?.stamp;
+  const endStamp = newest && named.get(GENERATION_FIELD_PREFIX + newest.createdHlc)?.stamp;
   const stamp = endStamp ?? idleStamp;
   const stampedAtMs = Math.max(beganMs, hlcToMillis(stamp.hlc));
   // The holder may have renewed the session during a network partition, while it expired on the
@@ -72,11 +72,11 @@ export function inferLogout(
   if (wasUsedInPartition && stampedAtMs + idleMs < nowMs) return "unproven";
 
   const isKnown = (writer: WriterId): boolean =>
-    writer === witness.writer || witness.contactWith(writer) > 0;
-  const writer = processOf({ named }, stamp.writer, isKnown);
+    writer === witness.writer || witness.lastSyncWith(writer) > 0;
+  const writer = baseWriterIdOf({ named }, stamp.writer, isKnown);
   if (writer === witness.writer) return "ended";
   // A session that is older than the cluster came from a backup or from an earlier version.
-  const inheritedMs = sharedMs > 0 ? Math.min(witness.beganAtMs, holder.beganAtMs) : 0;
-  const hadUntilMs = Math.max(witness.contactWith(writer), inheritedMs);
+  const inheritedMs = lastCommonSyncMs > 0 ? Math.min(witness.beganAtMs, holder.beganAtMs) : 0;
+  const hadUntilMs = Math.max(witness.lastSyncWith(writer), inheritedMs);
   return stampedAtMs < hadUntilMs ? "ended" : "unproven";
 }

@@ -35,7 +35,7 @@ export class Backups {
   /** The sessions and tombstones of one partition. */
   recordsOf(partition: number): StoredRecord[] {
     const { table } = this.#sessions;
-    return table.elementsOf(partition).flatMap(({ session }) => {
+    return table.syncEntriesOf(partition).flatMap(({ session }) => {
       const item = table.toItem(session);
       return item ? { session, bytes: encodeRecord(item, this.#context.config.digestKey) } : [];
     });

@@ -16,13 +16,13 @@ import type { Change } from "./disk-queue.js";
 import { openRecord, packRecord, type RecordKey, scramble } from "./stored-records.js";
 
 /** A whole record, or its removal. */
-export interface WholeWrite {
+export interface RecordWrite {
   readonly name: SessionId;
   readonly record: Uint8Array | undefined;
 }
 
 /** A write to one record: its full content, or the changes since its last write. */
-export type Write = WholeWrite | { readonly name: SessionId; readonly changes: readonly Change[] };
+export type Write = RecordWrite | { readonly name: SessionId; readonly changes: readonly Change[] };
 
 /** What a journal contains. */
 export interface JournalContent {
@@ -49,12 +49,12 @@ export function encodeEntry(writes: readonly Write[], at: Bytes, key: RecordKey)
   const view = new DataView(entry.buffer);
   entry[0] = entry[entry.length - 1] = MARK;
   view.setUint32(1, record.length);
-  view.setUint32(5, checkOf(at, record.length, key));
+  view.setUint32(5, headerChecksum(at, record.length, key));
   entry.set(record, HEAD_BYTES);
   return entry;
 }
 
-function checkOf(at: Bytes, length: Bytes, key: RecordKey): number {
+function headerChecksum(at: Bytes, length: Bytes, key: RecordKey): number {
   return scramble(scramble(at ^ key[0]) ^ length ^ key[1]) >>> 0;
 }
 
@@ -109,7 +109,9 @@ function endOfEntry(file: Uint8Array, at: Bytes, key: RecordKey): Bytes | undefi
   if (file[at] !== MARK || at + HEAD_BYTES > file.length) return undefined;
   const head = new DataView(file.buffer, file.byteOffset + at, HEAD_BYTES);
   const length = head.getUint32(1);
-  return head.getUint32(5) === checkOf(at, length, key) ? at + HEAD_BYTES + length + 1 : undefined;
+  return head.getUint32(5) === headerChecksum(at, length, key)
+    ? at + HEAD_BYTES + length + 1
+    : undefined;
 }
 
 function readEntry(file: Uint8Array, at: Bytes, end: Bytes, key: RecordKey): Write[] | undefined {

@@ -13,7 +13,7 @@ import { replaced } from "../session/life/named-fields.js";
 import { Session } from "../session/table/session.js";
 import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/life/version-vector.js";
 import type { Change } from "./disk-queue.js";
-import { readJournal, type WholeWrite } from "./journal-format.js";
+import { readJournal, type RecordWrite } from "./journal-format.js";
 import { batchOf } from "./journal.js";
 import {
   decodeMembers,
@@ -36,7 +36,7 @@ export class JournalReplay {
   damagedCount: number;
   readonly #key: RecordKey;
   readonly #digester: SessionDigester;
-  readonly #histories = new Map<SessionId, { whole?: WholeWrite; readonly changes: Change[] }>();
+  readonly #histories = new Map<SessionId, { whole?: RecordWrite; readonly changes: Change[] }>();
 
   constructor(file: Uint8Array, key: RecordKey) {
     const { writes, length, isTorn, damagedCount } = readJournal(file, key);
@@ -62,7 +62,7 @@ export class JournalReplay {
   }
 
   /** The records that replace stored ones. A stored record that cannot be read is left as it is. */
-  *records(read: ReadRecord): Iterable<WholeWrite> {
+  *records(read: ReadRecord): Iterable<RecordWrite> {
     const key = this.#key;
     for (const [name, { whole, changes }] of this.#histories) {
       const record = whole ? whole.record : read(name);

@@ -49,7 +49,7 @@ interface CommittedExpiry {
 }
 
 /** The change that a renewal makes to a key's exact expiry time. */
-export interface RenewedEnd {
+export interface RenewedExpiry {
   readonly idleMs: Millis;
   readonly fromMs: Millis;
   readonly toMs: Millis;
@@ -61,7 +61,7 @@ export interface RenewedEnd {
 export interface Renewal {
   readonly usedAtMs: Millis;
   /** The new exact expiry. Undefined if the renewal only updates the time of last use. */
-  readonly end: RenewedEnd | undefined;
+  readonly end: RenewedExpiry | undefined;
 }
 
 /** Whether the expiry or idle time has changed since the renewal, and that change wins over it. */

@@ -19,7 +19,7 @@ const MEMBER_PERIOD_MS = 1_000;
  * The retry delay for an address at which this node reached itself. It is still retried, because
  * one address can lead to several nodes.
  */
-const OWN_DELAY_MS = 60_000;
+const SELF_REDIAL_DELAY_MS = 60_000;
 
 /** The maximum number of pending dials tracked per address. Transports time out within seconds. */
 const OPEN_DIALS_MAX = 32;
@@ -33,7 +33,7 @@ export interface SeedStatus {
   readonly isEmpty: boolean;
 }
 
-interface Attempt {
+interface DialTarget {
   /**
    * Seeds are dialled until they are removed. Other addresses are dialled while a member has them.
    */
@@ -59,18 +59,18 @@ interface Attempt {
 
 export class Dialer {
   readonly #context: Context;
-  readonly #attempts = new Map<string, Attempt>();
+  readonly #targets = new Map<string, DialTarget>();
   /** The latest `membersMax` addresses that have stopped being seeds. */
-  readonly #dropped = new Map<string, true>();
+  readonly #formerSeeds = new Map<string, true>();
 
   constructor(context: Context) {
     this.#context = context;
-    for (const seed of context.config.seeds) this.#attempts.set(seed, newAttempt(true));
+    for (const seed of context.config.seeds) this.#targets.set(seed, newDialTarget(true));
   }
 
   /** Whether a seed has never answered. It may be a member that is down. */
   hasSilentSeed(roster: Roster): boolean {
-    for (const [address, attempt] of this.#attempts) {
+    for (const [address, attempt] of this.#targets) {
       if (isUnansweredSeed(attempt) && !roster.hasAddress(address)) return true;
     }
     return false;
@@ -78,22 +78,22 @@ export class Dialer {
 
   /** Whether a seed has neither answered nor turned out to be empty. */
   get maySeedAnswer(): boolean {
-    return [...this.#attempts.values()].some((each) => isUnansweredSeed(each) && !each.isEmpty);
+    return [...this.#targets.values()].some((each) => isUnansweredSeed(each) && !each.isEmpty);
   }
 
   seeds(): SeedStatus[] {
-    return [...this.#attempts]
+    return [...this.#targets]
       .filter(([, { isSeed, isOwn }]) => isSeed && !isOwn)
       .map(([address, { node, isEmpty }]) => ({ address, node, isEmpty }));
   }
 
   isEmpty(address: string): boolean {
-    return this.#attempts.get(address)?.isEmpty === true;
+    return this.#targets.get(address)?.isEmpty === true;
   }
 
   /** Whether a node may run at this address behind a network partition. */
   isSilent(address: string): boolean {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     return attempt?.isSilent === true && !attempt.isGivenUp;
   }
 
@@ -102,17 +102,17 @@ export class Dialer {
    * again.
    */
   giveUp(address: string): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (attempt) attempt.isGivenUp = true;
   }
 
   isSeed(address: string): boolean {
-    return this.#attempts.get(address)?.isSeed === true;
+    return this.#targets.get(address)?.isSeed === true;
   }
 
   isUnlisted(address: string): boolean {
     const { seeds, areMembersListed } = this.#context.config;
-    if (areMembersListed !== true && !this.#dropped.has(address)) return false;
+    if (areMembersListed !== true && !this.#formerSeeds.has(address)) return false;
     // A configured host name is replaced by its resolved addresses, but still counts as listed.
     return !this.isSeed(address) && !seeds.includes(address);
   }
@@ -120,30 +120,30 @@ export class Dialer {
   /** Replaces the seeds, and returns the removed ones. */
   setSeeds(seeds: readonly string[]): string[] {
     const removed: string[] = [];
-    for (const [address, attempt] of this.#attempts) {
+    for (const [address, attempt] of this.#targets) {
       if (!attempt.isSeed || seeds.includes(address)) continue;
       attempt.isSeed = false;
       removed.push(address);
-      setNewest(this.#dropped, address, true, this.#context.limits.membersMax);
+      setNewest(this.#formerSeeds, address, true, this.#context.limits.membersMax);
     }
     for (const seed of seeds) {
-      const attempt = this.#attempts.get(seed);
+      const attempt = this.#targets.get(seed);
       if (attempt) attempt.isSeed = true;
-      else this.#attempts.set(seed, newAttempt(true));
+      else this.#targets.set(seed, newDialTarget(true));
     }
     return removed;
   }
 
   tick(roster: Roster, isReached: (node: NodeId) => boolean): void {
-    const wanted = roster.wantedAddresses();
+    const wanted = roster.addressesToDial();
     for (const [address, node] of wanted) {
-      const attempt = this.#attempts.get(address) ?? newAttempt(false);
+      const attempt = this.#targets.get(address) ?? newDialTarget(false);
       attempt.node = node;
-      this.#attempts.set(address, attempt);
+      this.#targets.set(address, attempt);
     }
-    for (const [address, attempt] of this.#attempts) {
+    for (const [address, attempt] of this.#targets) {
       if (!attempt.isSeed && !wanted.has(address)) {
-        this.#attempts.delete(address);
+        this.#targets.delete(address);
         continue;
       }
       if (attempt.node !== undefined && isReached(attempt.node)) {
@@ -166,7 +166,7 @@ export class Dialer {
    * Call when a dial opens or fails. Returns its member, and the oldest pending dial's start time.
    */
   ended(address: string): { node: NodeId; begunAtMs: Millis } | undefined {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     const begunAtMs = attempt?.begunAtMs.shift();
     if (attempt?.node === undefined || begunAtMs === undefined) return undefined;
     return { node: attempt.node, begunAtMs };
@@ -174,13 +174,13 @@ export class Dialer {
 
   /** The link that was dialled is open. */
   opened(address: string): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (attempt) attempt.isDialing = attempt.isSilent = false;
   }
 
   /** A member answered at this address. */
   answered(address: string, node: NodeId): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (!attempt) return;
     attempt.node = node;
     attempt.delayMs = FIRST_DELAY_MS;
@@ -188,7 +188,7 @@ export class Dialer {
 
   /** The attempt failed, or its link was refused. */
   failed(address: string, reason?: "empty" | "silent"): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (!attempt) return;
     attempt.isDialing = false;
     attempt.isEmpty = reason === "empty";
@@ -197,7 +197,7 @@ export class Dialer {
 
   /** Records a refusal, and delays the next dial by `redialDelayMsMax`. */
   refused(address: string): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (!attempt) return;
     attempt.isDialing = false;
     attempt.delayMs = this.#context.limits.redialDelayMsMax;
@@ -206,7 +206,7 @@ export class Dialer {
 
   /** Call when a link is lost. Makes the next dial due at once, and resets the backoff. */
   lost(address: string): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (!attempt) return;
     attempt.isEmpty = false;
     attempt.delayMs = FIRST_DELAY_MS;
@@ -215,19 +215,19 @@ export class Dialer {
 
   /** Records that an unlisted address now belongs to a different process, which stops its dials. */
   answeredByOtherProcess(address: string, roster: Roster): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (attempt) attempt.displaced = roster.processAt(address);
   }
 
   /** Records that dialling this address reached this node itself. */
   answeredBySelf(address: string): void {
-    const attempt = this.#attempts.get(address);
+    const attempt = this.#targets.get(address);
     if (!attempt) return;
     attempt.isOwn = true;
-    attempt.nextAtMs = this.#context.elapsedMs() + OWN_DELAY_MS;
+    attempt.nextAtMs = this.#context.elapsedMs() + SELF_REDIAL_DELAY_MS;
   }
 
-  #dialWhenDue(address: string, attempt: Attempt, roster: Roster): void {
+  #dialWhenDue(address: string, attempt: DialTarget, roster: Roster): void {
     const nowMs = this.#context.elapsedMs();
     const isMember = attempt.node !== undefined;
     // Redial a member even while a dial is pending: that dial can hang until after the member is
@@ -250,11 +250,11 @@ export class Dialer {
   }
 }
 
-function isUnansweredSeed({ isSeed, isOwn, isGivenUp, node }: Attempt): boolean {
+function isUnansweredSeed({ isSeed, isOwn, isGivenUp, node }: DialTarget): boolean {
   return isSeed && !isOwn && !isGivenUp && node === undefined;
 }
 
-function newAttempt(isSeed: boolean): Attempt {
+function newDialTarget(isSeed: boolean): DialTarget {
   return {
     isSeed,
     node: undefined,

@@ -51,7 +51,7 @@ describe("dissemination", () => {
         state: "alive",
         draining: false,
       } as const;
-      const member = this.roster.meet({ ...info, writer: 1 as WriterId, address: "" });
+      const member = this.roster.onHello({ ...info, writer: 1 as WriterId, address: "" });
       if (member) member.link = link as LinkId;
     }
 
@@ -68,7 +68,7 @@ describe("dissemination", () => {
   }
 
   const greet = (from: Node, sums: readonly number[] | undefined): MemberInfo[] => {
-    from.dissemination.greet(1 as LinkId, { node: "to" as NodeId, outdated: [], sums });
+    from.dissemination.onPeerJoined(1 as LinkId, { node: "to" as NodeId, outdated: [], sums });
     return from.sentBy(1);
   };
 
@@ -90,7 +90,7 @@ describe("dissemination", () => {
     const infos = fc.sample(FACT, { numRuns: 50, seed: 1 });
     const from = new Node("from", infos);
     from.sent.length = 0;
-    from.dissemination.greet(1 as LinkId, {
+    from.dissemination.onPeerJoined(1 as LinkId, {
       node: "to" as NodeId,
       outdated: [],
       sums: from.roster.sums(),
@@ -113,7 +113,11 @@ describe("dissemination", () => {
     node.sent.length = 0;
     node.hear([{ ...node.roster.self, node: "elsewhere" as NodeId }]);
     node.link("to", 1);
-    node.dissemination.greet(1 as LinkId, { node: "to" as NodeId, outdated: [], sums: undefined });
+    node.dissemination.onPeerJoined(1 as LinkId, {
+      node: "to" as NodeId,
+      outdated: [],
+      sums: undefined,
+    });
     expect(node.sentBy(2).map((info) => info.node)).toEqual(["to"]);
     node.dissemination.tick();
     expect(node.sentBy(2).map((info) => info.node)).toEqual(["elsewhere"]);

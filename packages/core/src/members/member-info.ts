@@ -26,7 +26,7 @@ export const isExpected = ({ state }: MemberInfo): boolean => state !== "left" &
 /** Whether a member is known only from a disk. It has incarnation 0, so any live report wins. */
 export const isKnownOnlyFromDisk = ({ incarnation }: MemberInfo): boolean => incarnation === 0;
 
-export function isSame(a: MemberInfo, b: MemberInfo): boolean {
+export function isSameMemberInfo(a: MemberInfo, b: MemberInfo): boolean {
   if (a.incarnation !== b.incarnation || a.state !== b.state) return false;
   return a.draining === b.draining && a.writer === b.writer && a.address === b.address;
 }

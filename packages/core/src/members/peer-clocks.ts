@@ -10,19 +10,19 @@ import type { Millis, NodeId } from "../ids.js";
  */
 export class ClockReadings {
   /** Readings that arrive within this time were queued together, and count as one heartbeat. */
-  readonly #beatMs: Millis;
+  readonly #sameHeartbeatMs: Millis;
   #beatAtMs: Millis = Number.NEGATIVE_INFINITY;
   #wallMs: Millis = Number.NEGATIVE_INFINITY;
   #leadMs: Millis = Number.NEGATIVE_INFINITY;
   #formerLeadMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(heartbeatIntervalMs: Millis) {
-    this.#beatMs = heartbeatIntervalMs / 2;
+    this.#sameHeartbeatMs = heartbeatIntervalMs / 2;
   }
 
   /** Adds the time that the peer reported. Returns the new estimate. */
   add(wallMs: Millis, nowMs: Millis): Millis {
-    if (nowMs - this.#beatAtMs >= this.#beatMs) {
+    if (nowMs - this.#beatAtMs >= this.#sameHeartbeatMs) {
       this.#beatAtMs = nowMs;
       this.#formerLeadMs = this.#leadMs;
     }
@@ -65,7 +65,7 @@ export class PeerClocks {
    */
   put(peer: NodeId, leadMs: Millis | undefined, bootstrappedFirst: boolean): void {
     const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
-    this.#place(peer, leadMs);
+    this.#updateSortedLeads(peer, leadMs);
     assert(this.#sortedMs.length === this.#leadMs.size, "the sorted clocks differ from the peers'");
     if (isOther || this.#bootstrappedEarlier.has(peer) !== bootstrappedFirst) {
       if (bootstrappedFirst) this.#bootstrappedEarlier.add(peer);
@@ -97,7 +97,7 @@ export class PeerClocks {
     return tieBreaker === this.#self ? undefined : tieBreaker;
   }
 
-  #place(peer: NodeId, leadMs: Millis | undefined): void {
+  #updateSortedLeads(peer: NodeId, leadMs: Millis | undefined): void {
     const beforeMs = this.#leadMs.get(peer);
     if (beforeMs === leadMs) return;
     if (beforeMs !== undefined) this.#sortedMs.splice(this.#countBelow(beforeMs), 1);

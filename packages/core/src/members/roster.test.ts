@@ -57,8 +57,8 @@ describe("the roster", () => {
 
   test("P12: outbids a hello at the highest possible incarnation with a valid one", () => {
     const roster = createRoster();
-    roster.meet(info({ incarnation: Number.MAX_SAFE_INTEGER }));
-    const next = roster.meet(info({ writer: 9 as WriterId }));
+    roster.onHello(info({ incarnation: Number.MAX_SAFE_INTEGER }));
+    const next = roster.onHello(info({ writer: 9 as WriterId }));
     expect(next?.info.writer).toBe(9);
     expect(next?.info.incarnation).toBeLessThanOrEqual(Number.MAX_SAFE_INTEGER);
   });
@@ -80,7 +80,7 @@ describe("the roster", () => {
   test("P9: stops waiting for a linked process once another answers at its address", () => {
     const roster = createRoster();
     const meet = (node: string, lastHelloAtMs: number): Member => {
-      const member = roster.meet(info({ node: node as NodeId, address: "shop:7946" }));
+      const member = roster.onHello(info({ node: node as NodeId, address: "shop:7946" }));
       if (!member) throw new Error("no room");
       roster.link(member, lastHelloAtMs as LinkId);
       return Object.assign(member, { lastHelloAtMs });
@@ -99,7 +99,7 @@ describe("the roster", () => {
     const address = "shop:7946";
     const former = info({ node: "former" as NodeId, address });
     roster.remember([former]);
-    const latter = roster.meet(info({ node: "latter" as NodeId, address }));
+    const latter = roster.onHello(info({ node: "latter" as NodeId, address }));
     if (!latter) throw new Error("no room");
     roster.link(latter, 1 as LinkId);
     roster.hear(former);
@@ -108,8 +108,8 @@ describe("the roster", () => {
 
   test("P7: a process that leaves is not held back by what others expect it to say", () => {
     const roster = createRoster();
-    roster.meet(info({ state: "left", writer: 9 as WriterId, incarnation: 4 }));
-    roster.meet(info({ incarnation: 1 }));
+    roster.onHello(info({ state: "left", writer: 9 as WriterId, incarnation: 4 }));
+    roster.onHello(info({ incarnation: 1 }));
     roster.hear(info({ incarnation: 2, draining: true }));
     const known = roster.get("other" as NodeId);
     expect(known?.info).toEqual(info({ incarnation: 5, draining: true }));
@@ -120,7 +120,7 @@ describe("the roster", () => {
   test("keeps the member at an address when an earlier member there is forgotten", () => {
     const roster = createRoster();
     const at = (node: string): MemberInfo => info({ node: node as NodeId, address: "shop:7946" });
-    const [former, latter] = [roster.meet(at("former")), roster.meet(at("latter"))];
+    const [former, latter] = [roster.onHello(at("former")), roster.onHello(at("latter"))];
     if (!former || !latter) throw new Error("no room");
     roster.link(latter, 1 as LinkId);
     roster.forget("former" as NodeId);
@@ -154,7 +154,7 @@ describe("hearsay", () => {
         const known = memberInfoOf("n");
         const hear = (order: readonly (typeof infos)[number][]): MemberInfo | undefined => {
           const { roster } = rosterOf();
-          roster.meet(known);
+          roster.onHello(known);
           for (const each of order) roster.hear({ ...known, ...each });
           return roster.get(known.node)?.info;
         };
@@ -182,7 +182,7 @@ describe("hearsay", () => {
 
   test("is forwarded once, except for the local verdict `gone`", () => {
     const { roster } = rosterOf();
-    const member = roster.meet(memberInfoOf("n"));
+    const member = roster.onHello(memberInfoOf("n"));
     expect(roster.gossipQueue.take().infos).toHaveLength(1);
     expect(roster.gossipQueue.take().infos).toEqual([]);
     if (member) roster.setState(member, "gone", "test");
@@ -231,8 +231,8 @@ describe("refutation", () => {
 describe("processes that come back", () => {
   test("a new process's hello is accepted regardless of its predecessor's incarnation", () => {
     const { roster } = rosterOf();
-    roster.meet(memberInfoOf("n", { incarnation: 7 }));
-    const again = roster.meet(memberInfoOf("n", { incarnation: 1, writer: 2 as WriterId }));
+    roster.onHello(memberInfoOf("n", { incarnation: 7 }));
+    const again = roster.onHello(memberInfoOf("n", { incarnation: 1, writer: 2 as WriterId }));
     expect(again?.info).toMatchObject({ incarnation: 8, state: "alive", writer: 2 });
   });
 
@@ -240,10 +240,10 @@ describe("processes that come back", () => {
     const [greeter, other] = [rosterOf().roster, rosterOf().roster];
     const left = memberInfoOf("n", { incarnation: 4, state: "left", draining: true });
     for (const roster of [greeter, other]) {
-      roster.meet(memberInfoOf("n"));
+      roster.onHello(memberInfoOf("n"));
       roster.hear(left);
     }
-    greeter.meet(memberInfoOf("n", { writer: 2 as WriterId }));
+    greeter.onHello(memberInfoOf("n", { writer: 2 as WriterId }));
     greeter.hear(left);
     for (const info of greeter.gossipQueue.take().infos) other.hear(info);
     for (const roster of [greeter, other]) {
@@ -254,27 +254,27 @@ describe("processes that come back", () => {
 
   test("a node that answers at the address of an unreachable member replaces it", () => {
     const { roster } = rosterOf();
-    const old = roster.meet(memberInfoOf("old", { address: "h:1" }));
+    const old = roster.onHello(memberInfoOf("old", { address: "h:1" }));
     if (old) roster.setState(old, "suspect", "test");
-    roster.meet(memberInfoOf("new", { address: "h:1" }));
+    roster.onHello(memberInfoOf("new", { address: "h:1" }));
     expect(old?.info.state).toBe("gone");
-    expect([...roster.wantedAddresses().values()]).toEqual(["new"]);
+    expect([...roster.addressesToDial().values()]).toEqual(["new"]);
   });
 });
 
 test("a full roster evicts members that are gone, and otherwise refuses a new member", () => {
   const { roster } = rosterOf({ membersMax: 2 });
-  roster.meet(memberInfoOf("a"));
-  const b = roster.meet(memberInfoOf("b"));
-  expect(roster.meet(memberInfoOf("c"))).toBeUndefined();
+  roster.onHello(memberInfoOf("a"));
+  const b = roster.onHello(memberInfoOf("b"));
+  expect(roster.onHello(memberInfoOf("c"))).toBeUndefined();
   if (b) roster.setState(b, "left", "test");
-  expect(roster.meet(memberInfoOf("c"))).toBeDefined();
+  expect(roster.onHello(memberInfoOf("c"))).toBeDefined();
   expect([...roster.members()].map(({ info: { node } }) => node)).toEqual(["a", "c"]);
 });
 
 test("P9: hearsay does not restore a node that another one has replaced", () => {
   const { roster } = rosterOf();
-  const linked = roster.meet(memberInfoOf("new", { address: "h:1" }));
+  const linked = roster.onHello(memberInfoOf("new", { address: "h:1" }));
   if (linked) linked.link = 1 as never;
   roster.hear(memberInfoOf("old", { address: "h:1" }));
   roster.hear(memberInfoOf("former self", { address: "self:1" }));
@@ -284,6 +284,6 @@ test("P9: hearsay does not restore a node that another one has replaced", () => 
 test("a node that says hello replaces a member known at its address only by hearsay", () => {
   const { roster } = rosterOf();
   roster.hear(memberInfoOf("old", { address: "h:1" }));
-  roster.meet(memberInfoOf("new", { address: "h:1" }));
+  roster.onHello(memberInfoOf("new", { address: "h:1" }));
   expect(roster.get("old" as NodeId)?.info.state).toBe("gone");
 });

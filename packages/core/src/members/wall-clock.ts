@@ -21,7 +21,7 @@ export class WallClock {
   #leadMs: Millis;
   #hasJumped = false;
   #largeJump: { readonly atMs: Millis; readonly formerLeadMs: Millis } | undefined;
-  #start: { readonly atMs: Millis; readonly wallMs: Millis } | undefined;
+  #unconfirmedStart: { readonly atMs: Millis; readonly wallMs: Millis } | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -30,7 +30,7 @@ export class WallClock {
 
   /** Whether the wall clock has jumped since the last tick, as when a suspended machine resumes. */
   get hasJumped(): boolean {
-    this.#observe();
+    this.#detectJump();
     return this.#hasJumped;
   }
 
@@ -38,13 +38,13 @@ export class WallClock {
    * Whether the wall clock has jumped by more than `clockMarginMs`, and is not trusted again yet.
    */
   get hasUnconfirmedJump(): boolean {
-    this.#observe();
+    this.#detectJump();
     return this.#largeJump !== undefined;
   }
 
   /** Whether the clock is unconfirmed, after a large jump or a start with a disk. */
   get isUnconfirmed(): boolean {
-    return this.hasUnconfirmedJump || this.#start !== undefined;
+    return this.hasUnconfirmedJump || this.#unconfirmedStart !== undefined;
   }
 
   /**
@@ -52,27 +52,27 @@ export class WallClock {
    * 0. The expiry sweep keeps the sessions that were created before this time.
    */
   get keptBeforeMs(): Millis {
-    return this.#start?.wallMs ?? 0;
+    return this.#unconfirmedStart?.wallMs ?? 0;
   }
 
   /** The time that the clock would show without its jump. Undefined unless `hasUnconfirmedJump`. */
-  get formerMs(): Millis | undefined {
-    this.#observe();
+  get timeWithoutJumpMs(): Millis | undefined {
+    this.#detectJump();
     return this.#largeJump && Math.floor(this.#context.elapsedMs() + this.#largeJump.formerLeadMs);
   }
 
   /** The earlier of `timeMs` and the time without an unconfirmed clock jump. */
   earliest(timeMs: Millis): Millis {
-    return Math.min(timeMs, this.formerMs ?? timeMs);
+    return Math.min(timeMs, this.timeWithoutJumpMs ?? timeMs);
   }
 
   /** The later of `timeMs` and the time without an unconfirmed clock jump. */
   latest(timeMs: Millis): Millis {
-    return Math.max(timeMs, this.formerMs ?? timeMs);
+    return Math.max(timeMs, this.timeWithoutJumpMs ?? timeMs);
   }
 
   startedWithDisk(): void {
-    this.#start = { atMs: this.#context.elapsedMs(), wallMs: this.#context.wallMs() };
+    this.#unconfirmedStart = { atMs: this.#context.elapsedMs(), wallMs: this.#context.wallMs() };
   }
 
   /**
@@ -85,7 +85,7 @@ export class WallClock {
     this.#confirmIf((atMs) => sinceMs <= atMs);
   }
 
-  ticked(): void {
+  afterTick(): void {
     const { elapsedMs, limits } = this.#context;
     this.#hasJumped = false;
     this.#confirmIf((atMs) => elapsedMs() - atMs >= limits.goneAfterMs);
@@ -93,10 +93,11 @@ export class WallClock {
 
   #confirmIf(isOver: (atMs: Millis) => boolean): void {
     if (this.#largeJump && isOver(this.#largeJump.atMs)) this.#largeJump = undefined;
-    if (this.#start && isOver(this.#start.atMs)) this.#start = undefined;
+    if (this.#unconfirmedStart && isOver(this.#unconfirmedStart.atMs))
+      this.#unconfirmedStart = undefined;
   }
 
-  #observe(): void {
+  #detectJump(): void {
     const { clockMarginMs, suspectFloorMs } = this.#context.limits;
     const atMs = this.#context.elapsedMs();
     const leadMs = this.#context.wallMs() - atMs;

@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../config.js";
 import type { NodeId } from "../ids.js";
 import { memberInfoOf, TestNode } from "../model/node.suite.js";
-import { type Evidence, existenceOf } from "./pulls.js";
+import { type ExistenceEvidence, existenceOf } from "./pulls.js";
 import { sessionId } from "../session/model/table.suite.js";
 import { answer, arrive, copyAt, S, trio } from "../model/trio.suite.js";
 
 const DOWN = "down" as NodeId;
-const evidence = (known: Partial<Evidence>): Evidence => ({
+const evidence = (known: Partial<ExistenceEvidence>): ExistenceEvidence => ({
   copy: undefined,
   missing: [DOWN],
   bornAtMs: undefined,

@@ -20,7 +20,7 @@ export interface FillingStatus {
 /**
  * The share of the reported progress for the first peer's round. Further peers make up the rest.
  */
-const JOIN_SHARE = 0.9;
+const FIRST_ROUND_SHARE = 0.9;
 
 /** The bootstrap accepts any anti-entropy round on the current link, whenever it began. */
 const ANY_TIME: Millis = Number.NEGATIVE_INFINITY;
@@ -42,7 +42,7 @@ export class Bootstrap {
    * When the bootstrap last made progress. In `awakeMs`, so a stall does not use up `joinGraceMs`.
    */
   #progressAtMs: Millis = 0;
-  #filledAtMs: Millis | undefined;
+  #bootstrappedAtMs: Millis | undefined;
 
   constructor(
     context: Context,
@@ -58,32 +58,32 @@ export class Bootstrap {
 
   /** The time since the bootstrap ended, at least 1 ms. It is 0 during the bootstrap. */
   get filledForMs(): Millis {
-    if (this.#filledAtMs === undefined) return 0;
-    return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#filledAtMs));
+    if (this.#bootstrappedAtMs === undefined) return 0;
+    return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#bootstrappedAtMs));
   }
 
   get status(): FillingStatus {
-    if (this.#filledAtMs !== undefined) return { isFilled: true, share: 1, graceLeftMs: 0 };
-    return { isFilled: false, share: this.#share(), graceLeftMs: this.#graceLeftMs };
+    if (this.#bootstrappedAtMs !== undefined) return { isFilled: true, share: 1, graceLeftMs: 0 };
+    return { isFilled: false, share: this.#progress(), graceLeftMs: this.#graceLeftMs };
   }
 
   /** Restarts the `joinGraceMs` timeout. Call it when sessions arrive or a round completes. */
-  progressed(): void {
+  noteProgress(): void {
     this.#progressAtMs = this.#membership.stalls.awakeMs;
   }
 
   review(): void {
-    if (this.#filledAtMs !== undefined) return;
-    if (this.#graceLeftMs > 0 && !this.#auditAll()) return;
-    this.#filledAtMs = this.#context.elapsedMs();
+    if (this.#bootstrappedAtMs !== undefined) return;
+    if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;
+    this.#bootstrappedAtMs = this.#context.elapsedMs();
     this.#pushReceiver.sendHeartbeats({ isFilled: true });
     this.#antiEntropy.filled();
   }
 
   /** Requests a round with each bootstrapped peer that needs one. Returns whether all are done. */
-  #auditAll(): boolean {
+  #syncWithAllPeers(): boolean {
     if (this.#membership.view.mayLinkMore) return false;
-    const isDone = this.#filledPeers().map((peer) =>
+    const isDone = this.#bootstrappedPeers().map((peer) =>
       this.#antiEntropy.require(peer, ANY_TIME, "theirs"),
     );
     return isDone.every(Boolean);
@@ -94,18 +94,18 @@ export class Bootstrap {
     return Math.max(0, (this.#context.config.joinGraceMs ?? JOIN_GRACE_MS) - idleMs);
   }
 
-  #filledPeers(): NodeId[] {
+  #bootstrappedPeers(): NodeId[] {
     const filled = this.#membership.roster.trusted().filter(({ isFilled }) => isFilled);
     return filled.map(({ info }) => info.node);
   }
 
-  #share(): number {
-    const peers = this.#filledPeers();
+  #progress(): number {
+    const peers = this.#bootstrappedPeers();
     const { syncProofs } = this.#antiEntropy;
     const audited = peers.filter((peer) =>
       syncProofs.isCompleteSince(peer, ANY_TIME, "theirs"),
     ).length;
-    if (audited === 0) return (this.#antiEntropy.joinShare ?? 0) * JOIN_SHARE;
-    return JOIN_SHARE + (1 - JOIN_SHARE) * (audited / peers.length);
+    if (audited === 0) return (this.#antiEntropy.bootstrapProgress ?? 0) * FIRST_ROUND_SHARE;
+    return FIRST_ROUND_SHARE + (1 - FIRST_ROUND_SHARE) * (audited / peers.length);
   }
 }

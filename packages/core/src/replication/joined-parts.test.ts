@@ -5,7 +5,7 @@ import type { StateItem } from "../messages.js";
 import { TestNode } from "../model/node.suite.js";
 import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
-import { UNSOLICITED } from "./replicated-sessions.js";
+import { NO_REPLY_REQUEST } from "./replicated-sessions.js";
 
 const S = sessionId(1);
 const cartIn = (value: Record<string, unknown>) => value["cart"] as Record<string, number>[];
@@ -33,7 +33,11 @@ function sendParts(from: TableNode, to: TestNode, heartbeatAt?: number): void {
   const parts = from.table.toParts(S, 1);
   for (const [i, part] of parts.entries()) {
     if (i === heartbeatAt) to.hear("b", { type: "heartbeat", wallMs: to.nowMs, haveSeq: 0 });
-    to.hear("b", { type: "sync", request: i < parts.length - 1 ? UNSOLICITED : 1, items: [part] });
+    to.hear("b", {
+      type: "sync",
+      request: i < parts.length - 1 ? NO_REPLY_REQUEST : 1,
+      items: [part],
+    });
   }
 }
 

@@ -27,7 +27,7 @@ function bench() {
 test("M2: a node follows a clock within the margin, and none that is further ahead", () => {
   const { sessions, node } = bench();
   const edgeMs = START_MS + node.limits.clockMarginMs;
-  for (const ms of [edgeMs, edgeMs + 1, START_MS]) sessions.sawClock(hlcFromMillis(ms));
+  for (const ms of [edgeMs, edgeMs + 1, START_MS]) sessions.observeHlc(hlcFromMillis(ms));
   expect(sessions.hlc).toBe(hlcFromMillis(edgeMs));
 });
 
@@ -47,7 +47,7 @@ describe("an update from a peer", () => {
     const { item } = birth();
     node.nowMs += 40;
     expect([take(item), take(item)]).toEqual(["ok", "ok"]);
-    const digest = node.table.elementOf(S)?.digest;
+    const digest = node.table.syncEntryOf(S)?.digest;
     const lag = { session: S, digest, origin: PEER, path: "push", lagMs: 40 };
     expect(events).toEqual([{ type: "session-integrated", ...lag }]);
     expect(sessions.hlc).toBe(item.commit?.hlc);

@@ -127,7 +127,7 @@ export function isWhole(item: Item): item is WholeItem {
 export function readItem(value: unknown): Item | undefined {
   const w = readArray(value, "item");
   const id = readSession(w[0]);
-  if (w[1] === ITEM_CODES.unreadable) return readPassedOn(id, w);
+  if (w[1] === ITEM_CODES.unreadable) return readForwardedItem(id, w);
   try {
     return readableItem(id, w);
   } catch (error) {
@@ -139,7 +139,7 @@ export function readItem(value: unknown): Item | undefined {
 }
 
 /** An item that another node could not read. This one may be able to. */
-function readPassedOn(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
+function readForwardedItem(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
   const packed = readBytes(inner).slice();
   const unreadable: UnreadableItem = {
     kind: "unreadable",
@@ -234,17 +234,19 @@ function readNamedFields(value: unknown): ReadonlyMap<string, NamedField> {
     const join = JOINS[JOINS.indexOf(w[1] as Join)];
     if (!join) throw new Malformed("an unknown field has an unknown join");
     const name = readText(w[0], "field name");
-    fields.set(name, { join, value: withOwnBytes(w[2]), stamp: readStamp(w[3], w[4]) });
+    fields.set(name, { join, value: withCopiedBytes(w[2]), stamp: readStamp(w[3], w[4]) });
   }
   return fields;
 }
 
 /** Replaces views of the frame in a decoded value with copies. */
-function withOwnBytes(value: unknown): unknown {
+function withCopiedBytes(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) return value.slice();
-  if (Array.isArray(value)) return value.map(withOwnBytes);
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withOwnBytes(part)]));
+  if (Array.isArray(value)) return value.map(withCopiedBytes);
+  return Object.fromEntries(
+    Object.entries(value).map(([key, part]) => [key, withCopiedBytes(part)]),
+  );
 }
 
 export function readCommit(value: unknown): Commit {

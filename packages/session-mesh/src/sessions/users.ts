@@ -8,7 +8,7 @@ import {
   type EventBody,
   fieldKey,
   fieldsOfLogin,
-  isMarked,
+  hasUserField,
   type Limits,
   type Login,
   loginIn,
@@ -258,7 +258,7 @@ export class Users {
   /** Dates the login of an unmarked session to its creation. */
   #fieldsOfOld(session: SessionId, user: string, createdAtMs: Millis): ShellFields | undefined {
     const state = this.#parts.runtime.run((replica) => replica.get(session, "envelope"));
-    if (state.status !== "held" || isMarked(state.fields)) return undefined;
+    if (state.status !== "held" || hasUserField(state.fields)) return undefined;
     const sinceMs = Math.floor(createdAtMs);
     return fieldsOfLogin({ user: this.#names.nameOf(user), sinceMs });
   }

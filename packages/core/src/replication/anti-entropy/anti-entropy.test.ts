@@ -383,7 +383,7 @@ test("P4: retention knows when each partition was last equal, until the peer res
   const times = () => sessions.map((session) => retention.comparedAtMs(peer, session));
   for (const differing of [1, 3, 2]) {
     runtime.nowMs += 1;
-    retention.compared(peer, sessions.slice(0, differing).map(partitionOf));
+    retention.recordComparison(peer, sessions.slice(0, differing).map(partitionOf));
   }
   expect(times()).toEqual([0, START_MS + 1, START_MS + 3]);
   retention.forget(peer);

@@ -21,17 +21,17 @@ import type {
   PartitionsMessage,
   SyncMessage,
 } from "../../messages.js";
-import { UNSOLICITED } from "../replicated-sessions.js";
+import { NO_REPLY_REQUEST } from "../replicated-sessions.js";
 import type { Responder } from "./responder.js";
-import { type Copies, SyncProofs } from "./sync-proofs.js";
-import { JoinReport } from "./join-report.js";
+import { type SyncDirection, SyncProofs } from "./sync-proofs.js";
+import { BootstrapReport } from "./join-report.js";
 import { type AuditEvent, Round, type RepairParts } from "./round.js";
 
 /** How many peers a joining node fetches from at once. More would only queue up at the node. */
 const DONORS_MAX = 4;
 
 /** A finished anti-entropy round, started by either side. {@link SyncProofs} is already updated. */
-export interface AuditResult {
+export interface RoundResult {
   readonly peer: NodeId;
   /** This node has received all that the peer had. */
   readonly hasReceivedAll: boolean;
@@ -45,7 +45,7 @@ export class AntiEntropy {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #responder: Responder;
-  readonly #results: AuditResult[] = [];
+  readonly #results: RoundResult[] = [];
   /**
    * The peers that are queued for a round, and whether it must include sessions that just changed.
    */
@@ -60,13 +60,13 @@ export class AntiEntropy {
   readonly #donorRounds = new Map<Round, boolean>();
   /** Each peer's latest `audit` message, held back until this node has loaded and bootstrapped. */
   readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
-  #isFilled = false;
-  #join: JoinReport | undefined;
+  #isBootstrapped = false;
+  #bootstrapReport: BootstrapReport | undefined;
   /**
    * Whether to report bootstrap progress. It is `due` only if a peer was already bootstrapped when
    * it linked, so nodes that start together report nothing.
    */
-  #joinState: "none" | "due" | "complete" = "none";
+  #bootstrapReportState: "none" | "due" | "complete" = "none";
 
   constructor(parts: RepairParts, responder: Responder) {
     this.#parts = parts;
@@ -82,12 +82,12 @@ export class AntiEntropy {
   }
 
   /** The progress of the bootstrap, from 0 to 1; undefined unless one is running. */
-  get joinShare(): number | undefined {
-    return this.#join && this.#join.doneCount / PARTITION_COUNT;
+  get bootstrapProgress(): number | undefined {
+    return this.#bootstrapReport && this.#bootstrapReport.doneCount / PARTITION_COUNT;
   }
 
   get #donorCount(): number {
-    if (this.#isFilled) return 0;
+    if (this.#isBootstrapped) return 0;
     const peers = new Set([...this.#rounds.keys(), ...this.#due.keys()]);
     return [...peers].filter((peer) => this.#isDonor(peer)).length;
   }
@@ -95,12 +95,12 @@ export class AntiEntropy {
   #isDonor(peer: NodeId): boolean {
     const { roster } = this.#membership;
     const isFilled = roster.isTrusted(peer) && roster.get(peer)?.isFilled === true;
-    return !this.#isFilled && isFilled && this.#membership.links.isComparable(peer);
+    return !this.#isBootstrapped && isFilled && this.#membership.links.isComparable(peer);
   }
 
   /** Call when the bootstrap has ended. */
   filled(): void {
-    this.#isFilled = true;
+    this.#isBootstrapped = true;
     this.startNext();
   }
 
@@ -112,7 +112,8 @@ export class AntiEntropy {
    */
   peerUp(peer: NodeId): void {
     const isFirst = this.#context.config.node < peer || !this.#membership.links.isComparable(peer);
-    if (this.#isDonor(peer) && this.#joinState === "none") this.#joinState = "due";
+    if (this.#isDonor(peer) && this.#bootstrapReportState === "none")
+      this.#bootstrapReportState = "due";
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
@@ -127,23 +128,23 @@ export class AntiEntropy {
    * If not, requests one, unless it is already running. Rounds can fail, so call this until it is
    * true.
    */
-  require(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
+  require(peer: NodeId, sinceMs: Millis, copies: SyncDirection): boolean {
     if (this.syncProofs.isCompleteSince(peer, sinceMs, copies)) return true;
     // With another digest version, a round can only send. The peer's own round brings its sessions.
     if (copies === "theirs" && !this.#membership.links.isComparable(peer)) return false;
     const running = this.#rounds.get(peer);
-    const willProve = running?.isThorough === true && running.provesSinceMs >= sinceMs;
+    const willProve = running?.isThorough === true && running.syncPointMs >= sinceMs;
     if (!willProve) this.request(peer, { thorough: true });
     return false;
   }
 
-  requestSome(count: number): void {
+  requestWithRandomPeers(count: number): void {
     for (const peer of this.#shuffledPeers().slice(0, count))
       this.request(peer, { thorough: false });
   }
 
   /** Queues the next periodic round. Every peer gets one before any peer gets a second. */
-  requestNextInTurn(): void {
+  requestPeriodicRound(): void {
     this.#cycle = this.#cycle.filter((peer) => this.#membership.roster.isTrusted(peer));
     if (this.#cycle.length === 0) this.#cycle = this.#shuffledPeers();
     const peer = this.#cycle.shift();
@@ -154,7 +155,7 @@ export class AntiEntropy {
   startNext(): void {
     const isResultDue = (): boolean => this.#results.length > 0;
     if (this.isLoading || isResultDue()) return;
-    this.#reviewJoin();
+    this.#updateBootstrap();
     const isJoining = this.#donorCount > 0;
     for (const [peer, thorough] of this.#due) {
       if (this.#rounds.size >= (isJoining ? DONORS_MAX : 1) || isResultDue()) return;
@@ -171,9 +172,9 @@ export class AntiEntropy {
   }
 
   #start(peer: NodeId, thorough: boolean): void {
-    const round = new Round(this.#parts, peer, { thorough, provesSinceMs: this.syncProofs.nowMs });
+    const round = new Round(this.#parts, peer, { thorough, syncPointMs: this.syncProofs.nowMs });
     if (!thorough && !this.#membership.links.isComparable(peer))
-      return this.#end(round, "incomparable");
+      return this.#closeRound(round, "incomparable");
     assert(!this.#rounds.has(peer), "a peer gets two rounds at once", peer);
     this.#rounds.set(peer, round);
     assert(this.#rounds.size <= DONORS_MAX, "too many rounds run at once", this.#rounds.size);
@@ -186,7 +187,7 @@ export class AntiEntropy {
 
   onAudit(peer: NodeId, message: AuditMessage): void {
     if (this.isIncomplete) this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
-    else if (this.#responder.onAudit(peer, message)) this.#foundEqual(peer);
+    else if (this.#responder.onAudit(peer, message)) this.#recordInSync(peer);
   }
 
   onAnswer(
@@ -195,26 +196,26 @@ export class AntiEntropy {
   ): void {
     const round = this.#rounds.get(peer);
     if (!round) return;
-    const hadCompared = round.hasCompared;
+    const hadCompared = round.knowsDifferences;
     if (message.type === "cells") round.onCells(message);
     else if (message.type === "partitions") round.onPartitions(message);
     else if (message.type === "compared") round.onCompared(message);
     else round.onListed(message);
-    if (round.isEqual) this.#foundEqual(peer);
-    if (!hadCompared) this.#leaveOut(round, this.#takenByOthers(round));
+    if (round.isEqual) this.#recordInSync(peer);
+    if (!hadCompared) this.#skipPartitions(round, this.#partitionsInOtherRounds(round));
     this.#advance(round);
   }
 
   /** Acknowledges a `sync` message whose sessions have been merged. */
   onSync(peer: NodeId, { request, items }: SyncMessage): void {
-    this.#join?.received(items);
+    this.#bootstrapReport?.received(items);
     this.#rounds.get(peer)?.onSync(items);
     this.#membership.links.send(peer, { type: "synced", request });
   }
 
   /** A peer with another digest version has sent all of its sessions. */
   onSentAll(peer: NodeId): void {
-    this.syncProofs.proved(peer, ["theirs"]);
+    this.syncProofs.recordCompleteRound(peer, ["theirs"]);
     this.#results.push({ peer, hasReceivedAll: true });
   }
 
@@ -235,7 +236,7 @@ export class AntiEntropy {
   #advance(round: Round): void {
     for (let taken = round.openSlice(); taken.length > 0; taken = round.openSlice()) {
       if (!this.#donorRounds.has(round)) continue;
-      for (const other of this.#donorRounds.keys()) this.#leaveOut(other, taken);
+      for (const other of this.#donorRounds.keys()) this.#skipPartitions(other, taken);
     }
     this.#reportProgress();
     if (!round.isDone) return;
@@ -243,18 +244,18 @@ export class AntiEntropy {
     // Wait for the partitions that other rounds are fetching, up to `rangeDeadlineMs`. Then compare
     // again, so that this peer supplies whatever is still missing.
     round.progressAtMs = this.#context.elapsedMs();
-    if (this.#takenByOthers(round).length > 0) return;
+    if (this.#partitionsInOtherRounds(round).length > 0) return;
     this.#donorRounds.delete(round);
     round.begin(++this.#roundCount);
   }
 
-  #takenByOthers(round: Round): number[] {
+  #partitionsInOtherRounds(round: Round): number[] {
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.rangeDeadlineMs;
     const others = [...this.#donorRounds.keys()].filter((other) => other !== round);
     return others.flatMap((other) => other.openPartitions(sinceMs));
   }
 
-  #leaveOut(round: Round, partitions: readonly number[]): void {
+  #skipPartitions(round: Round, partitions: readonly number[]): void {
     if (!this.#donorRounds.has(round)) return;
     for (const partition of partitions) {
       if (round.waiting.delete(partition)) this.#donorRounds.set(round, true);
@@ -266,7 +267,7 @@ export class AntiEntropy {
     const nowMs = this.#context.elapsedMs();
     for (const round of this.#rounds.values()) {
       const isSilent = nowMs - round.progressAtMs > this.#context.limits.auditDeadlineMs;
-      if (isSilent) this.#end(round, "abandoned");
+      if (isSilent) this.#closeRound(round, "abandoned");
       else this.#advance(round);
     }
     this.startNext();
@@ -277,37 +278,41 @@ export class AntiEntropy {
     this.#deferred.delete(peer);
     this.#parts.outboxes.peerDown(peer);
     const round = this.#rounds.get(peer);
-    if (round) this.#end(round, "abandoned");
+    if (round) this.#closeRound(round, "abandoned");
   }
 
   // Finishing a round
 
   /** The oldest result that has not been acted on. */
-  takeResult(): AuditResult | undefined {
+  takeResult(): RoundResult | undefined {
     return this.#results.shift();
   }
 
-  #foundEqual(peer: NodeId): void {
-    this.#parts.retention.compared(peer, []);
-    this.syncProofs.compared(peer);
-    this.syncProofs.proved(peer, ["theirs", "ours", "ours-with-expired"]);
+  #recordInSync(peer: NodeId): void {
+    this.#parts.retention.recordComparison(peer, []);
+    this.syncProofs.recordFinishedRound(peer);
+    this.syncProofs.recordCompleteRound(peer, ["theirs", "ours", "ours-with-expired"]);
     this.#results.push({ peer, hasReceivedAll: true });
-    if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
+    if (this.#bootstrapReport && this.#isDonor(peer)) this.#bootstrapReport.isComplete = true;
   }
 
   #finish(round: Round): void {
     const { rung: method } = round.report();
     if (method === "everything") {
-      this.#membership.links.send(round.peer, { type: "sync", request: UNSOLICITED, items: [] });
+      this.#membership.links.send(round.peer, {
+        type: "sync",
+        request: NO_REPLY_REQUEST,
+        items: [],
+      });
     } else {
-      this.syncProofs.compared(round.peer);
+      this.syncProofs.recordFinishedRound(round.peer);
     }
-    this.#end(round, method === "none" ? "equal" : "repaired");
+    this.#closeRound(round, method === "none" ? "equal" : "repaired");
     // Resume the bootstrap rounds that were waiting for this one, without waiting for a tick.
     for (const other of this.#donorRounds.keys()) this.#advance(other);
   }
 
-  #end(round: Round, outcome: AuditEvent["outcome"]): void {
+  #closeRound(round: Round, outcome: AuditEvent["outcome"]): void {
     const { peer } = round;
     this.#rounds.delete(peer);
     this.#donorRounds.delete(round);
@@ -315,28 +320,29 @@ export class AntiEntropy {
     const isComplete = outcome === "equal" || (outcome === "repaired" && round.isThorough);
     const hasReceivedAll = isComplete && this.#membership.links.isComparable(peer);
     if (isComplete) {
-      const copies: Copies[] = hasReceivedAll ? ["theirs", "ours"] : ["ours"];
+      const copies: SyncDirection[] = hasReceivedAll ? ["theirs", "ours"] : ["ours"];
       if (round.isEqual || !round.hasSkippedExpired) copies.push("ours-with-expired");
-      this.syncProofs.proved(peer, copies, round.provesSinceMs);
-      if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
+      this.syncProofs.recordCompleteRound(peer, copies, round.syncPointMs);
+      if (this.#bootstrapReport && this.#isDonor(peer)) this.#bootstrapReport.isComplete = true;
     }
     this.#results.push({ peer, hasReceivedAll });
   }
 
   // Bootstrap
 
-  #reviewJoin(): void {
+  #updateBootstrap(): void {
     const donors = this.#donorCount;
     if (donors > 0) {
-      if (this.#joinState === "due") this.#join ??= new JoinReport(this.#context, donors);
+      if (this.#bootstrapReportState === "due")
+        this.#bootstrapReport ??= new BootstrapReport(this.#context, donors);
       return;
     }
-    if (this.#join?.isComplete) {
-      this.#join.advance(PARTITION_COUNT, 0);
-      this.#joinState = "complete";
+    if (this.#bootstrapReport?.isComplete) {
+      this.#bootstrapReport.advance(PARTITION_COUNT, 0);
+      this.#bootstrapReportState = "complete";
     }
-    this.#join?.finish();
-    this.#join = undefined;
+    this.#bootstrapReport?.finish();
+    this.#bootstrapReport = undefined;
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.auditDeadlineMs;
     for (const [peer, { message, atMs }] of this.#deferred) {
       // Answer recent messages. The peer has abandoned an older round, so queue a new one instead.
@@ -347,8 +353,11 @@ export class AntiEntropy {
   }
 
   #reportProgress(): void {
-    const rounds = this.#join ? [...this.#rounds.values()].filter((each) => each.hasCompared) : [];
+    const rounds = this.#bootstrapReport
+      ? [...this.#rounds.values()].filter((each) => each.knowsDifferences)
+      : [];
     const missing = new Set(rounds.flatMap((each) => [...each.waiting, ...each.openPartitions()]));
-    if (missing.size > 0) this.#join?.advance(PARTITION_COUNT - missing.size, rounds.length);
+    if (missing.size > 0)
+      this.#bootstrapReport?.advance(PARTITION_COUNT - missing.size, rounds.length);
   }
 }

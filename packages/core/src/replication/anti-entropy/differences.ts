@@ -7,11 +7,11 @@
 import type { Context } from "../../context.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";
-import { type AuditElement, CodedCells } from "../../session/table/digests.js";
+import { type SyncEntry, CodedCells } from "../../session/table/digests.js";
 import type { SessionTable } from "../../session/table/table.js";
 
 /** The IBLT cells to request first. They identify two changed sessions nine times in ten. */
-export const CELLS_FIRST = 8;
+export const INITIAL_CELL_COUNT = 8;
 
 /** IBLT cells per changed session: about 1.4 for each node's version of it, plus a margin. */
 const CELLS_PER_SESSION = 3.2;
@@ -20,7 +20,7 @@ const LIST_ENTRY_BYTES: Bytes = 34;
 
 /** How many IBLT cells are needed to identify `count` differing sessions. */
 export function cellsForSessions(count: number): number {
-  return Math.ceil(count * CELLS_PER_SESSION) + CELLS_FIRST;
+  return Math.ceil(count * CELLS_PER_SESSION) + INITIAL_CELL_COUNT;
 }
 
 /** How many IBLT cells are needed if the sums of `count` hash partitions differ. */
@@ -46,7 +46,7 @@ export function liveCells(
 ): CodedCells {
   const cells = new CodedCells(count);
   for (const partition of partitions) {
-    for (const { session, digest, expiresAtMs } of table.elementsOf(partition)) {
+    for (const { session, digest, expiresAtMs } of table.syncEntriesOf(partition)) {
       if (expiresAtMs > expiredByMs) cells.change(session, undefined, digest);
     }
   }
@@ -54,7 +54,7 @@ export function liveCells(
 }
 
 /** Whether the push of a session's last change may still be on its way. */
-export function isInFlight(context: Context, { changedAtMs }: AuditElement): boolean {
+export function isInFlight(context: Context, { changedAtMs }: SyncEntry): boolean {
   return context.elapsedMs() - changedAtMs < context.limits.auditGraceMs;
 }
 

@@ -5,7 +5,7 @@ import { itemBytes, type WholeItem } from "../../messages.js";
 
 const PROGRESS_EVENTS = 16;
 
-export class JoinReport {
+export class BootstrapReport {
   /** How many partitions have arrived. */
   doneCount = 0;
   /** Whether an anti-entropy round has fetched everything that one peer had. */

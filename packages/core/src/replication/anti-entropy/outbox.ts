@@ -70,7 +70,7 @@ export class Outboxes {
     if (sessions.length === 0) return;
     const outbox = this.#outboxOf(peer);
     for (const session of sessions) outbox.queue.add(session);
-    this.#continue(peer, outbox);
+    this.#pump(peer, outbox);
   }
 
   /** Queues a comparison for a peer's round, and discards those of its earlier rounds. */
@@ -81,19 +81,19 @@ export class Outboxes {
     // Bound the queue. A valid round sends at most one list per partition, plus one of single
     // sessions.
     if (outbox.searches.length <= PARTITION_COUNT) outbox.searches.push(search);
-    this.#continue(peer, outbox);
+    this.#pump(peer, outbox);
   }
 
   onSynced(peer: NodeId, request: number): void {
     const outbox = this.#outboxes.get(peer);
-    if (outbox?.inFlight.delete(request)) this.#continue(peer, outbox);
+    if (outbox?.inFlight.delete(request)) this.#pump(peer, outbox);
   }
 
   fire(peer: NodeId): void {
     const outbox = this.#outboxes.get(peer);
     if (!outbox) return;
     outbox.isScheduled = false;
-    this.#continue(peer, outbox);
+    this.#pump(peer, outbox);
   }
 
   peerDown(peer: NodeId): void {
@@ -115,7 +115,7 @@ export class Outboxes {
   }
 
   /** Compares one batch and sends one chunk. Schedules the rest for a later event-loop turn. */
-  #continue(peer: NodeId, outbox: Outbox): void {
+  #pump(peer: NodeId, outbox: Outbox): void {
     if (outbox.isScheduled) return;
     if (this.#maySearch(peer, outbox)) this.#searchSlice(outbox);
     if (this.#maySend(outbox)) this.#sendChunk(peer, outbox);

@@ -4,7 +4,7 @@ import { type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
 import type { Membership } from "../../members/membership.js";
 import type { AuditMessage, CompareMessage, DigestEntry, ListMessage } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/table/digests.js";
+import type { SyncEntry } from "../../session/table/digests.js";
 import {
   areCellsShorter,
   cellsForSessions,
@@ -66,7 +66,7 @@ export class Responder {
   }
 
   onList(peer: NodeId, list: ListMessage): void {
-    this.#retention.compared(peer, list.differing);
+    this.#retention.recordComparison(peer, list.differing);
     this.#outboxes.search(peer, list.round, this.#search(peer, list, this.#retention.now()));
   }
 
@@ -79,7 +79,7 @@ export class Responder {
     const theirs = new Map(list.entries.map((entry) => [entry.session, entry]));
     const wanted: SessionId[] = [];
     let toSend: SessionId[] = [];
-    const compare = (local: AuditElement): void => {
+    const compare = (local: SyncEntry): void => {
       const entry = theirs.get(local.session);
       theirs.delete(local.session);
       if (!this.#mustSend(peer, local, entry, list, listedAt)) return;
@@ -94,10 +94,10 @@ export class Responder {
         [toSend, comparedCount] = [[], 0];
       }
       comparedCount += table.sizeOf(partition);
-      for (const local of table.elementsOf(partition)) compare(local);
+      for (const local of table.syncEntriesOf(partition)) compare(local);
     }
     for (const session of new Set([...theirs.keys(), ...list.lacking])) {
-      const local = table.elementOf(session);
+      const local = table.syncEntryOf(session);
       if (local) compare(local);
     }
     const lacking = [...theirs.values()]
@@ -110,22 +110,22 @@ export class Responder {
 
   #mustSend(
     peer: NodeId,
-    local: AuditElement,
+    local: SyncEntry,
     entry: DigestEntry | undefined,
     { isThorough, expiredByMs = 0 }: ListMessage,
     listedAt: Moment,
   ): boolean {
     const { digest } = local;
     if (entry && entry.a === digest.a && entry.b === digest.b) {
-      this.#retention.settleIfExpired(peer, local, listedAt);
+      this.#retention.confirmIfExpired(peer, local, listedAt);
       return false;
     }
     if (!entry && local.expiresAtMs <= expiredByMs) {
-      this.#retention.settleIfExpired(peer, local, listedAt);
+      this.#retention.confirmIfExpired(peer, local, listedAt);
       return false;
     }
     if (isThorough) return true;
     if ((entry && isSkipEntry(entry)) || isInFlight(this.#context, local)) return false;
-    return entry !== undefined || !this.#retention.settleIfExpired(peer, local, listedAt);
+    return entry !== undefined || !this.#retention.confirmIfExpired(peer, local, listedAt);
   }
 }

@@ -10,14 +10,14 @@ import {
 import type { Membership } from "../../members/membership.js";
 import { WARNING_FLAGS } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/table/digests.js";
+import type { SyncEntry } from "../../session/table/digests.js";
 import { lifetimeAt } from "../../session/life/expiry.js";
 import type { ExpiryQueue } from "../../session/table/expiry-queue.js";
 import { Sweeper } from "../../session/table/sweeper.js";
 import type { SessionSummary } from "../../session/table/table.js";
 
 /** How many entries of `#settled` one sweep checks, to remove those of dropped sessions. */
-const SWEPT_MAX = 10_000;
+const CLEANUP_CHECKS_MAX = 10_000;
 
 export interface Moment {
   /**
@@ -51,10 +51,10 @@ export class Retention {
    * For each member and partition, a moment at which the member had no live copy of any session
    * that had expired here.
    */
-  readonly #cleared = new Map<NodeId, Moment[]>();
+  readonly #noLiveCopiesAt = new Map<NodeId, Moment[]>();
   /** For each expired session, when each member was seen with the same copy or with none. */
-  readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
-  #sweep = this.#settled.keys();
+  readonly #expiryConfirmations = new Map<SessionId, Map<NodeId, Moment>>();
+  #cleanupCursor = this.#expiryConfirmations.keys();
 
   constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
     this.#context = context;
@@ -64,11 +64,11 @@ export class Retention {
   }
 
   /** Records that all hash partitions except `differing` are equal on `peer` now. */
-  compared(peer: NodeId, differing: readonly number[]): void {
+  recordComparison(peer: NodeId, differing: readonly number[]): void {
     const earlier = new Map<number, Moment>();
     for (const partition of differing) {
       // Ignore partition numbers that are out of range, since they may come from the peer.
-      if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
+      if (partition < PARTITION_COUNT) earlier.set(partition, this.#lastEqualAt(peer, partition));
     }
     this.#comparisons.set(peer, { moment: this.#whenSent(), earlier });
   }
@@ -77,7 +77,7 @@ export class Retention {
    * All sessions except `differing` are equal on `peer` now. Without this, two expired sessions in
    * one partition could keep each other from being dropped.
    */
-  comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
+  recordSessionComparison(peer: NodeId, differing: readonly SessionId[]): void {
     this.#sessionComparisons.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
   }
 
@@ -92,26 +92,27 @@ export class Retention {
 
   /** When the session's partition was last equal on `peer`; 0 for never. */
   comparedAtMs(peer: NodeId, session: SessionId): Millis {
-    return this.#equalAt(peer, partitionOf(session)).earliestMs;
+    return this.#lastEqualAt(peer, partitionOf(session)).earliestMs;
   }
 
   /**
    * At `moment`, `peer` had no live copy of any session of these partitions that had expired here.
    */
   cleared(peer: NodeId, partitions: readonly number[], moment: Moment): void {
-    const moments = this.#cleared.get(peer) ?? Array.from({ length: PARTITION_COUNT }, () => NEVER);
+    const moments =
+      this.#noLiveCopiesAt.get(peer) ?? Array.from({ length: PARTITION_COUNT }, () => NEVER);
     for (const partition of partitions) moments[partition] = moment;
-    this.#cleared.set(peer, moments);
+    this.#noLiveCopiesAt.set(peer, moments);
   }
 
   /**
    * Records that `peer` had the same copy of a session at `moment`, or none, if the session had
    * expired by then. Returns whether it had.
    */
-  settleIfExpired(peer: NodeId, { session, expiresAtMs }: AuditElement, moment: Moment): boolean {
+  confirmIfExpired(peer: NodeId, { session, expiresAtMs }: SyncEntry, moment: Moment): boolean {
     if (expiresAtMs > this.expiredByMs(moment)) return false;
-    const moments = this.#settled.get(session) ?? new Map<NodeId, Moment>();
-    this.#settled.set(session, moments.set(peer, moment));
+    const moments = this.#expiryConfirmations.get(session) ?? new Map<NodeId, Moment>();
+    this.#expiryConfirmations.set(session, moments.set(peer, moment));
     return true;
   }
 
@@ -131,14 +132,14 @@ export class Retention {
   }
 
   /** Whether some node is unreachable, and so may have renewed a session that has expired here. */
-  get mayBeRevived(): boolean {
+  get mayBeRenewedElsewhere(): boolean {
     if (this.#sessions.history.vanished.count > 0) return true;
     const { roster } = this.#membership;
     return !this.#membership.view.everyExpected((member) => roster.isTrusted(member));
   }
 
   /** Whether every node that may still serve a session is answering. */
-  get isEveryoneInReach(): boolean {
+  get areAllMembersReachable(): boolean {
     const { view, links } = this.#membership;
     return !this.#mayLeftMemberServe && view.everyExpected((member) => links.isResponsive(member));
   }
@@ -147,8 +148,8 @@ export class Retention {
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);
     this.#sessionComparisons.delete(peer);
-    this.#cleared.delete(peer);
-    for (const moments of this.#settled.values()) moments.delete(peer);
+    this.#noLiveCopiesAt.delete(peer);
+    for (const moments of this.#expiryConfirmations.values()) moments.delete(peer);
   }
 
   /** Runs one step of the expiry sweep. Returns whether more steps are due. */
@@ -162,7 +163,9 @@ export class Retention {
     const { keptBeforeMs } = this.#membership.wallClock;
     // A peer that distrusts its clock keeps its tombstones, so anti-entropy would bring ours back.
     const peers = this.#membership.roster.trusted();
-    const keepsTombstones = peers.some(({ doubts }) => (doubts & WARNING_FLAGS.clock) !== 0);
+    const keepsTombstones = peers.some(
+      ({ warningFlags }) => (warningFlags & WARNING_FLAGS.clock) !== 0,
+    );
     const hasMore = this.#sweeper.collect(this.now().earliestMs, isSettled, {
       keptBeforeMs,
       keepsTombstones,
@@ -181,20 +184,20 @@ export class Retention {
    * are not reported meanwhile: it may be renewing the session, and a report cannot be taken back.
    */
   get #mayLeftMemberServe(): boolean {
-    const ageMs = this.#membership.view.silentLeaverAgeMs ?? Infinity;
+    const ageMs = this.#membership.view.silentLeftMemberAgeMs ?? Infinity;
     if (ageMs >= this.#context.limits.goneAfterMs) return false;
     return this.#sessions.history.vanished.list().some(({ hasLeft }) => hasLeft);
   }
 
   #forgetDropped(): void {
     const { table } = this.#sessions;
-    for (let i = 0; i < SWEPT_MAX; i++) {
-      const { value: session, done } = this.#sweep.next();
+    for (let i = 0; i < CLEANUP_CHECKS_MAX; i++) {
+      const { value: session, done } = this.#cleanupCursor.next();
       if (done === true) {
-        this.#sweep = this.#settled.keys();
+        this.#cleanupCursor = this.#expiryConfirmations.keys();
         return;
       }
-      if (!table.has(session)) this.#settled.delete(session);
+      if (!table.has(session)) this.#expiryConfirmations.delete(session);
     }
   }
 
@@ -209,9 +212,9 @@ export class Retention {
     const exact = this.#sessionComparisons.get(member);
     const moments = [
       exact && !exact.differing.has(session) ? exact.moment : NEVER,
-      this.#equalAt(member, partitionOf(session)),
-      this.#cleared.get(member)?.[partitionOf(session)] ?? NEVER,
-      this.#settled.get(session)?.get(member) ?? NEVER,
+      this.#lastEqualAt(member, partitionOf(session)),
+      this.#noLiveCopiesAt.get(member)?.[partitionOf(session)] ?? NEVER,
+      this.#expiryConfirmations.get(session)?.get(member) ?? NEVER,
     ];
     return moments.some(({ earliestMs, elapsedMs }) => {
       // A comparison from before the last change says nothing about this copy.
@@ -220,7 +223,7 @@ export class Retention {
     });
   }
 
-  #equalAt(member: NodeId, partition: number): Moment {
+  #lastEqualAt(member: NodeId, partition: number): Moment {
     const comparison = this.#comparisons.get(member);
     return comparison?.earlier.get(partition) ?? comparison?.moment ?? NEVER;
   }

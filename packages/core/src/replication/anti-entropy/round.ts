@@ -43,10 +43,10 @@ import {
   type WholeItem,
 } from "../../messages.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
-import type { AuditElement } from "../../session/table/digests.js";
+import type { SyncEntry } from "../../session/table/digests.js";
 import {
   areCellsShorter,
-  CELLS_FIRST,
+  INITIAL_CELL_COUNT,
   cellsForPartitions,
   cellsForSessions,
   isInFlight,
@@ -88,7 +88,7 @@ export class Round {
   readonly peer: NodeId;
   readonly isThorough: boolean;
   /** If the round completes, each node has everything that either node had at this time. */
-  readonly provesSinceMs: Millis;
+  readonly syncPointMs: Millis;
   progressAtMs: Millis;
   /** The hash partitions that differ, and whose repair has not begun. */
   readonly waiting: Set<number> = new Set();
@@ -102,7 +102,7 @@ export class Round {
   /**
    * How many IBLT cells the last `audit` message requested; 0 if it asked for the partition sums.
    */
-  #cells = 0;
+  #requestedCellCount = 0;
   /**
    * The differing partitions and the peer's partition sizes. Set once the peer's sums have arrived.
    */
@@ -110,11 +110,11 @@ export class Round {
   /** When the unanswered `audit` message was sent. */
   #askedAtMs: Millis | undefined;
   /** The slices that await a `compared` reply, keyed by their first partition. */
-  readonly #compared = new Map<number, Slice>();
+  readonly #awaitingCompared = new Map<number, Slice>();
   /** The slices that await a `listed` reply. Those replies arrive in order. */
-  readonly #listed: Slice[] = [];
+  readonly #awaitingListed: Slice[] = [];
   /** How many IBLT cells the next slice requests. It adapts to the differences in the last one. */
-  #sliceCells = CELLS_FIRST;
+  #sliceCells = INITIAL_CELL_COUNT;
   /** How the differences were found. Events report it in the field `rung`. */
   #method: AuditEvent["rung"] = "none";
   #sent = 0;
@@ -124,29 +124,29 @@ export class Round {
   constructor(
     parts: RepairParts,
     peer: NodeId,
-    options: { thorough: boolean; provesSinceMs: Millis },
+    options: { thorough: boolean; syncPointMs: Millis },
   ) {
     this.#parts = parts;
     this.peer = peer;
     this.isThorough = options.thorough;
-    this.provesSinceMs = options.provesSinceMs;
+    this.syncPointMs = options.syncPointMs;
     this.#startedAtMs = this.progressAtMs = parts.context.elapsedMs();
     this.#sentBytesBefore = parts.outboxes.sentBytes;
   }
 
   /** Whether the partitions that differ are known. */
-  get hasCompared(): boolean {
+  get knowsDifferences(): boolean {
     return this.#askedAtMs === undefined;
   }
 
   /** Whether all differences that the round found are repaired. */
   get isDone(): boolean {
-    if (!this.hasCompared || this.waiting.size > 0 || this.#slices.length > 0) return false;
+    if (!this.knowsDifferences || this.waiting.size > 0 || this.#slices.length > 0) return false;
     return this.#method === "none" || this.#parts.outboxes.isEmpty(this.peer);
   }
 
   get #slices(): Slice[] {
-    return [...this.#compared.values(), ...this.#listed];
+    return [...this.#awaitingCompared.values(), ...this.#awaitingListed];
   }
 
   /**
@@ -175,16 +175,17 @@ export class Round {
   begin(number: number): void {
     this.#number = number;
     this.#sums = undefined;
-    if (this.#parts.membership.links.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
+    if (this.#parts.membership.links.isComparable(this.peer))
+      return this.#requestComparison(INITIAL_CELL_COUNT);
     // The peer computes digests differently, so send everything without comparing.
     this.#method = "everything";
     for (const partition of ALL_PARTITIONS) this.waiting.add(partition);
   }
 
-  #ask(cells: number): void {
+  #requestComparison(cells: number): void {
     const sums = this.#parts.sessions.table.currentSums();
     const { a, b } = sums.root();
-    this.#cells = cells;
+    this.#requestedCellCount = cells;
     this.#askedAtMs = this.#parts.context.elapsedMs();
     const round = this.#number;
     this.#parts.membership.links.send(this.peer, {
@@ -197,7 +198,7 @@ export class Round {
     });
   }
 
-  #takeAnswer(message: CellsMessage | PartitionsMessage): boolean {
+  #acceptAnswer(message: CellsMessage | PartitionsMessage): boolean {
     if (this.#askedAtMs === undefined || !this.#isAnswer(message)) return false;
     const { context, membership } = this.#parts;
     membership.links.noteRoundTrip(this.peer, context.elapsedMs() - this.#askedAtMs);
@@ -205,30 +206,32 @@ export class Round {
   }
 
   onCells(message: CellsMessage): void {
-    if (!this.#takeAnswer(message)) return;
+    if (!this.#acceptAnswer(message)) return;
     const sessions = this.#parts.sessions.table.currentSums().cells.differing(message.cells);
     if (sessions && sessions.size > 0) this.#repairSessions([...sessions]);
-    else if (sessions || !this.#sums) this.#ask(0);
-    else if (this.#cells < CELLS_MAX) this.#ask(Math.min(CELLS_MAX, this.#cells * 2));
+    else if (sessions || !this.#sums) this.#requestComparison(0);
+    else if (this.#requestedCellCount < CELLS_MAX)
+      this.#requestComparison(Math.min(CELLS_MAX, this.#requestedCellCount * 2));
     else this.#repairPartitions(this.#sums.differing);
   }
 
   onPartitions(message: PartitionsMessage): void {
-    if (!this.#takeAnswer(message)) return;
+    if (!this.#acceptAnswer(message)) return;
     if (message.sums.length === 0) {
       this.isEqual = true;
       return this.#repairPartitions([]);
     }
     const sums = this.#parts.sessions.table.currentSums();
     const differing = sums.differing(message.sums);
-    this.#parts.retention.compared(this.peer, differing);
+    this.#parts.retention.recordComparison(this.peer, differing);
     // A second `partitions` reply means that the peer's version does not support IBLT cells.
     const hasCells = this.#sums === undefined;
     this.#sums = { differing, sizes: message.sizes };
     const cells = cellsForPartitions(differing.length);
     const listedCount = (sums.count * differing.length) / PARTITION_COUNT;
     const mayFitCells = this.#missingCount(differing) < CELLS_MAX;
-    if (hasCells && mayFitCells && areCellsShorter(cells, listedCount)) this.#ask(cells);
+    if (hasCells && mayFitCells && areCellsShorter(cells, listedCount))
+      this.#requestComparison(cells);
     else this.#repairPartitions(differing);
   }
 
@@ -252,8 +255,8 @@ export class Round {
   #repairSessions(sessions: readonly SessionId[]): void {
     const { retention } = this.#parts;
     const differing = partitionsOf(sessions);
-    retention.compared(this.peer, differing);
-    retention.comparedSessions(this.peer, sessions);
+    retention.recordComparison(this.peer, differing);
+    retention.recordSessionComparison(this.peer, sessions);
     const slice = this.#sliceOf([]);
     const expired = sessions.filter((session) => this.#isExpired(session, slice));
     this.#repairPartitions(partitionsOf(expired));
@@ -262,7 +265,7 @@ export class Round {
   }
 
   #isExpired(session: SessionId, { expiredByMs }: Slice): boolean {
-    const expiresAtMs = this.#parts.sessions.table.elementOf(session)?.expiresAtMs;
+    const expiresAtMs = this.#parts.sessions.table.syncEntryOf(session)?.expiresAtMs;
     return expiresAtMs !== undefined && expiresAtMs <= expiredByMs;
   }
 
@@ -276,7 +279,7 @@ export class Round {
     const slice = this.#sliceOf(this.#takePartitions());
     const { partitions } = slice;
     const isEmpty = partitions.every((partition) => sessions.table.sizeOf(partition) === 0);
-    if (this.#method === "everything") this.#offer(this.#elementsOf(slice).map(idOf));
+    if (this.#method === "everything") this.#sendSessions(this.#elementsOf(slice).map(idOf));
     else if (isEmpty) this.#listPartitions(slice);
     else this.#compare(slice, this.#sliceCells);
     return partitions;
@@ -302,7 +305,7 @@ export class Round {
     const openedAt = retention.now();
     // A draining node may hold the only copy of an expired session that a missing member has used
     // since, so it hands expired copies over too (P7).
-    const mayHoldLastCopy = membership.roster.self.draining && retention.mayBeRevived;
+    const mayHoldLastCopy = membership.roster.self.draining && retention.mayBeRenewedElsewhere;
     // Also replicate expired copies that are kept for a former member, so they survive deploys
     // (P1).
     const isHandedOver =
@@ -315,7 +318,7 @@ export class Round {
   #compare(slice: Slice, cells: number): void {
     const { partitions, expiredByMs } = slice;
     const number = partitions[0] as number;
-    this.#compared.set(number, slice);
+    this.#awaitingCompared.set(number, slice);
     this.#parts.membership.links.send(this.peer, {
       type: "compare",
       round: this.#number,
@@ -328,9 +331,9 @@ export class Round {
   }
 
   onCompared(message: ComparedMessage): void {
-    const slice = this.#compared.get(message.slice);
+    const slice = this.#awaitingCompared.get(message.slice);
     if (!slice || !this.#isAnswer(message)) return;
-    this.#compared.delete(message.slice);
+    this.#awaitingCompared.delete(message.slice);
     if (message.isEqual) return this.#recordNoLiveCopies(slice, []);
     const count = message.cells.length / CELL_BYTES;
     if (count === 0) return this.#listPartitions(slice);
@@ -359,7 +362,7 @@ export class Round {
     const entries: DigestEntry[] = [];
     const lacking: SessionId[] = [];
     for (const session of sessions) {
-      const element = table.elementOf(session);
+      const element = table.syncEntryOf(session);
       if (element) entries.push(this.#entryOf(element));
       else if (!this.isThorough && unreadable.has(session)) entries.push(skipEntry(session));
       else lacking.push(session);
@@ -378,18 +381,19 @@ export class Round {
     }
     // Unreadable sessions are listed as skipped, or every periodic round would fetch them again.
     for (const id of this.isThorough ? [] : unreadable.sessions()) {
-      if (partitions.includes(partitionOf(id)) && !table.elementOf(id)) entries.push(skipEntry(id));
+      if (partitions.includes(partitionOf(id)) && !table.syncEntryOf(id))
+        entries.push(skipEntry(id));
     }
     this.#method = "lists";
     // Report all partitions as differing, because the compared sums may be outdated by now.
     this.#sendList(slice, { partitions, entries, differing: ALL_PARTITIONS, lacking: [] });
   }
 
-  #elementsOf({ partitions }: Slice): AuditElement[] {
-    return partitions.flatMap((partition) => this.#parts.sessions.table.elementsOf(partition));
+  #elementsOf({ partitions }: Slice): SyncEntry[] {
+    return partitions.flatMap((partition) => this.#parts.sessions.table.syncEntriesOf(partition));
   }
 
-  #entryOf(element: AuditElement): DigestEntry {
+  #entryOf(element: SyncEntry): DigestEntry {
     const { session, digest } = element;
     if (!this.isThorough && isInFlight(this.#parts.context, element)) return skipEntry(session);
     return { session, a: digest.a, b: digest.b };
@@ -399,7 +403,7 @@ export class Round {
     slice: Slice,
     content: Pick<ListMessage, "partitions" | "entries" | "differing" | "lacking">,
   ): void {
-    this.#listed.push(slice);
+    this.#awaitingListed.push(slice);
     this.#parts.membership.links.send(this.peer, {
       type: "list",
       round: this.#number,
@@ -410,20 +414,20 @@ export class Round {
   }
 
   onListed(message: ListedMessage): void {
-    const slice = this.#isAnswer(message) ? this.#listed.shift() : undefined;
+    const slice = this.#isAnswer(message) ? this.#awaitingListed.shift() : undefined;
     if (!slice) return;
     const { retention, sessions } = this.#parts;
     const isNeeded = (session: SessionId): boolean => {
-      const element = sessions.table.elementOf(session);
+      const element = sessions.table.syncEntryOf(session);
       if (!element || element.expiresAtMs > slice.expiredByMs) return true;
-      return !retention.settleIfExpired(this.peer, element, slice.openedAt);
+      return !retention.confirmIfExpired(this.peer, element, slice.openedAt);
     };
-    this.#offer([...message.wanted, ...message.lacking.filter(isNeeded)]);
+    this.#sendSessions([...message.wanted, ...message.lacking.filter(isNeeded)]);
   }
 
   // Whole sessions
 
-  #offer(sessions: readonly SessionId[]): void {
+  #sendSessions(sessions: readonly SessionId[]): void {
     this.#sent += sessions.length;
     this.#parts.outboxes.offer(this.peer, sessions);
   }
@@ -432,13 +436,14 @@ export class Round {
    * Counts merged sessions as progress, except those that arrive before the differences are known.
    */
   onSync(items: readonly WholeItem[]): void {
-    if (!this.hasCompared) return;
+    if (!this.knowsDifferences) return;
     this.#received += items.length;
     this.progressAtMs = this.#parts.context.elapsedMs();
     // The peer sent a session that had expired here. Send ours back: it may have writes the peer
     // lacks.
-    for (const { unlisted } of this.#listed) {
-      if (unlisted.size > 0) this.#offer(items.map(idOf).filter((id) => unlisted.delete(id)));
+    for (const { unlisted } of this.#awaitingListed) {
+      if (unlisted.size > 0)
+        this.#sendSessions(items.map(idOf).filter((id) => unlisted.delete(id)));
     }
   }
 

@@ -13,18 +13,18 @@ import type { Membership } from "../../members/membership.js";
  * What a round has proved: that this node has the peer's sessions, or that the peer has this
  * node's, with or without the expired ones.
  */
-export type Copies = "theirs" | "ours" | "ours-with-expired";
+export type SyncDirection = "theirs" | "ours" | "ours-with-expired";
 
 /** Added by each `mark`, so that its time is later than earlier events in the same millisecond. */
-const MARK_STEP_MS: Millis = 0.001;
+const SYNC_POINT_STEP_MS: Millis = 0.001;
 
 export class SyncProofs {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sinceMs = new Map<NodeId, Partial<Record<Copies, Millis>>>();
+  readonly #sinceMs = new Map<NodeId, Partial<Record<SyncDirection, Millis>>>();
   /** The peers with a finished round since they were last suspected, or this node last stalled. */
-  readonly #compared = new Set<NodeId>();
-  #markMs: Millis = Number.NEGATIVE_INFINITY;
+  readonly #peersInSync = new Set<NodeId>();
+  #lastSyncPointMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context, membership: Membership) {
     this.#context = context;
@@ -33,16 +33,16 @@ export class SyncProofs {
 
   /** The start time to record for a new round. It is never before the latest `mark`. */
   get nowMs(): Millis {
-    return Math.max(this.#context.elapsedMs(), this.#markMs);
+    return Math.max(this.#context.elapsedMs(), this.#lastSyncPointMs);
   }
 
   /** Returns a time that is later than the start of every anti-entropy round so far. */
   mark(): Millis {
-    return (this.#markMs = this.nowMs + MARK_STEP_MS);
+    return (this.#lastSyncPointMs = this.nowMs + SYNC_POINT_STEP_MS);
   }
 
   /** Whether a round that began at or after `sinceMs` has completed in the direction `copies`. */
-  isCompleteSince(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
+  isCompleteSince(peer: NodeId, sinceMs: Millis, copies: SyncDirection): boolean {
     const provedMs = this.#sinceMs.get(peer)?.[copies];
     return provedMs !== undefined && provedMs >= sinceMs;
   }
@@ -53,23 +53,23 @@ export class SyncProofs {
   }
 
   /** Whether this node has all that a peer has now, except for pushes that are on their way. */
-  hasCompared(peer: NodeId): boolean {
+  isInSyncWith(peer: NodeId): boolean {
     const { stalls, wallClock, roster } = this.#membership;
     // Peers stop waiting for a paused node, so their changes may have piled up.
     const wasPaused = stalls.stallMs > 0 || wallClock.hasJumped;
-    return !wasPaused && this.#compared.has(peer) && roster.isTrusted(peer);
+    return !wasPaused && this.#peersInSync.has(peer) && roster.isTrusted(peer);
   }
 
   /** Records a finished round, even one that skipped sessions whose push was in flight. */
-  compared(peer: NodeId): void {
-    this.#compared.add(peer);
+  recordFinishedRound(peer: NodeId): void {
+    this.#peersInSync.add(peer);
   }
 
   /**
    * Records a complete round. Omit `beganAtMs` if the peer started it: its frames may have been
    * delayed by a stall, so the time at which the link opened is used as a safe lower bound.
    */
-  proved(peer: NodeId, copies: readonly Copies[], beganAtMs?: Millis): void {
+  recordCompleteRound(peer: NodeId, copies: readonly SyncDirection[], beganAtMs?: Millis): void {
     const sinceMs = beganAtMs ?? this.#membership.links.linkedAtMs(peer);
     if (sinceMs === undefined) return;
     const proofs = this.#sinceMs.get(peer) ?? {};
@@ -78,11 +78,12 @@ export class SyncProofs {
   }
 
   tick(): void {
-    for (const peer of this.#compared) if (!this.hasCompared(peer)) this.#compared.delete(peer);
+    for (const peer of this.#peersInSync)
+      if (!this.isInSyncWith(peer)) this.#peersInSync.delete(peer);
   }
 
   peerDown(peer: NodeId): void {
     this.#sinceMs.delete(peer);
-    this.#compared.delete(peer);
+    this.#peersInSync.delete(peer);
   }
 }

@@ -16,12 +16,12 @@ const ALIASED = new WeakSet<object>();
  * should if it was read from that path as a non-atomic value, and `session` also holds it
  * elsewhere.
  */
-export function aliasMergeTestOf(base: Base, session: unknown): KeepsMerging {
+export function createKeepsMergingTest(base: Base, session: unknown): KeepsMerging {
   let repeated: ReadonlySet<object> | undefined;
   return (source, path) => {
     const view = base.identities.get(source);
     if (!view || view.shown === "atomic" || !isPathOf(view.key, path)) return false;
-    if ((repeated ??= repeatedIn(session as object)).has(source)) ALIASED.add(source);
+    if ((repeated ??= findSharedObjects(session as object)).has(source)) ALIASED.add(source);
     return ALIASED.has(source);
   };
 }
@@ -36,7 +36,7 @@ function isPathOf(key: string, path: readonly (string | number)[]): boolean {
 }
 
 /** The objects and lists that `root` holds more than once. */
-function repeatedIn(root: object): Set<object> {
+function findSharedObjects(root: object): Set<object> {
   const found = new Set([root]);
   const repeated = new Set<object>();
   for (const object of found) {

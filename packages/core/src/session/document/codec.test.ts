@@ -5,8 +5,8 @@ import * as Y from "yjs";
 import type { Hlc, WriterId } from "../../ids.js";
 import { utf8Bytes } from "./bytes.js";
 import {
-  type Appended,
-  encodeAppended,
+  type CommitEntries,
+  encodeCommit,
   encodeDocument,
   inspectUpdate,
   parseUpdate,
@@ -61,7 +61,7 @@ function sentByYjs(author: WriterId, entries: readonly unknown[][]): Uint8Array[
   return sent;
 }
 
-function appendedBy(author: WriterId, entries: readonly unknown[][]): Appended[] {
+function appendedBy(author: WriterId, entries: readonly unknown[][]): CommitEntries[] {
   let index = 0;
   return entries.map((commit) => {
     const appended = { writer: author, index, entries: commit };
@@ -73,7 +73,7 @@ function appendedBy(author: WriterId, entries: readonly unknown[][]): Appended[]
 test("the update codec encodes a commit to the same bytes as Yjs", () => {
   fc.assert(
     fc.property(writer, commits, (author, entries) => {
-      const ours = appendedBy(author, entries).map(encodeAppended);
+      const ours = appendedBy(author, entries).map(encodeCommit);
       expect(ours).toEqual(sentByYjs(author, entries));
     }),
   );
@@ -128,7 +128,7 @@ test("the update codec measures and encodes text that is longer than the codec's
     const appended = { writer: 7 as WriterId, index: 0, entries: [["/a", 1, text]] };
     expect(utf8Bytes(text)).toBe(new TextEncoder().encode(text).length);
     const [expected] = sentByYjs(appended.writer, [appended.entries]);
-    expect(encodeAppended(appended).join()).toBe(expected?.join());
+    expect(encodeCommit(appended).join()).toBe(expected?.join());
   }
 });
 
@@ -308,7 +308,7 @@ test("a packed first commit becomes the same document as its decoded entries", (
   const writers = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) as fc.Arbitrary<WriterId>;
   const property = fc.property(writers, entries, (writer, raws) => {
     const packed = new PackedDocument();
-    packed.append(encodeAppended({ writer, index: 0, entries: raws }), true);
+    packed.append(encodeCommit({ writer, index: 0, entries: raws }), true);
     const stored = raws.map((raw, index) => ({ writer, index, raw }));
     expect(packed.toUpdate()).toEqual(encodeDocument(stored, [writer, raws.length]));
   });

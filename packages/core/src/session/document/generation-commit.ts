@@ -7,13 +7,13 @@ import type { Envelope, ShellFields, NamedField } from "../../messages.js";
 import type { Operation } from "./diff.js";
 import { EXACT_END } from "../life/field-names.js";
 import {
-  ENDED,
-  GENERATION,
+  ENDED_UP_TO_FIELD,
+  GENERATION_FIELD_PREFIX,
   type Generation,
   type Generations,
   generationsIn,
-  KEPT,
-  prefixIn,
+  KEPT_UNTIL_FIELD,
+  generationPrefixIn,
   prefixOf,
 } from "../life/generations.js";
 
@@ -67,8 +67,12 @@ export function rewriteForGeneration(
   if (change && change.kind !== "begin") {
     const wantedMs =
       change.kind === "delete" ? Math.max(change.keptUntilMs, known?.keptUntilMs ?? 0) : 0;
-    if (change.kind === "delete") written.set(ENDED, { join: "max", value: moment.hlc });
-    written.set(KEPT, { join: "last", value: Math.max(wantedMs, Math.floor(moment.nowMs)) });
+    if (change.kind === "delete")
+      written.set(ENDED_UP_TO_FIELD, { join: "max", value: moment.hlc });
+    written.set(KEPT_UNTIL_FIELD, {
+      join: "last",
+      value: Math.max(wantedMs, Math.floor(moment.nowMs)),
+    });
     return { operations: [], fields: written };
   }
   const shown = change ? [begin(change.endsEarlier, known, moment, written)] : (known?.shown ?? []);
@@ -76,7 +80,7 @@ export function rewriteForGeneration(
   if (!newest) return { operations: [], fields: writes.fields };
   const operations: Operation[] = [];
   for (const operation of writes.operations) {
-    const key = operation.key.slice(prefixIn(operation.key).length);
+    const key = operation.key.slice(generationPrefixIn(operation.key).length);
     for (const { prefix } of shown) {
       operations.push({ ...operation, key: prefix + key });
       // Writes go to the newest generation only. Deletions go to every visible one, because each
@@ -89,7 +93,7 @@ export function rewriteForGeneration(
   written.delete(EXACT_END);
   if (change || endMs !== undefined) {
     const value = [newest.startMs, endMs ?? 0, endMs === undefined ? 0 : (idleMs ?? 0)];
-    written.set(GENERATION + newest.createdHlc, { join: "last", value });
+    written.set(GENERATION_FIELD_PREFIX + newest.createdHlc, { join: "last", value });
   }
   return {
     operations,
@@ -107,9 +111,9 @@ function begin(
 ): Pick<Generation, "createdHlc" | "prefix" | "startMs"> {
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.createdHlc;
-  if (ended !== undefined) written.set(ENDED, { join: "max", value: ended });
+  if (ended !== undefined) written.set(ENDED_UP_TO_FIELD, { join: "max", value: ended });
   // Here `KEPT` only marks the session as having generations. A deletion writes its real value with
   // the merge rule `last`, which wins over `max`.
-  if (!known) written.set(KEPT, { join: "max", value: 0 });
+  if (!known) written.set(KEPT_UNTIL_FIELD, { join: "max", value: 0 });
   return { createdHlc: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

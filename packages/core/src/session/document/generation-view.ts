@@ -2,7 +2,7 @@
 import type { Hlc } from "../../ids.js";
 import { rawClock, type StoredEntry } from "./codec.js";
 import { Entries } from "./entries.js";
-import { type Generation, prefixIn } from "../life/generations.js";
+import { type Generation, generationPrefixIn } from "../life/generations.js";
 import type { View } from "./view.js";
 
 /**
@@ -17,7 +17,7 @@ export function singleGenerationView(
   const prefix = shown[0]?.prefix;
   const newest = prefix ? root.fields.get(prefix.slice(1)) : undefined;
   if (newest && root.fields.size === 1) return newest;
-  const hasPlain = root.fields.names.some((name) => prefixIn(`/${name}`) === "");
+  const hasPlain = root.fields.names.some((name) => generationPrefixIn(`/${name}`) === "");
   const [only, another] = shown.filter((each) => each.prefix !== "" || hasPlain);
   if (another || only?.prefix === "") return "several";
   return only && root.fields.get(only.prefix.slice(1));
@@ -34,14 +34,14 @@ export class MergedGenerations {
     for (const entry of entries) this.add(entry);
   }
 
-  isOf(since: ReadonlyMap<string, Hlc>): boolean {
+  coversGenerations(since: ReadonlyMap<string, Hlc>): boolean {
     const own = this.#since;
     return own.size === since.size && [...since].every(([prefix, hlc]) => own.get(prefix) === hlc);
   }
 
   add({ writer, index, raw }: StoredEntry): void {
     if (!Array.isArray(raw) || typeof raw[0] !== "string") return;
-    const prefix = prefixIn(raw[0]);
+    const prefix = generationPrefixIn(raw[0]);
     if (rawClock(raw) < (this.#since.get(prefix) ?? Number.POSITIVE_INFINITY)) return;
     this.entries.add({ writer, index, raw: [raw[0].slice(prefix.length), ...raw.slice(1)] });
   }

@@ -15,7 +15,7 @@
  * restored from a snapshot gives its new elements ids that its peers have already seen.
  */
 import type { VersionVector } from "../../messages.js";
-import { prefixIn } from "../life/generations.js";
+import { generationPrefixIn } from "../life/generations.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "../life/version-vector.js";
 import { rawClock, type StoredEntry, type WriterSpan } from "./codec.js";
 import { type Entries, pathOf } from "./entries.js";
@@ -23,7 +23,7 @@ import { listKeyOf, parseSlotId } from "./keys.js";
 import { rangesOfPayload } from "./values.js";
 
 /** One of two documents that merge. */
-interface Side {
+interface MergeSide {
   readonly entries: readonly StoredEntry[];
   readonly vector: VersionVector;
 }
@@ -31,7 +31,7 @@ interface Side {
 /**
  * Converts a peer's copy to a `Side`. A writer counts as seen only if its span starts at index 0.
  */
-export function sideOf(copy: readonly WriterSpan[]): Side {
+export function toMergeSide(copy: readonly WriterSpan[]): MergeSide {
   let vector = EMPTY_VECTOR;
   for (const { writer, fromInclusive, toExclusive } of copy) {
     if (fromInclusive === 0) vector = withVersion(vector, writer, toExclusive);
@@ -40,15 +40,17 @@ export function sideOf(copy: readonly WriterSpan[]): Side {
 }
 
 /** Rule 1: the moves of `mover` whose elements `other` has removed. */
-export function lateMoves(mover: Side, other: Side): StoredEntry[] {
+export function lateMoves(mover: MergeSide, other: MergeSide): StoredEntry[] {
   const unseen = mover.entries.filter((entry) => !hasSeen(other, entry) && isMove(entry));
   if (unseen.length === 0) return unseen;
-  const held = new Set(other.entries.filter(hasPayload).map(placeOf));
-  const moves = unseen.filter((move) => !held.has(placeOf(move)));
+  const held = new Set(other.entries.filter(hasPayload).map(unprefixedKeyOf));
+  const moves = unseen.filter((move) => !held.has(unprefixedKeyOf(move)));
   if (moves.length === 0) return moves;
   const emptied = emptiedElements(mover, other);
-  const isRemoved = removalsAmong([...mover.entries, ...other.entries]);
-  return moves.filter((move) => emptied.has(placeOf(move)) || isRemoved(placeOf(move)));
+  const isRemoved = createRemovalTest([...mover.entries, ...other.entries]);
+  return moves.filter(
+    (move) => emptied.has(unprefixedKeyOf(move)) || isRemoved(unprefixedKeyOf(move)),
+  );
 }
 
 /** Rule 2: whether a delta moves an element of which `own` has neither an entry nor the removal. */
@@ -62,27 +64,27 @@ export function movesMissingElement(delta: readonly WriterSpan[], own: Entries):
  * dropped. `other` may still hold newer fields of them, which arrived after it discarded the
  * removal.
  */
-function emptiedElements(mover: Side, other: Side): Set<string> {
+function emptiedElements(mover: MergeSide, other: MergeSide): Set<string> {
   const oldestFields = new Map<string, number>();
   const isOldest = ({ raw }: StoredEntry, place: string): boolean =>
     rawClock(raw) < (oldestFields.get(place) ?? Number.POSITIVE_INFINITY);
   for (const entry of other.entries) {
     if (pathOf(entry)?.steps.at(-1)?.kind !== "field") continue;
-    for (const place of elementsAround(entry)) {
+    for (const place of enclosingElements(entry)) {
       if (isOldest(entry, place)) oldestFields.set(place, rawClock(entry.raw));
     }
   }
   const keys = new Set(other.entries.map(keyOf));
   const dropped = mover.entries.filter((entry) => hasSeen(other, entry) && !keys.has(keyOf(entry)));
-  return new Set(dropped.flatMap((it) => elementsAround(it).filter((at) => isOldest(it, at))));
+  return new Set(dropped.flatMap((it) => enclosingElements(it).filter((at) => isOldest(it, at))));
 }
 
 /** Returns a test for whether `entries` remove a list element, in any generation. */
-function removalsAmong(entries: readonly StoredEntry[]): (place: string) => boolean {
-  const singles = new Set(entries.filter((entry) => !hasPayload(entry)).map(placeOf));
+function createRemovalTest(entries: readonly StoredEntry[]): (place: string) => boolean {
+  const singles = new Set(entries.filter((entry) => !hasPayload(entry)).map(unprefixedKeyOf));
   const ranges = entries.filter(hasPayload).flatMap((entry) => {
     const ids = rangesOfPayload((entry.raw as unknown[])[2]);
-    return ids ? [{ list: listKeyOf(placeOf(entry)), ids }] : [];
+    return ids ? [{ list: listKeyOf(unprefixedKeyOf(entry)), ids }] : [];
   });
   return (place) =>
     singles.has(place) ||
@@ -101,14 +103,16 @@ function isMove(entry: StoredEntry): boolean {
   return insertion.writer !== entry.writer || insertion.index !== entry.index;
 }
 
-function hasSeen({ vector }: Side, { writer, index }: StoredEntry): boolean {
+function hasSeen({ vector }: MergeSide, { writer, index }: StoredEntry): boolean {
   return index < versionOf(vector, writer);
 }
 
 /** The places of the list elements that contain an entry. */
-function elementsAround(entry: StoredEntry): string[] {
+function enclosingElements(entry: StoredEntry): string[] {
   const { steps = [], keys = [] } = pathOf(entry) ?? {};
-  return keys.filter((_, i) => i < steps.length - 1 && steps[i]?.kind === "slot").map(placeAt);
+  return keys
+    .filter((_, i) => i < steps.length - 1 && steps[i]?.kind === "slot")
+    .map(withoutGeneration);
 }
 
 function keyOf({ raw }: StoredEntry): string {
@@ -119,7 +123,7 @@ function keyOf({ raw }: StoredEntry): string {
  * A *place* is a key without its generation prefix. Several generations can be visible as one
  * value.
  */
-const placeAt = (key: string): string => key.slice(prefixIn(key).length);
-const placeOf = (entry: StoredEntry): string => placeAt(keyOf(entry));
+const withoutGeneration = (key: string): string => key.slice(generationPrefixIn(key).length);
+const unprefixedKeyOf = (entry: StoredEntry): string => withoutGeneration(keyOf(entry));
 const idIn = (key: string): string => key.slice(key.lastIndexOf("@") + 1);
 const hasPayload = ({ raw }: StoredEntry): boolean => Array.isArray(raw) && raw.length > 2;

@@ -27,7 +27,7 @@ import {
 const LCS_CELLS_MAX = 65_536;
 
 /** Whether `content` can update the element `view` in place: both objects, both lists, or equal. */
-function isEdit(view: View, content: Content): boolean {
+function canUpdateInPlace(view: View, content: Content): boolean {
   if (content.kind === "object" || content.kind === "list") {
     if (view.shown === content.kind) return true;
   }
@@ -71,7 +71,8 @@ export class Matching {
     this.#items.forEach((item, j) => {
       const view = "source" in item ? identities.get(item.source) : undefined;
       const i = view && indexOf.get(view.key);
-      if (view === undefined || i === undefined || this.#isUsed[i] || !isEdit(view, item)) return;
+      if (view === undefined || i === undefined || this.#isUsed[i] || !canUpdateInPlace(view, item))
+        return;
       this.indexes[j] = i;
       this.#isUsed[i] = this.keepsElements = true;
     });
@@ -144,7 +145,7 @@ export class Matching {
   }
 
   #keep(view: number, item: number): void {
-    const isSame = isEdit(this.#views[view] as View, this.#items[item] as Content);
+    const isSame = canUpdateInPlace(this.#views[view] as View, this.#items[item] as Content);
     if (!isSame) return;
     this.indexes[item] = view;
     this.isKept[item] = true;

@@ -137,12 +137,13 @@ class LazyBase implements Base {
 }
 
 /** Replaces counters by plain numbers. Their declarations and resets have been committed. */
-function withoutIntents(content: Content): Content {
+function withCountersAsNumbers(content: Content): Content {
   if (content.kind === "counter") return { kind: "scalar", value: content.total };
-  if (content.kind === "list") return { ...content, items: content.items.map(withoutIntents) };
+  if (content.kind === "list")
+    return { ...content, items: content.items.map(withCountersAsNumbers) };
   if (content.kind !== "object") return content;
   const fields = new Map<string, Content>();
-  for (const [name, field] of content.fields) fields.set(name, withoutIntents(field));
+  for (const [name, field] of content.fields) fields.set(name, withCountersAsNumbers(field));
   return { ...content, fields };
 }
 
@@ -162,7 +163,8 @@ class NextBaseBuilder {
     const kept = new Map(before?.fields);
     for (const name of [...touched.deleted, ...touched.contents.keys()]) kept.delete(name);
     const contents = new Map<string, Content>();
-    for (const [name, content] of touched.contents) contents.set(name, withoutIntents(content));
+    for (const [name, content] of touched.contents)
+      contents.set(name, withCountersAsNumbers(content));
     const root = this.#object(before, now, contents, kept);
     // Forget objects that were replaced, so that putting one back counts as a new assignment.
     for (const [source, { key, rank }] of this.identities) {
@@ -178,7 +180,7 @@ class NextBaseBuilder {
   #view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
     for (const view of [now, before]) {
       if (!view || !equalsView(view, content)) continue;
-      this.#identifyNested(view, content);
+      this.#recordNestedIdentities(view, content);
       return view;
     }
     if (content.kind === "object") return this.#object(before, now, content.fields);
@@ -202,7 +204,7 @@ class NextBaseBuilder {
       const view = this.#view(before?.fields.get(name), now?.fields.get(name), content);
       if (!view) continue;
       kept.set(name, view);
-      this.#identify(content, view);
+      this.#recordIdentity(content, view);
     }
     const names = [...kept.keys()].sort();
     const views = names.map((name) => kept.get(name) as View);
@@ -237,29 +239,29 @@ class NextBaseBuilder {
     const placed = withRanks(kept);
     // If no sort key fits between two neighbours, fall back to the document's list.
     if (!placed) return template;
-    placed.forEach((view, i) => this.#identify(sources[i] as Content, view));
+    placed.forEach((view, i) => this.#recordIdentity(sources[i] as Content, view));
     return { ...template, items: placed, memo: undefined };
   }
 
   /** Records the identities of the objects and lists in `content`, which equals `view`. */
-  #identifyNested(view: View, content: Content): void {
+  #recordNestedIdentities(view: View, content: Content): void {
     if (content.kind === "object") {
       for (const [name, field] of content.fields) {
         const part = view.fields.get(name);
         if (!part) continue;
-        this.#identifyNested(part, field);
-        this.#identify(field, part);
+        this.#recordNestedIdentities(part, field);
+        this.#recordIdentity(field, part);
       }
     } else if (content.kind === "list" && view.shown === "list") {
       content.items.forEach((item, i) => {
         const part = view.items[i] as View;
-        this.#identifyNested(part, item);
-        this.#identify(item, part);
+        this.#recordNestedIdentities(part, item);
+        this.#recordIdentity(item, part);
       });
     }
   }
 
-  #identify(content: Content, view: View): void {
+  #recordIdentity(content: Content, view: View): void {
     if (!("source" in content)) return;
     this.identities.set(content.source, view);
     this.#sources.set(view.key, content.source);

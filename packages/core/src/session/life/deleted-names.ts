@@ -24,7 +24,7 @@ export const DELETIONS_DISCARDED = "forgot";
  * Discarding deletions rebuilds the document, so it is done in batches: only when the oldest is
  * overdue by this fraction of `goneAfterMs`.
  */
-const STEP_SHARE = 1 / 4;
+const OVERDUE_SHARE = 1 / 4;
 
 /** Statistics on a document's deleted attributes. */
 export interface DeletedNames {
@@ -51,6 +51,6 @@ export function fieldsToDiscardDeletions(
 ): ShellFields | undefined {
   if (count <= deletedNamesMax) return undefined;
   const untilMs = nowMs - goneAfterMs - clockMarginMs;
-  if (hlcMin >= hlcFromMillis(untilMs - goneAfterMs * STEP_SHARE)) return undefined;
+  if (hlcMin >= hlcFromMillis(untilMs - goneAfterMs * OVERDUE_SHARE)) return undefined;
   return new Map([[DELETIONS_DISCARDED, { join: "max", value: hlcFromMillis(untilMs) }]]);
 }

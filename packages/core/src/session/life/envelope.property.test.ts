@@ -5,8 +5,8 @@ import type { Hlc, WriterId } from "../../ids.js";
 import type { Envelope, Join, NamedField } from "../../messages.js";
 import { createEnvelope, joinEnvelopes, withIdle, withTouch } from "./envelope.js";
 import { roundUpUseTime } from "./expiry.js";
-import { ENDED, endedIn, GENERATION } from "./generations.js";
-import { maxField, withNamed } from "./named-fields.js";
+import { ENDED_UP_TO_FIELD, endedUpToIn, GENERATION_FIELD_PREFIX } from "./generations.js";
+import { maxField, withExtensionFields } from "./named-fields.js";
 
 const small = fc.nat({ max: 5 });
 const stamp = fc.record({
@@ -58,22 +58,22 @@ describe("joining copies", () => {
   });
 
   test("M9, M11: drops the fields of ended generations, in whatever order copies arrive", () => {
-    const ended = small.map((hlc): [string, NamedField] => [ENDED, maxField(hlc)]);
+    const ended = small.map((hlc): [string, NamedField] => [ENDED_UP_TO_FIELD, maxField(hlc)]);
     const generation = fc.tuple(
-      small.map((born) => GENERATION + born),
+      small.map((born) => GENERATION_FIELD_PREFIX + born),
       field,
     );
     const copy = fc
       .tuple(envelope, fc.array(fc.oneof(ended, generation), { maxLength: 4 }))
       .map(([start, fields]) =>
-        fields.reduce((all, each) => withNamed(all, new Map([each])), start),
+        fields.reduce((all, each) => withExtensionFields(all, new Map([each])), start),
       );
     fc.assert(
       fc.property(copy, copy, copy, (a, b, c) => {
         const all = joinEnvelopes(joinEnvelopes(a, b), c);
         expect(joinEnvelopes(joinEnvelopes(c, b), a)).toEqual(all);
-        for (let born = 0; born <= (endedIn(all.named) ?? -1); born++) {
-          expect(all.named.has(GENERATION + born)).toBe(false);
+        for (let born = 0; born <= (endedUpToIn(all.named) ?? -1); born++) {
+          expect(all.named.has(GENERATION_FIELD_PREFIX + born)).toBe(false);
         }
       }),
       { numRuns: 500 },
@@ -84,7 +84,7 @@ describe("joining copies", () => {
     const at = (hlc: number) => ({ hlc: hlc as Hlc, writer: 1 as WriterId });
     const long = createEnvelope({ nowMs: 0, idleMs: 1_000, absoluteMs: 9_000, stamp: at(1) });
     const short = withIdle(long, 100, at(2));
-    const standIn = withNamed(long, new Map([["life.0", maxField(0)]]));
+    const standIn = withExtensionFields(long, new Map([["life.0", maxField(0)]]));
     const one = joinEnvelopes(joinEnvelopes(long, short), standIn);
     const other = joinEnvelopes(joinEnvelopes(long, standIn), short);
     expect([one, other].map((each) => each.named.get("life.0")?.value)).toEqual([100, 1_000]);

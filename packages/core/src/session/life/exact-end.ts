@@ -8,7 +8,7 @@ import type { NamedFields } from "./named-fields.js";
  * The exact expiry time: infinite if there is none, and 0 if the key is deleted. If the stored time
  * was computed from an idle time other than `idleMs`, the result is shifted by the difference.
  */
-export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
+export function exactExpiryIn(fields: NamedFields, idleMs: Millis): Millis {
   const generations = generationsIn(fields);
   if (generations) return generations.endMs;
   const end = fields.get(EXACT_END);
@@ -20,7 +20,7 @@ export function exactEndIn(fields: NamedFields, idleMs: Millis): Millis {
 }
 
 /** The clock that a write must exceed to replace the key's expiry time. */
-export function endClockIn(fields: NamedFields): Hlc {
+export function expiryClockIn(fields: NamedFields): Hlc {
   const clocks =
     generationsIn(fields)?.all.map(({ createdHlc, stamp }) => stamp?.hlc ?? createdHlc) ?? [];
   return Math.max(fields.get(EXACT_END)?.stamp.hlc ?? HLC_ZERO, ...clocks) as Hlc;

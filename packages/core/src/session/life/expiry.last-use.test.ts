@@ -10,7 +10,7 @@ import {
   hasSeenIdleChange,
   withEstimatedUse,
 } from "./expiry.js";
-import { ENDED, KEPT } from "./generations.js";
+import { ENDED_UP_TO_FIELD, KEPT_UNTIL_FIELD } from "./generations.js";
 import { maxField } from "./named-fields.js";
 
 const START_MS = Date.UTC(2026, 0, 1) + 1;
@@ -83,8 +83,8 @@ test("a writer knew of the shorter lifetime if it had seen the revision that set
 
 test("P3: a deleted key is kept for as long as it says, whatever its idle time", () => {
   const named = new Map([
-    [ENDED, maxField(stampAt(1).hlc)],
-    [KEPT, maxField(START_MS + 5)],
+    [ENDED_UP_TO_FIELD, maxField(stampAt(1).hlc)],
+    [KEPT_UNTIL_FIELD, maxField(START_MS + 5)],
   ]);
   expect(endsInMs({ ...LONG, named })).toBe(5);
 });

@@ -25,13 +25,13 @@ type NamedFields = Envelope["named"];
  * The prefix of each generation's metadata field, whose value is `[start, end, time to live]`. An
  * end of 0 means never, and a time to live of 0 means that none was set.
  */
-export const GENERATION = "g.";
+export const GENERATION_FIELD_PREFIX = "g.";
 /** The field with a clock: all generations that began at or before it have ended. */
-export const ENDED = "ended";
+export const ENDED_UP_TO_FIELD = "ended";
 /**
  * The field with the time until which a deletion is remembered. By then, older copies have expired.
  */
-export const KEPT = "kept";
+export const KEPT_UNTIL_FIELD = "kept";
 
 const KEY_PREFIX = "/@";
 
@@ -64,7 +64,7 @@ export interface Generations {
 const parsed = new WeakMap<NamedFields, Generations>();
 
 export function hasGenerations(fields: NamedFields): boolean {
-  return fields.size > 0 && fields.has(KEPT);
+  return fields.size > 0 && fields.has(KEPT_UNTIL_FIELD);
 }
 
 /** Parses the generations from a session's metadata. Undefined if it does not use generations. */
@@ -86,12 +86,13 @@ export function hasGenerationAfter(fields: NamedFields, hlc: Hlc): boolean {
 }
 
 function parse(fields: NamedFields): Generations {
-  const ended = endedIn(fields);
-  const plain = plainIn(fields, ended);
+  const ended = endedUpToIn(fields);
+  const plain = plainGenerationIn(fields, ended);
   const all = plain ? [plain] : [];
   for (const [name, { value, stamp }] of fields) {
-    const createdHlc = clockAfter(GENERATION, name);
-    if (createdHlc === undefined || createdHlc <= (ended ?? -1) || !isTimes(value)) continue;
+    const createdHlc = parseClockSuffix(GENERATION_FIELD_PREFIX, name);
+    if (createdHlc === undefined || createdHlc <= (ended ?? -1) || !isGenerationValue(value))
+      continue;
     const [startMs, endMs, ttlMs] = value;
     all.push({
       createdHlc,
@@ -113,13 +114,20 @@ function parse(fields: NamedFields): Generations {
     if (each.stamp && (!last?.stamp || compareStamps(each.stamp, last.stamp) > 0)) last = each;
   }
   const endMs = all.length === 0 ? 0 : (last?.endMs ?? Number.POSITIVE_INFINITY);
-  return { ended, all, shown, endMs, ttlMs: last?.ttlMs, keptUntilMs: numberIn(fields, KEPT) };
+  return {
+    ended,
+    all,
+    shown,
+    endMs,
+    ttlMs: last?.ttlMs,
+    keptUntilMs: numberIn(fields, KEPT_UNTIL_FIELD),
+  };
 }
 
-function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | undefined {
+function plainGenerationIn(fields: NamedFields, ended: Hlc | undefined): Generation | undefined {
   let createdHlc = ended === undefined ? HLC_ZERO : undefined;
   for (const name of ended === undefined ? [] : fields.keys()) {
-    const since = clockAfter(LIFE_START, name);
+    const since = parseClockSuffix(LIFE_START, name);
     // Ignore lives with a start time of 0: they only change the writer id, and create nothing.
     const isLater = since !== undefined && since > (ended as Hlc) && numberIn(fields, name) > 0;
     if (isLater && since < (createdHlc ?? Number.POSITIVE_INFINITY)) createdHlc = since;
@@ -134,27 +142,29 @@ function plainIn(fields: NamedFields, ended: Hlc | undefined): Generation | unde
 
 /** Whether the field `name` describes a generation that has ended according to `a` or `b`. */
 export function isEndedField(name: string, a: NamedFields, b: NamedFields): boolean {
-  const createdHlc = clockAfter(GENERATION, name);
-  return createdHlc !== undefined && createdHlc <= Math.max(endedIn(a) ?? -1, endedIn(b) ?? -1);
+  const createdHlc = parseClockSuffix(GENERATION_FIELD_PREFIX, name);
+  return (
+    createdHlc !== undefined && createdHlc <= Math.max(endedUpToIn(a) ?? -1, endedUpToIn(b) ?? -1)
+  );
 }
 
 /** The clock at or before which all generations have ended. Undefined if none has. */
-export function endedIn(fields: NamedFields): Hlc | undefined {
-  const value = fields.size > 0 ? fields.get(ENDED)?.value : undefined;
+export function endedUpToIn(fields: NamedFields): Hlc | undefined {
+  const value = fields.size > 0 ? fields.get(ENDED_UP_TO_FIELD)?.value : undefined;
   return isHlc(value) ? value : undefined;
 }
 
 /** Whether an entry belongs to a generation that has ended, so that it can be dropped. */
 export function isEndedEntry(raw: unknown, ended: Hlc): boolean {
   if (!Array.isArray(raw) || typeof raw[0] !== "string") return false;
-  const prefix = prefixIn(raw[0]);
+  const prefix = generationPrefixIn(raw[0]);
   return (
     (prefix === "" ? Number(raw[1]) : Number.parseInt(prefix.slice(KEY_PREFIX.length), 36)) <= ended
   );
 }
 
 /** The generation prefix of a key, such as `/@1a2b`. Empty if the key has none. */
-export function prefixIn(key: string): string {
+export function generationPrefixIn(key: string): string {
   if (!key.startsWith(KEY_PREFIX)) return "";
   const end = key.indexOf("/", 1);
   return end < 0 ? key : key.slice(0, end);
@@ -164,7 +174,7 @@ export function prefixOf(createdHlc: Hlc): string {
   return KEY_PREFIX + createdHlc.toString(36);
 }
 
-function clockAfter(prefix: string, name: string): Hlc | undefined {
+function parseClockSuffix(prefix: string, name: string): Hlc | undefined {
   const clock = name.startsWith(prefix) ? Number(name.slice(prefix.length)) : undefined;
   return isHlc(clock) ? clock : undefined;
 }
@@ -174,6 +184,6 @@ function numberIn(fields: NamedFields, name: string): number {
   return typeof value === "number" && Number.isFinite(value) ? value : 0;
 }
 
-function isTimes(value: unknown): value is [Millis, Millis, Millis] {
+function isGenerationValue(value: unknown): value is [Millis, Millis, Millis] {
   return Array.isArray(value) && value.length >= 3 && value.every(Number.isFinite);
 }

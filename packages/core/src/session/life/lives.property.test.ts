@@ -17,9 +17,9 @@ import { EXACT_END } from "./field-names.js";
 import {
   currentWriterIdIn,
   provisionalLifeFields,
-  processOf,
+  baseWriterIdOf,
   shownSince,
-  writerIdForLife,
+  deriveWriterId,
 } from "./lives.js";
 
 const START_MS = Date.UTC(2026, 0, 1);
@@ -187,12 +187,12 @@ test("the writer id of a blank stand-in leads back to its process", () => {
   const property = fc.property(writer, writer, fc.nat(8_000), (process, other, beganMs) => {
     fc.pre(process !== other);
     const began = standIn(beganMs, undefined);
-    const author = writerIdForLife(hlcAt(beganMs), process);
+    const author = deriveWriterId(hlcAt(beganMs), process);
     const own = { ...began, revisions: [author, 1] };
     expect(currentWriterIdIn(own, process)).toBe(author);
     expect(currentWriterIdIn(own, other)).toBe(other);
-    expect(processOf(own, author, (each) => each === process)).toBe(process);
-    expect(processOf(own, other, (each) => each === other)).toBe(other);
+    expect(baseWriterIdOf(own, author, (each) => each === process)).toBe(process);
+    expect(baseWriterIdOf(own, other, (each) => each === other)).toBe(other);
   });
   fc.assert(property);
 });

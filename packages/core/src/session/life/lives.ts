@@ -13,7 +13,7 @@ import {
 import type { Commit, Envelope, NamedField } from "../../messages.js";
 import { expiresAtMs, lifetimeAt, usedAtMs } from "./expiry.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
-import { type NamedFields, maxField, NO_FIELDS, withNamed } from "./named-fields.js";
+import { type NamedFields, maxField, NO_FIELDS, withExtensionFields } from "./named-fields.js";
 import { versionOf } from "./version-vector.js";
 
 // Reused ids
@@ -35,10 +35,10 @@ export function isDeltaOfSameSession(
   own: Envelope,
   commit: Commit | undefined,
   clockMarginMs: Millis,
-  deadMs: Millis,
+  expiredEverywhereMs: Millis,
 ): boolean {
   const isAfterCreation = !commit || hlcToMillis(commit.hlc) >= own.createdAtMs - clockMarginMs;
-  return isAfterCreation && lifetimeAt(own, deadMs) === "live";
+  return isAfterCreation && lifetimeAt(own, expiredEverywhereMs) === "live";
 }
 
 /**
@@ -48,14 +48,14 @@ export function isDeltaOfSameSession(
 export function supersededCopy(
   own: Envelope,
   other: Envelope,
-  deadMs: Millis,
+  expiredEverywhereMs: Millis,
 ): "own" | "other" | undefined {
   // Equal creation times mean the same session, even if a clock error put its expiry before that.
   if (own.createdAtMs === other.createdAtMs) return undefined;
   // Also require that the former copy has expired by now, because a fast clock can make the other
   // copy seem newer than it is.
   const expiredBefore = (former: Envelope, latter: Envelope): boolean =>
-    expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, deadMs) !== "live";
+    expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, expiredEverywhereMs) !== "live";
   if (expiredBefore(own, other)) return "own";
   return expiredBefore(other, own) ? "other" : undefined;
 }
@@ -104,7 +104,7 @@ export function provisionalLifeFields(
 ): NamedFields {
   const fields = new Map<string, NamedField>();
   const endedAtMs = expired ? idleEndMs(expired) : 0;
-  if (!expired || !hasLives(expired.named)) fields.set(FIRST_LIFE, maxField(endedAtMs));
+  if (!expired || !hasReusedId(expired.named)) fields.set(FIRST_LIFE, maxField(endedAtMs));
   // Start after the old session's expiry, or the two would merge. That expiry is rounded up, so it
   // can still be in the future when the host already treats the session as ended.
   const fromMs = Math.max(nowMs, expired ? endedAtMs + 1 : 0);
@@ -130,7 +130,7 @@ export function continuedLifeFields(beginning: LifeStart, envelope: Envelope): N
  * two overlap, so the entries of both become visible.
  */
 export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined {
-  if (!hasLives(named)) return undefined;
+  if (!hasReusedId(named)) return undefined;
   const [latest, ...earlier] = livesIn(named);
   let since = latest?.since ?? HLC_ZERO;
   // Check all earlier lives: even if one expired too early, an older one may still overlap.
@@ -143,7 +143,7 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
 }
 
 /** Derives a writer id for one life of a session: `own` plus the life's clock, wrapping around. */
-export function writerIdForLife(life: Hlc, own: WriterId): WriterId {
+export function deriveWriterId(life: Hlc, own: WriterId): WriterId {
   const headroom = Number.MAX_SAFE_INTEGER - own;
   return (life <= headroom ? own + life : life - headroom) as WriterId;
 }
@@ -157,18 +157,18 @@ export function currentWriterIdIn(
   { named, revisions }: Pick<Envelope, "named" | "revisions">,
   own: WriterId,
 ): WriterId {
-  if (!hasLives(named)) return own;
-  const authors = livesIn(named).map(({ since }) => writerIdForLife(since, own));
+  if (!hasReusedId(named)) return own;
+  const authors = livesIn(named).map(({ since }) => deriveWriterId(since, own));
   return authors.find((author) => versionOf(revisions, author) > 0) ?? own;
 }
 
 /** Maps a derived writer id back to its process's own id, among those that `isProcess` accepts. */
-export function processOf(
+export function baseWriterIdOf(
   { named }: Pick<Envelope, "named">,
   author: WriterId,
   isProcess: (writer: WriterId) => boolean,
 ): WriterId {
-  if (!hasLives(named) || isProcess(author)) return author;
+  if (!hasReusedId(named) || isProcess(author)) return author;
   const processes = livesIn(named).map(({ since }) => {
     const writer = author - since;
     return (writer < 0 ? writer + Number.MAX_SAFE_INTEGER : writer) as WriterId;
@@ -184,8 +184,8 @@ export function counterWriterIn(
   life: Hlc | undefined,
   { author, own }: { author: WriterId; own: WriterId },
 ): WriterId {
-  const isOfLife = life === undefined || author === writerIdForLife(life, own);
-  return isOfLife ? author : writerIdForLife(life, author);
+  const isOfLife = life === undefined || author === deriveWriterId(life, own);
+  return isOfLife ? author : deriveWriterId(life, author);
 }
 
 /**
@@ -228,11 +228,11 @@ function mayHaveBegun(fields: NamedFields, life: Hlc, writer: WriterId): boolean
 
 /** Whether a new life of this session id, such as a provisional session, began after this clock. */
 export function hasLifeAfter({ named }: Pick<Envelope, "named">, hlc: Hlc): boolean {
-  return hasLives(named) && livesIn(named).some(({ since }) => since > hlc);
+  return hasReusedId(named) && livesIn(named).some(({ since }) => since > hlc);
 }
 
 /** Whether the metadata tracks several uses (lives) of the id, as for a provisional session. */
-export function hasLives(fields: NamedFields): boolean {
+export function hasReusedId(fields: NamedFields): boolean {
   return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }
 
@@ -255,16 +255,16 @@ function nameOfLatestLife(fields: NamedFields): string {
  * The names of the metadata fields that tell a peer which life of a reused id a change belongs to.
  */
 export function lifeFieldNames(fields: NamedFields): string[] {
-  return hasLives(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
+  return hasReusedId(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
 }
 
 /**
  * For a reused id, raises the recorded expiry of its latest life to the session's current expiry.
  */
 export function withLatestLife(envelope: Envelope): Envelope {
-  if (!hasLives(envelope.named)) return envelope;
+  if (!hasReusedId(envelope.named)) return envelope;
   const end = maxField(idleEndMs(envelope));
-  return withNamed(envelope, new Map([[nameOfLatestLife(envelope.named), end]]));
+  return withExtensionFields(envelope, new Map([[nameOfLatestLife(envelope.named), end]]));
 }
 
 /**
@@ -272,8 +272,8 @@ export function withLatestLife(envelope: Envelope): Envelope {
  * copy of the original session, so its expiry extends the first life.
  */
 export function joinLives(a: Envelope, b: Envelope, joined: NamedFields): NamedFields {
-  if (hasLives(a.named) === hasLives(b.named)) return joined;
-  const endsAtMs = idleEndMs(hasLives(a.named) ? b : a);
+  if (hasReusedId(a.named) === hasReusedId(b.named)) return joined;
+  const endsAtMs = idleEndMs(hasReusedId(a.named) ? b : a);
   if ((joined.get(FIRST_LIFE)?.value as number) >= endsAtMs) return joined;
   return new Map(joined).set(FIRST_LIFE, maxField(endsAtMs));
 }

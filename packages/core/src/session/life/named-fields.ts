@@ -4,7 +4,7 @@
  */
 import { compareStamps, HLC_ZERO, type Stamp, type WriterId } from "../../ids.js";
 import type { Envelope, NamedField, ShellFields } from "../../messages.js";
-import { endedIn, isEndedField } from "./generations.js";
+import { endedUpToIn, isEndedField } from "./generations.js";
 
 /** The extension fields of a session's metadata, by name. */
 export type NamedFields = Envelope["named"];
@@ -72,7 +72,7 @@ export function maxField(value: number | string): NamedField {
   return { join: "max", value, stamp: NO_STAMP };
 }
 
-export function withNamed(envelope: Envelope, fields: NamedFields): Envelope {
+export function withExtensionFields(envelope: Envelope, fields: NamedFields): Envelope {
   const named = joinFields(envelope.named, fields);
   return named === envelope.named ? envelope : replaced(envelope, { named });
 }
@@ -88,7 +88,7 @@ export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
     const hasNewData = own === undefined ? !isEndedField(name, a, b) : !winsOver(own, field);
     if (hasNewData) (joined ??= new Map(a)).set(name, field);
   }
-  if (!joined || endedIn(joined) === endedIn(a)) return joined ?? a;
+  if (!joined || endedUpToIn(joined) === endedUpToIn(a)) return joined ?? a;
   for (const name of joined.keys()) if (isEndedField(name, a, b)) joined.delete(name);
   return joined;
 }

@@ -98,7 +98,7 @@ export class TableNode {
   /** Merges all sessions and tombstones of `other`. */
   syncFrom(other: TableNode): void {
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-      for (const { session } of other.table.elementsOf(partition)) {
+      for (const { session } of other.table.syncEntriesOf(partition)) {
         const item = other.table.toItem(session);
         if (item) this.integrate(item);
       }
@@ -115,7 +115,7 @@ export class TableNode {
   freshSums(): PartitionSums {
     const sums = new PartitionSums();
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-      for (const { session, digest } of this.table.elementsOf(partition)) {
+      for (const { session, digest } of this.table.syncEntriesOf(partition)) {
         sums.change(session, undefined, digest);
       }
     }

@@ -29,7 +29,7 @@ export function inspectTable(table: SessionTable): Inspection {
   const copies = new Map<SessionId, InspectedCopy>();
   const faults: string[] = [];
   for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-    for (const { session: id, digest, expiresAtMs } of table.elementsOf(partition)) {
+    for (const { session: id, digest, expiresAtMs } of table.syncEntriesOf(partition)) {
       const item = table.toItem(id);
       const state = item?.kind === "state" ? item : undefined;
       const vector = state && SessionDocument.hydrate(state.update).digestInput(state.envelope);

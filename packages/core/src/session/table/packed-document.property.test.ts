@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
 import { ByteWriter, RecordReader } from "../document/bytes.js";
-import { encodeAppended } from "../document/codec.js";
+import { encodeCommit } from "../document/codec.js";
 import { PackedDocument } from "./packed-document.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 import { SessionDocument } from "../document/document.js";
@@ -121,7 +121,7 @@ test(
           );
           const index = indexes.get(writer) ?? 0;
           indexes.set(writer, index + entries.length);
-          const delta = encodeAppended({ writer: writer as WriterId, index, entries });
+          const delta = encodeCommit({ writer: writer as WriterId, index, entries });
           expect(expected.apply(delta, 1).verdict).toBe("applied");
           packed.append(delta, true);
           if (isRecorded) packed = throughRecord(packed);

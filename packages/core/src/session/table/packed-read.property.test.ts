@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WriterId } from "../../ids.js";
 import { sessionId, TestNode } from "../../model/node.suite.js";
-import { encodeAppended, encodeDocument, type UpdateFormat } from "../document/codec.js";
+import { encodeCommit, encodeDocument, type UpdateFormat } from "../document/codec.js";
 import { declareCounter, diff, differenceOf } from "../document/diff.js";
 import { rangesSlotId, slotIdOf, SlotRanges } from "../document/keys.js";
 import { Mesh, stepsArbitrary } from "../model/mesh.suite.js";
@@ -127,7 +127,7 @@ test(
       const entries = raws.map((raw, index) => ({ writer: writers.next().value, index, raw }));
       const whole = encodeDocument(entries, [4, raws.length, 5, raws.length]);
       counts[expectSame(whole, 2, dice) ? "packed" : "opened"] += 1;
-      expectSame(encodeAppended({ writer: WRITER, index: 0, entries: raws }), 1, dice);
+      expectSame(encodeCommit({ writer: WRITER, index: 0, entries: raws }), 1, dice);
     });
     fc.assert(property, { numRuns: 3_000 });
     expect(Math.min(counts.packed, counts.opened)).toBeGreaterThan(300);

@@ -73,7 +73,7 @@ export function packSession(
 
 /** Decodes a record. The result shares no memory with it. */
 export function unpackSession(record: RecordView): PublicContent & PrivateContent {
-  const reader = new RecordReader(record).skip(AT.changedAt);
+  const reader = new RecordReader(record).skip(FIELD_OFFSETS.changedAt);
   const changedAtMs = reader.float();
   const absoluteExpiresAtMs = reader.float();
   const lastUseMs = reader.float();
@@ -123,7 +123,7 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
 }
 
 /** Fixed field offsets, so that anti-entropy and the expiry sweep need not decode whole records. */
-const AT = {
+const FIELD_OFFSETS = {
   a: 0,
   b: 4,
   changedAt: 8,
@@ -135,25 +135,28 @@ const AT = {
 
 /** Reads the session's digest from its record. */
 export function digestIn({ view, fromInclusive }: RecordView): Digest {
-  return { a: view.getUint32(fromInclusive + AT.a), b: view.getUint32(fromInclusive + AT.b) };
+  return {
+    a: view.getUint32(fromInclusive + FIELD_OFFSETS.a),
+    b: view.getUint32(fromInclusive + FIELD_OFFSETS.b),
+  };
 }
 
 /** Reads from a record when its session last changed. */
 export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
-  return view.getFloat64(fromInclusive + AT.changedAt);
+  return view.getFloat64(fromInclusive + FIELD_OFFSETS.changedAt);
 }
 
 /** Whether the record's session has changed since its size was last measured. */
 export function isEstimatedIn({ view, fromInclusive }: RecordView): boolean {
-  return view.getUint8(fromInclusive + AT.added) > 0;
+  return view.getUint8(fromInclusive + FIELD_OFFSETS.added) > 0;
 }
 
 /** Reads the fields of a record that decide when its session expires. */
 export function lifetimesIn({ view, fromInclusive }: RecordView): Lifetimes {
   return {
-    absoluteExpiresAtMs: view.getFloat64(fromInclusive + AT.absoluteExpiresAt),
-    touchedAtMs: view.getFloat64(fromInclusive + AT.usedAt),
-    idleMs: view.getFloat64(fromInclusive + AT.idle),
+    absoluteExpiresAtMs: view.getFloat64(fromInclusive + FIELD_OFFSETS.absoluteExpiresAt),
+    touchedAtMs: view.getFloat64(fromInclusive + FIELD_OFFSETS.usedAt),
+    idleMs: view.getFloat64(fromInclusive + FIELD_OFFSETS.idle),
   };
 }
 
@@ -172,7 +175,7 @@ function encodeFields(fields: Envelope["named"]): Uint8Array | undefined {
   if (fields.size === 0) return NO_BYTES;
   const flat: unknown[] = [];
   for (const [name, { join, value, stamp }] of fields) {
-    if (!isPlain(value)) return undefined;
+    if (!survivesEncoding(value)) return undefined;
     flat.push(name, JOINS.indexOf(join), value, stamp.hlc, stamp.writer);
   }
   return fieldsWriter.reset().value(flat).end();
@@ -197,13 +200,15 @@ function readFields(reader: RecordReader): FieldsDigest | undefined {
   return { of: fields, a, b };
 }
 
-function isPlain(value: unknown): boolean {
+function survivesEncoding(value: unknown): boolean {
   if (value === null || typeof value === "boolean") return true;
   if (typeof value === "number") return Number.isFinite(value);
   if (typeof value === "string") return !hasLoneSurrogate(value);
-  if (Array.isArray(value)) return value.every(isPlain);
+  if (Array.isArray(value)) return value.every(survivesEncoding);
   if (typeof value !== "object") return false;
   if (value instanceof Uint8Array) return value.constructor === Uint8Array;
   if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  return Object.entries(value).every(([key, inner]) => !hasLoneSurrogate(key) && isPlain(inner));
+  return Object.entries(value).every(
+    ([key, inner]) => !hasLoneSurrogate(key) && survivesEncoding(inner),
+  );
 }

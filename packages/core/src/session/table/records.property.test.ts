@@ -106,7 +106,7 @@ test("visits exactly the records that are due, through growth, rewrites and remo
     }
     const atMs = prng.range(0, 20) * 1_000;
     const visited: SessionId[] = [];
-    map.visitDue(0, atMs, (record) => visited.push(sessionOf(record)));
+    map.visitExpired(0, atMs, (record) => visited.push(sessionOf(record)));
     const due = [...dues].filter(([, dueAtMs]) => dueAtMs <= atMs).map(([id]) => id);
     expect(visited.sort()).toEqual(due.sort());
   }

@@ -45,7 +45,7 @@ const SLOTS_MIN = 8;
 const SPARE_BYTES_MAX = 256;
 /** A record that grew is likely to grow again, so it gets this share as extra space. */
 const SPARE_SHARE = 1 / 4;
-const NEVER_DUE = 2 ** 32 - 1;
+const NO_EXPIRY_SECOND = 2 ** 32 - 1;
 const NEVER_LIVE = 2 ** 16 - 1;
 
 /** A compact map from session id to bytes, with one hash table per hash partition. */
@@ -58,7 +58,7 @@ export class RecordMap {
       hashes: NO_SLOTS,
       expirySeconds: NO_SLOTS,
       expiryMillis: NO_MILLIS,
-      expirySecondMin: NEVER_DUE,
+      expirySecondMin: NO_EXPIRY_SECOND,
       count: 0,
     }),
   );
@@ -142,12 +142,12 @@ export class RecordMap {
   }
 
   /** Like {@link visit}, but only for records that expire in or before the second of `atMs`. */
-  visitDue(index: number, atMs: Millis, visit: (record: RecordView) => void): void {
+  visitExpired(index: number, atMs: Millis, visit: (record: RecordView) => void): void {
     const partition = this.#partitions[index];
     const second = secondOf(atMs);
     if (!partition || partition.expirySecondMin > second) return;
     const { slots, expirySeconds } = partition;
-    let expirySecondMin = NEVER_DUE;
+    let expirySecondMin = NO_EXPIRY_SECOND;
     for (let slot = 0; slot < slots.length; slot++) {
       if (slots[slot] === 0) continue;
       const due = expirySeconds[slot] as number;
@@ -333,7 +333,7 @@ function occupySlot({ slots, hashes }: RecordPartition, hash: number, address: A
 }
 
 function secondOf(atMs: Millis): number {
-  return Math.min(NEVER_DUE, Math.max(0, Math.floor(atMs / 1_000)));
+  return Math.min(NO_EXPIRY_SECOND, Math.max(0, Math.floor(atMs / 1_000)));
 }
 
 // FNV-1a
@@ -383,7 +383,7 @@ class Slab {
   readonly #vacant: number[] = [];
   /** Released segments that are kept for reuse, which saves zeroing new memory. */
   readonly #spare: Segment[] = [];
-  #open = -1;
+  #openSegmentIndex = -1;
   #totalBytes: Bytes = 0;
   #deadBytes: Bytes = 0;
 
@@ -401,7 +401,7 @@ class Slab {
   allocate(bytes: Bytes): Address {
     const size = roundUp(SIZE_BYTES + bytes);
     const isShared = size <= SHARED_BYTES_MAX;
-    const index = isShared ? this.#withSpace(size) : this.#addSegment(size);
+    const index = isShared ? this.#segmentWithSpace(size) : this.#addSegment(size);
     const segment = this.#segments[index] as Segment;
     const at = segment.usedBytes;
     segment.usedBytes += size;
@@ -418,7 +418,8 @@ class Slab {
     segment.view.setUint32(at, size + DEAD);
     segment.deadBytes += size;
     this.#deadBytes += size;
-    if (segment.deadBytes === segment.usedBytes && index !== this.#open) this.#release(index);
+    if (segment.deadBytes === segment.usedBytes && index !== this.#openSegmentIndex)
+      this.#release(index);
     else if (this.#deadBytes > SEGMENT_BYTES + this.#totalBytes * DEAD_SHARE_MAX) this.#compact();
   }
 
@@ -445,14 +446,14 @@ class Slab {
     return segment;
   }
 
-  #withSpace(size: Bytes): number {
-    const open = this.#segments[this.#open];
-    if (open && open.usedBytes + size <= open.bytes.length) return this.#open;
-    const former = this.#open;
+  #segmentWithSpace(size: Bytes): number {
+    const open = this.#segments[this.#openSegmentIndex];
+    if (open && open.usedBytes + size <= open.bytes.length) return this.#openSegmentIndex;
+    const former = this.#openSegmentIndex;
     const wanted = Math.min(SEGMENT_BYTES, Math.max(SEGMENT_BYTES_MIN, this.#totalBytes / 4));
-    this.#open = this.#addSegment(Math.max(roundUp(wanted), size));
+    this.#openSegmentIndex = this.#addSegment(Math.max(roundUp(wanted), size));
     if (open && open.deadBytes === open.usedBytes) this.#release(former);
-    return this.#open;
+    return this.#openSegmentIndex;
   }
 
   #addSegment(bytesMax: Bytes): number {
@@ -480,7 +481,7 @@ class Slab {
     let index = -1;
     let most = 0;
     this.#segments.forEach((segment, i) => {
-      if (!segment || i === this.#open || segment.deadBytes <= most) return;
+      if (!segment || i === this.#openSegmentIndex || segment.deadBytes <= most) return;
       index = i;
       most = segment.deadBytes;
     });

@@ -46,7 +46,7 @@ export class Sweeper {
   ): boolean {
     const table = this.#table;
     const { clockMarginMs } = this.#limits;
-    const deadMs = nowMs - clockMarginMs;
+    const expiredEverywhereMs = nowMs - clockMarginMs;
     const forgotten: SessionId[] = [];
     const sweep = (this.#sweep ??= { partitionsLeft: PARTITION_COUNT, keptCount: 0 });
     let checks = 0;
@@ -54,9 +54,9 @@ export class Sweeper {
       sweep.partitionsLeft -= 1;
       const partition = this.#nextCollectedPartition;
       this.#nextCollectedPartition = (partition + 1) % PARTITION_COUNT;
-      for (const summary of table.expiredIn(partition, deadMs)) {
+      for (const summary of table.expiredIn(partition, expiredEverywhereMs)) {
         checks += 1;
-        const isOver = lifetimeAt(summary, deadMs) === "over";
+        const isOver = lifetimeAt(summary, expiredEverywhereMs) === "over";
         const isKept =
           keptBeforeMs > 0 && (table.get(summary.session)?.createdAtMs ?? 0) < keptBeforeMs;
         const hasEnded = !isKept && (isOver || isSettled(summary));

@@ -90,11 +90,11 @@ function checkInvariants(node: TableNode): void {
   let bytes = 0;
   for (const stored of node.table.sessions()) {
     expect(node.table.tombstone(stored.id), "a tombstone beside a session").toBeUndefined();
-    expect(node.table.elementOf(stored.id)?.digest).toEqual(stored.digest);
+    expect(node.table.syncEntryOf(stored.id)?.digest).toEqual(stored.digest);
     const { id, stateVector, envelope } = stored;
     expect(stored.digest).toEqual(node.digester.ofSession(id, stateVector, envelope));
     expect(stored.envelope.revisions, "a session without commits").not.toEqual([]);
-    expect(stored.countedBytes, "counted anew").toBe(stored.takenBytes);
+    expect(stored.countedBytes, "counted anew").toBe(stored.packedBytes);
     bytes += stored.countedBytes;
   }
   const { hot, cold, tombstones } = node.table.counts;

@@ -85,11 +85,11 @@ export class Tombstones {
   }
 
   countOf(partition: number): number {
-    return this.#at(partition).count;
+    return this.#partitionAt(partition).count;
   }
 
   get(session: SessionId): DatedTombstone | undefined {
-    const { words, count } = this.#at(partitionOf(session));
+    const { words, count } = this.#partitionAt(partitionOf(session));
     if (count === 0) return undefined;
     const at = probe(words, keyOf(session), 0);
     return words[at + 6] === 0 ? undefined : this.#read(words, at);
@@ -101,7 +101,7 @@ export class Tombstones {
     const joined = known ? join(known, tombstone) : tombstone;
     if (joined === known) return false;
     if (known) this.remove(session);
-    const partition = this.#at(partitionOf(session));
+    const partition = this.#partitionAt(partitionOf(session));
     if ((partition.count + 1) * WORDS > partition.words.length * LOAD_MAX) resize(partition);
     const key = keyOf(session);
     const at = probe(partition.words, key, 0);
@@ -115,7 +115,7 @@ export class Tombstones {
   }
 
   remove(session: SessionId): void {
-    const partition = this.#at(partitionOf(session));
+    const partition = this.#partitionAt(partitionOf(session));
     const { words } = partition;
     const at = partition.count === 0 ? 0 : probe(words, keyOf(session), 0);
     if (!words[at + 6]) return;
@@ -130,7 +130,7 @@ export class Tombstones {
 
   /** Calls `visit` for each tombstone of one partition. It must not change them. */
   visit(partition: number, visit: (session: SessionId, tombstone: DatedTombstone) => void): void {
-    const { words } = this.#at(partition);
+    const { words } = this.#partitionAt(partition);
     for (let at = 0; at < words.length; at += WORDS) {
       if (words[at + 6] !== 0) visit(sessionIn(words, at), this.#read(words, at));
     }
@@ -138,7 +138,7 @@ export class Tombstones {
 
   /** The tombstones of one hash partition whose sessions have expired on every node's clock. */
   collectable(index: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
-    const partition = this.#at(index);
+    const partition = this.#partitionAt(index);
     if (tombstoneForgottenAtMs(partition.endMsMin, clockMarginMs) > nowMs) return [];
     const { words } = partition;
     const due: SessionId[] = [];
@@ -157,14 +157,14 @@ export class Tombstones {
    * them.
    */
   before(index: number, horizonMs: Millis): SessionId[] {
-    const partition = this.#at(index);
+    const partition = this.#partitionAt(index);
     if (partition.dateMsMin >= horizonMs) return [];
     const { words } = partition;
     const due: SessionId[] = [];
     partition.dateMsMin = Infinity;
     for (let at = 0; at < words.length; at += WORDS) {
       if (words[at + 6] === 0) continue;
-      const dateMs = dateIn(words, at);
+      const dateMs = destroyedAtIn(words, at);
       if (dateMs >= horizonMs) partition.dateMsMin = Math.min(partition.dateMsMin, dateMs);
       else if (!isPinned(this.#endIn(words, at))) due.push(sessionIn(words, at));
     }
@@ -175,10 +175,11 @@ export class Tombstones {
   horizonFor(count: number): Millis {
     const dates: Millis[] = [];
     for (let i = 0; i < PARTITION_COUNT && dates.length < SAMPLE_COUNT; i++) {
-      const { words } = this.#at(this.#nextSampled);
+      const { words } = this.#partitionAt(this.#nextSampled);
       this.#nextSampled = (this.#nextSampled + 1) % PARTITION_COUNT;
       for (let at = 0; at < words.length; at += WORDS) {
-        if (words[at + 6] !== 0 && !isPinned(this.#endIn(words, at))) dates.push(dateIn(words, at));
+        if (words[at + 6] !== 0 && !isPinned(this.#endIn(words, at)))
+          dates.push(destroyedAtIn(words, at));
       }
     }
     const rank = Math.ceil((count * dates.length) / (this.count - this.pinnedCount));
@@ -186,7 +187,7 @@ export class Tombstones {
     return lastMs === undefined ? 0 : lastMs + 1;
   }
 
-  #at(partition: number): TombstonePartition {
+  #partitionAt(partition: number): TombstonePartition {
     return this.#partitions[partition] ?? NO_PARTITION;
   }
 
@@ -199,7 +200,7 @@ export class Tombstones {
   #read(words: Uint32Array, at: number): DatedTombstone {
     const high = words[at + 6] as number;
     if (high & IS_OVERFLOW) return this.#overflow.get(sessionIn(words, at)) as DatedTombstone;
-    const destroyedAtMs = dateIn(words, at);
+    const destroyedAtMs = destroyedAtIn(words, at);
     const regeneratedAtMs = high & IS_REGENERATED ? destroyedAtMs : 0;
     return { absoluteExpiresAtMs: this.#endIn(words, at), regeneratedAtMs, destroyedAtMs };
   }
@@ -250,7 +251,7 @@ function sessionIn(words: Uint32Array, at: number): SessionId {
   return sessionIdFrom(id);
 }
 
-function dateIn(words: Uint32Array, at: number): Millis {
+function destroyedAtIn(words: Uint32Array, at: number): Millis {
   return (((words[at + 6] as number) >> 13) & 0x7ff) * TWO_32 + (words[at + 5] as number);
 }
 
@@ -276,7 +277,7 @@ function write(words: Uint32Array, at: number, key: Uint32Array, of: DatedTombst
  * Finds the slot in `words` that has the id at `keyAt` in `key`, or else the free slot for that id.
  */
 function probe(words: Uint32Array, key: Uint32Array, keyAt: number): number {
-  for (let at = homeOf(words, key, keyAt); ; at = after(words, at)) {
+  for (let at = firstSlot(words, key, keyAt); ; at = after(words, at)) {
     const high = words[at + 6] as number;
     if (high === 0) return at;
     let differs = (high ^ (key[keyAt + 6] as number)) & ID_BITS;
@@ -291,7 +292,7 @@ function probe(words: Uint32Array, key: Uint32Array, keyAt: number): number {
  * The first slot to probe. It is a remainder, so that ids which arrive in the order of a peer's
  * table do not pile up in a smaller table.
  */
-function homeOf(words: Uint32Array, key: Uint32Array, keyAt: number): number {
+function firstSlot(words: Uint32Array, key: Uint32Array, keyAt: number): number {
   let hash = (key[keyAt + 6] as number) & ID_BITS;
   for (let i = 0; i < 4; i++) {
     hash = Math.imul(hash ^ (key[keyAt + i] as number), 0x85eb_ca6b);
@@ -309,7 +310,7 @@ function closeGap(words: Uint32Array, from: number): void {
   const { length } = words;
   let gap = from;
   for (let at = after(words, gap); words[at + 6] !== 0; at = after(words, at)) {
-    const fromHome = (at - homeOf(words, words, at) + length) % length;
+    const fromHome = (at - firstSlot(words, words, at) + length) % length;
     if (fromHome < (at - gap + length) % length) continue;
     words.copyWithin(gap, at, at + WORDS);
     gap = at;

@@ -70,7 +70,7 @@ test.each([
   using measure = vi.spyOn(Session.prototype, "measure");
   for (const item of items) {
     node.integrate(item);
-    table.measureExcess();
+    table.measureIfNeeded();
   }
   expect(measure.mock.calls.length).toBeGreaterThanOrEqual(least);
   expect(measure.mock.calls.length).toBeLessThanOrEqual(2 * least);
@@ -89,7 +89,7 @@ function nodeWithLargeSession(fill = 0.9) {
   const made = nodeWith(writer.table.counts.bytes / fill);
   const receive = (change: Change): void => {
     made.node.integrate(write(change));
-    made.table.measureExcess();
+    made.table.measureIfNeeded();
   };
   made.node.integrate(first);
   receive((v) => (v["count"] = 0));
@@ -104,7 +104,7 @@ test("a nearly full node measures a large session once for a burst of small chan
   expect(table.estimated.count).toBe(1);
   clock.elapsedMs = 1_000;
   table.tick();
-  table.measureExcess();
+  table.measureIfNeeded();
   expect(measure).toHaveBeenCalledOnce();
 });
 

@@ -26,9 +26,9 @@ const SLACK_SHARE = 1 / 64;
  * From this share of `sessionsBytesMax` on, changed sessions are queued for measuring. Those that
  * changed earlier are found by scanning the table.
  */
-const LISTING_SHARE = 1 / 2;
+const QUEUEING_SHARE = 1 / 2;
 /** The length limit of the measuring queue: over twice the sessions that fit `SLACK_BYTES_MAX`. */
-const LISTED_MAX = 16_384;
+const MEASURE_QUEUE_MAX = 16_384;
 
 /**
  * Measuring a session's size takes time in proportion to that size, however small the change. So a
@@ -40,7 +40,7 @@ const DEFERRED_BYTES_PER_MS = 256;
 const DEFERRED_GROWTH = 1 / 16;
 
 /** The number and total size of the sessions in one category. */
-export interface Share {
+export interface CategoryTotals {
   readonly count: number;
   readonly bytes: Bytes;
 }
@@ -50,14 +50,14 @@ export class Usage {
   bytes: Bytes = 0;
   readonly #limits: Limits;
   readonly #estimatedIn: (partition: number) => readonly SessionId[];
-  readonly #shares = {
+  readonly #totals = {
     deleted: { count: 0, bytes: 0 },
     cutoffs: { count: 0, bytes: 0 },
     estimated: { count: 0, bytes: 0 },
     deferred: { count: 0, bytes: 0 },
   };
   /** The queue of sessions to measure, oldest first. It may lack some with estimated sizes. */
-  readonly #listed = new Set<SessionId>();
+  readonly #measureQueue = new Set<SessionId>();
   #nextPartition = 0;
   /** The large sessions that were measured lately. `sessionsBytesMax` bounds their number. */
   readonly #deferrals = new Map<SessionId, { untilMs: Millis; bytesMax: Bytes }>();
@@ -67,21 +67,21 @@ export class Usage {
     this.#estimatedIn = estimatedIn;
   }
 
-  of(category: Category): Share {
-    return this.#shares[category];
+  of(category: Category): CategoryTotals {
+    return this.#totals[category];
   }
 
   /** What counts against `sessionsBytesMax`. */
-  get limitedBytes(): Bytes {
-    return this.bytes - this.#shares.deleted.bytes - this.#shares.cutoffs.bytes;
+  get bytesTowardLimit(): Bytes {
+    return this.bytes - this.#totals.deleted.bytes - this.#totals.cutoffs.bytes;
   }
 
   /** Whether too many bytes are only estimated, given how full the node is. */
   get needsMeasuring(): boolean {
     const { sessionsBytesMax } = this.#limits;
     const slackBytes = Math.min(SLACK_BYTES_MAX, sessionsBytesMax * SLACK_SHARE);
-    const freeBytes = sessionsBytesMax * EXACT_SHARE - this.limitedBytes;
-    return this.#shares.estimated.bytes > Math.max(slackBytes, freeBytes * ESTIMATED_PER_FREE_BYTE);
+    const freeBytes = sessionsBytesMax * EXACT_SHARE - this.bytesTowardLimit;
+    return this.#totals.estimated.bytes > Math.max(slackBytes, freeBytes * ESTIMATED_PER_FREE_BYTE);
   }
 
   /** Counts a session that is new or has changed. */
@@ -89,10 +89,10 @@ export class Usage {
     this.#tally(session, -1);
     storeCountedSize(session, this.#deferrals.get(session.id)?.bytesMax);
     this.#tally(session, 1);
-    const listed = this.#listed;
-    const isListing = this.bytes > this.#limits.sessionsBytesMax * LISTING_SHARE;
+    const listed = this.#measureQueue;
+    const isListing = this.bytes > this.#limits.sessionsBytesMax * QUEUEING_SHARE;
     if (session.countedAs !== "estimated") this.#unlist(session);
-    else if (isListing && listed.size < LISTED_MAX) listed.add(session.id);
+    else if (isListing && listed.size < MEASURE_QUEUE_MAX) listed.add(session.id);
   }
 
   remove(session: Session): void {
@@ -102,10 +102,10 @@ export class Usage {
   }
 
   /** Defers the next measuring of a session that has just been measured, if it is large. */
-  defer({ id, takenBytes }: Session, elapsedMs: Millis): void {
-    if (takenBytes < DEFERRED_BYTES_MIN) return;
-    const untilMs = elapsedMs + takenBytes / DEFERRED_BYTES_PER_MS;
-    this.#deferrals.set(id, { untilMs, bytesMax: takenBytes * (1 + DEFERRED_GROWTH) });
+  defer({ id, packedBytes }: Session, elapsedMs: Millis): void {
+    if (packedBytes < DEFERRED_BYTES_MIN) return;
+    const untilMs = elapsedMs + packedBytes / DEFERRED_BYTES_PER_MS;
+    this.#deferrals.set(id, { untilMs, bytesMax: packedBytes * (1 + DEFERRED_GROWTH) });
   }
 
   /**
@@ -122,12 +122,12 @@ export class Usage {
 
   /** The next session whose size should be measured, or undefined if none is due. */
   takeEstimated(): SessionId | undefined {
-    const listed = this.#listed;
-    const { count } = this.#shares.estimated;
+    const listed = this.#measureQueue;
+    const { count } = this.#totals.estimated;
     if (count === 0) return undefined;
     // When few remain, scan gradually for unqueued ones, so that a full node need not scan all at
     // once.
-    if (listed.size < count && count <= LISTED_MAX / 2) this.#searchPartition();
+    if (listed.size < count && count <= MEASURE_QUEUE_MAX / 2) this.#searchPartition();
     for (let i = 0; i < PARTITION_COUNT && listed.size === 0; i++) this.#searchPartition();
     const id = listed.values().next().value;
     if (id !== undefined) listed.delete(id);
@@ -135,26 +135,26 @@ export class Usage {
   }
 
   #searchPartition(): void {
-    for (const id of this.#estimatedIn(this.#nextPartition)) this.#listed.add(id);
+    for (const id of this.#estimatedIn(this.#nextPartition)) this.#measureQueue.add(id);
     this.#nextPartition = (this.#nextPartition + 1) % PARTITION_COUNT;
   }
 
   #unlist({ id }: Session): void {
-    if (this.#listed.size > 0) this.#listed.delete(id);
+    if (this.#measureQueue.size > 0) this.#measureQueue.delete(id);
   }
 
   #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
     this.bytes += sign * countedBytes;
     if (!countedAs) return;
-    this.#shares[countedAs].count += sign;
-    this.#shares[countedAs].bytes += sign * countedBytes;
+    this.#totals[countedAs].count += sign;
+    this.#totals[countedAs].bytes += sign * countedBytes;
   }
 }
 
 /** Stores a session's current size and category on it, without changing the totals. */
 export function storeCountedSize(session: Session, deferredBytesMax: Bytes = 0): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
-  const bytes = session.takenBytes;
+  const bytes = session.packedBytes;
   const category = categoryOf(session);
   const isDeferred = bytes >= DEFERRED_BYTES_MIN && bytes <= deferredBytesMax;
   counted.countedBytes = bytes;
