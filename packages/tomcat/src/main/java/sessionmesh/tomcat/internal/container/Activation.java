@@ -10,8 +10,8 @@ import sessionmesh.tomcat.internal.jvm.ContextClassLoaders;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * Calls the HttpSessionActivationListeners of one session. By reflection, because that type is in
- * `javax` for Tomcat 9 and in `jakarta` after it.
+ * Calls the HttpSessionActivationListeners of one session. Uses reflection, because that type is in
+ * {@code javax} in Tomcat 9 and in {@code jakarta} later.
  */
 public final class Activation {
   private static final Log LOG = LogFactory.getLog(Activation.class);
@@ -45,7 +45,7 @@ public final class Activation {
     this.loader = loader;
   }
 
-  /** The session as the application sees it. */
+  /** Returns the HttpSession that the application sees. */
   public Object facade() {
     try {
       return GET_SESSION.invoke(session);
@@ -58,7 +58,7 @@ public final class Activation {
     return LISTENER.isInstance(value);
   }
 
-  /** Whether it is an HttpSessionBindingListener. */
+  /** Whether the value is an HttpSessionBindingListener. */
   public static boolean binds(Object value) {
     return BINDING_LISTENER.isInstance(value);
   }

@@ -11,9 +11,11 @@ import sessionmesh.tomcat.internal.jvm.ContextClassLoaders;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * OpenWebBeans keeps the beans that a listener has used in ThreadLocals. If the request becomes
- * asynchronous, they stay there for the thread's next user. And a page that takes them from there
- * does not ask the session, so its changes are not saved.
+ * Clears the ThreadLocals in which OpenWebBeans caches the beans that a listener has used.
+ *
+ * <p>If the request becomes asynchronous, those beans would stay on the thread and leak to its next
+ * request. Also, a page that gets a bean from that cache does not read the session attribute, so
+ * its changes to the bean would not be saved.
  */
 public final class OpenWebBeans {
   private static final Log LOG = LogFactory.getLog(OpenWebBeans.class);
@@ -33,8 +35,8 @@ public final class OpenWebBeans {
   }
 
   /**
-   * Runs a call on this thread, and removes the beans that it leaves there. Returns false without
-   * running it if this version of OpenWebBeans does not allow that.
+   * Runs {@code call} on this thread, and then removes the beans that it left in ThreadLocals.
+   * Returns false without running it if this version of OpenWebBeans cannot be cleaned up.
    */
   public boolean runAndCleanUp(Runnable call) {
     List<Runnable> steps = new ArrayList<>();
@@ -59,12 +61,15 @@ public final class OpenWebBeans {
     }
   }
 
-  /** In an application that does not use it, asking OpenWebBeans itself would set it up. */
+  /**
+   * Whether the application uses OpenWebBeans. Checks for a BeanManager, because calling
+   * OpenWebBeans directly would initialize it.
+   */
   private boolean isRunning() throws ReflectiveOperationException {
     return isOnClassPath && (hasBeanManager("javax") || hasBeanManager("jakarta"));
   }
 
-  /** By reflection, because ServletContext is in `javax` or in `jakarta`. */
+  /** Uses reflection, because ServletContext is in {@code javax} or in {@code jakarta}. */
   private boolean hasBeanManager(String namespace) throws ReflectiveOperationException {
     String name = namespace + ".enterprise.inject.spi.BeanManager";
     Method getContext = Context.class.getMethod("getServletContext");
@@ -76,12 +81,12 @@ public final class OpenWebBeans {
     Class<?> root = loader.loadClass(PACKAGE + "config.WebBeansContext");
     Object instance = root.getMethod("currentInstance").invoke(null);
     Object service = root.getMethod("getContextsService").invoke(instance);
-    // Its public removeThreadLocals would take the request's context away too.
+    // Avoid the service's public removeThreadLocals(), which also removes the request context.
     ThreadLocal<Object> sessions = threadLocal(service, "sessionContexts");
     ThreadLocal<Object> conversations = threadLocal(service, "conversationContexts");
     Object session = sessions.get();
     if (conversations.get() == null) {
-      // The end of a request does this too. Without it, the conversation stays busy.
+      // Release the conversation as the end of a request would. Otherwise it stays marked as busy.
       Class<?> type = loader.loadClass(PACKAGE + "context.ConversationContext");
       Method release = service.getClass().getMethod("destroyOutdatedConversations", type);
       steps.add(
@@ -106,7 +111,10 @@ public final class OpenWebBeans {
     return (ThreadLocal<Object>) field.get(service);
   }
 
-  /** A bean's PreDestroy method can fail here, and the later steps must still run. */
+  /**
+   * Invokes a cleanup method and only logs a failure, such as one in a bean's PreDestroy method, so
+   * that the remaining steps still run.
+   */
   private static void invoke(Method method, Object target, Object... arguments) {
     try {
       method.invoke(target, arguments);

@@ -3,10 +3,14 @@ package sessionmesh.tomcat.internal.login;
 import java.security.Principal;
 
 /**
- * A logged-in user, and the three fields that carry it. `text` has the name and roles of a
- * GenericPrincipal, and every release reads it. `object` has the serialized principal if there is
- * more to it. It includes the text, so that it does not outlast a logout by a jar that only knows
- * the text. A signature binds both to their session.
+ * A logged-in user, and the three session fields that store the login.
+ *
+ * <p>{@code text} holds the auth type, name and roles of a GenericPrincipal, and every version of
+ * this jar can read it. {@code serialized} holds the serialized principal, if name and roles do not
+ * describe it fully. It embeds a copy of {@code text}, so that it becomes invalid when an older
+ * jar, which knows only {@code text}, logs the user out. The signature binds both to their session.
+ *
+ * <p>This object's monitor guards the signature state.
  */
 public final class Login {
   static final Login NONE = new Login(null, null, null, null, false);
@@ -17,10 +21,10 @@ public final class Login {
   final byte[] object;
   final boolean isRead;
 
-  /** False for a login that was read without a signature. This Tomcat does not vouch for it. */
+  /** False if the login was loaded without a valid signature. This Tomcat then never signs it. */
   private boolean isVouched = true;
 
-  /** The signature that was read or last made, and for which place. */
+  /** The signature that was loaded or last computed. It applies to {@code signedLocation}. */
   private byte[] signature;
 
   private String signedFor;
@@ -33,7 +37,11 @@ public final class Login {
     this.isRead = isRead;
   }
 
-  /** The third field, for `place`, which names the session and the field. Null if it has none. */
+  /**
+   * Returns the signature to store with this login, or null if there is none.
+   *
+   * @param location the field name and session key under which the login is stored
+   */
   synchronized byte[] signature(String place, LoginSigner signer) {
     if (text == null && object == null) return null;
     if (isVouched && !place.equals(signedFor)) {
@@ -43,7 +51,7 @@ public final class Login {
     return signature;
   }
 
-  /** Keeps the signature with which it was read, which may be null. */
+  /** Records the signature that was loaded with this login, which may be null. */
   synchronized void noteSignature(String place, byte[] stored, boolean isValid) {
     isVouched = isValid;
     signature = stored;

@@ -9,19 +9,20 @@ import javax.crypto.Mac;
 import sessionmesh.tomcat.internal.value.ValueSigner;
 
 /**
- * Proves that a Tomcat logged this user into this session.
+ * Signs logins, to prove that a Tomcat with the key logged this user into this session. The
+ * <i>location</i> of a login is its field name and session key. A signature consists of:
  *
  * <pre>
- *   'g', 8 bytes: MAC of the place, 32 bytes: MAC of the place and the login
+ *   'g', 8 bytes: MAC of the location, 32 bytes: MAC of the location and the login
  * </pre>
  *
- * A jar of 0.6 copies the signature along when a login changes the id. The first MAC tells such a
- * leftover from a signature whose login was altered.
+ * Version 0.6 of this jar copies the signature unchanged when the session id changes. The first MAC
+ * distinguishes such a leftover, which counts as unsigned, from a login that was tampered with.
  */
 public final class LoginSigner {
   private static final int PLACE_BYTES = 8;
 
-  /** What a signature says about a login. */
+  /** The result of verifying a login's signature. */
   enum Verdict {
     SIGNED,
     UNSIGNED,
@@ -30,12 +31,17 @@ public final class LoginSigner {
 
   private final List<String> keys;
 
-  /** The first key signs, and each is accepted. */
+  /** Signs with the first of {@code keys}, and accepts signatures made with any of them. */
   public LoginSigner(List<String> keys) {
     this.keys = keys;
   }
 
-  /** `place` names the session and the field. Null without a key. Either part may be null. */
+  /**
+   * Returns the signature of a login, or null if no key is configured. Either {@code text} or
+   * {@code serialized} may be null.
+   *
+   * @param location the field name and session key under which the login is stored
+   */
   byte[] sign(String place, byte[] text, byte[] object) {
     return keys.isEmpty() ? null : signatureOf(keys.get(0), place, text, object);
   }

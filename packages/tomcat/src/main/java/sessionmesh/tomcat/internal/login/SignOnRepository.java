@@ -8,7 +8,7 @@ import sessionmesh.tomcat.internal.report.SidecarOutcomes;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.users.SignOnIndex;
 
-/** Reaches single sign-ons through the connections of one application, and by its rules. */
+/** Loads and creates single sign-ons, using one application's connections and settings. */
 public final class SignOnRepository {
   private final Context context;
   private final MeshClient client;
@@ -29,7 +29,11 @@ public final class SignOnRepository {
     this.outcomes = outcomes;
   }
 
-  /** Reads and renews a sign-on. `scope` is the Host or Engine whose applications share it. */
+  /**
+   * Loads a sign-on, and restarts its idle time.
+   *
+   * @param scope the Host or Engine whose applications share the sign-on
+   */
   public SignOn read(Container scope, String id) {
     return signOn(scope, id).read();
   }

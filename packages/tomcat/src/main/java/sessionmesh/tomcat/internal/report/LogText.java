@@ -1,13 +1,13 @@
 package sessionmesh.tomcat.internal.report;
 
-/** Keeps text that may come from users on its line of the log. */
+/** Escapes untrusted text, so that it cannot start a new line in the log. */
 public final class LogText {
   private static final char LINE_SEPARATOR = 0x2028;
   private static final char PARAGRAPH_SEPARATOR = 0x2029;
 
   private LogText() {}
 
-  /** Writes line breaks and other control characters as in a Java string. */
+  /** Replaces line breaks and other control characters with Java escape sequences. */
   public static String oneLine(String text) {
     StringBuilder line = new StringBuilder(text.length());
     for (char each : text.toCharArray()) {

@@ -6,7 +6,7 @@ import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.MeshUnavailableException;
 
-/** Counts how calls to the sidecar ended, and decides whether a failed one fails its request. */
+/** Counts saves, outages and lost changes, and applies {@code onError} to a failed save. */
 public final class SidecarOutcomes {
   private static final Log LOG = LogFactory.getLog("sessionmesh.tomcat.internal.report.Outcomes");
 
@@ -20,12 +20,12 @@ public final class SidecarOutcomes {
     this.isFailing = isFailing;
   }
 
-  /** Whether the option `onError` is "fail". */
+  /** Whether the option {@code onError} is "fail". */
   public boolean isFailing() {
     return isFailing.getAsBoolean();
   }
 
-  /** A logout counts as a save. */
+  /** Counts an acknowledged save or logout. */
   public void onSaved(boolean isDegraded) {
     saves.incrementAndGet();
     if (isDegraded) degradedSaves.incrementAndGet();
@@ -35,7 +35,10 @@ public final class SidecarOutcomes {
     outages.incrementAndGet();
   }
 
-  /** A save that was not acknowledged: an error, or a change that may be lost, as is configured. */
+  /**
+   * Handles a save that was not acknowledged. Rethrows the error if {@code onError} is "fail", and
+   * otherwise logs that the change may be lost.
+   */
   public void onUnsaved(MeshUnavailableException error) {
     onOutage();
     if (isFailing()) throw error;

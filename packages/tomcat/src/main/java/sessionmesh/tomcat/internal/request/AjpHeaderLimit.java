@@ -11,12 +11,12 @@ import org.apache.tomcat.util.http.MimeHeaders;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * Leaves out a header of ours that would overflow an AJP packet. A missing version cookie can lose
- * a write, so the count has no margin. Over HTTP, Tomcat adds headers later that cannot be
- * foreseen, so ours are always sent.
+ * Omits a header that the Manager adds if it would overflow the AJP packet. The size is computed
+ * exactly, with no safety margin, because omitting a version cookie can lose a write. Over HTTP the
+ * headers are always added, since the final size cannot be predicted there.
  */
 final class AjpHeaderLimit {
-  /** The packet's prefix and type, the status as a number and as text, and the headers' count. */
+  /** The fixed bytes of a header packet: prefix, type, status code, status text, header count. */
   private static final int FRAME_BYTES = 15;
 
   private static final String LANGUAGE = "Content-Language";
@@ -42,7 +42,8 @@ final class AjpHeaderLimit {
   }
 
   private static int bytesOf(Response response) {
-    // Tomcat keeps these three apart, and a language replaces a header of that name.
+    // Tomcat stores these three outside the header list, and adds them when it commits. The
+    // language then replaces any Content-Language header in the list.
     String type = response.getContentType();
     String language = response.getContentLanguage();
     long length = response.getContentLengthLong();
@@ -59,7 +60,10 @@ final class AjpHeaderLimit {
     return bytes;
   }
 
-  /** A text has two bytes for its length and a closing zero. A usual name has a code instead. */
+  /**
+   * Returns a header's size in an AJP packet. Each string takes three extra bytes, for its length
+   * and a terminating zero. A well-known header name is sent as a two-byte code.
+   */
   private static int bytesOf(String name, int valueLength) {
     return (Constants.getResponseAjpIndex(name) > 0 ? 2 : name.length() + 3) + valueLength + 3;
   }

@@ -14,10 +14,10 @@ final class CookieAttributes {
 
   private CookieAttributes() {}
 
-  /** For example "; Domain=example.com; Path=/; Secure". */
+  /** Returns the session cookie's attributes, such as "; Domain=example.com; Path=/; Secure". */
   static String of(Context context, Request request, Response response) {
     try {
-      // By reflection, because Cookie is in `javax` for Tomcat 9 and in `jakarta` after it.
+      // Uses reflection, because Cookie is in javax.* in Tomcat 9 and in jakarta.* later.
       Object cookie =
           ApplicationSessionCookieConfig.class
               .getMethod("createSessionCookie", Context.class, String.class, boolean.class)

@@ -8,7 +8,7 @@ import org.apache.coyote.Response;
 import org.apache.coyote.ajp.AbstractAjpProtocol;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** Reaches the private fields of Tomcat's request and response. */
+/** Accesses private fields of Tomcat's request and response by reflection. */
 public final class TomcatFields {
   private static volatile Field hook;
   private static volatile Field outputBuffer;
@@ -16,7 +16,7 @@ public final class TomcatFields {
 
   private TomcatFields() {}
 
-  /** Throws where this Tomcat lacks a field. */
+  /** Looks up the fields on the first call. Throws if this Tomcat version lacks one of them. */
   public static void find() throws ReflectiveOperationException {
     if (hook != null) return;
     session = fieldOf(Request.class, "session");
@@ -30,7 +30,7 @@ public final class TomcatFields {
     return field;
   }
 
-  /** Makes `first` hear of each commit, flush and close. Returns the hook that it replaces. */
+  /** Installs the hook for the response's commit, flush and close. Returns the previous hook. */
   static ActionHook install(Request request, ActionHook first) {
     Response response = request.getResponse().getCoyoteResponse();
     try {
@@ -46,7 +46,7 @@ public final class TomcatFields {
     }
   }
 
-  /** By reflection, because the listener's type is in `javax` or in `jakarta`. */
+  /** Uses reflection, because WriteListener is in {@code javax} or in {@code jakarta}. */
   static boolean hasWriteListener(Response response) {
     try {
       return Response.class.getMethod("getWriteListener").invoke(response) != null;
@@ -55,7 +55,7 @@ public final class TomcatFields {
     }
   }
 
-  /** Whether a request has got a session. Asking Tomcat would make it look for one. */
+  /** Whether the request already has a session. Tomcat's own getter would trigger a lookup. */
   static boolean hasSession(Request request) {
     try {
       return session.get(request) != null;

@@ -6,18 +6,25 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the calls that the sidecar works on at once. Further calls wait in the order of their
- * arrival; each is a thread of Tomcat, which bounds their number. A sidecar has one thread, so more
- * calls at once would only make it late for its peers, for health checks and for new connections.
+ * Limits the number of concurrent calls to the sidecar, like a fair semaphore. Further calls wait
+ * in arrival order; each blocks a Tomcat thread, which bounds the queue. The sidecar is
+ * single-threaded, so more concurrent calls would only delay its replies to peers, health checks
+ * and new connections.
  *
- * <p>A call that waits for a peer or a disk is no work for the sidecar, and must not hold others
- * up. So the first in line pings the sidecar. Calls that have taken many times as long as that ping
- * lose their turns, and continue without. The ping also finds a sidecar that is frozen.
+ * <p>A call for which the sidecar awaits a peer or a disk causes no load, and must not block other
+ * calls. To detect such calls, the first waiting thread pings the sidecar. A call that has taken
+ * many times as long as that ping loses its permit, and continues without one. The ping also
+ * detects a frozen sidecar.
+ *
+ * <p>This object's monitor guards the queues and the ping state.
  */
 final class CallLimiter {
   static final int CALLS_MAX = 24;
 
-  /** A write takes about four rounds of a busy sidecar's event loop, and a ping takes one. */
+  /**
+   * A call loses its permit after this many ping round trips. A write normally takes about four
+   * iterations of a busy sidecar's event loop, and a ping takes one.
+   */
   private static final int PINGS_PER_TURN = 8;
 
   private static final long PING_PAUSE_MS = 5;
@@ -28,12 +35,12 @@ final class CallLimiter {
   private boolean isPinging;
   private long pingedAtNanos;
 
-  /** A round trip to the sidecar, which needs no turn. */
+  /** A round trip to the sidecar that is sent without a permit. */
   interface Ping {
     void run() throws IOException;
   }
 
-  /** One call's place in the line, and then its turn. */
+  /** One call's entry in the wait queue and, once granted, its permission to run. */
   static final class Turn {
     private volatile boolean hasBegun;
     private long beganAtNanos;
@@ -45,7 +52,11 @@ final class CallLimiter {
       notifyAll();
     }
 
-    /** 0 is no limit. An interrupt does not end a call, as it does not end a read of a socket. */
+    /**
+     * Waits until {@link #wake} is called or {@code ms} have passed; 0 means no timeout. An
+     * interrupt is only recorded: it does not abort a call, just as it does not abort a socket
+     * read.
+     */
     private synchronized void sleep(long ms) {
       try {
         if (!isWoken) wait(ms);
@@ -61,7 +72,11 @@ final class CallLimiter {
     pingedAtNanos = clock.nanos();
   }
 
-  /** Waits for a turn, which the caller has to {@link #end}. Throws if its ping fails. */
+  /**
+   * Waits for a permit, which the caller must pass to {@link #release}.
+   *
+   * @throws IOException if this thread pings the sidecar while it waits, and the ping fails
+   */
   Turn take(Ping ping) throws IOException {
     Turn turn = new Turn();
     synchronized (this) {

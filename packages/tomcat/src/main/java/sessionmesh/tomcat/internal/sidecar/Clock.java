@@ -1,6 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
-/** The two clocks by which leases and waits end. */
+/** The monotonic clock and the wall clock for leases and timeouts. Tests override them. */
 class Clock {
   long nanos() {
     return System.nanoTime();

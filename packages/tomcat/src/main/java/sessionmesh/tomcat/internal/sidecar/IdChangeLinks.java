@@ -14,14 +14,17 @@ import sessionmesh.tomcat.internal.value.Digest;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
- * Links the old and the new id of a session, so that other Tomcats know that it has not ended.
+ * Links a session's old id to its new id, so that other Tomcats can distinguish an id change from a
+ * logout.
  *
- * <p>A session lists its former ids, for a Tomcat that first sees a request with the new id. A
- * short-lived key leads from the old id to the new one, for a Tomcat that first sees the old id
- * end. A logout follows it too, but no request with the old id reads or writes through it (M13).
+ * <p>There is a link in each direction. The session lists its former ids, for a Tomcat that first
+ * sees a request with the new id. A short-lived key maps the old id to the new one, for a Tomcat
+ * that first sees the old id disappear. A logout follows that key too, but a request with the old
+ * id never reads or writes the session through it (M13 in PROMISES.md).
  *
- * <p>If two Tomcats change one id, the two sessions name each other as siblings. Neither Tomcat
- * knows which cookie the browser has kept, so both live until the user logs out of one.
+ * <p>If two Tomcats change the same id, the two resulting sessions are <i>siblings</i>, and each
+ * stores the other's id. Neither Tomcat knows which cookie the browser has kept, so both sessions
+ * live until the user logs out of one.
  */
 public final class IdChangeLinks {
   public static final String FORMER_IDS = "f";
@@ -31,7 +34,7 @@ public final class IdChangeLinks {
   private static final int LISTED_MAX = 4;
   private static final long KEPT_MS = 120_000;
 
-  /** A session under the last id that the links lead to. */
+  /** A session's most recent id, found by following its id changes, and the load of that id. */
   public static final class Latest {
     public final String id;
     public final LoadResult loaded;
@@ -52,12 +55,13 @@ public final class IdChangeLinks {
 
   private IdChangeLinks() {}
 
-  /** Newest first. `field` may be null. */
+  /** Parses a field that lists session ids, newest first. A null field gives an empty list. */
   public static List<String> idsIn(byte[] field) {
     String ids = Sealer.textOf(field);
     return ids == null ? Collections.emptyList() : Arrays.asList(ids.split(" "));
   }
 
+  /** Returns the id list in {@code field} with {@code id} in front, dropping the oldest if full. */
   public static byte[] withId(byte[] field, String id) {
     List<String> ids = new ArrayList<>(idsIn(field));
     ids.remove(id);
@@ -66,20 +70,23 @@ public final class IdChangeLinks {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
+  /** Stores the short-lived key that maps {@code oldId} to {@code newId}. */
   public static void record(MeshClient sessions, String oldId, String newId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = KEPT_MS;
     byte[] value = newId.getBytes(StandardCharsets.UTF_8);
     options.change.set.put(NEW_ID, value);
-    // Another Tomcat may overwrite the first field, but not this one. Names are never sealed.
+    // Another Tomcat that changes the same id overwrites NEW_ID, so also store the id in a field of
+    // its own. The field's name has only a hash of the id, because names are never encrypted.
     byte[] hash = Arrays.copyOf(Digest.sha256(value), HASH_BYTES);
     options.change.set.put(NEW_ID + ":" + Base64.getUrlEncoder().encodeToString(hash), value);
     sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
   }
 
   /**
-   * Makes siblings of the sessions that Tomcats have made from one id at the same moment. Each
-   * calls this after it has recorded its own, so at least one of two sees the other.
+   * Links as siblings all sessions that different Tomcats created from {@code oldId} concurrently.
+   * Each Tomcat calls this after {@link #recordIdChange}, so of any two, at least one sees the
+   * other's new id.
    */
   public static void joinSimultaneous(MeshClient sessions, String oldId, String ownId) {
     Set<String> others = new LinkedHashSet<>();
@@ -104,7 +111,7 @@ public final class IdChangeLinks {
     }
   }
 
-  /** The present ids of these sessions and of their siblings, without those that have ended. */
+  /** Returns the current ids of these sessions and their siblings, omitting ended sessions. */
   public static Set<String> withSiblings(MeshClient sessions, List<String> ids) {
     Set<String> found = new LinkedHashSet<>();
     Deque<String> left = new ArrayDeque<>(ids);
@@ -116,7 +123,10 @@ public final class IdChangeLinks {
     return found;
   }
 
-  /** Names a sibling in the session that has or had `id`, if that is found, and returns it. */
+  /**
+   * Adds {@code siblingId} to the sibling list of the session that has or had {@code id}, if that
+   * session is found. Returns the result of looking it up.
+   */
   public static Latest addSibling(MeshClient sessions, String id, String siblingId) {
     while (true) {
       Latest session = latest(sessions, id);
@@ -124,7 +134,7 @@ public final class IdChangeLinks {
     }
   }
 
-  /** Returns false if that session has lost its id since it was read. */
+  /** Returns false if the session was destroyed or got a new id after it was read. */
   private static boolean saveSibling(MeshClient sessions, Latest session, String siblingId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = session.loaded.idleMs;
@@ -135,7 +145,7 @@ public final class IdChangeLinks {
         != SaveResult.Status.GONE;
   }
 
-  /** Null if none is known. */
+  /** Returns the id that replaced {@code oldId}, or null if no recent id change is recorded. */
   public static String newIdOf(MeshClient sessions, String oldId) {
     return Sealer.textOf(sessions.beside("renamed").read(oldId, false).fields.get(NEW_ID));
   }

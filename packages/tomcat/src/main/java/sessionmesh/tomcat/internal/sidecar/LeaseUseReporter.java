@@ -12,8 +12,9 @@ import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.sidecar.Leases.Lease;
 
 /**
- * Tells the sidecar once a second which sessions were used under a lease, so that it renews them
- * and extends their leases. It has its own thread, which no listener of the application can delay.
+ * Reports to the sidecar once a second which sessions were used under a lease, so that the sidecar
+ * restarts their idle time and extends their leases. It runs on a dedicated thread, so that slow
+ * application listeners cannot delay a report.
  */
 final class LeaseUseReporter {
   private static final Log LOG =
@@ -22,7 +23,7 @@ final class LeaseUseReporter {
   private static final long STOP_MS = 5_000;
   private static final int UNREPORTED_MAX = 65_536;
 
-  /** Requests wait while the sidecar works on one report. */
+  /** The most sessions in one report. Kept small, because a report blocks the sidecar. */
   private static final int REPORT_SIZE_MAX = 200;
 
   private final MeshClient client;
@@ -49,21 +50,24 @@ final class LeaseUseReporter {
     this.clock = clock;
   }
 
-  /** Only the first call starts it. */
+  /** Starts the reporting thread, unless it was started before. */
   void start() {
     if (thread.getState() != Thread.State.NEW) return;
     thread.setDaemon(true);
     thread.start();
   }
 
-  /** Returns false if the use will not be reported, so the request must ask the sidecar. */
+  /**
+   * Queues a session's use for the next report. Returns false if the queue is full or the reporter
+   * is stopping; the request must then load the session from the sidecar.
+   */
   boolean add(String id, Lease lease) {
     if (unreported.size() >= UNREPORTED_MAX) return false;
     unreported.put(id, new Use(id, lease, clock.nanos()));
     return stopping.getCount() > 0;
   }
 
-  /** Reports the last uses first. */
+  /** Stops the reporting thread, and waits for its final report. */
   void stop() {
     stopping.countDown();
     try {

@@ -8,7 +8,10 @@ import java.util.Map;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** Reads the parts of a RESP reply. A part of another type counts as an outage. */
+/**
+ * Converts the parts of a RESP reply to Java types. A part of an unexpected type causes a
+ * {@link MeshUnavailableException}.
+ */
 final class Replies {
   private Replies() {}
 
@@ -48,7 +51,7 @@ final class Replies {
     return bytes == null ? "" : new String(bytes(bytes), StandardCharsets.UTF_8);
   }
 
-  /** Whether the sidecar answered with an error that begins with `start`. */
+  /** Whether the sidecar answered with an error that begins with {@code prefix}. */
   static boolean isRefusal(MeshUnavailableException error, String start) {
     return isRefusal(error) && error.getCause().getMessage().startsWith(start);
   }

@@ -14,13 +14,13 @@ import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 
 /**
- * Sends MESH.REPORT and MESH.FACTS. It has its own connection, because a failed application has no
- * other.
+ * Reports an application's state to the sidecar, with MESH.REPORT and MESH.FACTS. It has its own
+ * connections, so that it can also report an application that failed to start.
  */
 public final class ReportClient implements AutoCloseable {
   private static final Timeouts TIMEOUTS = new Timeouts(1_000, 5_000, 0);
 
-  /** A sidecar's name, and the number of other nodes that answer it. */
+  /** A sidecar's node name, and the number of peers that respond to it. */
   public static final class Node {
     public final String name;
     public final long peers;
@@ -67,7 +67,7 @@ public final class ReportClient implements AutoCloseable {
     return isUnchecked;
   }
 
-  /** Empty if the sidecar does not answer. */
+  /** Asks the sidecar for its name and peer count. Returns empty if it does not answer. */
   public Optional<Node> askNode() {
     try {
       Object[] info = Replies.array(call(Collections.singletonList("MESH.INFO")), 6);
@@ -84,7 +84,7 @@ public final class ReportClient implements AutoCloseable {
               .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
               .collect(Collectors.toList()));
     } catch (MeshUnavailableException error) {
-      // Requests may still work with such a sidecar, so nothing else would tell of it.
+      // Warn here: requests may still work with an older sidecar, so nothing else would log this.
       if (Replies.isRefusal(error, RespPool.UNKNOWN_COMMAND)) {
         warnings.once(Problem.SM_TOMCAT_OLD_SIDECAR, pool.address());
       }

@@ -6,7 +6,7 @@ import static sessionmesh.tomcat.internal.sidecar.Replies.text;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What SAVE said. */
+/** The reply to MESH.SAVE. */
 public final class SaveResult {
   public enum Status {
     COMMITTED,
@@ -24,6 +24,7 @@ public final class SaveResult {
   /** Version cookies to be set, by name. */
   public final Map<String, String> cookies = new LinkedHashMap<>();
 
+  /** Whether fewer nodes than required have acknowledged the write. */
   public final boolean isDegraded;
 
   SaveResult(Object[] reply) {

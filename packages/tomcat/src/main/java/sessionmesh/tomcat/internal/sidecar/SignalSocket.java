@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Signals over TCP. The monitor of {@link Leases} guards it. */
+/** {@link LeaseSignals} over a non-blocking socket. Guarded by the monitor of {@link Leases}. */
 final class SignalSocket implements LeaseSignals {
   private final InetSocketAddress address;
   private final String password;
@@ -57,7 +57,7 @@ final class SignalSocket implements LeaseSignals {
     try {
       if (channel != null) channel.close();
     } catch (IOException ignored) {
-      // The connection is given up either way.
+      // The connection is being discarded anyway.
     }
     channel = null;
   }

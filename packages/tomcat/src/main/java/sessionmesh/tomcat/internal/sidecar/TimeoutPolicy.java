@@ -3,17 +3,27 @@ package sessionmesh.tomcat.internal.sidecar;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long a call still waits. The time-out counts only while the sidecar answers no call
- * at all, so a busy sidecar is waited for, and a frozen one costs each call one time-out.
+ * Decides how much longer a call waits for its reply. The timeout runs only while the sidecar
+ * answers no call at all. So calls keep waiting for a busy sidecar, and fail after one timeout if
+ * it is frozen.
  *
- * <p>A sidecar that has just started holds commands while it looks for its peers, so the time-out
- * begins `reconnectMs` after it was last found gone, unless it is known to be down.
+ * <p>A sidecar that has just started delays commands while it looks for its peers. So the timeout
+ * starts no earlier than {@code reconnectMs} after the last closed or refused connection, unless
+ * the sidecar is known to be down.
+ *
+ * <p>All mutable fields are volatile; there is no lock.
  */
 final class TimeoutPolicy {
-  /** For one reply, while others arrive. By default that is twice a sidecar's wait for a peer. */
+  /**
+   * The longest wait for one reply while other replies arrive, in multiples of the timeout. With
+   * the defaults, that is twice as long as a sidecar waits for a peer.
+   */
   private static final int TIMEOUTS_MAX = 5;
 
-  /** A pause of this JVM looks like silence. So a call has this part of a time-out to find out. */
+  /**
+   * A sent call waits at least the timeout divided by this, unless the sidecar is known to be down.
+   * The timeout may have been used up by a pause of this JVM, and not by a silent sidecar.
+   */
   private static final int LAST_CHANCE_ONE_IN = 8;
 
   private final Timeouts timeouts;
@@ -29,18 +39,18 @@ final class TimeoutPolicy {
     answeredAtNanos = goneAtNanos;
   }
 
-  /** The sidecar has answered, perhaps only a health check. Its next restart is waited for. */
+  /** Records any reply, even to a health check. Calls will wait for the next restart again. */
   void onAnswer() {
     answeredAtNanos = clock.nanos();
     isDown = false;
   }
 
-  /** The sidecar has closed or refused a connection. A frozen one does neither. */
+  /** Records a closed or refused connection, which suggests a restart rather than a freeze. */
   void onGone() {
     goneAtNanos = clock.nanos();
   }
 
-  /** A call has given up on the sidecar. */
+  /** Marks the sidecar as down after a call has given up, so that later calls fail sooner. */
   void onDown() {
     isDown = true;
   }
@@ -53,7 +63,12 @@ final class TimeoutPolicy {
     return msSince(answeredAtNanos) < timeouts.replyMs;
   }
 
-  /** For a call that joined the line at one time, and was sent at the other. 0: it gives up. */
+  /**
+   * Returns how much longer a call should wait for its reply, or 0 if it should give up.
+   *
+   * @param queuedAtNanos when the call began to wait for a permit
+   * @param sentAtNanos when its command was sent
+   */
   int leftMs(long queuedAtNanos, long sentAtNanos) {
     long replyMs = timeouts.replyMs;
     if (replyMs == 0) return Integer.MAX_VALUE;

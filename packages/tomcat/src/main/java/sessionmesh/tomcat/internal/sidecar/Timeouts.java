@@ -5,7 +5,7 @@ public final class Timeouts {
   final int connectMs;
   final int replyMs;
 
-  /** For a sidecar that restarts. */
+  /** How long to keep reconnecting while the sidecar restarts. */
   final int reconnectMs;
 
   public Timeouts(int connectMs, int replyMs, int reconnectMs) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sessionmesh.tomcat.MeshUnavailableException;
 
-/** The sidecar's commands for its index of logins. */
+/** The sidecar's commands for the user index, which finds sessions by hashed user name. */
 public final class UserCommands {
   private final MeshClient client;
 
@@ -36,12 +36,18 @@ public final class UserCommands {
     this.client = client;
   }
 
-  /** The sidecar dates a login after the user's last logout, even if this clock is behind. */
+  /**
+   * Returns the timestamp for a new login under these hashed names. The sidecar makes it later than
+   * the user's last logout, even if this machine's clock is behind.
+   */
   public long loginTimeMs(List<String> names) {
     return askTimeMs(String.join(" ", names));
   }
 
-  /** Returns `sinceMs`, or the time of a new login if one of the names was logged out since. */
+  /**
+   * Returns the login time to store when these names are added to an existing login:
+   * {@code sinceMs}, or a new timestamp if one of the names has been logged out since then.
+   */
   public long keptTimeMs(List<String> names, long sinceMs) {
     return askTimeMs(String.join(" ", names) + " since=" + sinceMs);
   }
@@ -58,12 +64,15 @@ public final class UserCommands {
     return logoutIn(client.call("MESH.REVOKE", name));
   }
 
-  /** Earlier logins that turn up are ended only for `keptMs`. */
+  /**
+   * Like {@link #revoke(String)}, but the mesh need only remember the logout for
+   * {@code retentionMs}. An earlier login that is replicated after that may survive.
+   */
   public Revoked revoke(String name, long keptMs) {
     return logoutIn(client.call("MESH.REVOKE", name, Long.toString(keptMs)));
   }
 
-  /** Whether the sidecar has answered, but with an error. */
+  /** Whether the exception stands for an error reply, as opposed to an unreachable sidecar. */
   public static boolean isRefusal(MeshUnavailableException error) {
     return Replies.isRefusal(error);
   }

@@ -1,11 +1,11 @@
 package sessionmesh.tomcat.internal.sidecar;
 
-/** One state of one session, as the sidecar names it. */
+/** The sidecar's identifier for one state of one session, similar to an ETag. */
 public final class Version {
   /** A load with this version returns all fields. */
   public static final Version NONE = new Version("");
 
-  /** What the list of changes calls the session; null if the sidecar has not said. */
+  /** The name that identifies the session in MESH.CHANGES, or null if this version has none. */
   public final String session;
 
   final String text;
@@ -16,7 +16,7 @@ public final class Version {
     session = colon < 0 ? null : text.substring(0, colon);
   }
 
-  /** Whether the id is gone, by a logout or because the session has another one. */
+  /** Whether the session id has ended, through a logout or an id change. */
   public boolean isEnd() {
     return text.endsWith(":destroyed") || isReplaced();
   }
@@ -25,7 +25,7 @@ public final class Version {
     return text.endsWith(":replaced");
   }
 
-  /** Whether both are known, and the same. */
+  /** Whether both versions are equal, and are not {@link #NONE}. */
   public boolean matches(Version other) {
     return !text.isEmpty() && text.equals(other.text);
   }

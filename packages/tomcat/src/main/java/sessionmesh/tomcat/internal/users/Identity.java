@@ -12,8 +12,8 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Who is logged in to a session. Spring Security belongs to the application, so its objects are
- * read by reflection.
+ * The user that is logged in to a session. Spring Security is loaded by the application's class
+ * loader, so its objects are read by reflection.
  */
 public final class Identity {
   public static final String SECURITY_CONTEXT = "SPRING_SECURITY_CONTEXT";
@@ -24,13 +24,15 @@ public final class Identity {
 
   static final Identity NOBODY = new Identity(null, Collections.emptyList(), null);
 
-  /** Null if nobody is logged in. */
+  /** The user's name, or null if nobody is logged in. */
   public final String user;
 
-  /** What an OpenID provider calls this login. */
+  /** The OpenID provider's identifiers for this login, in the form of {@link #aliasOf}. */
   final List<String> aliases;
 
-  /** The user who acts as this one through Spring's SwitchUserFilter, or else this one. */
+  /**
+   * The user who impersonates this one through Spring's SwitchUserFilter, or else this identity.
+   */
   public final Identity actor;
 
   Identity(String user, List<String> aliases, Identity actor) {
@@ -39,14 +41,15 @@ public final class Identity {
     this.actor = actor == null || actor.user == null ? this : actor;
   }
 
-  /** The user of this name, with one of Spring Security's principals. */
+  /** Returns the identity of the named user, with any OpenID aliases of the Spring principal. */
   public static Identity of(String user, Object principal) {
     return new Identity(user, aliasesOf(principal), null);
   }
 
   /**
-   * Spring Security's user, or else the one in `userAttribute`, or else the container's. It runs
-   * the application's code, and throws if that fails or the attribute is no name.
+   * Determines a session's user: Spring Security's user, or else the one in the attribute
+   * {@code userAttribute}, or else the container's principal. Runs application code, and throws if
+   * that code fails or if the attribute's value cannot serve as a user name.
    */
   public static Identity of(
       Function<String, Object> attributes, String userAttribute, Principal container) {
@@ -78,7 +81,7 @@ public final class Identity {
     return new Identity(nameOf(authentication), aliasesOf(principal), actor);
   }
 
-  /** The Authentication from before a switch; null if there was none. */
+  /** Returns the original Authentication of a user switch, or null if there was no switch. */
   public static Object sourceOf(Object authentication) {
     Object authorities = call(authentication, "core.Authentication", "getAuthorities");
     if (authorities == null) return null;
@@ -89,14 +92,20 @@ public final class Identity {
     return null;
   }
 
-  /** Null for other types, whose `toString` may differ between servers. */
+  /**
+   * Returns the user name for a Principal, text, number or UUID. Returns null for other types,
+   * whose {@code toString} may differ between servers.
+   */
   public static String nameOf(Object user) {
     if (user instanceof Principal) return ((Principal) user).getName();
     boolean isText = user instanceof CharSequence || user instanceof Number || user instanceof UUID;
     return isText ? user.toString() : null;
   }
 
-  /** Names the logins at one client whose tokens have this issuer, and this value in `claim`. */
+  /**
+   * Builds the alias by which an OpenID logout finds its sessions, from the token's issuer, the
+   * client, and the value of {@code claim} ("sub" or "sid").
+   */
   public static String aliasOf(Map<?, ?> claims, Object client, String claim) {
     return claims.get("iss") + "\0" + client + "\0" + claim + "\0" + claims.get(claim);
   }
@@ -105,7 +114,7 @@ public final class Identity {
     Map<?, ?> claims = (Map<?, ?>) call(principal, "oauth2.core.oidc.user.OidcUser", "getClaims");
     List<String> aliases = new ArrayList<>();
     if (claims == null) return aliases;
-    // Spring accepts a token with several audiences only if `azp` names the client.
+    // Spring accepts a token with several audiences only if its "azp" claim names the client.
     Object client = claims.get(claims.containsKey("azp") ? "azp" : "aud");
     if (client instanceof Collection) client = ((Collection<?>) client).iterator().next();
     for (String claim : Arrays.asList("sub", "sid")) {
@@ -114,7 +123,7 @@ public final class Identity {
     return aliases;
   }
 
-  /** Calls a getter of one of Spring's interfaces. Null if the object does not implement that. */
+  /** Calls a getter of a Spring Security type. Returns null if the target is not of that type. */
   private static Object call(Object target, String type, String getter) {
     Class<?> declaring = target == null ? null : find(target.getClass(), SPRING + type);
     if (declaring == null) return null;

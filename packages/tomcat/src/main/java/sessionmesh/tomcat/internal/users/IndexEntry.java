@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
- * The field by which the sidecar indexes a session.
+ * The session field by which the sidecar finds a user's sessions: the login time, followed by the
+ * hashed names under which the session is indexed.
  *
  * <pre>
  *   mesh:user   SINCE_MS NAME NAME [NAME ...]
@@ -21,7 +22,7 @@ import sessionmesh.tomcat.internal.value.Sealer;
 final class IndexEntry {
   static final IndexEntry NONE = new IndexEntry(-1, Collections.emptyList());
 
-  /** The sidecar takes no more. */
+  /** The most names that the sidecar accepts in one entry. */
   private static final int NAMES_MAX = 8;
 
   private static final Pattern TIME = Pattern.compile("\\d{1,15}");
@@ -34,7 +35,10 @@ final class IndexEntry {
     this.names = names;
   }
 
-  /** A jar of 0.8 seals the field when it copies it to a new id. That counts as none. */
+  /**
+   * Parses the field, or returns {@link #NONE} if it is absent or unreadable. Version 0.8 of this
+   * jar encrypts the field when it copies it to a new id, which makes it unreadable.
+   */
   static IndexEntry in(byte[] field) {
     String text = Sealer.textOf(field);
     if (text == null) return NONE;
@@ -43,7 +47,13 @@ final class IndexEntry {
     return new IndexEntry(Long.parseLong(words.get(0)), words.subList(1, words.size()));
   }
 
-  /** The current user comes last, because a jar of 0.9 rewrites a field that ends otherwise. */
+  /**
+   * Returns the names under which to index a session. The current user's names come last, because
+   * version 0.9 of this jar rewrites a field that does not end with them.
+   *
+   * @param owner the user who logged in
+   * @param actor the impersonating user after a user switch, or else the current user
+   */
   static List<String> namesOf(UserHashes owner, UserHashes actor, UserHashes current) {
     Set<String> wanted = new LinkedHashSet<>(owner.all);
     wanted.addAll(actor.user);
@@ -54,7 +64,7 @@ final class IndexEntry {
     return names;
   }
 
-  /** Null for none. */
+  /** Encodes the entry, or returns null if it has no names. */
   byte[] bytes() {
     if (names.isEmpty()) return null;
     return (sinceMs + " " + String.join(" ", names)).getBytes(StandardCharsets.US_ASCII);

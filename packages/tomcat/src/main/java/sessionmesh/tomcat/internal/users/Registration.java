@@ -8,14 +8,16 @@ import java.util.regex.Pattern;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
- * What Spring Security said at a session's last login. After a login by code it has no names.
+ * The session field that records the last login that Spring Security reported. If the application
+ * stored the security context itself, the record has no names.
  *
  * <pre>
  *   u   SINCE_MS IS_LIMITED ID ACTOR [NAME,NAME] [ALIAS,...]
  * </pre>
  *
- * A jar of 0.9 carries the field along, even past another user's login. ID and ACTOR are hashes of
- * the id and the acting user as a newer jar last saw them, so that such a login shows.
+ * Version 0.9 of this jar keeps the field unchanged, even when another user logs in. To detect such
+ * a login, ID and ACTOR hold hashes of the session id and the acting user as a newer jar last saw
+ * them.
  */
 final class Registration {
   static final String FIELD = "u";
@@ -25,14 +27,14 @@ final class Registration {
 
   final long sinceMs;
 
-  /** Whether the SessionRegistry was told, as it is under `maximumSessions`. */
+  /** Whether the login was registered with the SessionRegistry, for {@code maximumSessions}. */
   final boolean isLimited;
 
   final UserHashes names;
   private final String id;
   private final String actor;
 
-  /** One that is not saved yet. */
+  /** Creates an unsaved registration, which has no login time, id or actor yet. */
   Registration(UserHashes names, boolean isLimited) {
     this(0, isLimited, "", "", names);
   }
@@ -45,7 +47,7 @@ final class Registration {
     this.names = names;
   }
 
-  /** Null if the field is absent or unreadable. */
+  /** Parses the field, or returns null if it is absent or unreadable. */
   static Registration in(byte[] field) {
     String text = Sealer.textOf(field);
     if (text == null || !FORM.matcher(text).matches()) return null;
@@ -78,8 +80,9 @@ final class Registration {
   }
 
   /**
-   * A session that loses its user gives up that user's place. It keeps the provider's names,
-   * because an application may only have put the user aside. Null if nothing is left.
+   * Returns this registration with a new acting user. If the session has lost its user, the result
+   * drops the user's names and no longer counts for {@code maximumSessions}. It keeps the OpenID
+   * aliases, because the application may restore the user later; without aliases, it is null.
    */
   Registration usedBy(UserHashes now) {
     boolean isLeft = now.all.isEmpty() && !actor.isEmpty() && !actor.equals(now.word());
@@ -92,7 +95,10 @@ final class Registration {
     return names.word().equals(user.word()) || actor.equals(user.word());
   }
 
-  /** Whether an older jar seems to have made a login, which changes the id. */
+  /**
+   * Whether an older jar seems to have logged a user in since this record was written: the session
+   * id has changed, and the record has no names or does not match the acting user.
+   */
   boolean isOutdated(String idNow, UserHashes actorNow) {
     return !id.equals(idNow) && (names.all.isEmpty() || !knows(actorNow));
   }

@@ -19,10 +19,11 @@ import sessionmesh.tomcat.internal.sidecar.UserCommands;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /**
- * Keeps a session's {@link IndexEntry} and {@link Registration} in step with its login.
+ * Keeps a session's {@link IndexEntry} and {@link Registration} consistent with its login.
  *
- * <p>They are saved together with the login, so none can be lost without the others. Only a new
- * login gets a new time, or the session would escape a logout that this machine has yet to hear of.
+ * <p>Both are written in the same save as the login, so none of the three is stored without the
+ * others. Only a new login gets a new login time. Otherwise the session could escape a logout by
+ * user name that has not reached this machine yet.
  */
 public final class SessionUser {
   private static final Registration BY_CODE = new Registration(UserHashes.NONE, false);
@@ -35,10 +36,10 @@ public final class SessionUser {
 
   private final AtomicReference<Registration> unsaved = new AtomicReference<>();
 
-  /** The one that the save under way has. Saves of a session take turns. */
+  /** The registration that the current save writes. Guarded by the session's save lock. */
   private Registration saving;
 
-  /** What {@link #storedLogin} returned when the fields were last found right. */
+  /** The result of {@link #storedLogin} when {@link #repairIndex} last verified the fields. */
   private volatile Object[] checked;
 
   public SessionUser(
@@ -54,11 +55,11 @@ public final class SessionUser {
     this.warnings = warnings;
   }
 
-  /** Notes a login for the next save. Spring may tell of one login twice. */
+  /** Records a login for the next save. Spring may report the same login twice. */
   public void register(Identity identity, boolean isLimited) {
     UserHashes names = index.namesOf(identity);
     Registration earlier = registration();
-    // A second factor, or a password that is asked again, continues the login.
+    // A second factor or a re-entered password continues the earlier login: keep its details.
     boolean continues = earlier != null && (unsaved.get() != null || earlier.knows(names));
     unsaved.set(
         continues
@@ -67,7 +68,10 @@ public final class SessionUser {
     content.noteOtherChange();
   }
 
-  /** Notes only what an OpenID provider calls a login, because Spring may still refuse it. */
+  /**
+   * Records only the OpenID aliases of a login, and not its user, because Spring Security may still
+   * reject the login.
+   */
   public void link(Identity identity) {
     Registration earlier = registration();
     if (earlier == null) earlier = BY_CODE;
@@ -77,7 +81,7 @@ public final class SessionUser {
     content.noteOtherChange();
   }
 
-  /** False for a login that an older jar has made. */
+  /** Whether the session has a {@link Registration}. A login made by an older jar has none. */
   public boolean isRegistered() {
     return registration() != null;
   }
@@ -87,13 +91,13 @@ public final class SessionUser {
     return login != null && login.names.word().equals(index.nameOf(user));
   }
 
-  /** Whether its login is known to have bypassed `maximumSessions`. */
+  /** Whether the session's login is known not to count for {@code maximumSessions}. */
   public boolean isUnlimited() {
     Registration login = registration();
     return login != null && !login.isLimited;
   }
 
-  /** When its user logged in; for a session without one, when it began. */
+  /** Returns when the user logged in, or the session's creation time if no login is recorded. */
   public long loginTimeMs() {
     if (unsaved.get() != null) return System.currentTimeMillis();
     Registration login = storedRegistration();
@@ -105,7 +109,7 @@ public final class SessionUser {
     return !storedEntry().names.isEmpty();
   }
 
-  /** Whether a remember-me cookie has logged this user in. Hold no lock. */
+  /** Whether a remember-me cookie logged this user in. The caller must hold no lock. */
   public boolean isRememberedAs(String user) {
     return user.equals(identity().user) && Identity.isRemembered(attributes);
   }
@@ -114,7 +118,7 @@ public final class SessionUser {
     return storedEntry().names.contains(index.nameOf(user));
   }
 
-  /** It runs the application's code, so hold no lock. */
+  /** Returns the session's user. Runs application code, so the caller must hold no lock. */
   public Identity identity() {
     try {
       return Identity.of(attributes, index.userAttribute, session.getPrincipal());
@@ -124,19 +128,24 @@ public final class SessionUser {
     }
   }
 
-  /** Whether a change may log somebody in or out. */
+  /**
+   * Whether saving {@code change} may log a user in or out, and so needs {@link #addIndexFields}.
+   */
   public boolean isAffectedBy(Change change) {
     return unsaved.get() != null || changesUser(change);
   }
 
-  /** Takes the registration in a session's fields to a new id. */
+  /** Updates the registration in a session's {@code fields} for a new session id. */
   public static void move(Map<String, byte[]> fields, String newId) {
     Registration login = Registration.in(fields.get(Registration.FIELD));
     if (login != null)
       fields.put(Registration.FIELD, login.under(UserIndex.hashOfId(newId)).bytes());
   }
 
-  /** Removes the user from `fields`, unless `later` has that user too. Returns whether it did. */
+  /**
+   * Removes the indexed user's login from {@code fields}, unless {@code laterFields} has the same
+   * user. Returns whether it was removed.
+   */
   public boolean dropUnlessIn(Map<String, byte[]> later, Map<String, byte[]> fields) {
     List<String> names = IndexEntry.in(fields.get(UnsealedFields.USER)).names;
     List<String> laterNames = IndexEntry.in(later.get(UnsealedFields.USER)).names;
@@ -156,7 +165,7 @@ public final class SessionUser {
     return false;
   }
 
-  /** Adds to such a change the fields that it outdates. */
+  /** Adds the updated index entry and registration to a change that affects the login. */
   public void addTo(Change change, Identity identity) {
     saving = unsaved.get();
     Registration stored = storedRegistration();
@@ -173,45 +182,53 @@ public final class SessionUser {
     unsaved.compareAndSet(saving, null);
   }
 
-  /** A save has failed, and its login is undone. */
+  /** Discards the unsaved registration, when a login that could not be saved is rolled back. */
   public void onUndone() {
     unsaved.set(null);
   }
 
   /**
-   * Indexes a login that an older jar has made or changed, or one from before `userAttribute` was
-   * set. Returns whether it has called `write`, which ends the session if its user was logged out
-   * since it began. Hold no lock.
+   * Indexes a login that an older jar made or changed, or that predates the {@code userAttribute}
+   * option. The caller must hold no lock.
+   *
+   * @param write saves the index fields; that ends the session if its user was logged out by name
+   *     after the session began
+   * @return whether fields were written
    */
   public boolean catchUp(boolean hasRequests, Consumer<Change> write) {
     Object[] login = storedLogin();
     if (Arrays.equals(login, checked) || unsaved.get() != null) return false;
     boolean isIndexed = isIndexed();
-    // Requests under way can still see the previous user.
+    // Running requests may still see the previous user, so leave an existing entry alone.
     if (hasRequests && isIndexed) return false;
     boolean isStored = index.sources.stream().anyMatch(field -> content.field(field) != null);
     Identity identity = isStored ? identity() : Identity.NOBODY;
     Change change = new Change();
-    // Another release may be able to read a user that this one cannot.
+    // Keep an existing entry if no user is found: another release may be able to read the user.
     if (identity.user != null || !isIndexed) {
       Registration stored = storedRegistration();
       boolean isOutdated =
           stored != null && stored.isOutdated(hashedId(), index.namesOf(identity.actor));
       update(change, isOutdated ? null : stored, identity, true);
     }
-    // A request may have begun, and changed the login, while it was read.
+    // Give up if a request changed the login while it was being read.
     if (!Arrays.equals(login, storedLogin()) || unsaved.get() != null) return false;
     if (!change.isEmpty() && !tryWrite(change, write)) return false;
     checked = login;
     return !change.isEmpty();
   }
 
-  /** `isLate`: the identity was saved some time ago. */
+  /**
+   * Adds the registration and the index entry to {@code change}, if they differ from the stored
+   * ones.
+   *
+   * @param isBackfill whether the login was saved earlier, so that it must not be dated now
+   */
   private void update(Change change, Registration before, Identity identity, boolean isLate) {
     UserHashes actor = index.namesOf(identity.actor);
     UserHashes current = index.namesOf(identity);
     Registration login = before == null ? null : before.under(hashedId()).usedBy(actor);
-    // One that is sealed with an unknown key is left to the Tomcats that can read it.
+    // Do not delete a registration that this Tomcat cannot decrypt: another may have the key.
     if (login != null || storedRegistration() != null) {
       put(change, Registration.FIELD, login == null ? null : login.bytes());
     }
@@ -230,8 +247,9 @@ public final class SessionUser {
   }
 
   /**
-   * The time of the login, unless one of its further names was logged out since. An administrator
-   * may log a customer out, and then switch to that customer.
+   * Returns the time for the index entry: the login time, or a new one if any of {@code names}
+   * beyond the user's own has been logged out since the login. For example, an administrator who
+   * logs a customer out and then switches to that customer must not be ended by that logout.
    */
   private long timeOf(long loginMs, List<String> own, List<String> names) {
     List<String> further = new ArrayList<>(names);
@@ -239,13 +257,17 @@ public final class SessionUser {
     if (further.isEmpty()) return loginMs;
     IndexEntry stored = storedEntry();
     if (stored.names.equals(names)) return Math.max(loginMs, stored.sinceMs);
-    // While an older jar had dropped its own names, a logout may have missed it.
+    // If an older jar dropped the user's own names from the entry, a logout of that user may have
+    // missed this session. Keep the old time then, so that the logout takes effect.
     boolean wasMissed =
         !stored.names.containsAll(own) && index.commands.keptTimeMs(own, loginMs) != loginMs;
     return wasMissed ? loginMs : index.commands.keptTimeMs(further, loginMs);
   }
 
-  /** A full node or session fails no request for this. The next one tries again. */
+  /**
+   * Writes the index fields. If the sidecar refuses them or the session is full, this logs a
+   * warning and returns false instead of failing the request. The next request tries again.
+   */
   private boolean tryWrite(Change change, Consumer<Change> write) {
     try {
       write.accept(change);
@@ -260,8 +282,10 @@ public final class SessionUser {
   }
 
   /**
-   * Stored bytes keep their identity until they change. Of the entry only its time counts, so that
-   * two Tomcats with different settings do not keep correcting each other.
+   * Returns a fingerprint of the stored login, to detect changes. Its byte arrays are compared by
+   * identity, which works because a stored array is replaced only when its field changes. It has
+   * the index entry's time but not its names, so that two Tomcats with different settings do not
+   * keep overwriting each other's entry.
    */
   private Object[] storedLogin() {
     int count = index.sources.size();

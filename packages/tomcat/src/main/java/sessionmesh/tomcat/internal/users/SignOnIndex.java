@@ -7,18 +7,23 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.sidecar.UserCommands;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
-/** The single sign-ons of one valve in the sidecar's index of logins, by their principal's name. */
+/** Indexes the single sign-ons of one valve by user name, in the sidecar's user index. */
 public final class SignOnIndex {
   private final UserCommands commands;
   private final String scope;
 
-  /** `client` is that of the valve's sign-ons. */
+  /** Creates the index for the sign-ons that are stored under the key prefix of {@code client}. */
   public SignOnIndex(MeshClient client) {
     commands = new UserCommands(client);
     scope = client.keyOf("") + "\nsign-on";
   }
 
-  /** Adds the entry to a change of the user. `stored` may be null. Only a new user is dated. */
+  /**
+   * Adds an index entry with a new login time to {@code change}, unless the stored entry already
+   * names this user.
+   *
+   * @param stored the sign-on's current index entry, or null
+   */
   public void addTo(Change change, byte[] stored, String user) {
     if (user == null || user.isEmpty()) return;
     List<String> names =
@@ -28,12 +33,12 @@ public final class SignOnIndex {
     change.put(UnsealedFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
   }
 
-  /** The user's sign-ons in reach, the latest first. */
+  /** Returns the ids of the user's sign-ons that the sidecar knows of, newest first. */
   public List<String> idsOf(String user) {
     return commands.sessions(UserIndex.nameOf(scope, user)).ids;
   }
 
-  /** Ends the user's sign-ons so far. Returns whether all machines have confirmed that. */
+  /** Ends all of the user's existing sign-ons. Returns whether all machines have confirmed that. */
   public boolean logOut(String user) {
     return commands.revoke(UserIndex.nameOf(scope, user)).isConfirmed;
   }

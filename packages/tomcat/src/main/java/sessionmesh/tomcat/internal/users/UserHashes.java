@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The hashes under which the sidecar knows one user's login. */
+/** The hashed names under which the sidecar indexes one user's login. */
 final class UserHashes {
   static final UserHashes NONE = new UserHashes(Collections.emptyList(), Collections.emptyList());
 
   final List<String> all;
 
-  /** The user in this application, and in any. Empty for nobody. */
+  /** The user's name hashed for this application and for all applications. Empty if no user. */
   final List<String> user;
 
-  /** What an OpenID provider calls the login. */
+  /** The hashes of the OpenID provider's identifiers for the login. */
   final List<String> aliases;
 
   UserHashes(List<String> user, List<String> aliases) {
@@ -23,7 +23,7 @@ final class UserHashes {
     all.addAll(aliases);
   }
 
-  /** One word for the user, also for none. */
+  /** Returns the user's hash for this application, or "-" if there is no user. */
   String word() {
     return user.isEmpty() ? "-" : user.get(0);
   }
