@@ -13,7 +13,10 @@ import sessionmesh.tomcat.internal.report.Problem;
 public final class AttributeGroups {
   public static final AttributeGroups NONE = new AttributeGroups();
 
-  /** These indicate a missing separator, JSON or a pattern, which would silently match nothing. */
+  /**
+   * Characters that suggest a missing separator, JSON or a wildcard. A name that contains one is
+   * rejected, because it would silently match no attribute.
+   */
   private static final Pattern NOT_IN_NAME =
       Pattern.compile("(?U)[\\s\"'\\[\\]{}()*\\p{Pi}\\p{Pf}]");
 

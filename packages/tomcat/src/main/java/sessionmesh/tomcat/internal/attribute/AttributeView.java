@@ -7,23 +7,23 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Stored fields, and the objects that were read from them or set since. The monitor of {@link
- * SessionContent} guards it.
+ * One version of a session's attributes: the stored fields, and the objects that were deserialized
+ * from them or set since. The monitor of {@link SessionContent} guards it.
  */
 final class AttributeView {
   /** The prefix of a field that holds an attribute's value. */
   static final String ATTRIBUTE = "a:";
 
   /**
-   * The prefix of a random mark for a value that only one Tomcat has. That Tomcat drops the value
-   * when the mark changes.
+   * The prefix of a field that holds a random marker in place of a value that only one Tomcat has.
+   * That Tomcat drops the value when the marker changes.
    */
   static final String LOCAL = "l:";
 
   /**
-   * The prefix of a value that {@code sessionCreated} gave a provisional session. It counts only
-   * while the name has no other field, so it does not overwrite the original session when the two
-   * merge.
+   * The prefix of a field that holds a default: a value that {@code sessionCreated} put into a
+   * provisional session. A default is used only while the attribute has no other field, so it does
+   * not overwrite the original session's value when the two sessions merge.
    */
   static final String DEFAULT = "d:";
 

@@ -7,9 +7,11 @@ import java.util.function.BooleanSupplier;
 import sessionmesh.tomcat.internal.container.Activation;
 
 /**
- * Pairs valueBound and valueUnbound on this Tomcat, for the binding listeners of one session that
- * other Tomcats set or remove. A newer copy takes an object's place without a call, because it may
- * only have been changed in place.
+ * Keeps the calls of {@code valueBound} and {@code valueUnbound} paired on this Tomcat when other
+ * Tomcats set or remove a session's binding listeners. If a newer version of a bound object is
+ * loaded, neither is called, because the object may only have been changed in place.
+ *
+ * <p>It takes no lock: its state is a concurrent map and a volatile flag.
  */
 public final class BindingTracker {
 
@@ -22,10 +24,14 @@ public final class BindingTracker {
   private final BiConsumer<String, Object> tellBound;
   private final BiConsumer<String, Object> tellUnbound;
 
-  /** Whether another copy answers for the values that this one had bound. */
+  /** Whether another copy of the session is now responsible for unbinding this copy's values. */
   private volatile boolean isHandedOver;
 
-  /** `isAnnounced`: whether this Tomcat's listeners have heard the session begin. */
+  /**
+   * Creates the tracker of one session.
+   *
+   * @param isAnnounced whether {@code sessionCreated} has been called on this Tomcat
+   */
   public BindingTracker(
       SessionContent content,
       BooleanSupplier isAnnounced,
@@ -39,28 +45,39 @@ public final class BindingTracker {
     this.tellUnbound = tellUnbound;
   }
 
-  /** Tomcat has told the old and the new value. Returns the old one if it was bound. */
+  /**
+   * Records a set or removal for which Tomcat itself calls the listeners. Returns the value that
+   * was bound before, or null.
+   */
   public Object onSet(String name, Object value) {
     return Activation.binds(value) ? bound.put(name, value) : bound.remove(name);
   }
 
   /**
-   * Returns the old value for Tomcat to unbind. Null if a request has only kept it beyond its
-   * removal elsewhere, or beyond a hand-over, so that it is not bound here.
+   * Records a set or removal, and returns the old value for Tomcat to unbind. Returns null if the
+   * old value is a listener that is no longer bound here: a request still held it after another
+   * Tomcat removed it, or after another copy of the session took it over.
    */
   Object onReplaced(String name, Object before, Object value, boolean wasRemoved) {
     Object wasBound = onSet(name, value);
-    // The caller does not see an unsaved value of another request after a removal elsewhere.
+    // After a removal on another Tomcat, `before` can be null although another request has bound a
+    // value that is not saved yet.
     if (wasBound != null) return before == null ? wasBound : before;
     return (isHandedOver || wasRemoved) && Activation.binds(before) ? null : before;
   }
 
-  /** A discarded value was bound. It stands for the real one, unless that is bound too. */
+  /**
+   * Records a value that a listener set in an overlay, so that it was bound but not stored. It
+   * counts as the binding of the stored value. If a value is bound already, this one is unbound.
+   */
   public void onSetAside(String name, Object value) {
     if (bound.putIfAbsent(name, value) != null) tellUnbound.accept(name, value);
   }
 
-  /** Another Tomcat's value has become an object here. */
+  /**
+   * Records a value that was deserialized or restored. Binds it if it is a listener and nothing is
+   * bound under its name. Unbinds the previous value if the new one is no listener.
+   */
   void onDecoded(String name, Object value) {
     if (isHandedOver || !isAnnounced.getAsBoolean()) return;
     Object before = onSet(name, value);
@@ -68,13 +85,14 @@ public final class BindingTracker {
     if (!Activation.binds(value) && before != null) tellUnbound.accept(name, before);
   }
 
-  /** Unbinds what the session no longer has, and binds what a save has brought back. */
+  /** Unbinds the values that the session no longer has, and binds those that a save restored. */
   public void settle() {
     content.takeDropped().forEach(this::dropLocal);
     for (Attribute each : content.takeRestored()) onDecoded(each.name, each.value);
     bound.forEach(
         (name, value) -> {
-          // In this order, a save between the two questions cannot hide the value from both.
+          // Check for an unsaved value first: in the other order, a save between the two checks
+          // would hide the value from both.
           boolean stays = (isLive.getAsBoolean() && content.awaits(name)) || content.has(name);
           if (!stays && bound.remove(name, value)) tellUnbound.accept(name, value);
         });
@@ -90,28 +108,29 @@ public final class BindingTracker {
     tellUnbound.accept(local.name, local.value);
   }
 
-  /** Takes the bound and the local values of another copy of the session. */
+  /** Takes over the bound and the local-only values from another copy of the session. */
   public void takeOver(BindingTracker former) {
     bound.putAll(former.bound);
     former.bound.clear();
     former.isHandedOver = true;
     for (Attribute each : former.content.takeLocal()) {
-      // With another mark, the value was replaced since, or was set under the old id too late.
+      // A different marker means that the value has since been replaced, or was set under the old
+      // id after the id changed.
       if (content.hasMarkOf(former.content, each.name)) content.addLocal(each.name, each.value);
     }
   }
 
-  /** Another copy answers for the stored values. */
+  /** Records that another copy of the session binds and unbinds the stored values. */
   public void leaveToOther() {
     isHandedOver = true;
   }
 
-  /** Unbinds what requests have set since another copy took over. */
+  /** If another copy has taken over, unbinds the values that requests have set here since. */
   public void release() {
     if (isHandedOver) unbindAll();
   }
 
-  /** For a copy that is dropped without having been a session. */
+  /** Unbinds all values, for a copy that is discarded without {@code sessionDestroyed}. */
   public void unbindAll() {
     bound.forEach(
         (name, value) -> {
@@ -119,7 +138,7 @@ public final class BindingTracker {
         });
   }
 
-  /** This copy has become a session of its own, and answers for all its objects. */
+  /** Binds all objects, because this copy has become an independent session. */
   public void bindAll() {
     isHandedOver = false;
     for (Attribute each : content.attributes()) onDecoded(each.name, each.value);

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the attributes of each group in {@code together} from being mixed, within one session.
+ * Keeps each attribute group of the option {@code together} consistent within one session, so that
+ * a request never sees or saves a mix of two versions of a group.
  *
  * <p>Requests share the session's latest view. When another Tomcat changes a group, the requests
  * that have used the group keep its old fields and objects in an outdated view. Each object records
@@ -50,11 +51,11 @@ final class GroupViews {
   }
 
   /**
-   * Works on the state of one {@link SessionContent}.
+   * Shares the given state with the {@link SessionContent} that owns it.
    *
-   * @param visits the running requests
-   * @param dropped receives the local values that have to be unbound
-   * @param restored receives the objects that may have to be bound again
+   * @param accesses the running requests
+   * @param toUnbind receives the local-only values that have to be unbound
+   * @param toRebind receives the objects that may have to be bound again
    */
   GroupViews(
       AttributeGroups groups,
@@ -85,8 +86,8 @@ final class GroupViews {
   }
 
   /**
-   * Ties a request to its view of the attribute's group. All requests on that view save the same
-   * objects, or one of them could store half of another's change.
+   * Pins a request to its current view of the attribute's group. All requests on that view then
+   * save the same objects of the group. Otherwise one of them could store half of another's change.
    */
   void onUse(String name, SessionAccess visit) {
     List<String> group = groups.groupOf(name);
@@ -103,7 +104,7 @@ final class GroupViews {
     }
   }
 
-  /** Sets aside each group that differs in the fields that were just loaded. */
+  /** Moves each group that differs in the newly loaded fields to an outdated view. */
   void beforeLoad(Map<String, byte[]> loaded) {
     for (List<String> group : groups.all) {
       if (fieldsOf(group).stream()
@@ -113,7 +114,10 @@ final class GroupViews {
     }
   }
 
-  /** Completes each group that has a field among a view's changes. Defaults are not changes. */
+  /**
+   * Returns a write of the whole group for each group that {@code changes} touches. A change to a
+   * default value alone does not count.
+   */
   List<Write> writesFor(AttributeView view, Map<String, byte[]> changes) {
     List<Write> writes = new ArrayList<>();
     for (List<String> group : groups.all) {
@@ -131,7 +135,8 @@ final class GroupViews {
     String value = ATTRIBUTE + name;
     write.fields.put(value, changes.getOrDefault(value, stored.get(value)));
 
-    // The request saw another Tomcat's local value as absent, so that value's mark is removed.
+    // If the attribute is local-only on another Tomcat, this request saw it as absent. So the write
+    // removes that value's marker.
     Attribute object = write.view.objects.get(name);
     byte[] mark = object != null && object.isLocal ? stored.get(LOCAL + name) : null;
     write.fields.put(LOCAL + name, changes.getOrDefault(LOCAL + name, mark));
@@ -168,7 +173,7 @@ final class GroupViews {
     }
   }
 
-  /** Returns the objects that it has moved. */
+  /** Moves a group's objects and requests to another view, and returns the moved objects. */
   private List<Attribute> move(List<String> group, AttributeView from, AttributeView to) {
     List<Attribute> moved = new ArrayList<>();
     for (String name : group) {

@@ -10,7 +10,10 @@ import sessionmesh.tomcat.internal.value.Digest;
 final class ReplacedValue {
   final byte[] bytes;
 
-  /** How the value serialized on this Tomcat, which can differ from its stored bytes. Nullable. */
+  /**
+   * The digest of the value as this Tomcat serialized it, which can differ from the stored bytes.
+   * May be null.
+   */
   private final Digest active;
 
   private final Digest packed;

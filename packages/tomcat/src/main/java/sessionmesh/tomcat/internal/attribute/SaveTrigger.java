@@ -1,13 +1,13 @@
 package sessionmesh.tomcat.internal.attribute;
 
-/** When a save happens. */
+/** The point at which a save happens. */
 public enum SaveTrigger {
-  /** The application goes on using its objects. */
+  /** The response is being flushed, and the application may still be using its objects. */
   FLUSH,
   /** The response is complete, although filters may still change the session. */
   COMPLETE,
-  /** The application has returned. */
+  /** The application has finished with the request. */
   END,
-  /** The watcher tries again what was left for later, and waits for no lock. */
+  /** A later attempt to save deferred attributes, mostly by the watcher. It waits for no lock. */
   RETRY
 }

@@ -18,19 +18,20 @@ import java.util.concurrent.CancellationException;
 import sessionmesh.tomcat.internal.value.LostFields;
 
 /**
- * Writes one live value to nowhere. It reads nothing back, calls no listener, and repeats no
- * exception's message, which may contain values.
+ * Tests whether one live value can be serialized, and discards the bytes. It deserializes nothing
+ * and calls no listener. It reports no exception messages, because they may contain user data.
  */
 public final class SerializationProbe {
-  /** A sidecar's default for `sessionBytesMax`. */
+  /** A sidecar's default for {@code sessionBytesMax}. */
   public static final int BYTES_MAX = 8 << 20;
 
-  /** The stream keeps about 20 bytes of Tomcat's heap for each. */
+  /** Bounds the heap that a probe uses: the stream keeps about 20 bytes for each object. */
   private static final int OBJECTS_MAX = 500_000;
 
   /**
-   * No server reads more levels. A stream hides its depth, and a stack trace ends at about as many
-   * frames, so a full trace only shows that a value may have them.
+   * The deepest nesting that a server deserializes. A stream does not expose its depth, so the
+   * probe counts stack frames instead. The JVM truncates a stack trace at about this many frames,
+   * so a full trace shows only that the value may be too deep.
    */
   private static final int LEVELS_MAX = 1_000;
 
@@ -47,19 +48,32 @@ public final class SerializationProbe {
         }
       };
 
-  /** Why a value cannot be shared or, from `BUSY` on, why it was not judged. */
+  /**
+   * Why a value cannot be replicated or, from {@code BUSY} on, why the probe could not decide. If
+   * several reasons apply, the first in this order is reported.
+   */
   public enum Reason {
+    /** The value contains an object that is not {@code Serializable}. */
     UNSERIALIZABLE,
+    /** A class lacks the no-argument constructor that deserialization needs. */
     CONSTRUCTOR,
+    /** Serialization threw an exception. */
     THROWS,
+    /** Serialization overflowed the stack. */
     DEEP,
+    /** The serialized size exceeds {@link #BYTES_MAX}. */
     LARGE,
+    /** The value was locked, or changed while it was written. */
     BUSY,
+    /** A part was skipped, because taking its lock could deadlock a request. */
     LOCKS,
+    /** The value has too many objects to probe. */
     MANY,
+    /** The value may be nested more deeply than a server deserializes. */
     NESTED,
+    /** The value failed, but is an activation listener and may succeed after passivation. */
     LISTENER,
-    /** Only a note: the value hears sessionWillPassivate after each request that uses it. */
+    /** Only a note: the value gets {@code sessionWillPassivate} after each request that uses it. */
     ACTIVATION,
     /** Only a note: an object in the value has {@link LostFields}. */
     INHERITED
@@ -73,13 +87,13 @@ public final class SerializationProbe {
   /** The name of the class that the reason is about. */
   public String culprit;
 
-  /** The field that holds what is not Serializable, as `CLASS.NAME`. Empty if none is known. */
+  /** The field that holds the unserializable object, as {@code CLASS.NAME}. Empty if unknown. */
   public String field = "";
 
   /** The classes of the written objects that have {@link LostFields}. */
   public final Set<Class<?>> losingFields = new LinkedHashSet<>();
 
-  /** What was written so far, up to `OBJECTS_MAX`. */
+  /** The objects written so far, up to {@code OBJECTS_MAX}. */
   private final List<Object> written = new ArrayList<>();
 
   private final Object value;
@@ -92,7 +106,7 @@ public final class SerializationProbe {
     this.value = value;
   }
 
-  /** Runs the application's code, which may never return. */
+  /** Serializes the value. This runs application code, which may never return. */
   public void run() {
     String type = value.getClass().getName();
     try (ObjectOutputStream out = new Output()) {
@@ -101,7 +115,7 @@ public final class SerializationProbe {
       note(Reason.DEEP, type);
     } catch (IOException | RuntimeException | LinkageError | AssertionError error) {
       String writer = writerOf(error, type);
-      // The JDK's collections fail in many ways in the middle of a change.
+      // A JDK collection that another thread is changing can throw various runtime exceptions.
       boolean hasChanged =
           error instanceof ConcurrentModificationException
               || (error instanceof RuntimeException && writer.startsWith("java.util."));
@@ -114,7 +128,7 @@ public final class SerializationProbe {
     if (reason == Reason.UNSERIALIZABLE) field = findField();
   }
 
-  /** Makes a run that nobody waits for end at its next object. */
+  /** Makes {@link #run} stop at the next object, because the caller no longer waits for it. */
   public void abandon() {
     isAbandoned = true;
   }
@@ -134,11 +148,14 @@ public final class SerializationProbe {
         .orElse(otherwise);
   }
 
-  /** A framework wraps its beans and computes their names, so only this leads to the code. */
+  /**
+   * Finds the field that holds the unserializable object. Frameworks wrap their beans and generate
+   * the attribute names, so only the field leads a developer to the code.
+   */
   private String findField() {
     for (int at = written.size() - 1; at >= 0 && !isAbandoned; at--) {
       Object holder = written.get(at);
-      // Java warns of a look into its own classes.
+      // Skip the JDK's own classes: reflective access to them logs a warning.
       for (Class<?> type = holder.getClass();
           type.getClassLoader() != null && Serializable.class.isAssignableFrom(type);
           type = type.getSuperclass()) {
@@ -163,7 +180,7 @@ public final class SerializationProbe {
     }
   }
 
-  /** Returns what to write in its place. */
+  /** Checks the next object of the stream, and returns the object to write in its place. */
   private Object inspect(Object next) {
     written.add(next);
     int objects = written.size();
@@ -173,13 +190,13 @@ public final class SerializationProbe {
     if (isDue && Thread.currentThread().getStackTrace().length > LEVELS_MAX)
       note(Reason.NESTED, type.getName());
     if (!(next instanceof Serializable)) {
-      // The stream throws, but a writeObject may expect that.
+      // Only remember the object: the stream will throw, but a writeObject may catch that.
       if (unserializable == null) unserializable = next;
       return next;
     }
     if (!HAS_CONSTRUCTOR.get(type)) note(Reason.CONSTRUCTOR, type.getName());
     if (!LostFields.of(type).isEmpty()) losingFields.add(type);
-    // A queue writes its elements under a lock that cannot be seen.
+    // A BlockingQueue writes its elements under a lock that Thread.holdsLock cannot detect.
     hasQueue |= next instanceof BlockingQueue;
     if (!LockGuard.MAY_LOCK.get(type)) return next;
     // Waiting for one lock while holding another could deadlock a request.
@@ -187,7 +204,8 @@ public final class SerializationProbe {
     if (UnlockedCopies.isWrapper(type)) {
       Object twin = UnlockedCopies.of(next);
       if (twin != null) return twin;
-      // A synchronized ArrayList has replaced itself with a wrapper whose lock nobody else has.
+      // A synchronized ArrayList needs no copy: its writeReplace has already made a new wrapper,
+      // whose lock no other thread holds.
       return next instanceof List ? next : skip(type);
     }
     lastLocking = next;
@@ -199,7 +217,10 @@ public final class SerializationProbe {
     return null;
   }
 
-  /** The commonest reason why what was written cannot be read. */
+  /**
+   * Whether the class has the no-argument constructor that deserialization needs. A missing one is
+   * the most common reason why a value can be written but not read.
+   */
   private static boolean hasConstructor(Class<?> type) {
     boolean isExternal =
         Externalizable.class.isAssignableFrom(type) && !Enum.class.isAssignableFrom(type);

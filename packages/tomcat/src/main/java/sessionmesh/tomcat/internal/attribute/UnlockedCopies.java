@@ -19,18 +19,22 @@ import java.util.Stack;
 import java.util.Vector;
 
 /**
- * A twin of one of the JDK's synchronized containers has the same elements and serializes to the
- * same bytes, but has a lock of its own. So it can be written without the original's lock.
+ * Copies the JDK's synchronized containers. A copy has the same elements and serializes to the same
+ * bytes, but has its own lock, so it can be written without holding the original's lock. The copy
+ * of a {@code Collections.synchronized…} wrapper is a new wrapper of the same collection.
  */
 final class UnlockedCopies {
   private UnlockedCopies() {}
 
-  /** Whether a `Collections.synchronized…` method has made this class. */
+  /** Whether the class is one of the {@code Collections.synchronized…} wrappers. */
   static boolean isWrapper(Class<?> type) {
     return type.getName().startsWith("java.util.Collections$Synchronized");
   }
 
-  /** Takes the container's lock, and calls none of its elements. Null if it has no twin. */
+  /**
+   * Returns a copy of the container, or null if it cannot be copied. This briefly takes the
+   * container's lock, and calls no method of its elements.
+   */
   static Object of(Object container) {
     Class<?> type = container.getClass();
     if (type == Vector.class || type == Stack.class) return ofVector((Vector<?>) container);
@@ -44,7 +48,9 @@ final class UnlockedCopies {
     return wrappers.stream().filter(each -> each.getClass() == type).findAny().orElse(null);
   }
 
-  /** The capacity is serialized too, and `clone` does not keep it. */
+  /**
+   * Copies a Vector with its capacity, which is serialized but which {@code clone} does not keep.
+   */
   private static Object ofVector(Vector<?> vector) {
     Vector<?> twin = (Vector<?>) vector.clone();
     twin.setSize(vector.capacity());
@@ -54,8 +60,8 @@ final class UnlockedCopies {
   }
 
   /**
-   * The collection inside a wrapper, or null for a view that shares another object's lock. Java 17
-   * hides the wrapper's fields from reflection, but shows them to a stream.
+   * Returns the collection inside a wrapper, or null for a view that shares another object's lock.
+   * It uses an object stream, because Java 17 hides the wrapper's fields from reflection.
    */
   private static Object unwrap(Object wrapper) {
     List<Object> seen = new ArrayList<>();

@@ -4,15 +4,24 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** What the streams of one class loader share. */
+/**
+ * How to read values whose class has changed since they were written. All streams of one class
+ * loader share an instance. Thread-safe.
+ */
 public final class ClassChangePolicy {
-  /** If not, a harmless change is refused like any other. */
+  /** Whether harmless class changes are accepted. If false, they are rejected like any other. */
   final boolean isOn;
 
-  /** The classes that Java has refused. It had loaded each, so the application bounds them. */
+  /**
+   * The names of the classes that Java has rejected as incompatible. Only classes that exist in the
+   * application are added, so the set is bounded.
+   */
   final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-  /** Hears of the misfits in values that Java reads by itself. If null, nobody looks for them. */
+  /**
+   * Is notified of elements that do not match their field's generic type, in values that plain Java
+   * reads without error. If null, such values are not checked.
+   */
   final Consumer<ReadFailure> onMisfit;
 
   public ClassChangePolicy(boolean isOn) {

@@ -16,13 +16,15 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Finds elements that do not fit the generic type of their field. A stream has no generic types, so
- * Java reads a list of Integer into a list of Long.
+ * Finds elements that do not match the generic type of their field. A stream has no generic types,
+ * so Java reads a {@code List<Integer>} into a {@code List<Long>} field without error.
  *
- * <p>It runs none of the application's code, which might load a lazy collection.
+ * <p>It calls no application code, because such code might load a lazy collection.
  */
 final class ElementTypeChecker {
-  /** A few bytes of `Collections.nCopies` can have any number of elements. */
+  /**
+   * Bounds the work: a few bytes of {@code Collections.nCopies} can have any number of elements.
+   */
   private static final int ELEMENTS_MAX = 5_000_000;
 
   private static final Type ELEMENT = Iterable.class.getTypeParameters()[0];
@@ -34,7 +36,10 @@ final class ElementTypeChecker {
   private final Map<ResolvedType, Map<Type, ResolvedType>> variablesByShape = new HashMap<>();
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-  /** The JDK does not tell what a wrapper, such as an unmodifiable list, has inside. */
+  /**
+   * Whether the stream has a collection that application code iterates, and that may be lazy. If
+   * so, wrappers such as unmodifiable lists are skipped, because they may contain that collection.
+   */
   private final boolean mayWrapLazy;
 
   private int elementsLeft = ELEMENTS_MAX;
@@ -43,7 +48,7 @@ final class ElementTypeChecker {
     mayWrapLazy = objects.stream().anyMatch(each -> isContainer(each) && !isIteratedByJdk(each));
   }
 
-  /** Takes all objects of a stream. Returns a sentence for each kind of misfit. */
+  /** Checks all objects of a stream, and returns one message for each distinct mismatch. */
   static Set<String> among(List<Object> objects) {
     ElementTypeChecker misfits = new ElementTypeChecker(objects);
     for (Object each : objects) {
@@ -68,7 +73,12 @@ final class ElementTypeChecker {
     }
   }
 
-  /** `place` names the field that demands the shape. It is null for an object's own class. */
+  /**
+   * Queues a value to be checked against a type, once for each pair.
+   *
+   * @param location describes the field that requires the type, or is null if the type is the
+   *     object's own class
+   */
   private void enqueue(Object value, ResolvedType shape, String place) {
     Set<Object> known =
         seen.computeIfAbsent(shape, key -> Collections.newSetFromMap(new IdentityHashMap<>()));
@@ -93,7 +103,7 @@ final class ElementTypeChecker {
       if (actual != shape.type && !isJdk(actual) && !isContainer(value))
         check(value, shape.narrowedTo(actual), place);
     } catch (IllegalAccessException | RuntimeException | LinkageError error) {
-      // Its module is closed, or a generic type names a class that is missing.
+      // Skip the value: its module is closed, or a generic type names a missing class.
     }
   }
 
@@ -138,7 +148,10 @@ final class ElementTypeChecker {
     return value instanceof Collection || value instanceof Map;
   }
 
-  /** Also true of a subclass of ArrayList, say. An abstract class would call its subclass. */
+  /**
+   * Whether iterating the container runs only JDK code. That includes a subclass of ArrayList that
+   * keeps its iterator, but not one of AbstractList, whose iterator calls the subclass.
+   */
   private static boolean isIteratedByJdk(Object container) {
     if (isJdk(container.getClass())) return true;
     try {

@@ -3,7 +3,7 @@ package sessionmesh.tomcat.internal.evolution;
 import java.io.InvalidClassException;
 import java.util.Arrays;
 
-/** Why a value cannot be read, and what would help. Neither text has any part of the value. */
+/** Why a value cannot be deserialized, and how to fix that. Neither text contains session data. */
 public final class ReadFailure {
   static final String KEEP_TYPE = "Keep the field's type, and add a field of another name";
 
@@ -12,11 +12,12 @@ public final class ReadFailure {
 
   public final String reason;
 
-  /** A sentence without its full stop. */
+  /** The advice for the developer, as a sentence without its full stop. */
   public final String remedy;
 
   /**
-   * Whether a class has changed or is missing. Other failures may only lack a running application.
+   * Whether the cause is a changed or missing class. Any other failure may occur only because the
+   * application is not running.
    */
   public final boolean isOfClass;
 
@@ -30,7 +31,7 @@ public final class ReadFailure {
     this.isOfClass = isOfClass;
   }
 
-  /** `error` is what reading has thrown. */
+  /** Explains an exception that deserialization has thrown. */
   public static ReadFailure of(Throwable error) {
     String message = String.valueOf(error.getMessage());
     if (error instanceof ClassChange.Refusal) {
@@ -57,7 +58,7 @@ public final class ReadFailure {
     if (thrower.startsWith("java.io.Object") && error.getMessage() != null) {
       return ofJavas(error, message);
     }
-    // The message of any other code may quote the value.
+    // Omit the message of any other exception, because it may quote the value.
     return new ReadFailure(
         placeOf(error) + " throws " + error.getClass().getName(),
         "Make that code accept the values of the other release");
@@ -74,7 +75,7 @@ public final class ReadFailure {
         error instanceof InvalidClassException && !message.startsWith("filter status"));
   }
 
-  /** The innermost method of the application. */
+  /** Returns the innermost application method in the stack trace, or "deserialization" if none. */
   private static String placeOf(Throwable error) {
     return Arrays.stream(error.getStackTrace())
         .map(frame -> frame.getClassName() + "." + frame.getMethodName())

@@ -12,14 +12,16 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a generic type demands of a value, without variables and wildcards. */
+/** A generic type whose type variables and wildcards are replaced by actual types. Immutable. */
 final class ResolvedType {
-  /** A recursive type can grow with each level. Deeper shapes demand only their class. */
+  /**
+   * Types that nest more deeply lose their arguments, because a recursive type can grow forever.
+   */
   private static final int DEPTH_MAX = 8;
 
   final Class<?> type;
 
-  /** Empty for a raw type. A generic array has one, for its elements. */
+  /** The type arguments. Empty for a raw type. For a generic array, the element type. */
   final List<ResolvedType> arguments;
 
   private final int depth;
@@ -46,7 +48,7 @@ final class ResolvedType {
     }
     if (type instanceof TypeVariable) {
       if (variables.containsKey(type)) return variables.get(type);
-      // The arguments of a bound may name the variable itself.
+      // Use the raw bound, because its arguments may name the variable itself: T extends Enum<T>.
       Type bound = ((TypeVariable<?>) type).getBounds()[0];
       return of(
           bound instanceof ParameterizedType ? ((ParameterizedType) bound).getRawType() : bound,
@@ -58,7 +60,10 @@ final class ResolvedType {
     return new ResolvedType((Class<?>) generic.getRawType(), arguments);
   }
 
-  /** What it demands of a subclass that passes its variables on to this type. */
+  /**
+   * Returns the type of a subclass, with the arguments that follow from this type. For example,
+   * {@code Box<Long>} narrowed to {@code Crate<T> extends Box<T>} is {@code Crate<Long>}.
+   */
   ResolvedType narrowedTo(Class<?> subclass) {
     List<ResolvedType> own = new ArrayList<>();
     for (Type each : subclass.getTypeParameters()) own.add(of(each, Collections.emptyMap()));
@@ -72,7 +77,7 @@ final class ResolvedType {
     return new ResolvedType(subclass, own);
   }
 
-  /** What the variables of its class and of all supertypes stand for. */
+  /** Maps the type variables of this class and of all its supertypes to their resolved types. */
   Map<Type, ResolvedType> variables() {
     Map<Type, ResolvedType> variables = new HashMap<>();
     bind(variables);

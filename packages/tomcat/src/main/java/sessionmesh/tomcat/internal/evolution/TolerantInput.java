@@ -15,24 +15,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads values of a class that has changed in a harmless way, and explains any other change.
+ * An object stream that reads values whose class has changed in a harmless way, and explains any
+ * other class change.
  *
- * <p>It examines a class only after Java has refused it once. Other classes then cost nothing, and
- * no class is initialized before `jdk.serialFilter` has passed it.
+ * <p>It examines a class only after Java has rejected that class once. So other classes cost
+ * nothing extra, and no class is initialized before {@code jdk.serialFilter} has accepted it.
  */
 public abstract class TolerantInput extends ObjectInputStream {
   private final Source source;
   private final ClassChangePolicy tolerance;
 
-  /** Where the descriptor of each class begins. */
+  /** The offset of each class descriptor in the stream, by class name. */
   private final Map<String, Integer> offsets = new HashMap<>();
 
   private final Set<String> examined = new HashSet<>();
 
-  /** All that was read. It is null, and nothing is tolerated, until Java has refused some class. */
+  /**
+   * All objects read so far, for {@link #checkElements}. Null, so that no change is tolerated, if
+   * Java has not rejected any class yet and this is not a release check.
+   */
   private final List<Object> objects;
 
-  /** For each class that was read despite another number, the declaration that it lacks. */
+  /**
+   * For each class that was read despite a different serialVersionUID, the declaration it lacks.
+   */
   private final List<String> tolerated = new ArrayList<>();
 
   private static final class Source extends ByteArrayInputStream {
@@ -68,7 +74,12 @@ public abstract class TolerantInput extends ObjectInputStream {
     return object;
   }
 
-  /** Call it after reading. Throws if the elements show that a change was not harmless. */
+  /**
+   * Checks the elements that were read against the generic types of their fields. Call it after
+   * {@code readObject}.
+   *
+   * @throws InvalidClassException if a class change was tolerated and an element does not match
+   */
   public final void checkElements() throws InvalidClassException {
     if (tolerated.isEmpty() && tolerance.onMisfit == null) return;
     for (String reason : ElementTypeChecker.among(objects)) {
@@ -78,14 +89,20 @@ public abstract class TolerantInput extends ObjectInputStream {
     }
   }
 
-  /** The stream does not say whether the type has changed, or the element never fitted it. */
+  /**
+   * Returns advice for both possible causes of a mismatch, because the stream does not show whether
+   * the field's type has changed or the element never matched it.
+   */
   private String remedyForMisfit() {
     return "If the field has always had this type, declare "
         + String.join(", and ", tolerated)
         + ". If not, give it its old type back, and add a field of another name";
   }
 
-  /** Returns whether a new stream of the same bytes will get further than this one. */
+  /**
+   * Records the class that Java has rejected, so that the next stream examines it. Returns whether
+   * the caller should read the bytes again with a new stream.
+   */
   public final boolean learnFrom(InvalidClassException refusal) {
     String name = refusal.classname;
     boolean isJavas = refusal.getClass() == InvalidClassException.class;
@@ -116,8 +133,8 @@ public abstract class TolerantInput extends ObjectInputStream {
   }
 
   /**
-   * Java hides the flags and superclasses of a stored class, so they are taken from the bytes, by
-   * the grammar in section 6.4 of the Java Object Serialization Specification.
+   * Parses the flags and superclasses of a stored class from the bytes, because Java does not
+   * expose them. The grammar is in section 6.4 of the Java Object Serialization Specification.
    */
   private ClassChange readChange(ObjectStreamClass stored, ObjectStreamClass local)
       throws IOException, ClassNotFoundException {
@@ -138,7 +155,7 @@ public abstract class TolerantInput extends ObjectInputStream {
     return new ClassChange(stored, flags == SC_SERIALIZABLE, superclasses, local);
   }
 
-  /** Begins after the name of a class, and returns its flags. */
+  /** Skips from the end of a class's name to its superclass descriptor, and returns its flags. */
   private static byte skipToSuperclass(DataInputStream in) throws IOException {
     in.readLong();
     byte flags = in.readByte();

@@ -6,27 +6,32 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps threads that wait for the sidecar from taking all carriers of the virtual threads.
+ * Keeps virtual threads that wait for the sidecar from occupying all carrier threads.
  *
- * <p>Before Java 24, a virtual thread keeps its carrier while it holds a monitor (JEP 491). The
- * scheduler adds a carrier for one that is in `Object.wait`, but not for one that reads a socket
- * (JEP 444).
+ * <p>Before Java 24, a virtual thread is pinned to its carrier while it holds a monitor (JEP 491).
+ * The scheduler adds a carrier for a pinned thread that is in {@code Object.wait}, but not for one
+ * that reads a socket (JEP 444). So a platform thread makes the blocking call, while the virtual
+ * thread waits in {@code Object.wait}.
  */
 public final class CarrierThreadLimiter {
   private static final int FIRST_UNPINNED_JAVA = 24;
 
-  /** `Thread.isVirtual`, or null if no thread of this JVM is ever pinned by a monitor. */
+  /** {@code Thread.isVirtual}, or null if no thread of this JVM is ever pinned by a monitor. */
   private static final Method IS_VIRTUAL = findIsVirtual();
 
   /**
-   * Each thread serves one that waits on a carrier, so the scheduler's `maxPoolSize` bounds them.
+   * The platform threads that make the calls. The pool needs no limit: each of its threads serves
+   * one pinned virtual thread, and the scheduler's {@code maxPoolSize} bounds those.
    */
   private static final Executor POOL =
       HelperExecutor.newPool("session-mesh caller", Integer.MAX_VALUE);
 
   private CarrierThreadLimiter() {}
 
-  /** Makes a blocking call. Where that would take a carrier, a platform thread makes it. */
+  /**
+   * Makes a blocking call, on a platform thread if the caller is a virtual thread that can be
+   * pinned.
+   */
   public static <T> T spare(Supplier<T> blocking) {
     return canBePinned() ? new Call<>(blocking).await() : blocking.get();
   }
@@ -56,7 +61,8 @@ public final class CarrierThreadLimiter {
     }
 
     T await() {
-      // The pool has a ReentrantLock, for which a virtual thread must not give up its carrier.
+      // The monitor pins this virtual thread, so that it keeps its carrier while it holds or awaits
+      // the pool's ReentrantLock.
       synchronized (this) {
         POOL.execute(this);
         waitUntil(this, () -> isDone);
@@ -66,7 +72,10 @@ public final class CarrierThreadLimiter {
     }
   }
 
-  /** Waits on a monitor that the caller holds. An interrupt neither ends the wait nor is lost. */
+  /**
+   * Waits on a monitor that the caller holds until the condition is true. An interrupt does not end
+   * the wait, and the interrupt status is restored afterwards.
+   */
   static void waitUntil(Object monitor, BooleanSupplier condition) {
     boolean wasInterrupted = false;
     while (!condition.getAsBoolean()) {

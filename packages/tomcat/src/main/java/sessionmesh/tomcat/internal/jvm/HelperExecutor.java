@@ -17,27 +17,35 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Runs the application's code on other threads, so that a save can stop waiting for it. Serializing
- * a Vector takes its monitor, and a thread that waits for a monitor cannot be called back.
+ * Runs application code on helper threads, so that a save can stop waiting for it. For example,
+ * serializing a Vector takes its monitor, and a thread that is blocked on a monitor can neither
+ * time out nor be interrupted.
  */
 public final class HelperExecutor {
-  /** One for each request that is saving, and one for each object that stays locked. */
+  /**
+   * The pool needs one thread for each saving request, and one for each object that stays locked.
+   */
   private static final int THREADS_MAX = 1_000;
 
   private static final long IDLE_SECONDS = 60;
   private static final long POLL_MS_MAX = 32;
 
-  /** How many threads a search for a deadlock follows. */
+  /** The longest chain of waiting threads that deadlock detection follows. */
   private static final int CHAIN_MAX = 16;
 
   private static final long NOBODY = -1;
 
-  /** Which thread waits for the errand of which other, by their ids. */
+  /**
+   * Maps the id of each thread in {@link HelperTask#await} to the id of the thread it waits for.
+   */
   private static final Map<Long, Long> WAITING = new ConcurrentHashMap<>();
 
   private static final ThreadLocal<Boolean> INSIDE = new ThreadLocal<>();
 
-  /** A call of the application's code that other threads can wait for. */
+  /**
+   * A call of application code that other threads can wait for. Its monitor guards
+   * {@code lockOwnerId} and {@code lockOwnerSinceNanos}.
+   */
   public static final class HelperTask<T> extends FutureTask<T> {
     private final Supplier<Object> wanted;
     private volatile Thread thread;
@@ -48,7 +56,11 @@ public final class HelperExecutor {
       this(call, () -> null);
     }
 
-    /** `wanted` gives the object whose monitor the call may be waiting for, or null. */
+    /**
+     * Creates a task that can report the monitor on which it is blocked.
+     *
+     * @param awaitedMonitor returns the object whose monitor the call may be waiting for, or null
+     */
     public HelperTask(Callable<T> call, Supplier<Object> wanted) {
       super(call);
       this.wanted = wanted;
@@ -67,8 +79,12 @@ public final class HelperExecutor {
     }
 
     /**
-     * Waits for as long as it works, but at most `patienceMs` for locks, and not for those that
-     * cannot be released before this thread goes on. Returns whether it has finished.
+     * Waits for the task. There is no limit while the task is running, but the wait ends once the
+     * task has been blocked for more than {@code lockTimeoutMs}. It ends at once if the task needs
+     * a lock that cannot be released until the calling thread continues.
+     *
+     * @return false if the wait was given up; true if the task has finished, or the calling thread
+     *     is the one that runs it
      */
     public boolean await(long patienceMs) {
       if (thread == Thread.currentThread()) return true;
@@ -82,7 +98,7 @@ public final class HelperExecutor {
           Thread.State state = runner.getState();
           if (state != Thread.State.BLOCKED && state != Thread.State.WAITING) continue;
           long holder = awaitedBy(runner.getId());
-          // The thread may have gone on to another errand.
+          // Check again, because the state just read may belong to the helper's next task.
           if (isDone()) break;
           lockedMs += pollMs;
           boolean isTooLong = Math.max(lockedMs, heldMs(holder)) > patienceMs;
@@ -94,7 +110,10 @@ public final class HelperExecutor {
       }
     }
 
-    /** The object for which it waits, if the calling thread has locked that; else null. */
+    /**
+     * Returns the object on whose monitor the task is blocked, if the calling thread holds that
+     * monitor. Otherwise returns null.
+     */
     public Object ownLock() {
       Object object = wanted.get();
       if (object == null || !Thread.holdsLock(object)) return null;
@@ -105,9 +124,10 @@ public final class HelperExecutor {
       return isAwaited ? object : null;
     }
 
-    /** Returns or throws what the finished call did. */
+    /** Returns the result of the finished call, or rethrows its exception. */
     public T result() {
-      // This waits out the last step of the call, in which `get` could be interrupted.
+      // A FutureTask reports that it is done just before it publishes its result. Wait for that
+      // here, because `get` would throw in that moment if this thread is interrupted.
       isDoneWithin(POLL_MS_MAX);
       try {
         return get();
@@ -118,14 +138,17 @@ public final class HelperExecutor {
       }
     }
 
-    /** For how long all who waited have seen this thread hold the lock. */
+    /**
+     * Returns for how long {@code holder} has held the lock that blocks this task, counted from
+     * when any waiting thread first saw that.
+     */
     private synchronized long heldMs(long holder) {
       if (holder != owner) ownerSinceNanos = System.nanoTime();
       owner = holder;
       return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ownerSinceNanos);
     }
 
-    /** An interrupt of the application's thread is kept for the application. */
+    /** Waits up to {@code ms} for the task, and preserves the calling thread's interrupt status. */
     private boolean isDoneWithin(long ms) {
       boolean wasInterrupted = Thread.interrupted();
       try {
@@ -162,7 +185,10 @@ public final class HelperExecutor {
         });
   }
 
-  /** It serves all users, so it must not inherit the ThreadLocals of the one that starts it. */
+  /**
+   * Creates a thread that does not inherit its creator's InheritableThreadLocals, because it will
+   * work for all users. Java 8 has no such constructor, and gets an ordinary thread.
+   */
   private static Thread newThread(Runnable task, String name) {
     try {
       return Thread.class
@@ -174,12 +200,15 @@ public final class HelperExecutor {
     }
   }
 
-  /** Whether the manager has called the code that this thread is running. */
+  /**
+   * Whether the current thread is inside a {@link HelperTask}, so that the manager itself has
+   * called the running application code.
+   */
   public static boolean isInside() {
     return INSIDE.get() != null;
   }
 
-  /** Calls the application's code on this thread. */
+  /** Calls application code on the current thread, with {@link #isInsideTask} true meanwhile. */
   public static <T> T runHere(Callable<T> call) {
     HelperTask<T> errand = new HelperTask<>(call);
     errand.run();
@@ -187,8 +216,8 @@ public final class HelperExecutor {
   }
 
   /**
-   * Calls the application's code on a new thread, so that it neither finds nor leaves anything in a
-   * ThreadLocal. Waits for it, unless it needs a lock that the caller holds.
+   * Calls application code on a new thread, so that it neither sees nor changes the caller's
+   * ThreadLocals. Waits for the call to finish, unless it needs a lock that the caller holds.
    */
   public static void runAlone(String name, Runnable call) {
     HelperTask<Void> errand = new HelperTask<>(Executors.callable(call, null));
@@ -198,16 +227,17 @@ public final class HelperExecutor {
     if (errand.await(Long.MAX_VALUE)) errand.result();
   }
 
-  /** False if all threads are taken. */
+  /** Starts a task on a helper thread. Returns false if all threads are busy. */
   public boolean start(HelperTask<?> errand) {
     try {
-      // The pool has a ReentrantLock, for which a virtual thread must not give up its carrier.
+      // The monitor pins a virtual thread, so that it keeps its carrier while it holds or awaits
+      // the pool's ReentrantLock.
       synchronized (this) {
         pool.execute(errand);
       }
     } catch (RejectedExecutionException error) {
       if (!pool.isShutdown()) return false;
-      // A request has outlasted its application.
+      // The application has stopped while a request is still running, so run the task here.
       errand.run();
     }
     return true;
@@ -225,7 +255,10 @@ public final class HelperExecutor {
     return at == self;
   }
 
-  /** The thread that this one waits for. The JVM does not say that of virtual threads. */
+  /**
+   * Returns the id of the thread that the given thread waits for, or {@code NO_THREAD}. The JVM
+   * does not report lock owners for virtual threads.
+   */
   private static long awaitedBy(long thread) {
     Long runner = WAITING.get(thread);
     if (runner != null) return runner;

@@ -3,9 +3,10 @@ package sessionmesh.tomcat.internal.jvm;
 import java.util.function.Supplier;
 
 /**
- * A reentrant lock that may be held for seconds. As with `synchronized`, a virtual thread keeps its
- * carrier while it holds the lock. But threads queue for it in `Object.wait`, so that the scheduler
- * replaces their {@link CarrierThreadLimiter}.
+ * A reentrant lock that may be held for seconds. As with {@code synchronized}, a virtual thread
+ * stays pinned to its carrier while it holds the lock. Unlike with {@code synchronized}, other
+ * threads wait for the lock in {@code Object.wait}, so the scheduler adds carriers in place of
+ * theirs. See {@link CarrierThreadLimiter}.
  */
 public final class QueuedMonitor {
   private final Object monitor = new Object();

@@ -37,12 +37,13 @@ import sessionmesh.tomcat.internal.report.Problem;
 import sessionmesh.tomcat.internal.report.Warnings;
 
 /**
- * One attribute as bytes: a letter, then text for strings and numbers, a JDK stream for all else.
+ * Converts an attribute's value to bytes and back. The first byte is a tag: {@code s} (String),
+ * {@code i} (Integer), {@code l} (Long), {@code d} (Double) or {@code b} (Boolean) before UTF-8
+ * text, or {@code j} before a JDK object stream. If a key is configured, a MAC follows each object
+ * stream.
  *
- * <p>s text · i 42 · l 42 · d 4.2 · b true · j JDK object stream
- *
- * <p>Each attribute is a stream of its own, so one that cannot be read takes no other along; an
- * object that two attributes share becomes two. With a key, a MAC follows each stream.
+ * <p>Each attribute has its own stream, so an unreadable attribute does not affect the others. An
+ * object that two attributes share is read back as two objects.
  */
 public final class AttributeCodec {
   private static final int TRIES = 8;
@@ -87,13 +88,17 @@ public final class AttributeCodec {
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
 
-  /** `loader`: the web application's, whose version of a class counts. */
+  /**
+   * Creates a codec that does not tolerate changed classes.
+   *
+   * @param loader the web application's class loader, from which classes are resolved
+   */
   public AttributeCodec(
       ClassAllowList allowed, List<String> keys, String application, ClassLoader loader) {
     this(allowed, keys, application, loader, new ClassChangePolicy(false));
   }
 
-  /** The same for classes that change from one release to the next. */
+  /** Creates a codec with a policy for classes that change between releases. */
   public AttributeCodec(
       ClassAllowList allowed,
       List<String> keys,
@@ -108,7 +113,7 @@ public final class AttributeCodec {
     trustsSigned = allowed.hasStar && !keys.isEmpty();
   }
 
-  /** Makes a new codec share the application's record of what was logged already. */
+  /** Makes a new codec use the application's {@link Warnings}, so that each is logged only once. */
   public AttributeCodec withWarnings(Warnings shared) {
     warnings = shared;
     return this;
@@ -121,8 +126,9 @@ public final class AttributeCodec {
   }
 
   /**
-   * A codec for the check of a release. It also tells of elements which do not fit their field, and
-   * reads a value with {@link Uploads an upload on disk} as null, once it has compared its classes.
+   * Returns a codec for checking a release against stored sessions. It also reports elements that
+   * do not match their field's generic type. A value with {@link Uploads an upload on disk} is read
+   * as null, after its classes have been checked.
    */
   public AttributeCodec reporting(String application, Consumer<ReadFailure> onMisfit) {
     return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
@@ -133,12 +139,16 @@ public final class AttributeCodec {
     return value instanceof Enum || IMMUTABLE.contains(value.getClass());
   }
 
-  /** Whether the outermost class may be written at all; the inner ones are seen when it is. */
+  /** Whether the value's own class is allowed. Nested classes are checked during serialization. */
   public boolean allows(Object value) {
     return trustsSigned || allowed.allows(value.getClass(), loader);
   }
 
-  /** Throws where something in it is not serialisable or not allowed. */
+  /**
+   * Encodes a value.
+   *
+   * @throws IOException if the value contains an object that is not serializable or not allowed
+   */
   public byte[] encode(Object value) throws IOException {
     if (value instanceof Integer) return tagged('i', value.toString());
     if (value instanceof Long) return tagged('l', value.toString());
@@ -146,13 +156,16 @@ public final class AttributeCodec {
     if (value instanceof Double) return tagged('d', value.toString());
     if (value instanceof String) {
       byte[] bytes = tagged('s', (String) value);
-      // A lone surrogate has no UTF-8; such a string goes as an object.
+      // UTF-8 cannot represent a lone surrogate, so such a string is serialized as an object.
       if (text(bytes).equals(value)) return bytes;
     }
     return stream(value);
   }
 
-  /** Encodes an object that nobody is changing, and warns of what a failover would lose. */
+  /**
+   * Serializes a value that no thread is changing, and warns if a failover would lose the value or
+   * some of its fields.
+   */
   public byte[] encodeAndCheck(String name, Object value) throws IOException {
     AllowedOutput written = write(value, UnaryOperator.identity());
     byte[] bytes = written.bytes.toByteArray();
@@ -165,7 +178,10 @@ public final class AttributeCodec {
     return bytes;
   }
 
-  /** What is stored for an encoded value. Text needs no MAC, because reading it runs no code. */
+  /**
+   * Returns the bytes to store for an encoded value. Only object streams are signed, because
+   * reading text runs no code.
+   */
   public byte[] sign(String field, byte[] encoded) {
     return encoded[0] == 'j' ? signer.sign(field, encoded) : encoded;
   }
@@ -175,18 +191,28 @@ public final class AttributeCodec {
   }
 
   /**
-   * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
-   * notice that and write a wrong count, so bytes that differ from `before` are read back, unless
-   * they have {@link Uploads an upload on disk}. If other requests have the value, two passes in a
-   * row must also agree.
+   * Serializes a value that another thread may be changing, and retries until the result is
+   * consistent.
+   *
+   * <p>Some collections, such as HashMap, can miss a concurrent change and write a wrong count. So
+   * changed bytes are verified by deserializing them, unless they contain {@link Uploads an upload
+   * on disk}.
+   *
+   * @param before the digest of the value's last known bytes, or null
+   * @param isShared whether other requests use the value, in which case two consecutive passes must
+   *     also produce the same bytes
+   * @throws BusyException if the value keeps changing
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     return snapshot(null, value, before, isShared, null);
   }
 
   /**
-   * With the attribute's {@code name}, it also warns of what a failover would lose. {@code guard},
-   * unless it is null, says what to write for each object.
+   * Like {@link #snapshot(Object, Digest, boolean)}, with warnings and a guard.
+   *
+   * @param name the attribute's name, for warnings about data that a failover would lose; null for
+   *     no warnings
+   * @param guard returns the object to write in place of each object; may be null
    */
   public byte[] snapshot(
       String name, Object value, Digest before, boolean isShared, UnaryOperator<Object> guard)
@@ -217,12 +243,16 @@ public final class AttributeCodec {
         cause = error;
       }
     }
-    // No other request has torn the stream, so its class writes what it cannot read.
+    // No other request can have corrupted the stream, so the class cannot read what it writes.
     if (!isShared && cause instanceof IOException) throw (IOException) cause;
     throw new BusyException("another thread keeps changing it", cause);
   }
 
-  /** One pass, in which `guard` says what to write for each object. */
+  /**
+   * Whether the value serializes to the bytes of {@code before}, in a single pass.
+   *
+   * @param guard returns the object to write in place of each object
+   */
   public boolean encodesAs(Object value, Digest before, UnaryOperator<Object> guard)
       throws IOException {
     return isSame(before, write(value, guard).bytes.toByteArray());
@@ -246,7 +276,7 @@ public final class AttributeCodec {
     }
   }
 
-  /** A class is not among those that `allow` names. */
+  /** Thrown for a class that the option {@code allow} does not permit. */
   public static final class NotAllowedException extends InvalidClassException {
     private static final long serialVersionUID = 1L;
 
@@ -256,8 +286,11 @@ public final class AttributeCodec {
   }
 
   /**
-   * Throws if the stream is broken, or no server would read it. A difference that does not survive
-   * reading is no change: a lock encodes whether it is held, and is always read as free.
+   * Verifies new bytes by deserializing them, and returns the bytes to store. If the deserialized
+   * copy serializes to the previous bytes, the value is unchanged, and those are returned. For
+   * example, a lock's bytes say whether it is held, but it is always deserialized as unlocked.
+   *
+   * @throws IOException if the stream is corrupt, or exceeds the {@link StreamLimits}
    */
   private byte[] readBack(String name, byte[] bytes, Digest before) throws IOException {
     try {
@@ -271,7 +304,7 @@ public final class AttributeCodec {
         | EOFException error) {
       throw error;
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-      // Another attempt would not fix a fault of the class.
+      // The class itself is at fault, so a retry would not help.
       warnIfUnreadable(name, error);
       return bytes;
     }
@@ -290,7 +323,8 @@ public final class AttributeCodec {
   }
 
   /**
-   * Throws where a class is unknown here, has changed in an incompatible way, or is not allowed.
+   * Decodes the stored bytes of a field. Throws if a class is missing here, has changed
+   * incompatibly, or is not allowed.
    */
   public Object decode(String field, byte[] bytes) throws IOException, ClassNotFoundException {
     switch (bytes.length == 0 ? 0 : bytes[0]) {
@@ -377,12 +411,21 @@ public final class AttributeCodec {
         className, trustsSigned ? reason + ", and not signed with a key of `keyFile`" : reason);
   }
 
-  /** Refuses classes that no server would read. */
+  /**
+   * An object stream that rejects classes that are not allowed, because no server would read them.
+   */
   private final class AllowedOutput extends ObjectOutputStream {
-    /** The stream then writes the exception itself, whose class must not replace the culprit's. */
+    /**
+     * Whether a class was rejected. The stream then serializes the exception itself, whose class
+     * must not be rejected too, or the error would name the wrong class.
+     */
     private boolean hasRefused;
 
-    /** Filled for objects, because annotateClass also sees superclasses and Class constants. */
+    /**
+     * The written classes that have {@link LostFields}. They are collected in
+     * {@code replaceObject}, because {@code annotateClass} also sees superclasses and Class
+     * constants.
+     */
     private final Set<Class<?>> losingFields = new LinkedHashSet<>();
 
     private boolean hasUpload;
@@ -418,15 +461,20 @@ public final class AttributeCodec {
     }
   }
 
-  /** Loads nothing that is not allowed, and what it loads it takes from the web application. */
+  /**
+   * An object stream that resolves only allowed classes, with the web application's class loader.
+   */
   private final class AllowedInput extends TolerantInput {
     private final byte[] bytes;
     private final boolean isTrusted;
 
-    /** Java reads on after a missing class, so a later failure would hide it. */
+    /**
+     * The first class that was not found. Java keeps reading after a missing class, so a later
+     * exception could hide this one.
+     */
     private ClassNotFoundException missing;
 
-    /** A check has passed over an upload, so the value is not whole. */
+    /** Whether a release check has skipped an upload, so that the value is incomplete. */
     private boolean hasSkipped;
 
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
@@ -441,7 +489,8 @@ public final class AttributeCodec {
       Class<?> primitive = PRIMITIVES.get(description.getName());
       Class<?> type = primitive != null ? primitive : load(description.getName());
       if (!tolerance.isCheck() || !Uploads.isUpload(type) || !Uploads.namesFile(bytes)) return type;
-      // With another number, Java refuses the class before it makes an object.
+      // If the serialVersionUID differs, let Java reject the class. It does so before it creates an
+      // object.
       ObjectStreamClass local = ObjectStreamClass.lookup(type);
       if (local == null || local.getSerialVersionUID() != description.getSerialVersionUID())
         return type;
@@ -457,7 +506,7 @@ public final class AttributeCodec {
       ClassLoader definer = loader;
       for (int at = 0; at < names.length; at++) {
         interfaces[at] = load(names[at]);
-        // Only its own loader can implement an interface that is not public.
+        // A proxy for a non-public interface must be defined by that interface's class loader.
         if (!Modifier.isPublic(interfaces[at].getModifiers()))
           definer = interfaces[at].getClassLoader();
       }
@@ -478,7 +527,10 @@ public final class AttributeCodec {
     }
   }
 
-  /** Null if the value cannot be encoded, which is reported when it is saved. */
+  /**
+   * Returns the digest of the encoded value, or null if it cannot be encoded. A save of the value
+   * reports that failure.
+   */
   public Digest digestOf(Object value) {
     try {
       return new Digest(encode(value));

@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Which classes may be written to a session and read from one: values and collections of the JDK,
- * what Tomcat stores itself, what `allow` names, and the web application's own where
- * `allowWebappClasses` is on. A `*` in `allow` adds nothing here: it is about signed values, which
- * skip this list.
+ * Decides which classes may be written to a session and read from one. Immutable. It allows the
+ * JDK's value and collection classes, the classes that Tomcat itself stores, those named in the
+ * option {@code allow}, and the web application's own if {@code allowWebappClasses} is on. A
+ * {@code *} in {@code allow} adds no class here: it lets signed values bypass this list.
  *
- * <p>It looks at every class in an attribute, not only at the outermost, and alike when writing and
- * when reading, so that what one server accepts another can read. Arrays are judged by what is in
- * them.
+ * <p>Every class in an attribute is checked, not only the outermost. Writing and reading use the
+ * same rule, so that any server can read what another has written. An array is judged by its
+ * element type.
  */
 public final class ClassAllowList {
   private static final Set<String> JDK_PACKAGES =
@@ -83,14 +83,19 @@ public final class ClassAllowList {
               + "|javax\\.(crypto|net\\.ssl|security\\.auth\\.login|servlet)|jakarta\\.servlet)"
               + "\\.\\w*(Exception|Error)");
 
-  /** Whether `allow` has a `*`. */
+  /** Whether {@code allow} has a {@code *}. */
   public final boolean hasStar;
 
   private final String[] named;
   private final boolean isWebappAllowed;
   private final boolean isForPrincipals;
 
-  /** `allow`: classes, and packages with those beneath them, separated by commas or blanks. */
+  /**
+   * Parses the option {@code allow}.
+   *
+   * @param allow class and package names, separated by commas or white space; a package includes
+   *     its subpackages
+   */
   public ClassAllowList(String allow, boolean isWebappAllowed) {
     List<String> names = new ArrayList<>(TOMCAT_CLASSES);
     List<String> words = Arrays.asList(allow.split("[\\s,]+"));
@@ -111,12 +116,15 @@ public final class ClassAllowList {
     isForPrincipals = true;
   }
 
-  /** Also allows what a realm returns. It does not allow what a principal holds. */
+  /**
+   * Returns a list that also allows every {@code Principal} class. The classes of a principal's
+   * fields must still be allowed separately.
+   */
   ClassAllowList withPrincipals() {
     return new ClassAllowList(this);
   }
 
-  /** Whether a class of this name may pass, before it is loaded. */
+  /** Whether a class is allowed by its name alone, without loading it. */
   boolean allows(String className) {
     String name = element(className);
     if (name.isEmpty() || JDK_CLASSES.contains(name)) return true;
@@ -130,10 +138,14 @@ public final class ClassAllowList {
     return JDK_EXCEPTIONS.matcher(name).matches();
   }
 
-  /** Whether a class may pass; `loader` is the web application's. */
+  /**
+   * Whether a loaded class is allowed.
+   *
+   * @param loader the web application's class loader
+   */
   boolean allows(Class<?> type, ClassLoader loader) {
     if (type.isPrimitive() || allows(type.getName())) return true;
-    // Its handler is judged as any other object.
+    // A proxy's invocation handler is checked separately, like any other object in the stream.
     if (Proxy.isProxyClass(type)) {
       return Arrays.stream(type.getInterfaces()).allMatch(each -> allows(each, loader));
     }
@@ -143,12 +155,18 @@ public final class ClassAllowList {
     return isWebappAllowed && element.getClassLoader() == loader;
   }
 
-  /** Whether the name alone does not decide: the class has to be found first, without being run. */
+  /**
+   * Whether a class that is not allowed by name may still be allowed, so that the caller has to
+   * load it, without initializing it, to decide.
+   */
   boolean asksLoader() {
     return isWebappAllowed || isForPrincipals;
   }
 
-  /** The name of an array's innermost class; nothing for primitives. */
+  /**
+   * Returns the name of an array's element class, or an empty string for an array of primitives.
+   * The name of any other class is returned unchanged.
+   */
   private static String element(String className) {
     if (!className.startsWith("[")) return className;
     String element = className.substring(className.lastIndexOf('[') + 1);

@@ -6,25 +6,32 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/** Stands for the encoding of an object, so that a session need not keep that twice. */
+/**
+ * The length and SHA-256 hash of a serialized value. It lets a session detect changes without
+ * keeping a second copy of the bytes. Thread-safe.
+ */
 public final class Digest {
   final int length;
   private final byte[] hash;
 
   /**
-   * An array that begins with the encoding, while something else keeps it. To compare with it is
-   * far cheaper than to hash (the benchmark `spring`).
+   * An array that starts with the digested bytes, for as long as other code keeps it alive.
+   * Comparing with this array is far cheaper than hashing (see the benchmark {@code spring}).
    */
   private volatile WeakReference<byte[]> sample;
 
-  /** No array that a digest has seen may be changed afterwards. */
+  /** Digests the bytes. The caller must not modify an array after passing it to this class. */
   public Digest(byte[] bytes) {
     length = bytes.length;
     hash = sha256(bytes);
     sample = new WeakReference<>(bytes);
   }
 
-  /** Returns `before`, which may be null, if it stands for these bytes. */
+  /**
+   * Returns {@code before} if it is the digest of these bytes, or else a new digest.
+   *
+   * @param before an earlier digest, or null
+   */
   public static Digest of(byte[] bytes, Digest before) {
     return before != null && before.isOf(bytes) ? before : new Digest(bytes);
   }
@@ -38,7 +45,10 @@ public final class Digest {
     return isSame;
   }
 
-  /** Offers the signed bytes that a session keeps. They are ignored if they encode otherwise. */
+  /**
+   * Uses the session's stored, possibly signed bytes for later comparisons, if they start with the
+   * digested bytes.
+   */
   public void noteStored(byte[] stored) {
     byte[] known = sample.get();
     if (known != null && stored.length >= length && beginAlike(known, stored)) {
@@ -50,7 +60,7 @@ public final class Digest {
     return ByteBuffer.wrap(one, 0, length).equals(ByteBuffer.wrap(other, 0, length));
   }
 
-  /** `other` may be null. */
+  /** Whether both digests are of the same bytes. Returns false if {@code other} is null. */
   public boolean matches(Digest other) {
     return other != null && Arrays.equals(hash, other.hash);
   }

@@ -7,16 +7,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Lets `status` compare the keys of two Tomcats. No key leaves its Tomcat. */
+/**
+ * Computes short digests of the signing keys, so that the command {@code status} can compare the
+ * keys of two Tomcats without seeing them.
+ */
 public final class KeyDigests {
-  /** Nothing that a key signs or seals begins with these letters. */
+  /** The text whose HMAC is the digest. No other HMAC input under these keys starts with it. */
   private static final String PURPOSE = "digest";
 
   private KeyDigests() {}
 
   /**
-   * The names and values for MESH.FACTS. `isRequired`: whether this Tomcat's sessions depend on a
-   * shared key.
+   * Returns the alternating names and values to send with {@code MESH.FACTS}.
+   *
+   * @param isRequired whether this Tomcat's sessions depend on a shared key
    */
   public static List<Object> facts(List<String> keys, boolean isRequired) {
     String digests = keys.stream().map(KeyDigests::of).collect(Collectors.joining(","));

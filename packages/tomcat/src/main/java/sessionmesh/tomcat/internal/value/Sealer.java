@@ -11,14 +11,15 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts the fields of sessions, because any of them can hold a cookie: a former id, a saved
- * request, or an attribute of a security framework.
+ * Encrypts (seals) the fields of sessions, because any field can contain a session cookie: in a
+ * former id, a saved request, or an attribute of a security framework. A sealed value is:
  *
  * <pre>
- *   0x00, 12 bytes: nonce, AES-128-GCM of the value with the field's name as associated data
+ *   0x00, 12-byte nonce, AES-128-GCM of the value with the field's name as associated data
  * </pre>
  *
- * Each session has a cipher key of its own, made of a key of `keyFile` and the session's key.
+ * <p>Each session has its own cipher key, derived from a key in {@code keyFile} and the key under
+ * which the mesh stores the session.
  */
 public final class Sealer {
 
@@ -31,13 +32,18 @@ public final class Sealer {
   private final List<String> keys;
   private final boolean isSealing;
 
-  /** The first key seals, and each opens. Without `isSealing`, values are only opened. */
+  /**
+   * Creates a sealer.
+   *
+   * @param keys the first key encrypts, and all are tried for decryption
+   * @param isSealing if false, values are decrypted but never encrypted
+   */
   public Sealer(List<String> keys, boolean isSealing) {
     this.keys = keys;
     this.isSealing = isSealing;
   }
 
-  /** No value of a field that can be sealed begins with this byte. */
+  /** Whether a value is encrypted. No plain value of a sealable field starts with a zero byte. */
   public static boolean isSealed(byte[] value) {
     return value != null && value.length >= HEADER_BYTES + TAG_BYTES && value[0] == 0;
   }
@@ -61,7 +67,10 @@ public final class Sealer {
     }
   }
 
-  /** A value that no key opens is returned as it is, and its reader finds it unreadable. */
+  /**
+   * Decrypts a value. If no key fits, returns the value unchanged, and the code that decodes it
+   * treats it as unreadable.
+   */
   public byte[] open(String session, String field, byte[] value) {
     if (UnsealedFields.ALL.contains(field) || !isSealed(value)) return value;
     byte[] nonce = Arrays.copyOfRange(value, 1, HEADER_BYTES);
@@ -78,14 +87,14 @@ public final class Sealer {
     return value;
   }
 
-  /** Null if the field is absent, or still sealed. */
+  /** Returns a field's value as text, or null if it is absent or still encrypted. */
   public static String textOf(byte[] value) {
     return value == null || isSealed(value) ? null : new String(value, StandardCharsets.UTF_8);
   }
 
   private static Cipher cipherOf(int mode, String key, String session, String field, byte[] nonce)
       throws GeneralSecurityException {
-    // What ValueSigner signs begins with a length, and so never with these letters.
+    // ValueSigner's HMAC input starts with a length, so it never collides with this prefix.
     byte[] purpose = ("seal " + session).getBytes(StandardCharsets.UTF_8);
     byte[] derived = ValueSigner.hmac(key.getBytes(StandardCharsets.UTF_8)).doFinal(purpose);
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

@@ -12,24 +12,31 @@ import java.lang.reflect.Proxy;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * Bounds what reading one value can allocate, and then asks the JVM's own `jdk.serialFilter`.
+ * A deserialization filter that limits the depth, object count and array sizes of one value, and
+ * then delegates to the JVM's own {@code jdk.serialFilter}.
  *
- * <p>It is an ObjectInputFilter by reflection, because Java 8 has that in another package.
+ * <p>It implements {@code ObjectInputFilter} as a dynamic proxy, because Java 8 has that interface
+ * in a different package.
  */
 final class StreamLimits implements InvocationHandler {
   private static final int DEPTH_MAX = 1_000;
   private static final int OBJECTS_MAX = 5_000_000;
 
-  /** For all arrays together. Hash tables have more slots than their entries have bytes. */
+  /**
+   * How many array elements, over all arrays, a stream may allocate for each of its bytes. It is
+   * more than 1 because a hash table can have more slots than its entries have bytes.
+   */
   private static final int ELEMENTS_PER_BYTE_MAX = 8;
 
+  /** The array elements that any stream may allocate, whatever its length. */
   private static final int ELEMENTS_FREE = 1 << 20;
 
   static final String STACK = "more levels than the thread's stack holds";
 
   private static final Api API = new Api();
 
-  // Each object of a stream is checked. By reflection, that took a quarter of a JSF page.
+  // The filter runs for every object of a stream. With plain reflection in place of method handles,
+  // it took a quarter of the time of a JSF page.
   private static final MethodHandle ARRAY_LENGTH = API.getterOf("arrayLength");
   private static final MethodHandle DEPTH = API.getterOf("depth");
   private static final MethodHandle REFERENCES = API.getterOf("references");
@@ -38,7 +45,7 @@ final class StreamLimits implements InvocationHandler {
   private long elementsLeft;
   private String exceeded;
 
-  /** A value is beyond a limit. */
+  /** Thrown if a value exceeds one of the limits. */
   static final class ExceededException extends InvalidObjectException {
     private static final long serialVersionUID = 1L;
 
@@ -52,7 +59,11 @@ final class StreamLimits implements InvocationHandler {
     elementsLeft = ELEMENTS_FREE + (long) ELEMENTS_PER_BYTE_MAX * length;
   }
 
-  /** Reads the object of a stream of `length` bytes. */
+  /**
+   * Reads one object under these limits.
+   *
+   * @param length the size of the stream in bytes
+   */
   static Object readObject(ObjectInputStream in, int length)
       throws IOException, ClassNotFoundException {
     StreamLimits limits = API.install(in, length);

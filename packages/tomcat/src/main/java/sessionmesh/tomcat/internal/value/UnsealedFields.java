@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The fields that are never sealed. They hold no cookie, and tell an administrator whose session it
- * is.
+ * The session fields that are never encrypted. They contain no cookie, and let an administrator see
+ * which user a session belongs to.
  */
 public final class UnsealedFields {
   public static final String PRINCIPAL = "p";

@@ -7,10 +7,12 @@ import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
 
 /**
- * Reading an upload of commons-fileupload 1.3 deletes the file of the original, so no check reads
- * one that is on disk.
+ * Detects commons-fileupload items whose content is in a file on disk. In version 1.3,
+ * deserializing such an item deletes the original's file, so read-backs and release checks must
+ * skip it.
  *
- * <p>Only its name tells such a class. Many carts have a finalizer too, and need their checks.
+ * <p>The class is recognized by name. Testing for a finalizer would also match many application
+ * classes, such as shopping carts, that should be checked.
  */
 final class Uploads {
   private static final String CLASS_NAME = "org.apache.commons.fileupload.disk.DiskFileItem";
@@ -22,8 +24,10 @@ final class Uploads {
   }
 
   /**
-   * Whether a value names an existing file; a small upload names only a folder. It makes none of
-   * the application's objects, and throws if the value is beyond the {@link StreamLimits}.
+   * Whether a serialized value refers to an existing file. A small upload stays in memory and
+   * refers only to a directory. No application object is instantiated.
+   *
+   * @throws IOException if the value exceeds the {@link StreamLimits}
    */
   static boolean namesFile(byte[] bytes) throws IOException {
     try (FileSearch search = new FileSearch(bytes)) {
@@ -32,13 +36,16 @@ final class Uploads {
       } catch (StreamLimits.ExceededException error) {
         throw error;
       } catch (IOException | ClassNotFoundException | RuntimeException expected) {
-        // Without its classes, no stream can be read to a result.
+        // FileSearch resolves almost no class, so reading is expected to fail.
       }
       return search.hasFound;
     }
   }
 
-  /** Java walks through the data of a class that it does not find, and reports that at the end. */
+  /**
+   * Finds the File objects in a stream without resolving application classes. This works because
+   * Java reads through the data of a missing class, and throws only at the end.
+   */
   private static final class FileSearch extends ObjectInputStream {
     private boolean hasFound;
 
@@ -57,7 +64,7 @@ final class Uploads {
     protected Class<?> resolveClass(ObjectStreamClass description) throws ClassNotFoundException {
       String name = description.getName();
       if (name.equals(File.class.getName())) return File.class;
-      // Only its class tells the size of the elements in an array such as `[I`.
+      // Resolve primitive arrays such as `[I`: Java needs the class to know the element size.
       if (name.length() == 2 && name.charAt(0) == '[') return Class.forName(name);
       throw new ClassNotFoundException(name);
     }

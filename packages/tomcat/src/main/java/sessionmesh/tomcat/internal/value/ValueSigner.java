@@ -10,10 +10,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Proves that a Tomcat wrote a value, for this field of this application.
+ * Signs serialized values, to prove that a Tomcat with the key wrote a value for this field of this
+ * application.
  *
- * <p>The MAC follows the object stream. A reader stops at the end of the object, so jars that know
- * no MAC read signed values too.
+ * <p>The MAC follows the object stream. A reader stops at the end of the object, so older jars that
+ * do not check MACs can still read signed values.
  */
 public final class ValueSigner {
   public static final int MAC_BYTES = 32;
@@ -21,7 +22,11 @@ public final class ValueSigner {
   private final List<String> keys;
   private final String application;
 
-  /** The first key signs, and each is accepted. Without keys, nothing is signed. */
+  /**
+   * Creates a signer.
+   *
+   * @param keys the first key signs, and all are accepted; if empty, nothing is signed
+   */
   ValueSigner(List<String> keys, String application) {
     this.keys = keys;
     this.application = application;
@@ -43,7 +48,7 @@ public final class ValueSigner {
         .anyMatch(key -> MessageDigest.isEqual(mac, macOf(key, field, bytes, length)));
   }
 
-  /** HMAC-SHA256. */
+  /** Returns an HMAC-SHA256 that is initialized with the key. */
   public static Mac hmac(byte[] key) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
