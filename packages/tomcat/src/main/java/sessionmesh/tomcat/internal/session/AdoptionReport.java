@@ -13,15 +13,19 @@ import java.util.concurrent.TimeUnit;
 import sessionmesh.tomcat.internal.report.LogText;
 
 /**
- * Counts what becomes of the saved sessions. If `tomcat install --keep-sessions` waits for that, it
- * has created a file beside them. That file gets a line each second and at the end, with tabs
- * between the fields:
+ * Counts the outcomes of adopting the saved sessions. If {@code tomcat install --keep-sessions} is
+ * waiting for the result, it has created a report file beside the sessions file. This class appends
+ * a line of tab-separated fields to that file about once a second, and at the end:
  *
  * <pre>
  *   running|ended  SAVED  ADOPTED  EXPIRED  KNOWN  REASON  packed|plain  (SESSIONS  VALUE)...
  * </pre>
  *
- * The pairs name the values that were left out. An empty name stands for all beyond the limit.
+ * Each pair names a value that was left out, and counts the sessions that lost it. An empty name
+ * stands for all values beyond {@code LABELS_MAX}.
+ *
+ * <p>This object's monitor guards {@code omittedCounts}, which the worker threads update. Only the
+ * thread that runs the adoption uses the other fields.
  */
 final class AdoptionReport {
   private static final String FILE = "session-mesh-adoption";
@@ -29,7 +33,10 @@ final class AdoptionReport {
   private static final int LABEL_LENGTH_MAX = 400;
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** `KNOWN`: the cluster has that session already, or has ended it. */
+  /**
+   * What became of a saved session. {@code KNOWN} means that the cluster already has the session,
+   * or has ended it.
+   */
   enum Fate {
     ADOPTED,
     EXPIRED,
@@ -48,7 +55,10 @@ final class AdoptionReport {
     out = open(sessions.resolveSibling(FILE));
   }
 
-  /** Null if no command waits. It reads through its own descriptor, so the name can go at once. */
+  /**
+   * Opens the report file, or returns null if no command has created one. The file is deleted at
+   * once, because the command reads it through a descriptor that it already has open.
+   */
   private static OutputStream open(Path file) {
     try {
       OutputStream opened = Files.newOutputStream(file, StandardOpenOption.APPEND);
@@ -70,13 +80,13 @@ final class AdoptionReport {
     showProgress();
   }
 
-  /** The latest reason stands for all, because one that spoils the rest of the file comes last. */
+  /** Records a failure. Only the latest reason is kept, because a fatal error always comes last. */
   void fail(String why) {
     reason = LogText.oneLine(why);
     showProgress();
   }
 
-  /** The adopting threads call it, once for each session that lacks this value. */
+  /** Counts one session from which this value was left out. Called by the worker threads. */
   synchronized void leaveOut(String label) {
     String line = LogText.oneLine(label);
     String shown = line.substring(0, Math.min(line.length(), LABEL_LENGTH_MAX));
@@ -103,7 +113,7 @@ final class AdoptionReport {
     try {
       out.write(line.toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException diskIsFull) {
-      // The command says that it has not heard of the end.
+      // Ignored: the waiting command reports it if the final line never arrives.
     }
   }
 
@@ -113,7 +123,7 @@ final class AdoptionReport {
     try {
       if (out != null) out.close();
     } catch (IOException diskIsFull) {
-      // As for a write.
+      // Ignored, like a failed write.
     }
   }
 }

@@ -25,22 +25,28 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /**
- * An application's sessions on all Tomcats, as the map from which ManagerBase answers the Manager
- * application and JMX. Looking at a session here does not renew it.
+ * An application's sessions on all Tomcats, as the map that {@code ManagerBase} uses to answer the
+ * Manager application and JMX. Reading a session through this map does not renew it.
  *
- * <p>While the sidecar is down, it has this Tomcat's sessions: the Manager application asks for
- * them on its first page, which must still work.
+ * <p>While the sidecar is down, the map lists only this Tomcat's cached sessions, so that the first
+ * page of the Manager application still works.
+ *
+ * <p>The class needs no lock: its mutable fields are volatile, and only cache the last listing.
  */
 public final class ClusterSessions extends AbstractMap<String, Session> {
   /**
-   * A listing goes through all keys of the sidecar. All applications share a long one for a while.
+   * Recent listings that took several commands, shared by all applications. They are cached because
+   * a listing scans all keys of the sidecar.
    */
   private static final Map<String, SoftReference<MeshClient.Listing>> LONG_LISTINGS =
       new ConcurrentHashMap<>();
 
   private static final long LISTING_KEPT_MS = 10_000;
 
-  /** Further sessions are loaded when they are used. Tomcat often lists them only to count. */
+  /**
+   * How many sessions a listing loads at once. The others are loaded on first use, because Tomcat
+   * often lists sessions only to count them.
+   */
   private static final int LOADED_MAX = 100;
 
   private final SessionRepository sessions;
@@ -51,7 +57,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
   private volatile int count;
   private volatile long countEndsAtNanos = System.nanoTime();
 
-  /** In a parallel deployment: which version made each session of the last listing. */
+  /** In a parallel deployment, the application version that created each listed session, by id. */
   private volatile Map<String, String> makers = Collections.emptyMap();
 
   public ClusterSessions(SessionRepository sessions, String keyPrefix, IntConsumer onCounted) {
@@ -70,7 +76,10 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return System.nanoTime() - countEndsAtNanos < 0 ? count : keySet().size();
   }
 
-  /** Tomcat deletes an old version at a count of 0, so that is never a guess. */
+  /**
+   * Counts the sessions of an old version in a parallel deployment. Tomcat may undeploy the version
+   * when this is 0, so 0 requires a fresh listing from a ready sidecar. In doubt, the result is 1.
+   */
   private int sizeOfOldVersion() {
     Set<String> ids = new LinkedHashSet<>(keySet());
     for (MeshSession each : held.all()) {
@@ -103,13 +112,16 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return session != null && session.isValid() ? session : null;
   }
 
-  /** Tomcat 9 asks this of each id that it has just drawn. */
+  /** Checks only this Tomcat's cache, because Tomcat 9 calls this for each id that it generates. */
   @Override
   public boolean containsKey(Object id) {
     return held.get((String) id) != null;
   }
 
-  /** A request lists once: the Manager application asks again for each session that it ends. */
+  /**
+   * Lists the sessions at most once per request, because the Manager application calls this again
+   * for each session that it ends.
+   */
   @Override
   public Set<Entry<String, Session>> entrySet() {
     Exchange exchange = Exchange.begin();
@@ -121,7 +133,10 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return all.entrySet();
   }
 
-  /** The inherited view would take its size from another listing than its sessions. */
+  /**
+   * Uses a single listing. The inherited view would list once for its size and again for its
+   * elements, and the two could differ.
+   */
   @Override
   public Collection<Session> values() {
     Map<String, Session> all = new LinkedHashMap<>();
@@ -129,13 +144,17 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return all.values();
   }
 
-  /** Tomcat has ended the session. The manager has already dropped it. */
+  /** Does nothing: {@code MeshManager.remove} has already removed the session from the cache. */
   @Override
   public Session remove(Object id) {
     return null;
   }
 
-  /** The sessions that this version serves. `isFresh`: no earlier listing will do. */
+  /**
+   * Returns the ids of the sessions that this version of the application serves.
+   *
+   * @param bypassCache whether to ask the sidecar even if a recent listing is cached
+   */
   Set<String> readIds(MeshClient client, boolean isFresh) {
     String source = services.sidecar.client.address() + " " + keyPrefix;
     SoftReference<MeshClient.Listing> kept = LONG_LISTINGS.get(source);
@@ -187,7 +206,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     return all;
   }
 
-  /** The session is not valid if it has ended. */
+  /** Loads a session without renewing it. Returns an invalid session if it is not found. */
   private MeshSession load(String id) {
     MeshSession known = held.get(id);
     MeshSession session = known != null ? known : sessions.copyOf(id);

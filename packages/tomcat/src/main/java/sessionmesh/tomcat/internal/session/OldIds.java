@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** The old ids of the logins that wait for the mesh: one entry for each waiting thread. */
+/**
+ * The old session ids of the logins that are waiting for the mesh, with one entry for each waiting
+ * thread. Thread-safe: a list is replaced, never modified.
+ */
 final class OldIds {
-  /** Both clicks of a double click can wait at once. */
+  /** An id can have several entries, because both logins of a double click can wait at once. */
   private final ConcurrentMap<String, List<OldId>> byId = new ConcurrentHashMap<>();
 
   List<OldId> get(String id) {

@@ -4,12 +4,12 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Where this Tomcat's copy of a session is in its life. Only {@link #on} changes the stage.
+ * The lifecycle stage of this Tomcat's copy of a session. Only {@link #apply} changes the stage.
  *
  * <pre>
- *            EMPTY ──rename──▶ RENAMED ──use of a stand-in──┐
- *              │ use of a         │ use of                  │
- *              │ stand-in         ▼ any other               ▼
+ *            EMPTY ──rename──▶ RENAMED ──use (provisional)──┐
+ *              │ use              │ use                     │
+ *              │ (provisional)    ▼ (outage)                ▼
  *              └────────────────▶ NEW                   REPLACING
  *                                 │ save                    │ save
  *                                 ▼                         ▼
@@ -21,43 +21,56 @@ import java.util.Set;
  *                          EXPIRED    DESTROYED       SUPERSEDED ─expire, destroy─▶ MOVED
  * </pre>
  *
- * The last row has lost its id. From there, `follow` leads back to SHARED under another id. `end`
- * leads from every stage to ENDED, and nothing leads away.
+ * In the stages of the last row, the session's id is gone from the mesh. From there, {@code FOLLOW}
+ * leads back to SHARED under a new id. {@code END} leads from every stage to ENDED, which is final.
  *
- * <p>`supersede` also leads from NEW to SUPERSEDED, but only for a stand-in.
+ * <p>{@code SUPERSEDE} also leads from NEW to SUPERSEDED, but only for a provisional session.
  *
- * <p>{@link SessionSync} makes all changes, under its lock. Any thread may read.
+ * <p>{@link SessionSync} makes all changes, under its lock. Any thread may read the stage.
  */
 final class SessionLifecycle {
-  /** Why the copy was made. All but the first begin empty, and belong to one request. */
+  /**
+   * Why the copy was created. Unless it is {@code NORMAL}, it starts empty and belongs to one
+   * request.
+   */
   private enum Origin {
     USUAL,
-    /** The sidecar is down, so nothing can be kept under the request's id. */
+    /**
+     * The sidecar is down or cannot check the id, so nothing may be saved under the requested id.
+     */
     OUTAGE,
-    /** The session may live on an unreachable machine. Under one id, the two will merge (P9). */
+    /**
+     * The real session may be on an unreachable machine. If this provisional session keeps the
+     * requested id, the two merge later (P9).
+     */
     STAND_IN
   }
 
   enum Stage {
-    /** It only fills in for another session, and is not saved. */
+    /** An empty placeholder for a session that could not be loaded. It is not saved. */
     EMPTY,
-    /** The same, but a login has given it an id under which it can be kept. */
+    /** An empty placeholder that a login has given a new id, under which it may be saved. */
     RENAMED,
-    /** Made or used here, and not saved yet. */
+    /** Created on this Tomcat, or a placeholder that is now in use, and not saved yet. */
     NEW,
-    /** A stand-in after a login. Its first save ends the unreachable session. */
+    /**
+     * A provisional session after a login. Its first save ends the unreachable original session.
+     */
     REPLACING,
-    /** The mesh has it under this id. */
+    /** The mesh has the session under this copy's id. */
     SHARED,
-    /** Another Tomcat has changed its id. Requests under way keep this copy, but cannot save it. */
+    /**
+     * Another Tomcat has changed the session's id. Running requests keep this copy, but cannot save
+     * it.
+     */
     SUPERSEDED,
-    /** The same, but this copy is no longer valid. */
+    /** Another Tomcat has changed the session's id, and this copy is no longer valid. */
     MOVED,
-    /** Or the mesh has lost it. */
+    /** The session has expired, or the mesh has lost it. */
     EXPIRED,
-    /** By a logout elsewhere. */
+    /** The session was ended by a logout that did not go through this copy. */
     DESTROYED,
-    /** This Tomcat's listeners hear of its end, or have heard. */
+    /** This Tomcat's listeners are being notified of the session's end, or have been. */
     ENDED;
 
     private static final Set<Stage> UNUSED = EnumSet.of(EMPTY, RENAMED);
@@ -66,7 +79,8 @@ final class SessionLifecycle {
     private static final Set<Stage> GONE = EnumSet.of(MOVED, EXPIRED, DESTROYED);
 
     /**
-     * Requests and the watcher overtake each other, so an event that comes too late does nothing.
+     * Returns the stage after an event. An event that does not apply to this stage changes nothing,
+     * because requests and the watcher thread can report events late or out of order.
      */
     private Stage after(Event event, boolean isStandIn) {
       if (this == ENDED) return ENDED;
@@ -80,7 +94,8 @@ final class SessionLifecycle {
           return UNSAVED.contains(this) ? SHARED : this;
         case SUPERSEDE:
           if (GONE.contains(this)) return MOVED;
-          // A stand-in has the id of a session in the mesh, even before its first save.
+          // A provisional session can be superseded even before its first save, because it has the
+          // id of a session in the mesh.
           return IN_MESH.contains(this) || (this == NEW && isStandIn) ? SUPERSEDED : this;
         case EXPIRE:
           return lost(EXPIRED);
@@ -110,11 +125,14 @@ final class SessionLifecycle {
     SUPERSEDE,
     EXPIRE,
     DESTROY,
+    /** The copy continues under a new id that the mesh has. */
     FOLLOW,
     END
   }
 
-  /** If it began empty, the id that its request came with; else null. */
+  /**
+   * The session id that the request sent, if this copy began as an empty placeholder; else null.
+   */
   final String cameAs;
 
   private final Origin origin;
@@ -142,7 +160,7 @@ final class SessionLifecycle {
     return new SessionLifecycle(Origin.STAND_IN, Stage.EMPTY, cameAs);
   }
 
-  /** Returns whether the stage has changed. */
+  /** Applies an event, and returns whether the stage has changed. */
   boolean on(Event event) {
     Stage next = stage.after(event, origin == Origin.STAND_IN);
     if (next == stage) return false;
@@ -158,12 +176,12 @@ final class SessionLifecycle {
     return stage == Stage.SUPERSEDED;
   }
 
-  /** Whether it only fills in for another session, and is not saved. */
+  /** Whether this copy is an unused placeholder for a session that could not be loaded. */
   boolean isEmpty() {
     return Stage.UNUSED.contains(stage);
   }
 
-  /** Whether its next save is the first under this id. */
+  /** Whether the session's next save is the first one under its id. */
   boolean isUnsaved() {
     return Stage.UNSAVED.contains(stage);
   }
@@ -172,7 +190,10 @@ final class SessionLifecycle {
     return Stage.IN_MESH.contains(stage);
   }
 
-  /** Whether it is invalid, although this Tomcat's listeners have not heard of an end. */
+  /**
+   * Whether the session has expired, was destroyed or has moved to another id, and this Tomcat's
+   * listeners have not been notified of an end.
+   */
   boolean isGone() {
     return Stage.GONE.contains(stage);
   }

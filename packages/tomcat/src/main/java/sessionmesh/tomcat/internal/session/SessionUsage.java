@@ -6,16 +6,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
 
-/** How many requests use a session, since when none has, and when it may expire. */
+/**
+ * Tracks which requests use a session, when it was last used, and when to check it for expiry.
+ *
+ * <p>This object's monitor guards {@code uncountedAccesses}. The other fields are atomic or
+ * volatile.
+ */
 final class SessionUsage {
-  /** A session without an idle time ends too, with its lifetime. */
+  /** Even a session without an idle timeout is checked, because it has a maximum lifetime. */
   private static final long UNCHECKED_MS_MAX = 600_000;
 
   final AtomicInteger requests = new AtomicInteger();
   private volatile long usedAtNanos = System.nanoTime();
   private volatile long dueAtNanos = usedAtNanos + UNCHECKED_MS_MAX * 1_000_000L;
 
-  /** Requests that may have the session, although Tomcat does not count them. */
+  /**
+   * Requests that may have a reference to the session, but are not in {@code requestCount}: for
+   * example, Tomcat has found the session for them and has not yet called {@code access()}.
+   */
   private final List<SessionAccess> uncounted = new ArrayList<>(0);
 
   synchronized void addUncounted(SessionAccess visit) {
@@ -23,7 +31,11 @@ final class SessionUsage {
     if (!uncounted.contains(visit)) uncounted.add(visit);
   }
 
-  /** Tomcat counts a request. `visit` may be null. */
+  /**
+   * Counts a request for which Tomcat has called {@code access()}.
+   *
+   * @param access the request's use of the session; null if it is not known
+   */
   synchronized void count(SessionAccess visit) {
     requests.incrementAndGet();
     uncounted.remove(visit);
@@ -33,13 +45,17 @@ final class SessionUsage {
     uncounted.removeIf(each -> each.isOver.getAsBoolean());
   }
 
-  /** Whether any request has it, even one that has only just found it. */
+  /** Whether any request uses the session, including one that is not counted yet. */
   synchronized boolean isHeld() {
     forgetEnded();
     return hasRequests() || !uncounted.isEmpty();
   }
 
-  /** The same without the caller's counted request, whose visit may be null. */
+  /**
+   * Whether a request other than the caller's uses the session. The caller's must be counted.
+   *
+   * @param callerAccess the caller's use of the session; null if it is not known
+   */
   synchronized boolean isHeldByOthers(SessionAccess own) {
     forgetEnded();
     return requests.get() > 1 || uncounted.stream().anyMatch(each -> each != own);
@@ -57,12 +73,12 @@ final class SessionUsage {
     return usedAtNanos;
   }
 
-  /** Whether no request uses it, since so many milliseconds at least. */
+  /** Whether no request is running, and the session was last used at least {@code ms} ago. */
   boolean isIdleFor(long ms) {
     return requests.get() == 0 && System.nanoTime() - usedAtNanos >= ms * 1_000_000L;
   }
 
-  /** Whether its time will be over by then, unless it was used elsewhere. */
+  /** Whether the next expiry check is due within {@code ms} milliseconds. */
   boolean isDueIn(long ms) {
     return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms) - dueAtNanos >= 0;
   }

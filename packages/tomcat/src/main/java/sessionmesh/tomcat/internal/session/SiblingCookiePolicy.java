@@ -10,13 +10,18 @@ import sessionmesh.tomcat.internal.sidecar.IdChangeLinks;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
 /**
- * A request that changes an id which is gone already gets a cookie, because the browser may have
- * dropped the first one. But a session without a login must not replace one that has a login.
+ * Decides whether a response sets the cookie of a new sibling session (see {@link IdChange}).
+ *
+ * <p>It normally does, because the browser may have dropped the response with the other session's
+ * cookie. But the cookie of a session without a login must not replace that of one with a login.
  */
 final class SiblingCookiePolicy {
   private SiblingCookiePolicy() {}
 
-  /** Tells, when the headers leave, whether a sibling that was made just now gets its cookie. */
+  /**
+   * Returns a check of whether the response may set the cookie of a sibling that was just created.
+   * The check runs when the headers are sent.
+   */
   static BooleanSupplier checkOfSibling(MeshSession sibling, String otherId) {
     Map<String, byte[]> first = sibling.content.all();
     return () -> {
@@ -24,7 +29,9 @@ final class SiblingCookiePolicy {
       if (own.containsKey(UnsealedFields.USER)) return true;
       Map<String, byte[]> other = latestFields(sibling, otherId);
       if (other.containsKey(UnsealedFields.USER)) return false;
-      // An application's own login can be any attribute.
+      // Neither session has a known user, but an application may keep its own login in any
+      // attribute. So set the cookie only if the sibling has written an attribute, or has all the
+      // attribute names of the other session.
       boolean hasWritten =
           own.keySet().stream()
               .filter(SessionContent::isAttribute)
@@ -34,7 +41,10 @@ final class SiblingCookiePolicy {
     };
   }
 
-  /** Of the session that had this id; empty if it has ended, or is out of reach. */
+  /**
+   * Returns the current fields of the session that has or had this id. The map is empty if that
+   * session has ended or cannot be reached.
+   */
   private static Map<String, byte[]> latestFields(MeshSession asker, String id) {
     try {
       return IdChangeLinks.latest(asker.services.sidecar.impatient, id).loaded.fields;
