@@ -8,13 +8,19 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Recognizes a developer's launch, only by what the launching tool itself leaves behind. */
+/**
+ * Detects that a test, DevTools or Maven's {@code spring-boot:run} has launched the application. It
+ * relies only on what these tools set themselves.
+ */
 final class Development {
-  /** `@SpringBootTest` and each test slice set a property with the name of their bootstrapper. */
+  /** {@code @SpringBootTest} and each test slice set a property named after their bootstrapper. */
   private static final Pattern TEST =
       Pattern.compile("org\\.springframework\\.boot\\.[\\w.]+TestContextBootstrapper");
 
-  /** DevTools uses it for a project's own folders, and never for a packaged application. */
+  /**
+   * DevTools uses this class loader for a project's own folders, and never for a packaged
+   * application.
+   */
   private static final String RESTART_LOADER =
       "org.springframework.boot.devtools.restart.classloader.RestartClassLoader";
 
@@ -23,7 +29,9 @@ final class Development {
 
   private Development() {}
 
-  /** The name of the tool that has launched the application, if it is a developer's. */
+  /**
+   * Returns the name of the development tool that launched the application, or empty if none did.
+   */
   static Optional<String> launcherOf(ApplicationContext application) {
     if (isTest(application)) return Optional.of("a test");
     ClassLoader loader = application.getClassLoader();
@@ -41,7 +49,10 @@ final class Development {
             .anyMatch(TEST.asMatchPredicate());
   }
 
-  /** The script `mvn` exports its arguments. An IDE starts Maven without it. */
+  /**
+   * Returns Maven's arguments from the variable that the {@code mvn} script exports, and from the
+   * parent process, because an IDE starts Maven without that script.
+   */
   private static Stream<String> mavenArguments() {
     String exported = System.getenv().getOrDefault("MAVEN_CMD_LINE_ARGS", "");
     Optional<String[]> ofParent =

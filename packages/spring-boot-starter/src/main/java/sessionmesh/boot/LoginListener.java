@@ -4,7 +4,10 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.security.authentication.event.InteractiveAuthenticationSuccessEvent;
 import org.springframework.security.core.Authentication;
 
-/** Notes each login, because a filter chain without `maximumSessions` tells no registry of it. */
+/**
+ * Records each login in its session. Spring Security reports a login to the SessionRegistry only if
+ * the filter chain has {@code maximumSessions}.
+ */
 final class LoginListener implements ApplicationListener<InteractiveAuthenticationSuccessEvent> {
   private final EmbeddedTomcat tomcat;
 
@@ -16,13 +19,13 @@ final class LoginListener implements ApplicationListener<InteractiveAuthenticati
   public void onApplicationEvent(InteractiveAuthenticationSuccessEvent event) {
     SessionLogin login = tomcat.manager() == null ? null : SessionLogin.ofRequest(tomcat.manager());
     Authentication user = event.getAuthentication();
-    // A stateless chain authenticates only the request.
+    // Ignore a login that is not stored in the session, as with a stateless filter chain.
     if (login == null || !login.holds(user)) return;
     String name = SessionLogin.nameOf(user.getPrincipal());
     login.begin(name == null ? user.getName() : name, user.getPrincipal(), false);
   }
 
-  /** Only the request's thread knows its session. */
+  /** Returns false, because the request's session can only be found on the request's thread. */
   @Override
   public boolean supportsAsyncExecution() {
     return false;

@@ -9,13 +9,14 @@ import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.internal.users.Identity;
 
 /**
- * Carries out a provider's back-channel logout on all servers. It ends the sessions itself: Spring
- * would post a logout for each one that is returned, which misses those beyond a network cut.
+ * Carries out an OpenID provider's back-channel logout on all servers. It ends the sessions itself,
+ * and returns none to Spring. Spring would post a logout for each returned session, and so miss the
+ * sessions on the other side of a network partition.
  */
 final class MeshOidcSessionRegistry implements OidcSessionRegistry {
   private final EmbeddedTomcat tomcat;
 
-  /** Spring's default, for sessions that another manager keeps. */
+  /** Spring's default registry, which is used if the sessions are not in the mesh. */
   private final OidcSessionRegistry local = new InMemoryOidcSessionRegistry();
 
   MeshOidcSessionRegistry(EmbeddedTomcat tomcat) {

@@ -19,10 +19,10 @@ import org.springframework.util.function.SingletonSupplier;
 import sessionmesh.tomcat.MeshManager;
 
 /**
- * Spring Security's list of a user's sessions, on all servers.
+ * A SessionRegistry that lists a user's sessions on all servers.
  *
- * <p>It is Spring's default registry for what the mesh cannot index: sessions that another manager
- * keeps, and principals without a name.
+ * <p>It falls back to Spring's in-memory registry for sessions that another Manager keeps, and for
+ * principals without a name, because the mesh cannot index those.
  */
 final class MeshSessionRegistry extends SessionRegistryImpl {
   private final EmbeddedTomcat tomcat;
@@ -30,8 +30,10 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
-   * `isEnforced`: whether Spring's filter uses a registry. It logs out the sessions that are called
-   * expired, and refreshes the others with each request.
+   * Creates the registry.
+   *
+   * @param isUsedByFilter tests whether a ConcurrentSessionFilter uses a registry. That filter logs
+   *     out sessions that are marked as expired, and refreshes the others on each request
    */
   MeshSessionRegistry(EmbeddedTomcat tomcat, Predicate<SessionRegistry> isEnforced) {
     this.tomcat = tomcat;
@@ -58,11 +60,12 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     List<SessionInformation> found = new ArrayList<>();
     String name = SessionLogin.nameOf(principal);
     List<String> ids = new ArrayList<>(tomcat.manager().users().sessionsOf(name).ids());
-    // Recent uses all count as now. Of those `maximumSessions` ends the first: the oldest login.
+    // Put the oldest login first. Recently used sessions can have the same last-request time, and
+    // in a tie maximumSessions expires the first.
     Collections.reverse(ids);
     Set<SessionLogin> logins = new LinkedHashSet<>();
     for (String id : ids) logins.add(SessionLogin.find(tomcat.manager(), id));
-    // A success handler asks before its login is saved.
+    // Add the current request's login, which is not saved yet when a success handler calls this.
     SessionLogin own = SessionLogin.ofRequest(tomcat.manager());
     if (own != null && own.isLimited() && own.countsFor(name)) logins.add(own);
     for (SessionLogin login : logins) {
@@ -75,8 +78,9 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
   }
 
   /**
-   * `maximumSessions` counts what was registered, but an application that logs a user out must find
-   * the other logins too. Both call one method with the same arguments.
+   * Whether the caller is Spring's check of {@code maximumSessions}. That check must count only the
+   * logins that are subject to the limit, while an application that logs a user out needs all. Both
+   * call {@code getAllSessions} with the same arguments, so only the stack tells them apart.
    */
   private static boolean isCounting() {
     Class<?> counter = ConcurrentSessionControlAuthenticationStrategy.class;
@@ -85,7 +89,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
             frames -> frames.anyMatch(each -> counter.isAssignableFrom(each.getDeclaringClass())));
   }
 
-  /** The index has only hashes, so this reads every session. */
+  /** Reads every session, because the index of users has only hashes of their names. */
   @Override
   public List<Object> getAllPrincipals() {
     tomcat.checkReach();
@@ -116,7 +120,8 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     if (local != null || tomcat.manager() == null) return local;
     SessionLogin login = SessionLogin.find(tomcat.manager(), id);
     if (login == null) return null;
-    // A login by code often registers its session only if that is unknown.
+    // Return null for the request's own session until its login is recorded. Code that logs a user
+    // in often registers the session only if this method returns null.
     boolean isOwn = login.equals(SessionLogin.ofRequest(tomcat.manager()));
     return isOwn && !login.isKnown() ? null : new Shared(login, "");
   }
@@ -136,12 +141,19 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     return tomcat.manager() != null && SessionLogin.nameOf(principal) != null;
   }
 
-  /** Spring asks for one in each request, so the principal is read only when it is needed. */
+  /**
+   * The SessionInformation of a session in the mesh. It reads the principal lazily, because Spring
+   * asks for an instance on each request.
+   */
   private final class Shared extends SessionInformation {
     private final SessionLogin login;
     private Object principal;
 
-    /** `name` is the user in whose list it is, or empty. */
+    /**
+     * Creates the information for one login.
+     *
+     * @param name the user whose sessions are being listed, or empty for a lookup by id
+     */
     Shared(SessionLogin login, String name) {
       super(
           name,
@@ -164,7 +176,11 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
       return principal;
     }
 
-    /** What Spring's filter would note is the session's last access, which costs no write. */
+    /**
+     * With a ConcurrentSessionFilter, returns the session's last access, which spares a write on
+     * each request. Without one, returns the time of the login or of the last
+     * {@code refreshLastRequest}.
+     */
     @Override
     public Date getLastRequest() {
       return isEnforced.obtain() ? super.getLastRequest() : new Date(login.refreshedAtMs());
@@ -183,7 +199,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     }
 
     private void noteExpired() {
-      // Applications ask for the principal after the session has ended.
+      // Read the principal now, because applications ask for it after the session has ended.
       principal = getPrincipal();
       super.expireNow();
     }

@@ -12,7 +12,7 @@ import org.springframework.core.env.MapPropertySource;
 final class ReadinessGroup implements BeanFactoryPostProcessor {
   private static final String GROUP = "management.endpoint.health.group.readiness";
 
-  /** Like Boot's own group, it shows nothing but its status. */
+  /** Defines the readiness group. Like Boot's default group, it shows only the overall status. */
   private static final Map<String, Object> PROPERTIES =
       Map.of(
           GROUP + ".include", "readinessState,sessionMesh",
@@ -21,7 +21,7 @@ final class ReadinessGroup implements BeanFactoryPostProcessor {
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    // Actuator refuses to start with a group whose member is missing.
+    // Check that both members exist, because Actuator refuses to start if a group lacks one.
     if (!beans.containsBean("availabilityProbesHealthEndpointGroupsPostProcessor")) return;
     if (!beans.containsBean("sessionMeshHealthIndicator")) return;
     ConfigurableEnvironment environment = beans.getBean(ConfigurableEnvironment.class);

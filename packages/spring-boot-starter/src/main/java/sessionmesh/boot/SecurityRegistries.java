@@ -17,14 +17,20 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.session.ConcurrentSessionFilter;
 import org.springframework.util.ClassUtils;
 
-/** Supplies Spring Security's two registries, or warns if the application's own are in memory. */
+/**
+ * Supplies Spring Security's SessionRegistry and OidcSessionRegistry, and warns if the application
+ * defines in-memory ones of its own.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(SecurityFilterChain.class)
 class SecurityRegistries {
   private static final String AUTHORIZATION_SERVER =
       "org.springframework.security.oauth2.server.authorization.token.JwtGenerator";
 
-  /** A parent context may have one of ours, which knows nothing of this context's Tomcat. */
+  /**
+   * Supplies the registry even if a parent context has a MeshSessionRegistry, because that one does
+   * not know this context's Tomcat.
+   */
   @Bean
   @ConditionalOnMissingBean(value = SessionRegistry.class, ignored = MeshSessionRegistry.class)
   SessionRegistryImpl sessionMeshSessionRegistry(EmbeddedTomcat tomcat, ApplicationContext beans) {
@@ -53,7 +59,7 @@ class SecurityRegistries {
     };
   }
 
-  /** The registries that `maximumSessions` uses, which need not be beans. */
+  /** Returns the registries of all ConcurrentSessionFilters. These registries need not be beans. */
   private static Stream<Object> inFilters(ApplicationContext beans) {
     return beans.getBeanProvider(SecurityFilterChain.class).stream()
         .flatMap(chain -> chain.getFilters().stream())

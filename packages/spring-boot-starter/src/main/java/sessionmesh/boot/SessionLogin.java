@@ -12,31 +12,43 @@ import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.internal.session.MeshSession;
 import sessionmesh.tomcat.internal.users.Identity;
 
-/** What a session holds for Spring Security's registries. It can end elsewhere at any moment. */
+/**
+ * Reads and writes the login state that Spring Security's registries keep in a session. The session
+ * can end on another server at any time. Reads of its attributes then return null, and writes are
+ * ignored.
+ */
 record SessionLogin(MeshSession session) {
   private static final String EXPIRED = "sessionmesh.expired";
 
-  /** When the application last called `refreshLastRequest`. */
+  /** The session attribute with the time of the application's last {@code refreshLastRequest}. */
   private static final String REFRESHED = "sessionmesh.refreshed";
 
-  /** An application may call that in each request, and each note of it is a write. */
+  /**
+   * The minimum time between two writes of REFRESHED. An application may refresh on each request.
+   */
   private static final long REFRESH_STEP_MS = 60_000;
 
-  /** The registered principal. It is in an array, so that listeners do not take it for a login. */
+  /**
+   * The session attribute with the registered principal. The principal is wrapped in an array, so
+   * that attribute listeners do not mistake it for a login.
+   */
   private static final String PRINCIPAL = "sessionmesh.principal";
 
-  /** Null if the session has ended. */
+  /** Returns the login of the session with this id, or null if the session has ended. */
   static SessionLogin find(MeshManager manager, String id) {
     return manager.peek(id) instanceof MeshSession found ? new SessionLogin(found) : null;
   }
 
-  /** Null if this thread's request has no session. */
+  /** Returns the login of the current request's session, or null if the request has no session. */
   static SessionLogin ofRequest(MeshManager manager) {
     MeshSession own = manager.sessionOfRequest();
     return own == null || !own.isValid() ? null : new SessionLogin(own);
   }
 
-  /** The name that an Authentication gives its principal; null if that is only `toString`. */
+  /**
+   * Returns the name that an Authentication would give this principal, or null if it would fall
+   * back to {@code toString}.
+   */
   static String nameOf(Object principal) {
     String name;
     if (principal instanceof UserDetails user) name = user.getUsername();
@@ -45,7 +57,12 @@ record SessionLogin(MeshSession session) {
     return name == null || name.isEmpty() ? null : name;
   }
 
-  /** `isLimited`: whether it is the SessionRegistry that was told. */
+  /**
+   * Records a new login in the session.
+   *
+   * @param isLimited whether the login came through the SessionRegistry, and so counts towards
+   *     {@code maximumSessions}
+   */
   void begin(String name, Object principal, boolean isLimited) {
     if (name == null || name.isEmpty()) return;
     session.register(user -> user.register(Identity.of(name, principal), isLimited));
@@ -64,20 +81,26 @@ record SessionLogin(MeshSession session) {
     return session.user().isIndexed() || isLimited() || isExpired();
   }
 
-  /** Whether it takes one of the places that `maximumSessions` gives a user. */
+  /** Whether this login counts towards the named user's {@code maximumSessions}. */
   boolean countsFor(String name) {
     if (!session.user().isRegistered()) return belongsTo(name);
     return session.user().isRegisteredAs(name) && !session.user().isUnlimited();
   }
 
-  /** For a session that the index has under this name: false if another user only acts as that. */
+  /**
+   * Whether a session that is indexed under this name is that user's own. It is not if another user
+   * is only impersonating that user, as with SwitchUserFilter.
+   */
   boolean belongsTo(String name) {
     if (session.user().isRegisteredAs(name)) return true;
     String actor = session.user().identity().actor.user;
     return actor == null || actor.equals(name);
   }
 
-  /** The registered principal, and then the acting one. */
+  /**
+   * Returns the registered principal, and then the principal who is logged in. During an
+   * impersonation, the latter is the original user.
+   */
   Stream<Object> principals() {
     Authentication current = authenticationIn(Identity.SECURITY_CONTEXT);
     Authentication actor =
@@ -86,13 +109,17 @@ record SessionLogin(MeshSession session) {
     Object kept = read(PRINCIPAL) instanceof Object[] array ? array[0] : null;
     String name = nameOf(kept);
     if (name == null || !session.user().isRegisteredAs(name)) return Stream.ofNullable(acting);
-    // The copy lacks what the application has changed in place.
+    // If both are the same user, return only the live principal. The registered copy lacks the
+    // changes that the application has made in place.
     boolean isSame = kept.getClass().isInstance(acting) && name.equals(nameOf(acting));
     return Stream.concat(Stream.ofNullable(isSame ? null : kept), Stream.ofNullable(acting));
   }
 
-  /** Whether this is its Authentication. A repository may keep that in any attribute. */
-  @SuppressWarnings("PMD.CompareObjectsWithEquals") // reason: an equal one is of an earlier login
+  /**
+   * Whether the session holds this very Authentication. A SecurityContextRepository may keep it in
+   * any attribute.
+   */
+  @SuppressWarnings("PMD.CompareObjectsWithEquals") // reason: an equal one may be an older login
   boolean holds(Object user) {
     Authentication usual = authenticationIn(Identity.SECURITY_CONTEXT);
     if (usual != null) return usual == user;
@@ -105,7 +132,7 @@ record SessionLogin(MeshSession session) {
     return read(attribute) instanceof SecurityContext context ? context.getAuthentication() : null;
   }
 
-  /** The time of the login, until it is refreshed. */
+  /** Returns the time of the last refresh, or the time of the login if that is later. */
   long refreshedAtMs() {
     long loginMs = session.user().loginTimeMs();
     return read(REFRESHED) instanceof Long atMs ? Math.max(atMs, loginMs) : loginMs;
@@ -120,7 +147,10 @@ record SessionLogin(MeshSession session) {
     return read(EXPIRED) != null;
   }
 
-  /** A filter runs the logout handlers and shows `expiredUrl`, so the end is left to it. */
+  /**
+   * Expires the login. If a ConcurrentSessionFilter applies, the session is only marked, so that
+   * the filter runs the logout handlers and shows {@code expiredUrl}. Otherwise it is invalidated.
+   */
   void expire(boolean hasFilter) {
     if (hasFilter && !session.user().isUnlimited()) write(EXPIRED, true);
     else unlessEnded(session::invalidate);

@@ -16,18 +16,34 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import sessionmesh.boot.EmbeddedTomcat.Mode;
 
-/** Keeps the sessions of an embedded Tomcat in the mesh. One jar serves Spring Boot 3.5 and 4. */
+/**
+ * Auto-configuration that keeps the sessions of an embedded Tomcat in the mesh, for Spring Boot 3.5
+ * and 4.
+ *
+ * <p>Each option of {@link sessionmesh.tomcat.ManagerOptions} is a property under
+ * {@code session-mesh}, such as {@code session-mesh.key-file}. With
+ * {@code session-mesh.enabled=false}, Tomcat keeps its standard sessions.
+ *
+ * <p>It supplies a {@link sessionmesh.tomcat.MeshUsers} bean, session registries if Spring Security
+ * is present, and a health indicator if Actuator is present.
+ */
 @AutoConfiguration
 public class SessionMeshAutoConfiguration {
   private static final String ENABLED = "session-mesh.enabled";
   private static final String TOMCAT = "org.apache.catalina.Context";
 
-  /** The rule of Actuator's own annotation, which Boot 3 and 4 have in different packages. */
+  /**
+   * The condition of Actuator's {@code @ConditionalOnEnabledHealthIndicator}. It is repeated here
+   * because Boot 3 and 4 have that annotation in different packages.
+   */
   private static final String HEALTH =
       "'${management.health.session-mesh.enabled:${management.health.defaults.enabled:true}}'"
           + ".equalsIgnoreCase('true')";
 
-  /** Applications inject these beans, so they exist while the starter is switched off. */
+  /**
+   * The beans for a web application. Applications inject them, so they exist even if the starter is
+   * disabled.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnWebApplication
   @ConditionalOnClass(name = TOMCAT)
@@ -46,7 +62,10 @@ public class SessionMeshAutoConfiguration {
     }
   }
 
-  /** The same code may run as a batch job. A child of a web application uses its parent's beans. */
+  /**
+   * Supplies the same beans outside a web application, so that its code can also run as a batch
+   * job. A child context of a web application uses its parent's beans instead.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnNotWebApplication
   @ConditionalOnClass(name = TOMCAT)

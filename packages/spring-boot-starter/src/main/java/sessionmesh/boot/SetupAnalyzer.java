@@ -3,9 +3,9 @@ package sessionmesh.boot;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Ends a failed start's log with the remedy, which would otherwise be deep in a stack trace. */
+/** Prints the remedy at the end of a failed start's log, instead of deep in a stack trace. */
 final class SetupAnalyzer extends AbstractFailureAnalyzer<SetupAnalyzer.SetupException> {
-  /** The Manager cannot be made. */
+  /** Thrown if the Manager cannot be created from the application's configuration. */
   static final class SetupException extends RuntimeException {
     SetupException(String message, Throwable cause) {
       super(message, cause);

@@ -6,7 +6,10 @@ import org.apache.catalina.session.StandardSession;
 import sessionmesh.tomcat.MeshUsers;
 import sessionmesh.tomcat.internal.users.Identity;
 
-/** The Manager's {@link MeshUsers}, or the same for Tomcat's own sessions. */
+/**
+ * The {@link MeshUsers} bean. It delegates to the MeshManager, or without one searches Tomcat's
+ * standard sessions.
+ */
 final class UsersBean implements MeshUsers {
   private final EmbeddedTomcat tomcat;
   private final String userAttribute;

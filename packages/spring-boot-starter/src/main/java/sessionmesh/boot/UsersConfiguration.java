@@ -6,7 +6,6 @@ import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 import sessionmesh.tomcat.MeshUsers;
 
-/** Supplies {@link MeshUsers}. */
 @Configuration(proxyBeanMethods = false)
 class UsersConfiguration {
   @Bean

@@ -1,10 +1,11 @@
 package sessionmesh.tomcat;
 
 /**
- * An attribute that cannot be carried to other servers, or one too many for its session; the text
- * names it, its class and the remedy.
+ * Thrown when a session attribute cannot be replicated: it is not serializable, its class is not
+ * allowed, or it makes the session too large. The message gives the reason and the remedy.
  *
- * <p>Not thrown for what comes from other servers: that is kept as bytes and hidden.
+ * <p>It is not thrown for an unreadable value from another server. Such a value is kept as bytes,
+ * and is hidden from the application.
  */
 public final class AttributeException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -12,24 +12,26 @@ import sessionmesh.tomcat.internal.jvm.Unchecked;
 import sessionmesh.tomcat.internal.request.Exchange;
 
 /**
- * Lets the manager find the request that a thread works for. Valves, request listeners and error
- * pages use sessions outside of the application's pipeline, so this valve comes before all of the
- * Engine's own.
+ * Binds each request to its thread, so that the Manager can find the current request, and saves the
+ * request's sessions at the end. It runs before the Engine's own valves, because valves, request
+ * listeners and error pages use sessions outside of the application's pipeline.
  *
- * <p>It does nothing to a request that uses no session of the mesh.
+ * <p>{@link MeshManager} installs this valve, so it needs no configuration. It has no effect on a
+ * request that uses no session of the mesh.
  */
 public final class EntryValve implements Valve {
   private volatile Valve next;
 
-  /** Adds one to the Engine, unless it has one. */
+  /** Puts a DrainValve and an EntryValve first in the Engine's pipeline, unless that is done. */
   static synchronized void install(Engine engine) throws ReflectiveOperationException {
     Pipeline pipeline = engine.getPipeline();
     if (pipeline.getFirst() instanceof DrainValve) return;
-    // A pipeline can only append, and to take out the others would destroy them.
+    // Pipeline has no method to insert a valve first, and removing the other valves would destroy
+    // them. So set its private field.
     Field first = StandardPipeline.class.getDeclaredField("first");
     first.setAccessible(true);
     EntryValve valve = new EntryValve();
-    // This can add the valve of the readiness route, so it comes before the pipeline is read.
+    // This constructor can add the ReadinessValve to the pipeline, so call it before getFirst().
     DrainValve drain = new DrainValve(engine, valve);
     valve.setNext(pipeline.getFirst());
     first.set(pipeline, drain);

@@ -29,27 +29,31 @@ import sessionmesh.tomcat.internal.session.MeshSession;
 import sessionmesh.tomcat.internal.users.SignOnIndex;
 
 /**
- * Tomcat's SingleSignOn with its entries in the mesh: one login and one logout for the applications
- * of a Host, on every Tomcat.
+ * A {@link SingleSignOn} valve that stores its entries in the mesh, so that one login and one
+ * logout apply to all applications of a Host, on every Tomcat. Use it in server.xml in place of
+ * Tomcat's own valve:
  *
  * <pre>
  *   &lt;Host …&gt;
  *     &lt;Valve className="sessionmesh.tomcat.MeshSingleSignOn"/&gt;
  * </pre>
  *
- * It reaches the sidecar through the MeshManager of one of these applications.
+ * <p>At least one of these applications must have a {@link MeshManager}, through which the valve
+ * reaches the sidecar. {@code cookieName} and {@code cookieDomain} work as in Tomcat. With {@code
+ * requireReauthentication}, the valve does not start, because passwords are never shared.
  */
 public final class MeshSingleSignOn extends SingleSignOn {
 
   private static final int ID_LENGTH_MAX = 256;
 
   /**
-   * A user's logout ends the sessions of so many sign-ons at once, and waits for the mesh for each.
-   * The sessions of any other end at their next request.
+   * The number of sign-ons whose sessions a user's logout ends immediately. It is limited because
+   * the logout waits for the mesh for each. The sessions of further sign-ons end at their next
+   * request.
    */
   private static final int CLEARED_AT_ONCE_MAX = 10;
 
-  /** What one request has read. */
+  /** Caches the sign-ons that one request has read, by id. Only the request's thread uses it. */
   private static final class Reads {
     final Request request;
     final Map<String, SignOn> signOns = new HashMap<>();
@@ -61,7 +65,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
 
   private final ThreadLocal<Reads> reads = new ThreadLocal<>();
 
-  /** For server.xml. */
+  /** Creates the valve. Tomcat calls this constructor when it reads server.xml. */
   public MeshSingleSignOn() {
     cache = new Entries();
   }
@@ -74,7 +78,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     return valve == null ? null : valve.read(id, store);
   }
 
-  /** The valve that covers an application; null if there is none. */
+  /** Returns the valve of the application or of its Host or Engine, or null if there is none. */
   static MeshSingleSignOn above(Context context) {
     for (Container at = context; at != null; at = at.getParent()) {
       for (Valve valve : at.getPipeline().getValves()) {
@@ -84,10 +88,10 @@ public final class MeshSingleSignOn extends SingleSignOn {
     return null;
   }
 
-  /** Ends a user's sign-ons so far. Returns whether all machines have confirmed that. */
+  /** Ends all existing sign-ons of a user. Returns whether all machines have confirmed that. */
   boolean logOut(String user, SignOnRepository store) {
     SignOnIndex index = store.index(getContainer());
-    // After the logout, a sign-on no longer lists its sessions.
+    // Read the sign-ons first, because they no longer list their sessions after the logout.
     List<SignOn> latest = new ArrayList<>();
     for (String id : index.idsOf(user)) {
       if (latest.size() < CLEARED_AT_ONCE_MAX) latest.add(read(id, store));
@@ -117,7 +121,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     try {
       if (request.getContext() != null && isKnown(request)) super.invoke(request, response);
       else getNext().invoke(request, response);
-      // The application may have raised the idle time of its session.
+      // The application may have raised its session's timeout. Join again to extend the sign-on's.
       Session session = reads.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
       SignOn joined =
           session == null ? null : reads.get().signOns.get(session.getNote(SignOn.NOTE));
@@ -129,16 +133,21 @@ public final class MeshSingleSignOn extends SingleSignOn {
     }
   }
 
-  /** False if the cookie's sign-on may be unreachable. Tomcat would delete that cookie. */
+  /**
+   * Returns false if the sign-on that the request's cookie names may be on an unreachable machine.
+   * Tomcat's valve must then be skipped, because it would delete the cookie. This method also ends
+   * the request's session if its sign-on was logged out.
+   */
   private boolean isKnown(Request request) {
     Session session = request.getSessionInternal(false);
     SignOn joined = session == null ? null : read((String) session.getNote(SignOn.NOTE));
-    // The logout missed it: it joined beyond a network cut, or has another Manager.
+    // A logout misses a session that joined during a network partition, or that has another
+    // Manager. End such a session now.
     if (joined != null && joined.isLoggedOut()) end(session);
     SignOn signOn = read(cookieOf(request));
     if (signOn == null) return true;
     boolean isStandIn = session instanceof MeshSession && ((MeshSession) session).isStandIn();
-    // A logout here has to end what the unreachable session had joined.
+    // Link a provisional session to the cookie's sign-on, so that a logout here ends that too.
     if (isStandIn && (signOn.isFound() || signOn.isUnknown()))
       session.setNote(SignOn.NOTE, signOn.id);
     if (signOn.isUnknown()) Exchange.begin().markStale();
@@ -192,17 +201,20 @@ public final class MeshSingleSignOn extends SingleSignOn {
     if (hasJoined) end(session);
   }
 
-  /** Passwords are never shared. */
+  /** Always returns false: reauthentication needs the password, which is never shared. */
   @Override
   protected boolean reauthenticate(String id, Realm realm, Request request) {
     return false;
   }
 
-  /** A sign-on drops the sessions that it finds ended. */
+  /** Does nothing, because {@link SignOn#hasLiveSession} removes the sessions that have ended. */
   @Override
   protected void removeSession(String id, Session session) {}
 
-  /** A login waits for its sign-on as it does for its save. */
+  /**
+   * Runs a write to a sign-on through the request's session. While a login waits for this write, as
+   * during its save, requests with the old session id get the state from before the login.
+   */
   private static void writeForRequest(Runnable write) {
     Session own = Exchange.current() == null ? null : Exchange.current().ownSession();
     if (own instanceof MeshSession) ((MeshSession) own).writeForRequest(write);
@@ -214,7 +226,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     else session.expire();
   }
 
-  /** Null if `id` is null, or no application has a MeshManager. */
+  /** Reads a sign-on. Returns null if {@code id} is null, or no application has a MeshManager. */
   private SignOn read(String id) {
     SignOnRepository store = id == null ? null : store();
     return store == null ? null : read(id, store);
@@ -255,7 +267,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     return null;
   }
 
-  /** The map in which Tomcat's valve looks for a cookie's user. */
+  /** Replaces the map in which Tomcat's valve looks up sign-ons, and reads them from the mesh. */
   private final class Entries extends AbstractMap<String, SingleSignOnEntry> {
     @Override
     public SingleSignOnEntry get(Object id) {

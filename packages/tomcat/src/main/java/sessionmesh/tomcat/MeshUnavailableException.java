@@ -1,11 +1,11 @@
 package sessionmesh.tomcat;
 
 /**
- * The sidecar could not be reached, was not ready, or would not do what was asked; the text says
- * what to look at.
+ * Thrown when the sidecar cannot be reached, is not ready, or refuses a command. The message says
+ * what to check.
  *
- * <p>Not a programming error and not a lost session: the same request may succeed a moment later,
- * so the valve answers 503 where `onError` is "fail".
+ * <p>The session is not lost, and the same request may succeed a moment later. If the option
+ * {@code onError} is "fail", {@link MeshValve} answers the request with 503.
  */
 public final class MeshUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -15,22 +15,36 @@ import java.util.List;
  * MeshUnavailableException} if the sidecar does not answer.
  */
 public interface MeshUsers {
-  /** Its name in the ServletContext, once the Manager has started. */
+  /**
+   * The name of the ServletContext attribute that holds this object once the Manager has started.
+   */
   String ATTRIBUTE = "sessionmesh.tomcat.MeshUsers";
 
-  /** The user's live sessions. Listing them does not renew them. */
+  /**
+   * Lists the user's live sessions, without resetting their idle time.
+   *
+   * @param user the user's name, which is compared exactly, including its case
+   */
   Sessions sessionsOf(String user);
 
   /**
-   * Ends every login of the user so far, including those that no list here shows. With {@link
-   * MeshSingleSignOn}, it also ends the user's sign-ons, and their sessions in other applications.
+   * Ends all existing logins of the user, including any that {@link #sessionsOf} cannot list. With
+   * {@link MeshSingleSignOn}, it also ends the user's sign-ons, and their sessions in other
+   * applications.
+   *
+   * @param user the user's name, which is compared exactly, including its case
    */
   Logout logOut(String user);
 
-  /** Ends one session. Returns whether it was found. */
+  /**
+   * Ends one session.
+   *
+   * @param id a session id, such as one from {@link #sessionsOf}
+   * @return false if no session has this id, as after a change of the id
+   */
   boolean end(String id);
 
-  /** The answer of {@link #sessionsOf}. */
+  /** The result of {@link #sessionsOf}. */
   final class Sessions {
     private final List<String> ids;
     private final boolean isComplete;
@@ -40,18 +54,25 @@ public interface MeshUsers {
       this.isComplete = isComplete;
     }
 
-    /** The latest login first. An id is a cookie, so keep it out of pages and logs. */
+    /**
+     * Returns the session ids, with the latest login first. An id gives access to its session, so
+     * keep it out of pages and logs.
+     */
     public List<String> ids() {
       return ids;
     }
 
-    /** False if a machine is out of reach, above 10,000 sessions, and outside a web application. */
+    /**
+     * Returns whether {@link #ids} has all of the user's sessions. It is false if a machine is
+     * unreachable, if the user has more than 10,000 sessions, or if the call was made outside a web
+     * application.
+     */
     public boolean isComplete() {
       return isComplete;
     }
   }
 
-  /** The answer of {@link #logOut}. */
+  /** The result of {@link #logOut}. */
   final class Logout {
     private final int ended;
     private final boolean isConfirmed;
@@ -61,14 +82,15 @@ public interface MeshUsers {
       this.isConfirmed = isConfirmed;
     }
 
-    /** How many sessions this machine knew of. */
+    /** Returns the number of ended sessions. It counts only those that this machine knew of. */
     public int ended() {
       return ended;
     }
 
     /**
-     * False if a machine is out of reach, which serves the user until it reconnects. Also false
-     * outside a web application, where the call ends nothing.
+     * Returns whether all machines have confirmed the logout. An unreachable machine keeps serving
+     * the user until it reconnects. The result is also false outside a web application, where the
+     * call ends nothing.
      */
     public boolean isConfirmed() {
       return isConfirmed;

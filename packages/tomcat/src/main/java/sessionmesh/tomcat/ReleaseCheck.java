@@ -25,18 +25,19 @@ import sessionmesh.tomcat.internal.value.AttributeCodec;
 import sessionmesh.tomcat.internal.value.Sealer;
 
 /**
- * The program behind `session-mesh tomcat check`. It reads one line of settings, encoded as a form,
- * and writes an {@link CheckOutput}.
+ * The program that {@code session-mesh tomcat check} runs to test whether a new release can read
+ * the stored sessions. It writes a {@link CheckOutput}, and reads these settings from standard
+ * input, as one URL-encoded line:
  *
  * <pre>
- *   new, old             the directory of each release; `old` may be missing
+ *   new, old             the directory of each release; {@code old} may be missing
  *   new.NAME, old.NAME   the options of its Manager
- *   application          the default of that option
+ *   application          the default for the Manager's option "application"
  *   sample               how many sessions to try; all if it is missing
  * </pre>
  */
 final class ReleaseCheck {
-  /** No user waits for these replies, and the command has its own limit. */
+  /** Long timeouts, because no user waits for the check, and the command has its own limit. */
   private static final Timeouts PATIENT = new Timeouts(5_000, 30_000, 5_000);
 
   private ReleaseCheck() {}
@@ -51,7 +52,8 @@ final class ReleaseCheck {
       settings.put(parts[0], URLDecoder.decode(parts[1], "UTF-8"));
     }
     new Thread(() -> checkAndHalt(settings, answer)).start();
-    // The input ends if the command is killed, and nothing would bound this JVM then.
+    // Standard input closes when the command exits or is killed. Halt then, so that this JVM does
+    // not outlive the command.
     in.read();
     Runtime.getRuntime().halt(1);
   }
@@ -69,7 +71,8 @@ final class ReleaseCheck {
     } catch (RuntimeException | Error error) {
       answer.failed(error.getClass().getName());
     } finally {
-      // The release may have started threads, or added shutdown hooks.
+      // Halt instead of exiting, because the release may have started threads or added shutdown
+      // hooks.
       Runtime.getRuntime().halt(0);
     }
   }
@@ -99,7 +102,7 @@ final class ReleaseCheck {
         options.prefixOf(options.application), options.application, codec, keys, options.isSealed);
   }
 
-  /** It leaves values sealed, because each release opens them with its own keys. */
+  /** Creates a client that does not decrypt values, because each release uses its own keys. */
   private static MeshClient clientOf(ManagerOptions options) throws LifecycleException {
     InetSocketAddress address = new InetSocketAddress(options.host, options.port);
     Sealer keyless = new Sealer(Collections.emptyList(), false);

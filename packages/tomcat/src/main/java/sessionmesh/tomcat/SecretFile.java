@@ -10,13 +10,19 @@ import java.util.List;
 import org.apache.catalina.LifecycleException;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** Reads a password or keys from a text file, whichever editor saved it. */
+/** Reads a password or keys from a text file in UTF-8, or in UTF-16 with a byte order mark. */
 final class SecretFile {
   private static final int BYTES_MAX = 65_536;
 
   private SecretFile() {}
 
-  /** The lines that are not blank; at least one. A relative `path` starts at `base`. */
+  /**
+   * Returns the file's lines that are not blank.
+   *
+   * @param option the name of the Manager's option, for error messages
+   * @param base the directory at which a relative {@code path} starts
+   * @throws LifecycleException if the file is unreadable, too large or empty
+   */
   static List<String> lines(String option, String path, File base) throws LifecycleException {
     File file = new File(path).isAbsolute() ? new File(path) : new File(base, path);
     if (file.length() > BYTES_MAX) throw problem(option, "is too large");
@@ -24,7 +30,7 @@ final class SecretFile {
     try {
       bytes = Files.readAllBytes(file.toPath());
     } catch (IOException | InvalidPathException error) {
-      // Not the path: the secret itself may stand in its place.
+      // Leave the path out of the message: the user may have put the secret itself into the option.
       throw problem(option, "cannot be read (" + error.getClass().getSimpleName() + ")");
     }
     List<String> lines = new ArrayList<>();

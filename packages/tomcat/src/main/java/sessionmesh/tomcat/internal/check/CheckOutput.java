@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * What the check tells the command: lines of fields, with tabs between them.
+ * Writes the results of a release check for {@code tomcat check}, as lines of tab-separated fields:
  *
  * <pre>
  *   progress                        TRIED SESSIONS
@@ -24,7 +24,10 @@ public final class CheckOutput {
     this.out = out;
   }
 
-  /** What the release prints from now on goes to the standard error, which nobody sees. */
+  /**
+   * Reserves standard output for the results. Anything that the release's own code prints from now
+   * on goes to standard error, which the command does not show.
+   */
   public static CheckOutput takeStandardOutput() throws UnsupportedEncodingException {
     CheckOutput answer = new CheckOutput(new PrintStream(System.out, true, "UTF-8"));
     System.setOut(System.err);

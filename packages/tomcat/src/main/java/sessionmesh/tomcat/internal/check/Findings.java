@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import sessionmesh.tomcat.internal.evolution.ReadFailure;
 
-/** Counts sessions by attribute and reason. Each session may have names of its own. */
+/**
+ * Counts unreadable sessions by attribute and reason. The number of counters is limited, because
+ * attribute names can differ in every session.
+ */
 final class Findings {
   private static final int COUNTED_MAX = 10_000;
   private static final int TOLD_MAX = 100;
@@ -21,7 +24,7 @@ final class Findings {
     }
   }
 
-  /** The most frequent come first. */
+  /** Prints the most frequent findings, in descending order. */
   void tell(CheckOutput answer, String kind) {
     counts.keySet().stream()
         .sorted(

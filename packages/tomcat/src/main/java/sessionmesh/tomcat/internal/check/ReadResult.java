@@ -6,17 +6,20 @@ import java.util.List;
 import java.util.Map;
 import sessionmesh.tomcat.internal.evolution.ReadFailure;
 
-/** What one release makes of one session, by the name of the attribute. */
+/** The failures that one release has when it reads one session, by attribute name. */
 final class ReadResult {
+  /** Values that cannot be deserialized, and that the application would not see. */
   final Map<String, ReadFailure> hidden = new HashMap<>();
 
-  /** Values that the application gets although their elements do not fit a generic type. */
+  /** Values that the application gets although their elements do not match a generic type. */
   final Map<String, List<ReadFailure>> misfits = new HashMap<>();
 
   /**
-   * A value that needs its container, as a CDI bean does, fails in both releases here. That does
-   * not excuse a changed class. Applications can live with a misfit, so only one that `before`
-   * lacks counts.
+   * Returns the failures that are new compared with {@code before}, the result of the old release.
+   *
+   * <p>A value that both releases fail to read does not count: it may only need a running
+   * container, as a CDI bean does. It does count if only the new release fails because of a changed
+   * or missing class. A type mismatch counts only if the old release does not have it too.
    */
   Map<String, ReadFailure> worseThan(ReadResult before) {
     Map<String, ReadFailure> worse = new HashMap<>(hidden);

@@ -25,7 +25,7 @@ public final class ReleaseReader {
   private final Sealer sealer;
   private final LoginCodec logins;
 
-  /** Those of the value that is being read. */
+  /** Collects the type mismatches of the value that is being read. */
   private final List<ReadFailure> misfits = new ArrayList<>();
 
   public ReleaseReader(

@@ -9,11 +9,16 @@ import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.webresources.StandardRoot;
 import org.apache.tomcat.util.modeler.Registry;
 
-/** The classes of an application that is never started. */
+/** Loads the classes of a web application without starting it. */
 public final class UnstartedWebapp {
   private UnstartedWebapp() {}
 
-  /** `base` is CATALINA_BASE, and `directory` has the unpacked WAR. */
+  /**
+   * Creates a Context that is never started.
+   *
+   * @param base the directory CATALINA_BASE
+   * @param directory the directory with the unpacked WAR
+   */
   public static Context contextOf(File base, String name, String directory) {
     Registry.disableRegistry();
     Tomcat tomcat = new Tomcat();
@@ -25,7 +30,7 @@ public final class UnstartedWebapp {
     return context;
   }
 
-  /** Tomcat's own loader, so that each name finds the class that it would find in Tomcat. */
+  /** Creates Tomcat's own kind of class loader, so that classes resolve as they would in Tomcat. */
   public static ClassLoader loaderOf(Context context) throws LifecycleException {
     context.setResources(new StandardRoot(context));
     context.getResources().start();

@@ -3,7 +3,7 @@ package sessionmesh.tomcat.internal.drain;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A moment by the monotonic clock. */
+/** An immutable point in time on the monotonic clock. It serves as a deadline or a timestamp. */
 final class Deadline {
   private static final long PAUSE_MS = 25;
 
@@ -33,7 +33,9 @@ final class Deadline {
     await(() -> false);
   }
 
-  /** Returns false if this moment, or an interrupt, comes before the condition holds. */
+  /**
+   * Polls until the condition holds. Returns false if this deadline or an interrupt comes first.
+   */
   boolean await(BooleanSupplier condition) {
     try {
       while (!condition.getAsBoolean()) {

@@ -1,16 +1,16 @@
 package sessionmesh.tomcat.internal.drain;
 
-/** The options of a Manager that bound the phases of a stop. */
+/** The Manager's options that limit the phases of a stop or a redeploy. Immutable. */
 public final class DrainTimeouts {
   static final DrainTimeouts NONE = new DrainTimeouts(0, 0, 0);
 
-  /** How long requests can come after the last answer "ready". */
+  /** How long a load balancer may still send requests after the last successful health check. */
   final long noticeMs;
 
-  /** How long running requests have after that. With 0, none is awaited or held. */
+  /** How long a stop waits for running requests. With 0, no request is awaited or held. */
   final long drainMs;
 
-  /** How long a request waits for the successor of its application. */
+  /** How long a request waits for its application to be redeployed. */
   final long holdMs;
 
   public DrainTimeouts(long noticeMs, long drainMs, long holdMs) {

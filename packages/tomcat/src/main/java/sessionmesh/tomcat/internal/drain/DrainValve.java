@@ -11,14 +11,17 @@ import org.apache.coyote.ajp.AbstractAjpProtocol;
 import sessionmesh.tomcat.internal.jvm.Unchecked;
 
 /**
- * Counts the running requests, and keeps new ones from what is stopping. It may map a request anew,
- * so it comes before all other valves.
+ * Counts running requests, and keeps new ones out of a Tomcat or an application that is stopping.
+ * It comes before all other valves, because it may map a request again after a redeploy.
  *
- * <p>A request first counts itself and then looks for a stop. A stop first shows itself and then
- * looks at the count. So at least one of them sees the other.
+ * <p>No lock is needed. A request increments the count before it checks for a stop, and a stop sets
+ * its flag before it reads the count. So at least one of them sees the other.
  */
 public final class DrainValve implements Valve {
-  /** The application that a request has entered. It comes again after a rewrite or a dispatch. */
+  /**
+   * The request note that marks the application that a request has entered. A request passes this
+   * valve again after a rewrite or a dispatch, and must not be held or refused then.
+   */
   private static final String ENTERED = "sessionmesh.entered";
 
   private final Drain drain;
@@ -39,7 +42,8 @@ public final class DrainValve implements Valve {
     running.incrementAndGet();
     try {
       if (drain.isShut() && request.getNote(ENTERED) == null) {
-        // It has not run, so the proxy may repeat it elsewhere.
+        // Close the connection. The request has not run, so the proxy can retry it on another
+        // server.
         response.getCoyoteResponse().action(ActionCode.CLOSE_NOW, null);
         return;
       }
@@ -62,7 +66,9 @@ public final class DrainValve implements Valve {
     }
   }
 
-  /** Serves the request and returns null, or returns the gap that it has to wait for. */
+  /**
+   * Serves the request and returns null, or returns the redeploy that the request must wait for.
+   */
   private RedeployWindow tryApplication(Request request, Response response) {
     AtomicInteger running = drain.runningIn(request.getContext());
     running.incrementAndGet();
@@ -79,7 +85,10 @@ public final class DrainValve implements Valve {
     }
   }
 
-  /** HTTP/2 forbids this header, and over AJP it would speak of the browser's connection. */
+  /**
+   * Sets {@code Connection: close}, but only on HTTP/1. HTTP/2 forbids this header, and over AJP it
+   * would apply to the browser's connection instead of the proxy's.
+   */
   private static void endHttpConnection(Request request, Response response) {
     if (isAjp(request) || !request.getProtocol().startsWith("HTTP/1")) return;
     response.setHeader("Connection", "close");
@@ -90,14 +99,16 @@ public final class DrainValve implements Valve {
   }
 
   /**
-   * Once its port is closed, Tomcat ends an HTTP connection after a response, but not one of AJP.
+   * Closes an AJP connection after this response. Once a port is closed, Tomcat does that by itself
+   * only for HTTP.
    */
   private static void endAjpConnection(Request request, Response response) throws IOException {
     if (!isAjp(request) || request.isAsync()) return;
     response.flushBuffer();
     org.apache.coyote.Response sent = response.getCoyoteResponse();
     if (!sent.isCommitted()) return;
-    // This tells the proxy not to reuse the connection. It also sets 500, which the log would show.
+    // This action tells the proxy not to reuse the connection. It also sets the status to 500, so
+    // restore the status for the access log.
     int status = sent.getStatus();
     sent.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
     sent.setStatus(status);

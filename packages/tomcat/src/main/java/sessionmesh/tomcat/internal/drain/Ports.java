@@ -19,14 +19,17 @@ import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import sessionmesh.tomcat.internal.report.Problem;
 
-/** The listening sockets and the connections of a Tomcat that stops. */
+/** Closes the listening sockets and the idle connections of a Tomcat that is stopping. */
 final class Ports {
   private static final Log LOG = LogFactory.getLog(Ports.class);
 
-  /** For an acceptor to pass on the connection that it has just accepted. */
+  /** The time that an acceptor thread gets to hand over a connection that it has just accepted. */
   private static final long HAND_OVER_MS = 100;
 
-  /** After an error, an acceptor pauses for up to 1.6 s before it logs that error and ends. */
+  /**
+   * How long the acceptor's log is muted. After an error, an acceptor pauses for up to 1.6 s before
+   * it logs that error and ends.
+   */
   private static final long MUTED_MS = 5_000;
 
   private final List<AbstractEndpoint<?, ?>> endpoints = new ArrayList<>();
@@ -48,11 +51,13 @@ final class Ports {
   }
 
   /**
-   * Refuses new connections, on the ports that have bindOnInit="false". Returns whether any has.
+   * Closes the listening socket of each Connector that has {@code bindOnInit="false"}.
    *
-   * <p>Tomcat's own way first stops the acceptor, and resets each connection that arrives until the
-   * socket is closed. A proxy cannot repeat a POST after that. So the socket closes first here, and
-   * the acceptor's complaints about it are kept out of the log.
+   * <p>Tomcat's own method stops the acceptor first, so connections that arrive before the socket
+   * closes are reset, and a proxy cannot retry a POST after a reset. This method therefore closes
+   * the socket first, and mutes the errors that the acceptor then logs.
+   *
+   * @return whether there is such a Connector
    */
   boolean close() {
     if (closable().count() == 0) return false;
@@ -70,7 +75,9 @@ final class Ports {
     return true;
   }
 
-  /** With sendfile, a file is still being sent when its request has left all valves. */
+  /**
+   * Counts the files being sent with sendfile, which continues after a request has left the valves.
+   */
   long countDownloads() {
     return endpoints.stream()
         .flatMap(each -> each.getConnections().stream())
@@ -79,7 +86,8 @@ final class Ports {
   }
 
   /**
-   * Call it when no request runs. WebSockets stay, so that their application closes them in order.
+   * Closes idle keep-alive connections. Call it when no request is running. WebSockets stay open,
+   * so that their application can close them properly.
    */
   void closeIdleConnections() {
     closable()

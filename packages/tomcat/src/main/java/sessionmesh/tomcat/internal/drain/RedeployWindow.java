@@ -11,14 +11,20 @@ import org.apache.catalina.connector.Request;
 import sessionmesh.tomcat.internal.release.ApplicationReadiness;
 
 /**
- * The time from the stop of an application to the start of its successor. Tomcat does not say
- * whether one will come, so a gap is abandoned when its Host has done nothing for a while.
+ * The time from the stop of an application to the start of the version that replaces it, its
+ * successor. Tomcat does not say whether a successor will come, so the window is abandoned once its
+ * Host has started and stopped nothing for a while.
+ *
+ * <p>Threads share a window without a lock: its mutable fields are volatile.
  */
 final class RedeployWindow {
   /** How long a Host may be idle between the stop of an application and its successor's start. */
   private static final long SUCCESSOR_MS = 5_000;
 
-  /** The same after a successor has failed. Tomcat looks for a corrected WAR every ten seconds. */
+  /**
+   * How long a Host may be idle after a successor has failed to start. Tomcat looks for a corrected
+   * WAR every ten seconds.
+   */
   private static final long CORRECTION_MS = 25_000;
 
   private static final Set<LifecycleState> CHANGING =
@@ -59,7 +65,8 @@ final class RedeployWindow {
   }
 
   /**
-   * Whether a request is for this application, and Tomcat has not mapped it to a running version.
+   * Whether the request must wait: it is for this application, and Tomcat has not mapped it to a
+   * running version.
    */
   boolean takes(Request request) {
     if (!isHolding || isAbandoned || !host.equals(request.getHost())) return false;
@@ -77,16 +84,22 @@ final class RedeployWindow {
     return host.equals(itsHost) && path.equals(itsPath);
   }
 
-  /** Whether the balancer has no other Tomcat to turn to. */
+  /**
+   * Whether health checks keep passing during this redeploy, because no other Tomcat is available.
+   */
   boolean staysReady() {
     return ApplicationReadiness.staysReady(host, path);
   }
 
-  /** Whether a successor is coming. A broken application must not keep the others' users away. */
+  /**
+   * Whether a successor is still expected soon. This ends when the Host goes idle, so that a broken
+   * application does not keep failing the health checks for the other applications.
+   */
   boolean isUnderWay() {
     return !isAbandoned && !isServed() && hostIdleMs() < SUCCESSOR_MS;
   }
 
+  /** Whether requests can stop waiting, because a successor has started or none will come. */
   boolean isOver() {
     if (isAbandoned) return true;
     if (isServed()) return leaving.getState() != LifecycleState.STOPPING_PREP;
@@ -101,7 +114,7 @@ final class RedeployWindow {
   }
 
   private long hostIdleMs() {
-    // A Host deploys its applications one after the other.
+    // A Host deploys one application at a time, so the successor may be waiting for any other.
     if (Arrays.stream(host.findChildren()).anyMatch(each -> CHANGING.contains(each.getState()))) {
       noteHostBusy();
     }

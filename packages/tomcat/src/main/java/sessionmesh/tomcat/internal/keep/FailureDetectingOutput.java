@@ -6,7 +6,10 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import sessionmesh.tomcat.internal.attribute.SerializationProbe;
 
-/** Notices a value that spoils the stream. Tomcat only logs that, and goes on writing. */
+/**
+ * An ObjectOutputStream that records whether a value has made the stream unreadable.
+ * StandardSession only logs a failed write, and continues.
+ */
 final class FailureDetectingOutput extends ObjectOutputStream {
   boolean isSpoiled;
 
@@ -16,7 +19,9 @@ final class FailureDetectingOutput extends ObjectOutputStream {
     objects = new Inspecting(bytes);
   }
 
-  /** StandardSession writes even its numbers as objects. */
+  /**
+   * Sees every write of StandardSession, which writes even its numbers with {@code writeObject}.
+   */
   @Override
   protected void writeObjectOverride(Object value) throws IOException {
     try {

@@ -12,14 +12,15 @@ import org.apache.catalina.Session;
 import org.apache.catalina.session.StandardSession;
 
 /**
- * Reads the sessions that a plain Manager has in memory. It avoids `findSession`, which swaps a
- * session in, and `isValid`, which ends one.
+ * Reads the sessions that one of Tomcat's own Managers has in memory, without side effects. It
+ * avoids {@code findSession}, which can swap a session in, and {@code isValid}, which can expire
+ * one.
  */
 public final class LiveSessionReader {
   private static final int NAMES_MAX = 50_000;
   private static final int NAME_LENGTH_MAX = 200;
 
-  /** Tomcat keeps these for itself, and no Manager shares them. */
+  /** The names of Tomcat's internal attributes, which no Manager replicates. */
   private static final List<String> TOMCATS =
       Arrays.asList(
           "javax.security.auth.subject",
@@ -27,7 +28,7 @@ public final class LiveSessionReader {
 
   final List<StandardSession> sessions = new ArrayList<>();
 
-  /** Whether several sessions have this very object as a name. */
+  /** For each attribute name, whether several sessions use the same String instance for it. */
   private final Map<String, Boolean> isCommon = new IdentityHashMap<>();
 
   public LiveSessionReader(Manager manager) {
@@ -42,7 +43,7 @@ public final class LiveSessionReader {
     }
   }
 
-  /** Whether any user would lose something with these sessions. */
+  /** Whether any session has an attribute or a logged-in user. */
   public boolean hasAny() {
     return !isCommon.isEmpty() || sessions.stream().anyMatch(each -> each.getPrincipal() != null);
   }
@@ -63,13 +64,14 @@ public final class LiveSessionReader {
   }
 
   /**
-   * Empty for a name that was made for one session, because it may contain an address or an id. The
-   * code's own names are interned, or are one object in all sessions.
+   * Returns an attribute's name for reports, or an empty string if the name was computed for one
+   * session, because it may then contain an address or an id. A name counts as a constant if it is
+   * interned, or if several sessions share the same String instance.
    */
   @SuppressWarnings({
     "PMD.StringInstantiation",
     "PMD.UseEqualsToCompareStrings"
-  }) // reason: the identity tells
+  }) // reason: only identity shows that a name is interned
   String shown(String name) {
     boolean isConstant = isCommon.getOrDefault(name, false) || new String(name).intern() == name;
     return isConstant ? name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)) : "";

@@ -4,7 +4,10 @@ import java.security.Principal;
 import java.util.Map;
 import org.apache.catalina.session.StandardSession;
 
-/** What a session has once it is passivated. To write it, Tomcat removes some of its values. */
+/**
+ * A snapshot of a passivated session. It is taken before Tomcat writes the session, because writing
+ * removes the attributes that cannot be serialized.
+ */
 final class PassivatedSession {
   final String id;
   final long createdMs;

@@ -19,13 +19,14 @@ import org.apache.catalina.core.StandardServer;
 import org.apache.catalina.session.StandardManager;
 
 /**
- * Makes StandardManagers save at Tomcat's stop, until it is closed. It has a class loader of its
- * own, so its user knows it only by the JDK's interfaces.
+ * Makes StandardManagers save their sessions when Tomcat stops. {@link #close} undoes that. The
+ * keeper loads this class with a separate class loader, so it can call it only through the JDK's
+ * interfaces.
  */
 public final class SaveOnStop implements Runnable, Closeable {
   private static final String FILE = "SESSIONS.ser";
 
-  /** As long as systemd waits by default. */
+  /** How long the JVM's exit waits for the Server to stop. It is systemd's default stop timeout. */
   private static final int EXIT_SECONDS_MAX = 90;
 
   private final Server server;
@@ -37,10 +38,14 @@ public final class SaveOnStop implements Runnable, Closeable {
     managers.forEach(this::makeSave);
   }
 
-  /** Stops the applications, so that they have saved before a script with a deadline runs. */
+  /**
+   * Stops the applications now, so that their sessions are saved before a stop script's timeout
+   * begins.
+   */
   @Override
   public void run() {
-    // If the command dies now, no process may stay that looks alive and serves nothing.
+    // If the command dies after this, close() must end the process, which no longer serves
+    // anything.
     restorers.add(((StandardServer) server)::stopAwait);
     for (Service service : server.findServices()) {
       try {
@@ -56,7 +61,10 @@ public final class SaveOnStop implements Runnable, Closeable {
     restorers.forEach(Runnable::run);
   }
 
-  /** After shutdown.sh, Tomcat removes its own hook, and systemd's SIGTERM ends Java at once. */
+  /**
+   * Adds a shutdown hook that waits for the Server to stop. After shutdown.sh, Tomcat removes its
+   * own hook, so systemd's SIGTERM would end the JVM before the sessions are saved.
+   */
   private void delayExit() {
     CountDownLatch stopped = new CountDownLatch(1);
     Thread hook = new Thread(() -> await(stopped), "session-mesh-saving");

@@ -7,11 +7,14 @@ import java.util.Set;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardSession;
 
-/** A session from a file, which no Manager holds, and the values that it has lost on its way. */
+/**
+ * A session that was read from a file, with a list of the values that could not be restored. It is
+ * not added to any Manager.
+ */
 public final class SavedSession extends StandardSession {
   private static final long serialVersionUID = 1L;
 
-  /** What to call each value that is left out. */
+  /** A label for each value that could not be restored, for use in messages. */
   public final transient Set<String> leftOut = new HashSet<>();
 
   private final transient Map<String, String> labels = new HashMap<>();
@@ -20,7 +23,9 @@ public final class SavedSession extends StandardSession {
     super(manager);
   }
 
-  /** `setId` would add it to the Manager. */
+  /**
+   * Sets the id and the times directly, because {@code setId} would add the session to the Manager.
+   */
   void begin(String savedId, long createdMs, long usedMs) {
     id = savedId;
     creationTime = createdMs;
@@ -29,14 +34,18 @@ public final class SavedSession extends StandardSession {
     isValid = true;
   }
 
-  /** `value` is null if it could not be written or read. */
+  /**
+   * Adds an attribute, or records it as left out.
+   *
+   * @param value null if the value could not be written or read
+   */
   void put(String name, String label, Object value) {
     labels.put(name, label);
     if (value == null || exclude(name, value)) leaveOut(name);
     else attributes.put(name, value);
   }
 
-  /** No listener hears of it. */
+  /** Removes an attribute without notifying listeners, and records it as left out. */
   public void leaveOut(String name) {
     Object value = attributes.remove(name);
     leftOut.add(

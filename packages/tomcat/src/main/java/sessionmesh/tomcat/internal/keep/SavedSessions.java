@@ -22,26 +22,31 @@ import org.apache.catalina.Manager;
 import org.apache.catalina.util.CustomObjectInputStream;
 
 /**
- * Reads the sessions of Tomcat's last stop: from its {@link SessionValuesFile}, or else from
- * Tomcat's.
+ * Reads the sessions that Tomcat saved at its last stop: from the {@link SessionValuesFile} if that
+ * has the values, and otherwise from Tomcat's own file, SESSIONS.ser.
  */
 public final class SavedSessions implements Closeable {
-  /** Saving a value takes several copies of it, and Tomcat must still start. */
+  /**
+   * Larger values are left out. Saving a value to the mesh copies it several times, and must not
+   * exhaust the heap while Tomcat starts.
+   */
   private static final long VALUE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
-  /** Whether the second file is there, so that every value that is left out has a name. */
+  /**
+   * Whether a matching {@link SessionValuesFile} exists, which names every value that is left out.
+   */
   public final boolean isPacked;
 
   private final Path plain;
   private final Manager manager;
   private final ClassLoader loader;
 
-  /** By id, the labels of what Tomcat's file lacks. */
+  /** The labels of the values that Tomcat's own file lacks, by session id. */
   private final Map<String, List<String>> losses = new HashMap<>();
 
   private DataInputStream in;
 
-  /** Null if the values come from the second file. */
+  /** Reads Tomcat's own file. Null if the values come from the {@link SessionValuesFile}. */
   private ObjectInputStream objects;
 
   public SavedSessions(Path plain, Manager manager, ClassLoader loader) throws IOException {
@@ -49,7 +54,7 @@ public final class SavedSessions implements Closeable {
     this.manager = manager;
     this.loader = loader;
     isPacked = hasPacked(plain);
-    // One of an earlier stop could bring back a session that has ended since.
+    // Delete a values file from an earlier stop, which could bring back a session that has ended.
     if (!isPacked) deletePacked(plain);
     in = open(isPacked ? SessionValuesFile.beside(plain) : plain);
   }
@@ -74,7 +79,7 @@ public final class SavedSessions implements Closeable {
     }
   }
 
-  /** Call it once, and then {@link #next} so many times. */
+  /** Returns the number of sessions. Call it once, and then call {@link #next} for each session. */
   public int readCount() throws IOException, ClassNotFoundException {
     if (isPacked) {
       in.readFully(new byte[Integer.BYTES + SessionValuesFile.STAMP_BYTES]);

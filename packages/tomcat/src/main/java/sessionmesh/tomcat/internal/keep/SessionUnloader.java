@@ -12,9 +12,11 @@ import org.apache.catalina.session.StandardSession;
 import org.apache.juli.logging.LogFactory;
 
 /**
- * Saves the sessions of a stopping StandardManager, in place of its own `unload`, which would end
- * them before the {@link SessionValuesFile} is written. Values are written again only if Tomcat's
- * file is spoiled: a stop has a deadline, and a second `writeObject` may write something else.
+ * Saves the sessions of a stopping StandardManager. It replaces the Manager's {@code unload}, which
+ * would expire them before the {@link SessionValuesFile} is written.
+ *
+ * <p>Values are serialized a second time only if Tomcat's own file is unreadable, because a stop
+ * has a time limit, and a second {@code writeObject} may write something else.
  */
 final class SessionUnloader {
   private final StandardManager manager;
@@ -39,12 +41,13 @@ final class SessionUnloader {
     boolean hasPlain = attempt(this::writePlain);
     isSpoiled |= !hasPlain;
     boolean hasPacked = attempt(this::writePacked);
-    // Tomcat ends the sessions that are left, and tells the listeners.
+    // If neither file was written, leave the sessions to Tomcat, which expires them and notifies
+    // the listeners. Otherwise expire them silently.
     if (!hasPlain && !hasPacked) return;
     for (StandardSession each : live.sessions) attempt(() -> each.expire(false));
   }
 
-  /** As StandardManager writes it. */
+  /** Writes SESSIONS.ser in the format of StandardManager. */
   private void writePlain() throws IOException {
     try (OutputStream file = new FileOutputStream(plain.toFile());
         FailureDetectingOutput out = new FailureDetectingOutput(new BufferedOutputStream(file))) {
@@ -55,7 +58,7 @@ final class SessionUnloader {
   }
 
   private void writePacked() throws IOException {
-    // A bad value may have ended the first file early.
+    // Passivate the remaining sessions, in case a failure ended the writing of Tomcat's file early.
     while (hasActive()) passivateNext();
     passive.removeIf(PassivatedSession::hasEnded);
     new SessionValuesFile(plain, manager, live).write(passive, isSpoiled);
@@ -78,7 +81,8 @@ final class SessionUnloader {
       step.run();
       return true;
     } catch (Throwable error) {
-      // No text of ours: an older jar in Tomcat's lib would lack it. The command explains.
+      // Log only the error. An older jar in Tomcat's lib would lack a new Problem constant, and the
+      // command explains the failure.
       LogFactory.getLog("sessionmesh.tomcat.internal.keep.Unloading").warn(manager, error);
       return false;
     }

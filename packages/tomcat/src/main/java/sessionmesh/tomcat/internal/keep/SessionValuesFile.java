@@ -20,15 +20,16 @@ import java.util.zip.CRC32;
 import org.apache.catalina.Manager;
 
 /**
- * Tomcat saves all sessions in one stream, so one bad value spoils the rest. This second file then
- * has a stream for each value. Otherwise it only names the values that Tomcat has left out. {@link
- * SavedSessions} reads it.
+ * Writes a second file next to Tomcat's SESSIONS.ser, which {@link SavedSessions} reads. Tomcat
+ * saves all sessions in one stream, so one bad value can make the rest unreadable. In that case,
+ * this file has all sessions, with a separate stream for each value. Otherwise it only names the
+ * values that Tomcat has left out.
  *
  * <pre>
  *   file     FORMAT stamp HAS_VALUES (COUNT session... | (ID LABEL)... "")
  *   stamp    the time, length and checksum of the SESSIONS.ser of the same stop
  *   session  ID CREATED_MS USED_MS IDLE_SECONDS AUTH_TYPE HAS_PRINCIPAL [value] COUNT (NAME value)...
- *   value    LABEL (LENGTH bytes)... WHOLE|FAILED
+ *   value    LABEL (LENGTH bytes)... COMPLETE|FAILED
  * </pre>
  */
 final class SessionValuesFile {
@@ -70,7 +71,12 @@ final class SessionValuesFile {
         .array();
   }
 
-  /** Call it when SESSIONS.ser is written. No reader accepts the file before it is whole. */
+  /**
+   * Writes the file. Call it after SESSIONS.ser is written. The header is written last, so that a
+   * reader rejects an incomplete file.
+   *
+   * @param hasValues whether to write the sessions, or only the labels of the values left out
+   */
   void write(List<PassivatedSession> sessions, boolean hasValues) throws IOException {
     Files.deleteIfExists(path);
     ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES);
@@ -166,13 +172,15 @@ final class SessionValuesFile {
     }
   }
 
-  /** `writeUTF` refuses a long text. */
+  /** Writes a string of any length. {@code writeUTF} is limited to 64 KB. */
   private static void writeText(DataOutputStream out, String text) throws IOException {
     out.writeInt(text.length());
     out.writeChars(text);
   }
 
-  /** Passes a value on in parts, so that a large one needs no heap. */
+  /**
+   * Writes a value in length-prefixed chunks, so that a large value is not buffered in the heap.
+   */
   private static final class Chunks extends OutputStream {
     private final OutputStream out;
     private IOException ofDisk;
@@ -191,7 +199,8 @@ final class SessionValuesFile {
       try {
         for (int at = 0; at < length; at += CHUNK_BYTES_MAX) {
           int size = Math.min(CHUNK_BYTES_MAX, length - at);
-          // One call, so that a stack overflow cannot part the length from its bytes.
+          // Write the length and the bytes in one call, so that a StackOverflowError cannot
+          // separate them.
           out.write(
               ByteBuffer.allocate(Integer.BYTES + size)
                   .putInt(size)

@@ -24,20 +24,28 @@ import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
 import sessionmesh.tomcat.internal.value.LostFields;
 
-/** Tries to write the values of one plain Manager's sessions, while users are served. */
+/**
+ * Finds the session values that could not be replicated, by trying to serialize the sessions of one
+ * of Tomcat's own Managers while it serves users. Only the calling thread uses the mutable fields.
+ */
 public final class Survey {
   private static final int SECONDS_MAX = 10;
   private static final int VALUE_SECONDS_MAX = 2;
   private static final int SESSIONS_MAX = 100_000;
   private static final int STUCK_MAX = 3;
 
-  /** For each reason, so that doubts cannot crowd out a fault. */
+  /**
+   * The limit on findings for each reason, so that inconclusive ones cannot crowd out real faults.
+   */
   private static final int FINDINGS_MAX = 50;
 
-  /** The bytes of each session that was tried to its end, in ascending order. */
+  /** The serialized size in bytes of each fully surveyed session, in ascending order. */
   public final List<Long> sizes = new ArrayList<>();
 
-  /** The number of sessions by reason, attribute, its class, the class at fault, and its field. */
+  /**
+   * The number of sessions with each finding. A key lists the reason, the attribute's name, its
+   * class, the class at fault, and the field at fault.
+   */
   public final Map<List<String>, Integer> findings = new LinkedHashMap<>();
 
   /** Whether findings were left out. */
@@ -48,7 +56,7 @@ public final class Survey {
   private final BooleanSupplier isCancelled;
   private final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
 
-  /** The name and class of each value whose thread has not returned in time. */
+  /** The attribute name and the class of each value whose serialization has timed out. */
   private final List<String> stuck = new ArrayList<>();
 
   public Survey(Manager manager, ClassLoader loader, BooleanSupplier isCancelled) {
@@ -57,7 +65,10 @@ public final class Survey {
     workers = Executors.newCachedThreadPool(work -> worker(work, loader));
   }
 
-  /** With this property, Java calls every toString, which takes nested locks. */
+  /**
+   * Whether a survey is safe in this JVM. With {@code extendedDebugInfo}, serialization calls each
+   * object's {@code toString}, which can take nested locks and so block requests.
+   */
   public static boolean isSafe() {
     return !Boolean.getBoolean("sun.io.serialization.extendedDebugInfo");
   }
@@ -75,7 +86,8 @@ public final class Survey {
         found.forEach(this::count);
       }
     } finally {
-      // No interrupt: it would close a channel that the application's writeObject uses.
+      // Not shutdownNow: an interrupt would close a channel that the application's writeObject
+      // uses.
       workers.shutdown();
     }
     Collections.sort(sizes);
@@ -103,7 +115,7 @@ public final class Survey {
       if (Activation.listens(value) && value instanceof Serializable)
         found.add(finding(Reason.ACTIVATION, name, value, value.getClass().getName(), ""));
       SerializationProbe trial = attempt(name, value);
-      // A request may have been in the middle of a change.
+      // Try once more, because a request may have been changing the value.
       if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
         trial = attempt(name, value);
       if (trial == null) {
@@ -118,7 +130,7 @@ public final class Survey {
         largestBytes = Math.max(largestBytes, trial.bytes);
       } else {
         found.add(finding(trial.reason, name, value, trial.culprit, trial.field));
-        // After a failure, the stream has the exception too.
+        // Do not count the bytes of a failed write, because they include the serialized exception.
         if (trial.reason != Reason.UNSERIALIZABLE && trial.reason != Reason.THROWS)
           bytes += trial.bytes;
       }
@@ -129,7 +141,9 @@ public final class Survey {
     found.add(finding(Reason.LARGE, largest, value, value.getClass().getName(), ""));
   }
 
-  /** Null if it has not come to an end. */
+  /**
+   * Tries to serialize a value. Returns null if that times out, or has repeatedly done so before.
+   */
   private SerializationProbe attempt(String name, Object value) {
     SerializationProbe trial = new SerializationProbe(value);
     if (AttributeCodec.isImmutable(value)) {
@@ -137,7 +151,8 @@ public final class Survey {
       return trial;
     }
     String kind = name + " " + value.getClass().getName();
-    // An attribute that always hangs must leave a thread for the others.
+    // Skip an attribute that keeps hanging, so that it alone cannot reach TIMEOUTS_MAX and end the
+    // survey.
     if (Collections.frequency(stuck, kind) >= STUCK_MAX - 1) return null;
     try {
       return workers.submit(trial::run, trial).get(VALUE_SECONDS_MAX, TimeUnit.SECONDS);

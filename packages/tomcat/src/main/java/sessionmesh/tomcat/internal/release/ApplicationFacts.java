@@ -15,7 +15,10 @@ import org.apache.catalina.util.ServerInfo;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import sessionmesh.tomcat.internal.container.Application;
 
-/** What only the running Tomcat knows of an application, as the names and values of MESH.FACTS. */
+/**
+ * Collects an application's directories, connectors and start time for the sidecar, as alternating
+ * names and values for the command MESH.FACTS.
+ */
 final class ApplicationFacts {
   private ApplicationFacts() {}
 
@@ -45,7 +48,13 @@ final class ApplicationFacts {
     return facts;
   }
 
-  /** The folder into which Jasper compiles JSPs, or tag files. Null if it is not known. */
+  /**
+   * Returns the directory into which Jasper compiles JSPs or tag files, or null if it is unknown.
+   *
+   * @param parameter the init parameter that names the generated package, from Tomcat 10 on
+   * @param constant the end of the system property that names it in Tomcat 9
+   * @param defaultSuffix what follows {@code org.apache.jsp} in the default package
+   */
   private static File compiledIn(Context context, String parameter, String constant, String usual) {
     Wrapper jasper = (Wrapper) context.findChild("jsp");
     if (jasper == null || !(context instanceof StandardContext)) return null;
@@ -56,12 +65,13 @@ final class ApplicationFacts {
             ? System.getProperty("org.apache.jasper.Constants." + constant)
             : jasper.findInitParameter(parameter);
     if (name == null) name = "org.apache.jsp" + usual;
-    // A deploy empties the folder, so it must lie below the work directory.
+    // Accept only a valid package name. A deploy empties this directory, so it must be inside the
+    // work directory.
     if (work == null || !name.matches("[\\p{L}_$][\\p{L}\\d_$.]*")) return null;
     return new File(work, name.replace('.', '/')).getAbsoluteFile();
   }
 
-  /** Null unless it is bound, and speaks HTTP. */
+  /** Returns the Connector's local URL, or null if it is not bound or does not speak HTTP. */
   private static String urlOf(Connector connector) {
     if (!(connector.getProtocolHandler() instanceof AbstractHttp11Protocol)) return null;
     AbstractHttp11Protocol<?> http = (AbstractHttp11Protocol<?>) connector.getProtocolHandler();

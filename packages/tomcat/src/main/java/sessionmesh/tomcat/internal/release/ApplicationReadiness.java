@@ -17,31 +17,44 @@ import org.apache.catalina.Host;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.startup.HostConfig;
 
-/** Answers the part of a health check that names applications, as in `?app=/shop`. */
+/**
+ * Answers the part of a health check that names applications, as in {@code ?app=/shop}, and tells
+ * other classes what a running {@code tomcat deploy} has requested.
+ */
 public final class ApplicationReadiness {
   private static final String PARAMETER = "app=";
 
-  /** A state and the mark of a start, by which `tomcat deploy` tells one release from the next. */
+  /**
+   * The response header with an application's state and the id of its last start. {@code tomcat
+   * deploy} uses that id to tell the new release from the old one.
+   */
   private static final String HEADER = "Session-Mesh-Application";
 
-  /** In a request, the stamp of the WAR that `tomcat deploy` expects. In the answer, findings. */
+  /**
+   * The header of a probe from {@code tomcat deploy}. In the request, it has the size and date of
+   * the expected WAR. In the response, it has the words from {@link #findings}.
+   */
   private static final String PROBE = "Session-Mesh-Probe";
 
   private ApplicationReadiness() {}
 
-  /** Whether `tomcat deploy` asks, and not a balancer. A probe changes nothing. */
+  /**
+   * Whether the request is a probe from {@code tomcat deploy}, which does not count as a health
+   * check.
+   */
   public static boolean isProbe(Request request) {
     return request.getHeader(PROBE) != null;
   }
 
-  /** Whether `tomcat deploy` is replacing an application of this Engine that has users. */
+  /** Whether {@code tomcat deploy} is replacing an existing application of this Engine. */
   public static boolean hasDeploy(Container engine) {
     return Arrays.stream(engine.findChildren())
         .anyMatch(host -> "false".equals(ordersOf(host).get("isNew")));
   }
 
   /**
-   * Whether `tomcat deploy` is replacing this path, and has found no other Tomcat for its users.
+   * Whether health checks must keep passing while {@code tomcat deploy} replaces the application at
+   * this path, because no other Tomcat can take its users.
    */
   public static boolean staysReady(Container host, String path) {
     Properties orders = ordersOf(host);
@@ -56,7 +69,10 @@ public final class ApplicationReadiness {
     return name.replaceFirst("##.*", "");
   }
 
-  /** Whether users of this Engine should keep away from a release that has not yet been passed. */
+  /**
+   * Whether {@code tomcat deploy} is still testing a new release of an existing application of this
+   * Engine. Health checks fail meanwhile, to keep users away from the release.
+   */
   public static boolean hasUnproven(Container engine) {
     for (Container host : engine.findChildren()) {
       Properties orders = ordersOf(host);
@@ -67,7 +83,10 @@ public final class ApplicationReadiness {
     return false;
   }
 
-  /** Whether Tomcat could delete this version while `tomcat deploy` still tests a later one. */
+  /**
+   * Whether this version must be protected from {@code undeployOldVersions}, because {@code tomcat
+   * deploy} is still testing another version of the application.
+   */
   public static boolean mustOutlastDeploy(Context context) {
     Container host = context == null ? null : context.getParent();
     if (!(host instanceof Host) || !((Host) host).getUndeployOldVersions()) return false;
@@ -75,6 +94,10 @@ public final class ApplicationReadiness {
     return tested.startsWith(context.getPath() + "##") && !tested.equals(context.getName());
   }
 
+  /**
+   * Whether the application has restarted during a {@code tomcat deploy} that is still running.
+   * Always false if no other Tomcat can take the users.
+   */
   private static boolean isUnproven(Context context) {
     Properties orders = ordersOf(context.getParent());
     return !isLast(orders)
@@ -87,8 +110,10 @@ public final class ApplicationReadiness {
   }
 
   /**
-   * Null if all applications that the request names are served, or it names none. `isHeld` tells
-   * whether the requests for a Host's path wait for a successor.
+   * Returns why an application that the request names is not served, or null if all are served or
+   * the request names none.
+   *
+   * @param isHeld tests whether the requests for a Host and a path are waiting for a redeploy
    */
   public static String whyNotServed(Request request, BiPredicate<Container, String> isHeld) {
     for (String each : askedIn(request)) {
@@ -105,9 +130,9 @@ public final class ApplicationReadiness {
         .collect(Collectors.toList());
   }
 
-  /** Each is [HOST]/PATH[##VERSION]. */
+  /** Returns the values of the {@code app} parameters. Each has the form [HOST]/PATH[##VERSION]. */
   private static List<String> askedIn(Request request) {
-    // Not getParameter, which would wait for the body of a POST.
+    // Parse the query string, because getParameter would wait for the body of a POST.
     String query = request.getQueryString();
     return Arrays.stream((query == null ? "" : query).split("&"))
         .filter(each -> each.startsWith(PARAMETER))
@@ -164,7 +189,10 @@ public final class ApplicationReadiness {
     return words.toString();
   }
 
-  /** Of several versions, the newest that serves, which gets the new visitors. */
+  /**
+   * Returns the newest version of an application, preferring running ones, or null if there is
+   * none. Tomcat sends new users to that version.
+   */
   static Context newest(Container host, String name) {
     if (host == null) return null;
     return Arrays.stream(host.findChildren())

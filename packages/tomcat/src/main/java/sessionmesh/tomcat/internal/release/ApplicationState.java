@@ -1,6 +1,9 @@
 package sessionmesh.tomcat.internal.release;
 
-/** Where an application stands. Anybody can ask for that, so the phrases reveal nothing else. */
+/**
+ * The state of an application. The readiness route shows the phrases to any client, so they contain
+ * no details.
+ */
 enum ApplicationState {
   MISSING("is missing"),
   STARTING("is starting"),

@@ -15,22 +15,26 @@ import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * What a running `tomcat deploy` asks of Tomcat. It is a file in the appBase, so no visitor can ask
- * the same, and it outlasts a restart. Both sides append lines, and the last value of a name holds.
+ * The file through which a running {@code tomcat deploy} gives instructions to Tomcat. It is in the
+ * appBase, so that HTTP clients cannot give such instructions, and so that they survive a restart.
+ * The command and Tomcat both append lines, and the last value of a name applies.
  *
  * <pre>
- *   context=/shop            the application
- *   before=MARK              each other start is not ready
- *   isNew=true               it has no users yet, so the rest of Tomcat stays ready
- *   isLast=true              no other Tomcat takes its users, so its replacement fails no check
- *   stop=wait|reached|go     its stop waits while the command saves its files
- *   start=wait|reached|go    its start waits while the command puts them back
+ *   context=/shop            the application that is being deployed
+ *   before=START_ID          the start before the deploy; any later one fails health checks
+ *   isNew=true               the application is new, so the rest of Tomcat stays ready
+ *   isLast=true              no other Tomcat can take the users, so health checks keep passing
+ *   stop=wait|reached|go     the stop pauses while the command backs up the application's files
+ *   start=wait|reached|go    the start pauses while the command restores those files
  * </pre>
  */
 final class DeployFile {
   private static final Log LOG = LogFactory.getLog(DeployFile.class);
 
-  /** The command writes every second. After this long, it has died. */
+  /**
+   * The command writes to the file every second. After this long without a write, it counts as
+   * dead.
+   */
   private static final long SILENCE_MS = 5_000;
 
   private static final long LOOK_MS = 20;
@@ -42,7 +46,7 @@ final class DeployFile {
     file = new File(appBase, ".session-mesh-deploy");
   }
 
-  /** Empty unless a command is running. */
+  /** Returns the command's instructions, which are empty unless the command is running. */
   Properties orders() {
     boolean isLive = Math.abs(System.currentTimeMillis() - file.lastModified()) < SILENCE_MS;
     return isLive ? read() : new Properties();
@@ -64,8 +68,9 @@ final class DeployFile {
   }
 
   /**
-   * If the command has died after replacing the WAR, Tomcat is about to delete `directory`, and
-   * would empty each folder that is linked into it. The command's copy has those links.
+   * Removes the symbolic links in {@code directory} if the command has died after replacing the
+   * WAR. Tomcat is about to delete that directory, and would also empty the links' targets. The
+   * command's backup still has the links.
    */
   void detachLinksIfAbandoned(String mark, File directory) {
     Properties orders = read();

@@ -13,21 +13,23 @@ import org.apache.catalina.Context;
 import org.apache.catalina.Host;
 import org.apache.catalina.core.StandardContext;
 
-/** The files that one start of an application has loaded. */
+/** Describes the directory and the WAR that an application was started from. Immutable. */
 final class LoadedFiles {
-  /** Tomcat gives this file the date of the WAR that it has unpacked. */
+  /** Tomcat sets this file's modification time to that of the WAR that it has unpacked. */
   private static final String TRACKER = "META-INF/war-tracker";
 
-  /** The directory or the archive that it runs from. */
+  /** The directory or the archive that the application runs from. */
   final File base;
 
-  /** The WAR that belongs to it, or null. A directory may hold another release than its WAR. */
+  /**
+   * The application's WAR, or null. An unpacked directory may hold another release than this WAR.
+   */
   final File war;
 
-  /** The size and the date of that WAR if it is what was loaded, and otherwise empty. */
+  /** The WAR's size and modification time, or empty if the application was not loaded from it. */
   final String stamp;
 
-  /** Empty if nothing names the release. */
+  /** The name of the release, from {@link ReleaseName}, or empty if it has none. */
   final String name;
 
   LoadedFiles(File base, File war) {
@@ -44,7 +46,8 @@ final class LoadedFiles {
     StandardContext standard = (StandardContext) context;
     String original = standard.getOriginalDocBase();
     File base = fileOf(context, context.getDocBase());
-    // With this option, the docBase is a temporary copy.
+    // With antiResourceLocking, the docBase is a temporary copy, so use the original in the
+    // appBase.
     if (standard.getAntiResourceLocking()) base = fileOf(context, context.getBaseName());
     File source = original == null ? base : fileOf(context, original);
     File war =

@@ -14,21 +14,24 @@ import java.util.jar.Manifest;
 import java.util.zip.CRC32;
 import org.apache.catalina.Context;
 
-/** Names a release from its files, so that one that fails to start has a name too. */
+/** Derives a release's name from its files, so that a release that fails to start has one too. */
 final class ReleaseName {
   private ReleaseName() {}
 
-  /** Empty if nothing names it. */
+  /** Returns the context's version, or else a name from its files, or else an empty string. */
   static String of(Context context, LoadedFiles origin) {
     if (!context.getWebappVersion().isEmpty() || origin == null) return context.getWebappVersion();
     String name = origin.name;
-    // An embedded Tomcat that `java -jar` has started has its application in that jar.
+    // An embedded Tomcat that was started with java -jar has its application in that jar.
     File program = new File(System.getProperty("java.class.path", ""));
     boolean isEmbedded = program.isFile() && !"bootstrap.jar".equals(program.getName());
     return name.isEmpty() && isEmbedded ? of(program) : name;
   }
 
-  /** `base` is an archive or a directory. */
+  /**
+   * Returns the version of an archive or a directory. Without a version, it returns a checksum for
+   * an archive, and an empty string for a directory.
+   */
   static String of(File base) {
     try {
       if (base.isFile()) return ofArchive(base);
@@ -54,7 +57,10 @@ final class ReleaseName {
         .trim();
   }
 
-  /** With overlays there are several, and none is known to be the application's own. */
+  /**
+   * Returns the version in the archive's pom.properties. It returns an empty string if there are
+   * several, as with WAR overlays, because the application's own cannot be identified.
+   */
   private static String mavenVersionIn(JarFile archive) throws IOException {
     JarEntry[] poms =
         archive.stream()
@@ -68,7 +74,7 @@ final class ReleaseName {
     }
   }
 
-  /** The archive's index has a checksum of each file, so no file is read. */
+  /** Combines the checksums in the archive's index, so that no entry has to be read. */
   private static String checksumOf(JarFile archive) {
     CRC32 sum = new CRC32();
     archive.stream()

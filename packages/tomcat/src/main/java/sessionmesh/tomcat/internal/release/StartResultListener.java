@@ -9,21 +9,25 @@ import org.apache.catalina.LifecycleEvent;
 import org.apache.catalina.LifecycleListener;
 
 /**
- * Remembers how an application's last start went. Tomcat does not: it stops an application whose
- * listener has thrown, which then looks like one that an administrator has stopped.
+ * Records whether an application's last start succeeded. Tomcat does not: an application whose
+ * listener has thrown ends up STOPPED, like one that an administrator has stopped.
+ *
+ * <p>Only lifecycle events write the fields, which are volatile for the threads that read them.
  */
 public final class StartResultListener implements LifecycleListener {
+  /** A random number that identifies the last start. */
   private volatile int mark = ThreadLocalRandom.current().nextInt();
+
   private volatile boolean hasSucceeded;
   private volatile long beganAtNanos = System.nanoTime();
 
   /** How long the last successful start took. */
   volatile long tookMs;
 
-  /** Null until Tomcat has unpacked the WAR. */
+  /** The files of the last start, or null until Tomcat has unpacked the WAR. */
   volatile LoadedFiles origin;
 
-  /** A state, and the start that led to it. */
+  /** An application's state, and the id of the start that led to it. */
   static final class Status {
     final ApplicationState state;
     final String mark;
@@ -36,16 +40,20 @@ public final class StartResultListener implements LifecycleListener {
 
   private StartResultListener() {}
 
-  /** Call it before the start: an application's listeners run before its Manager starts. */
+  /**
+   * Adds this listener to the application, unless it has one. Call it before the application
+   * starts, because a start can fail before it reaches the Manager.
+   */
   public static void watch(Context context) {
     if (of(context) == null) context.addLifecycleListener(new StartResultListener());
   }
 
-  /** `context` may be null. */
+  /** Returns the application's status, which is MISSING if {@code context} is null. */
   static Status statusOf(Context context) {
     if (context == null) return new Status(ApplicationState.MISSING, 0);
     StartResultListener last = of(context);
-    // The mark is read first, so that a new one never comes with the state of the start before.
+    // Read the id before the state, so that a new id is never paired with the previous start's
+    // state.
     int mark = last == null ? System.identityHashCode(context) : last.mark;
     return new Status(stateOf(context, last == null || last.hasSucceeded), mark);
   }
@@ -100,7 +108,10 @@ public final class StartResultListener implements LifecycleListener {
     }
   }
 
-  /** The application's requests and listeners have ended, and Tomcat has deleted nothing yet. */
+  /**
+   * Lets {@code tomcat deploy} back up the application's directory. At this point of a stop,
+   * requests and listeners have ended, and Tomcat has deleted nothing yet.
+   */
   private void onLastWrite(Context context) {
     if (origin == null || !origin.base.isDirectory()) return;
     DeployFile deploy = deployFileOf(context);
@@ -112,7 +123,7 @@ public final class StartResultListener implements LifecycleListener {
     return new DeployFile(((Host) context.getParent()).getAppBaseFile());
   }
 
-  /** Null if it is not known. */
+  /** Returns the files of the application's last start, or null if they are not known. */
   static LoadedFiles originOf(Context context) {
     StartResultListener last = of(context);
     return last == null ? null : last.origin;
