@@ -14,7 +14,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class Development {
   /** {@code @SpringBootTest} and each test slice set a property named after their bootstrapper. */
-  private static final Pattern TEST =
+  private static final Pattern TEST_BOOTSTRAPPER =
       Pattern.compile("org\\.springframework\\.boot\\.[\\w.]+TestContextBootstrapper");
 
   /**
@@ -24,7 +24,7 @@ final class Development {
   private static final String RESTART_LOADER =
       "org.springframework.boot.devtools.restart.classloader.RestartClassLoader";
 
-  private static final Pattern GOAL =
+  private static final Pattern MAVEN_RUN_GOAL =
       Pattern.compile("(\\S+:)?spring-boot(-maven-plugin)?(:\\S+)?:(test-)?run(@\\S+)?");
 
   private Development() {}
@@ -38,7 +38,7 @@ final class Development {
     if (loader != null && RESTART_LOADER.equals(loader.getClass().getName())) {
       return Optional.of("DevTools");
     }
-    return mavenArguments().filter(GOAL.asMatchPredicate()).findFirst();
+    return mavenArguments().filter(MAVEN_RUN_GOAL.asMatchPredicate()).findFirst();
   }
 
   static boolean isTest(ApplicationContext application) {
@@ -46,7 +46,7 @@ final class Development {
         && environment.getPropertySources().stream()
             .filter(MapPropertySource.class::isInstance)
             .flatMap(each -> Arrays.stream(((MapPropertySource) each).getPropertyNames()))
-            .anyMatch(TEST.asMatchPredicate());
+            .anyMatch(TEST_BOOTSTRAPPER.asMatchPredicate());
   }
 
   /**
@@ -55,9 +55,9 @@ final class Development {
    */
   private static Stream<String> mavenArguments() {
     String exported = System.getenv().getOrDefault("MAVEN_CMD_LINE_ARGS", "");
-    Optional<String[]> ofParent =
+    Optional<String[]> parentArguments =
         ProcessHandle.current().parent().flatMap(parent -> parent.info().arguments());
     return Stream.concat(
-        Arrays.stream(exported.split("\\s+")), ofParent.stream().flatMap(Arrays::stream));
+        Arrays.stream(exported.split("\\s+")), parentArguments.stream().flatMap(Arrays::stream));
   }
 }

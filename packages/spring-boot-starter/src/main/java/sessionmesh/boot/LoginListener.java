@@ -20,9 +20,9 @@ final class LoginListener implements ApplicationListener<InteractiveAuthenticati
     SessionLogin login = tomcat.manager() == null ? null : SessionLogin.ofRequest(tomcat.manager());
     Authentication user = event.getAuthentication();
     // Ignore a login that is not stored in the session, as with a stateless filter chain.
-    if (login == null || !login.holds(user)) return;
+    if (login == null || !login.holdsAuthentication(user)) return;
     String name = SessionLogin.nameOf(user.getPrincipal());
-    login.begin(name == null ? user.getName() : name, user.getPrincipal(), false);
+    login.recordLogin(name == null ? user.getName() : name, user.getPrincipal(), false);
   }
 
   /** Returns false, because the request's session can only be found on the request's thread. */

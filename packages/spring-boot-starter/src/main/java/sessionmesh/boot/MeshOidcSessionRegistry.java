@@ -17,7 +17,7 @@ final class MeshOidcSessionRegistry implements OidcSessionRegistry {
   private final EmbeddedTomcat tomcat;
 
   /** Spring's default registry, which is used if the sessions are not in the mesh. */
-  private final OidcSessionRegistry local = new InMemoryOidcSessionRegistry();
+  private final OidcSessionRegistry inMemoryRegistry = new InMemoryOidcSessionRegistry();
 
   MeshOidcSessionRegistry(EmbeddedTomcat tomcat) {
     this.tomcat = tomcat;
@@ -26,7 +26,7 @@ final class MeshOidcSessionRegistry implements OidcSessionRegistry {
   @Override
   public void saveSessionInformation(OidcSessionInformation information) {
     if (tomcat.manager() == null) {
-      local.saveSessionInformation(information);
+      inMemoryRegistry.saveSessionInformation(information);
       return;
     }
     SessionLogin login = SessionLogin.find(tomcat.manager(), information.getSessionId());
@@ -37,13 +37,13 @@ final class MeshOidcSessionRegistry implements OidcSessionRegistry {
 
   @Override
   public OidcSessionInformation removeSessionInformation(String id) {
-    return local.removeSessionInformation(id);
+    return inMemoryRegistry.removeSessionInformation(id);
   }
 
   @Override
   public Iterable<OidcSessionInformation> removeSessionInformation(OidcLogoutToken token) {
     MeshManager manager = tomcat.manager();
-    if (manager == null) return local.removeSessionInformation(token);
+    if (manager == null) return inMemoryRegistry.removeSessionInformation(token);
     String claim = token.getSessionId() == null ? "sub" : "sid";
     for (String client : token.getAudience()) {
       manager.userIndex().logOutAlias(Identity.aliasOf(token.getClaims(), client, claim));

@@ -26,7 +26,7 @@ import sessionmesh.tomcat.MeshManager;
  */
 final class MeshSessionRegistry extends SessionRegistryImpl {
   private final EmbeddedTomcat tomcat;
-  private final SingletonSupplier<Boolean> isEnforced;
+  private final SingletonSupplier<Boolean> isUsedByFilter;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
@@ -35,16 +35,16 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
    * @param isUsedByFilter tests whether a ConcurrentSessionFilter uses a registry. That filter logs
    *     out sessions that are marked as expired, and refreshes the others on each request
    */
-  MeshSessionRegistry(EmbeddedTomcat tomcat, Predicate<SessionRegistry> isEnforced) {
+  MeshSessionRegistry(EmbeddedTomcat tomcat, Predicate<SessionRegistry> isUsedByFilter) {
     this.tomcat = tomcat;
-    this.isEnforced = SingletonSupplier.of(() -> isEnforced.test(this));
+    this.isUsedByFilter = SingletonSupplier.of(() -> isUsedByFilter.test(this));
   }
 
   @Override
   public void registerNewSession(String id, Object principal) {
     if (isIndexed(principal)) {
       SessionLogin login = SessionLogin.find(tomcat.manager(), id);
-      if (login != null) login.begin(SessionLogin.nameOf(principal), principal, true);
+      if (login != null) login.recordLogin(SessionLogin.nameOf(principal), principal, true);
       return;
     }
     if (tomcat.manager() != null && !hasWarned.getAndSet(true)) {
@@ -55,7 +55,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public List<SessionInformation> getAllSessions(Object principal, boolean includesExpired) {
-    tomcat.checkReach();
+    tomcat.checkIsWebApplication();
     if (!isIndexed(principal)) return super.getAllSessions(principal, includesExpired);
     List<SessionInformation> found = new ArrayList<>();
     String name = SessionLogin.nameOf(principal);
@@ -66,12 +66,13 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     Set<SessionLogin> logins = new LinkedHashSet<>();
     for (String id : ids) logins.add(SessionLogin.find(tomcat.manager(), id));
     // Add the current request's login, which is not saved yet when a success handler calls this.
-    SessionLogin own = SessionLogin.ofRequest(tomcat.manager());
-    if (own != null && own.isLimited() && own.countsFor(name)) logins.add(own);
+    SessionLogin requestLogin = SessionLogin.ofRequest(tomcat.manager());
+    if (requestLogin != null && requestLogin.isLimited() && requestLogin.countsTowardsLimitOf(name))
+      logins.add(requestLogin);
     for (SessionLogin login : logins) {
       if (login == null || !login.belongsTo(name)) continue;
-      if (!login.countsFor(name) && isCounting()) continue;
-      SessionInformation each = new Shared(login, name);
+      if (!login.countsTowardsLimitOf(name) && isCalledByConcurrencyControl()) continue;
+      SessionInformation each = new MeshSessionInformation(login, name);
       if (includesExpired || !each.isExpired()) found.add(each);
     }
     return found;
@@ -82,17 +83,18 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
    * logins that are subject to the limit, while an application that logs a user out needs all. Both
    * call {@code getAllSessions} with the same arguments, so only the stack tells them apart.
    */
-  private static boolean isCounting() {
-    Class<?> counter = ConcurrentSessionControlAuthenticationStrategy.class;
+  private static boolean isCalledByConcurrencyControl() {
+    Class<?> strategyClass = ConcurrentSessionControlAuthenticationStrategy.class;
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
         .walk(
-            frames -> frames.anyMatch(each -> counter.isAssignableFrom(each.getDeclaringClass())));
+            frames ->
+                frames.anyMatch(each -> strategyClass.isAssignableFrom(each.getDeclaringClass())));
   }
 
   /** Reads every session, because the index of users has only hashes of their names. */
   @Override
   public List<Object> getAllPrincipals() {
-    tomcat.checkReach();
+    tomcat.checkIsWebApplication();
     List<Object> all = new ArrayList<>(super.getAllPrincipals());
     MeshManager manager = tomcat.manager();
     if (manager == null) return all;
@@ -101,8 +103,8 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
       SessionLogin login = SessionLogin.find(manager, listed.getIdInternal());
       if (login != null) addPrincipals(login, byName);
     }
-    SessionLogin own = SessionLogin.ofRequest(manager);
-    if (own != null && own.isLimited()) addPrincipals(own, byName);
+    SessionLogin requestLogin = SessionLogin.ofRequest(manager);
+    if (requestLogin != null && requestLogin.isLimited()) addPrincipals(requestLogin, byName);
     all.addAll(byName.values());
     return all;
   }
@@ -115,15 +117,15 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
   @Override
   public SessionInformation getSessionInformation(String id) {
-    tomcat.checkReach();
+    tomcat.checkIsWebApplication();
     SessionInformation local = super.getSessionInformation(id);
     if (local != null || tomcat.manager() == null) return local;
     SessionLogin login = SessionLogin.find(tomcat.manager(), id);
     if (login == null) return null;
     // Return null for the request's own session until its login is recorded. Code that logs a user
     // in often registers the session only if this method returns null.
-    boolean isOwn = login.equals(SessionLogin.ofRequest(tomcat.manager()));
-    return isOwn && !login.isKnown() ? null : new Shared(login, "");
+    boolean isRequestLogin = login.equals(SessionLogin.ofRequest(tomcat.manager()));
+    return isRequestLogin && !login.isRecorded() ? null : new MeshSessionInformation(login, "");
   }
 
   @Override
@@ -145,7 +147,7 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
    * The SessionInformation of a session in the mesh. It reads the principal lazily, because Spring
    * asks for an instance on each request.
    */
-  private final class Shared extends SessionInformation {
+  private final class MeshSessionInformation extends SessionInformation {
     private final SessionLogin login;
     private Object principal;
 
@@ -154,13 +156,13 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
      *
      * @param name the user whose sessions are being listed, or empty for a lookup by id
      */
-    Shared(SessionLogin login, String name) {
+    MeshSessionInformation(SessionLogin login, String name) {
       super(
           name,
           login.session().getIdInternal(),
           new Date(login.session().getThisAccessedTimeInternal()));
       this.login = login;
-      if (login.isExpired()) noteExpired();
+      if (login.isExpired()) markExpired();
     }
 
     @Override
@@ -178,27 +180,27 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
 
     /**
      * With a ConcurrentSessionFilter, returns the session's last access, which spares a write on
-     * each request. Without one, returns the time of the login or of the last
-     * {@code refreshLastRequest}.
+     * each request. Without one, returns the time of the login or of the last {@code
+     * refreshLastRequest}.
      */
     @Override
     public Date getLastRequest() {
-      return isEnforced.obtain() ? super.getLastRequest() : new Date(login.refreshedAtMs());
+      return isUsedByFilter.obtain() ? super.getLastRequest() : new Date(login.refreshedAtMs());
     }
 
     @Override
     public void refreshLastRequest() {
-      if (isEnforced.obtain()) super.refreshLastRequest();
+      if (isUsedByFilter.obtain()) super.refreshLastRequest();
       else login.refresh(System.currentTimeMillis());
     }
 
     @Override
     public void expireNow() {
-      noteExpired();
-      login.expire(isEnforced.obtain());
+      markExpired();
+      login.expire(isUsedByFilter.obtain());
     }
 
-    private void noteExpired() {
+    private void markExpired() {
       // Read the principal now, because applications ask for it after the session has ended.
       principal = getPrincipal();
       super.expireNow();

@@ -34,7 +34,8 @@ class SecurityRegistries {
   @Bean
   @ConditionalOnMissingBean(value = SessionRegistry.class, ignored = MeshSessionRegistry.class)
   SessionRegistryImpl sessionMeshSessionRegistry(EmbeddedTomcat tomcat, ApplicationContext beans) {
-    return new MeshSessionRegistry(tomcat, registry -> inFilters(beans).anyMatch(registry::equals));
+    return new MeshSessionRegistry(
+        tomcat, registry -> registriesInFilters(beans).anyMatch(registry::equals));
   }
 
   @Bean
@@ -47,20 +48,21 @@ class SecurityRegistries {
       EmbeddedTomcat tomcat, ApplicationContext beans) {
     return event -> {
       if (tomcat.manager() == null) return;
-      Stream.concat(beans.getBeanProvider(SessionRegistry.class).stream(), inFilters(beans))
+      Stream.concat(
+              beans.getBeanProvider(SessionRegistry.class).stream(), registriesInFilters(beans))
           .filter(each -> each instanceof SessionRegistryImpl)
           .filter(each -> !(each instanceof MeshSessionRegistry))
           .findAny()
           .ifPresent(each -> Problem.SM_BOOT_REGISTRY.warn("SessionRegistry"));
       if (ClassUtils.isPresent(AUTHORIZATION_SERVER, beans.getClassLoader())
-          && inFilters(beans).anyMatch(MeshSessionRegistry.class::isInstance)) {
+          && registriesInFilters(beans).anyMatch(MeshSessionRegistry.class::isInstance)) {
         Problem.SM_BOOT_AUTH_TIME.warn();
       }
     };
   }
 
   /** Returns the registries of all ConcurrentSessionFilters. These registries need not be beans. */
-  private static Stream<Object> inFilters(ApplicationContext beans) {
+  private static Stream<Object> registriesInFilters(ApplicationContext beans) {
     return beans.getBeanProvider(SecurityFilterChain.class).stream()
         .flatMap(chain -> chain.getFilters().stream())
         .filter(ConcurrentSessionFilter.class::isInstance)

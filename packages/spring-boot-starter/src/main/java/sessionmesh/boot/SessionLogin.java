@@ -26,7 +26,7 @@ record SessionLogin(MeshSession session) {
   /**
    * The minimum time between two writes of REFRESHED. An application may refresh on each request.
    */
-  private static final long REFRESH_STEP_MS = 60_000;
+  private static final long REFRESH_INTERVAL_MS = 60_000;
 
   /**
    * The session attribute with the registered principal. The principal is wrapped in an array, so
@@ -41,8 +41,10 @@ record SessionLogin(MeshSession session) {
 
   /** Returns the login of the current request's session, or null if the request has no session. */
   static SessionLogin ofRequest(MeshManager manager) {
-    MeshSession own = manager.sessionOfRequest();
-    return own == null || !own.isValid() ? null : new SessionLogin(own);
+    MeshSession requestSession = manager.sessionOfRequest();
+    return requestSession == null || !requestSession.isValid()
+        ? null
+        : new SessionLogin(requestSession);
   }
 
   /**
@@ -63,13 +65,13 @@ record SessionLogin(MeshSession session) {
    * @param isLimited whether the login came through the SessionRegistry, and so counts towards
    *     {@code maximumSessions}
    */
-  void begin(String name, Object principal, boolean isLimited) {
+  void recordLogin(String name, Object principal, boolean isLimited) {
     if (name == null || name.isEmpty()) return;
     session.register(user -> user.register(Identity.of(name, principal), isLimited));
     write(EXPIRED, null);
     write(REFRESHED, null);
-    Object[] kept = {principal};
-    if (isLimited) write(PRINCIPAL, session.canShare(kept) ? kept : null);
+    Object[] registered = {principal};
+    if (isLimited) write(PRINCIPAL, session.canShare(registered) ? registered : null);
     else if (session.user().isUnlimited()) write(PRINCIPAL, null);
   }
 
@@ -77,12 +79,12 @@ record SessionLogin(MeshSession session) {
     return session.user().isRegistered() && !session.user().isUnlimited();
   }
 
-  boolean isKnown() {
+  boolean isRecorded() {
     return session.user().isIndexed() || isLimited() || isExpired();
   }
 
   /** Whether this login counts towards the named user's {@code maximumSessions}. */
-  boolean countsFor(String name) {
+  boolean countsTowardsLimitOf(String name) {
     if (!session.user().isRegistered()) return belongsTo(name);
     return session.user().isRegisteredAs(name) && !session.user().isUnlimited();
   }
@@ -106,13 +108,13 @@ record SessionLogin(MeshSession session) {
     Authentication actor =
         Identity.sourceOf(current) instanceof Authentication source ? source : current;
     Object acting = actor == null ? null : actor.getPrincipal();
-    Object kept = read(PRINCIPAL) instanceof Object[] array ? array[0] : null;
-    String name = nameOf(kept);
+    Object registered = read(PRINCIPAL) instanceof Object[] array ? array[0] : null;
+    String name = nameOf(registered);
     if (name == null || !session.user().isRegisteredAs(name)) return Stream.ofNullable(acting);
     // If both are the same user, return only the live principal. The registered copy lacks the
     // changes that the application has made in place.
-    boolean isSame = kept.getClass().isInstance(acting) && name.equals(nameOf(acting));
-    return Stream.concat(Stream.ofNullable(isSame ? null : kept), Stream.ofNullable(acting));
+    boolean isSame = registered.getClass().isInstance(acting) && name.equals(nameOf(acting));
+    return Stream.concat(Stream.ofNullable(isSame ? null : registered), Stream.ofNullable(acting));
   }
 
   /**
@@ -120,9 +122,9 @@ record SessionLogin(MeshSession session) {
    * any attribute.
    */
   @SuppressWarnings("PMD.CompareObjectsWithEquals") // reason: an equal one may be an older login
-  boolean holds(Object user) {
-    Authentication usual = authenticationIn(Identity.SECURITY_CONTEXT);
-    if (usual != null) return usual == user;
+  boolean holdsAuthentication(Object user) {
+    Authentication defaultAuthentication = authenticationIn(Identity.SECURITY_CONTEXT);
+    if (defaultAuthentication != null) return defaultAuthentication == user;
     List<String> names = new ArrayList<>();
     unlessEnded(() -> names.addAll(Collections.list(session.getAttributeNames())));
     return names.stream().anyMatch(name -> authenticationIn(name) == user);
@@ -139,8 +141,8 @@ record SessionLogin(MeshSession session) {
   }
 
   void refresh(long nowMs) {
-    boolean isRecent = read(REFRESHED) instanceof Long atMs && nowMs - atMs < REFRESH_STEP_MS;
-    if (isKnown() && !isRecent) write(REFRESHED, nowMs);
+    boolean isRecent = read(REFRESHED) instanceof Long atMs && nowMs - atMs < REFRESH_INTERVAL_MS;
+    if (isRecorded() && !isRecent) write(REFRESHED, nowMs);
   }
 
   boolean isExpired() {

@@ -20,23 +20,23 @@ import sessionmesh.boot.EmbeddedTomcat.Mode;
  * Auto-configuration that keeps the sessions of an embedded Tomcat in the mesh, for Spring Boot 3.5
  * and 4.
  *
- * <p>Each option of {@link sessionmesh.tomcat.ManagerOptions} is a property under
- * {@code session-mesh}, such as {@code session-mesh.key-file}. With
- * {@code session-mesh.enabled=false}, Tomcat keeps its standard sessions.
+ * <p>Each option of {@link sessionmesh.tomcat.ManagerOptions} is a property under {@code
+ * session-mesh}, such as {@code session-mesh.key-file}. With {@code session-mesh.enabled=false},
+ * Tomcat keeps its standard sessions.
  *
  * <p>It supplies a {@link sessionmesh.tomcat.MeshUsers} bean, session registries if Spring Security
  * is present, and a health indicator if Actuator is present.
  */
 @AutoConfiguration
 public class SessionMeshAutoConfiguration {
-  private static final String ENABLED = "session-mesh.enabled";
-  private static final String TOMCAT = "org.apache.catalina.Context";
+  private static final String ENABLED_PROPERTY = "session-mesh.enabled";
+  private static final String TOMCAT_CLASS = "org.apache.catalina.Context";
 
   /**
    * The condition of Actuator's {@code @ConditionalOnEnabledHealthIndicator}. It is repeated here
    * because Boot 3 and 4 have that annotation in different packages.
    */
-  private static final String HEALTH =
+  private static final String HEALTH_ENABLED =
       "'${management.health.session-mesh.enabled:${management.health.defaults.enabled:true}}'"
           + ".equalsIgnoreCase('true')";
 
@@ -46,17 +46,18 @@ public class SessionMeshAutoConfiguration {
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnWebApplication
-  @ConditionalOnClass(name = TOMCAT)
+  @ConditionalOnClass(name = TOMCAT_CLASS)
   @Import({UsersConfiguration.class, SecurityRegistries.class})
   static class WithTomcat {
     @Bean
     EmbeddedTomcat sessionMeshEmbeddedTomcat(ApplicationContext application) {
-      boolean isOff = "false".equalsIgnoreCase(application.getEnvironment().getProperty(ENABLED));
+      boolean isOff =
+          "false".equalsIgnoreCase(application.getEnvironment().getProperty(ENABLED_PROPERTY));
       return new EmbeddedTomcat(application, isOff ? Mode.OFF : Mode.ON);
     }
 
     @Bean
-    @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+    @ConditionalOnProperty(name = ENABLED_PROPERTY, matchIfMissing = true)
     static ReadinessGroup sessionMeshReadinessGroup() {
       return new ReadinessGroup();
     }
@@ -68,7 +69,7 @@ public class SessionMeshAutoConfiguration {
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnNotWebApplication
-  @ConditionalOnClass(name = TOMCAT)
+  @ConditionalOnClass(name = TOMCAT_CLASS)
   @ConditionalOnMissingBean(name = "sessionMeshEmbeddedTomcat")
   @Import({UsersConfiguration.class, SecurityRegistries.class})
   static class WithoutWeb {
@@ -80,8 +81,8 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnWebApplication
-  @ConditionalOnMissingClass(TOMCAT)
-  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+  @ConditionalOnMissingClass(TOMCAT_CLASS)
+  @ConditionalOnProperty(name = ENABLED_PROPERTY, matchIfMissing = true)
   static class WithoutTomcat {
     @Bean
     WebServerFactoryCustomizer<WebServerFactory> sessionMeshOtherServer() {
@@ -91,9 +92,9 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnWebApplication
-  @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.actuate.health.Health"})
-  @ConditionalOnExpression(HEALTH)
-  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+  @ConditionalOnClass(name = {TOMCAT_CLASS, "org.springframework.boot.actuate.health.Health"})
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  @ConditionalOnProperty(name = ENABLED_PROPERTY, matchIfMissing = true)
   static class HealthOfBoot3 {
     @Bean
     org.springframework.boot.actuate.health.HealthIndicator sessionMeshHealthIndicator(
@@ -104,9 +105,9 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnWebApplication
-  @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.health.contributor.Health"})
-  @ConditionalOnExpression(HEALTH)
-  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+  @ConditionalOnClass(name = {TOMCAT_CLASS, "org.springframework.boot.health.contributor.Health"})
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  @ConditionalOnProperty(name = ENABLED_PROPERTY, matchIfMissing = true)
   static class HealthOfBoot4 {
     @Bean
     org.springframework.boot.health.contributor.HealthIndicator sessionMeshHealthIndicator(

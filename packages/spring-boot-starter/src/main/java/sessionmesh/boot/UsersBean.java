@@ -22,27 +22,27 @@ final class UsersBean implements MeshUsers {
   @Override
   public Sessions sessionsOf(String user) {
     if (tomcat.manager() != null) return tomcat.manager().users().sessionsOf(user);
-    if (!tomcat.checkReach()) return new Sessions(List.of(), false);
-    return new Sessions(plainSessionsOf(user).map(StandardSession::getId).toList(), true);
+    if (!tomcat.checkIsWebApplication()) return new Sessions(List.of(), false);
+    return new Sessions(standardSessionsOf(user).map(StandardSession::getId).toList(), true);
   }
 
   @Override
   public Logout logOut(String user) {
     if (tomcat.manager() != null) return tomcat.manager().users().logOut(user);
-    if (!tomcat.checkReach()) return new Logout(0, false);
-    return expire(plainSessionsOf(user));
+    if (!tomcat.checkIsWebApplication()) return new Logout(0, false);
+    return expire(standardSessionsOf(user));
   }
 
   @Override
   public boolean end(String id) {
     if (tomcat.manager() != null) return tomcat.manager().users().end(id);
-    if (!tomcat.checkReach()) return false;
-    return expire(tomcat.plainSessions().filter(each -> each.getId().equals(id))).ended() > 0;
+    if (!tomcat.checkIsWebApplication()) return false;
+    return expire(tomcat.standardSessions().filter(each -> each.getId().equals(id))).ended() > 0;
   }
 
-  private Stream<StandardSession> plainSessionsOf(String user) {
+  private Stream<StandardSession> standardSessionsOf(String user) {
     return tomcat
-        .plainSessions()
+        .standardSessions()
         .filter(
             each -> {
               Identity found = Identity.of(each::getAttribute, userAttribute, each.getPrincipal());

@@ -39,13 +39,13 @@ public final class EntryValve implements Valve {
 
   @Override
   public void invoke(Request request, Response response) {
-    Request outer = Exchange.serve(request);
+    Request outerRequest = Exchange.bindToThread(request);
     try {
       invokeNext(request, response);
     } finally {
       Exchange exchange = Exchange.current();
-      if (exchange != null) exchange.stopRunning();
-      Exchange.serve(outer);
+      if (exchange != null) exchange.detachThread();
+      Exchange.bindToThread(outerRequest);
     }
   }
 
@@ -53,7 +53,7 @@ public final class EntryValve implements Valve {
     try {
       next.invoke(request, response);
     } catch (MeshUnavailableException error) {
-      Exchange.begin().fail(error);
+      Exchange.currentOrCreate().fail(error);
     } catch (Exception error) {
       Exchange exchange = Exchange.current();
       if (exchange == null || exchange.failure() != error) throw Unchecked.rethrow(error);
@@ -61,7 +61,7 @@ public final class EntryValve implements Valve {
     Exchange exchange = Exchange.current();
     if (exchange == null) return;
     exchange.save(!request.isAsync());
-    if (exchange.owesAnswer()) exchange.answer();
+    if (exchange.needsErrorResponse()) exchange.sendErrorResponse();
   }
 
   @Override

@@ -51,35 +51,35 @@ public final class MeshSingleSignOn extends SingleSignOn {
    * the logout waits for the mesh for each. The sessions of further sign-ons end at their next
    * request.
    */
-  private static final int CLEARED_AT_ONCE_MAX = 10;
+  private static final int IMMEDIATE_LOGOUTS_MAX = 10;
 
   /** Caches the sign-ons that one request has read, by id. Only the request's thread uses it. */
-  private static final class Reads {
+  private static final class RequestCache {
     final Request request;
     final Map<String, SignOn> signOns = new HashMap<>();
 
-    Reads(Request request) {
+    RequestCache(Request request) {
       this.request = request;
     }
   }
 
-  private final ThreadLocal<Reads> reads = new ThreadLocal<>();
+  private final ThreadLocal<RequestCache> requestCache = new ThreadLocal<>();
 
   /** Creates the valve. Tomcat calls this constructor when it reads server.xml. */
   public MeshSingleSignOn() {
-    cache = new Entries();
+    cache = new MeshEntryMap();
   }
 
   /** The sign-on that a session has joined; null if there is none. */
-  static SignOn joinedBy(Session session, SignOnRepository store) {
+  static SignOn signOnOf(Session session, SignOnRepository repository) {
     String id = (String) session.getNote(SignOn.NOTE);
     if (id == null) return null;
-    MeshSingleSignOn valve = above(session.getManager().getContext());
-    return valve == null ? null : valve.read(id, store);
+    MeshSingleSignOn valve = findFor(session.getManager().getContext());
+    return valve == null ? null : valve.read(id, repository);
   }
 
   /** Returns the valve of the application or of its Host or Engine, or null if there is none. */
-  static MeshSingleSignOn above(Context context) {
+  static MeshSingleSignOn findFor(Context context) {
     for (Container at = context; at != null; at = at.getParent()) {
       for (Valve valve : at.getPipeline().getValves()) {
         if (valve instanceof MeshSingleSignOn) return (MeshSingleSignOn) valve;
@@ -89,12 +89,12 @@ public final class MeshSingleSignOn extends SingleSignOn {
   }
 
   /** Ends all existing sign-ons of a user. Returns whether all machines have confirmed that. */
-  boolean logOut(String user, SignOnRepository store) {
-    SignOnIndex index = store.index(getContainer());
+  boolean logOut(String user, SignOnRepository repository) {
+    SignOnIndex index = repository.index(getContainer());
     // Read the sign-ons first, because they no longer list their sessions after the logout.
     List<SignOn> latest = new ArrayList<>();
     for (String id : index.idsOf(user)) {
-      if (latest.size() < CLEARED_AT_ONCE_MAX) latest.add(read(id, store));
+      if (latest.size() < IMMEDIATE_LOGOUTS_MAX) latest.add(read(id, repository));
     }
     boolean isConfirmed = index.logOut(user);
     for (SignOn each : latest) each.logOut(null);
@@ -108,28 +108,29 @@ public final class MeshSingleSignOn extends SingleSignOn {
     }
     try {
       getCookieName();
-    } catch (NoSuchMethodError inEarlyTomcat9) {
-      throw new LifecycleException(Problem.SM_TOMCAT_UNSUPPORTED.message(), inEarlyTomcat9);
+    } catch (NoSuchMethodError error) {
+      throw new LifecycleException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }
     super.startInternal();
   }
 
   @Override
   public void invoke(Request request, Response response) {
-    Reads outer = reads.get();
-    reads.set(new Reads(request));
+    RequestCache outer = requestCache.get();
+    requestCache.set(new RequestCache(request));
     try {
-      if (request.getContext() != null && isKnown(request)) super.invoke(request, response);
+      if (request.getContext() != null && resolveSignOn(request)) super.invoke(request, response);
       else getNext().invoke(request, response);
       // The application may have raised its session's timeout. Join again to extend the sign-on's.
-      Session session = reads.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
+      Session session =
+          requestCache.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
       SignOn joined =
-          session == null ? null : reads.get().signOns.get(session.getNote(SignOn.NOTE));
+          session == null ? null : requestCache.get().signOns.get(session.getNote(SignOn.NOTE));
       if (joined != null && joined.isFound()) joined.join(session);
     } catch (Exception error) {
       throw Unchecked.rethrow(error);
     } finally {
-      reads.set(outer);
+      requestCache.set(outer);
     }
   }
 
@@ -138,34 +139,35 @@ public final class MeshSingleSignOn extends SingleSignOn {
    * Tomcat's valve must then be skipped, because it would delete the cookie. This method also ends
    * the request's session if its sign-on was logged out.
    */
-  private boolean isKnown(Request request) {
+  private boolean resolveSignOn(Request request) {
     Session session = request.getSessionInternal(false);
     SignOn joined = session == null ? null : read((String) session.getNote(SignOn.NOTE));
     // A logout misses a session that joined during a network partition, or that has another
     // Manager. End such a session now.
     if (joined != null && joined.isLoggedOut()) end(session);
-    SignOn signOn = read(cookieOf(request));
+    SignOn signOn = read(signOnIdOf(request));
     if (signOn == null) return true;
-    boolean isStandIn = session instanceof MeshSession && ((MeshSession) session).isStandIn();
+    boolean isProvisional =
+        session instanceof MeshSession && ((MeshSession) session).isProvisional();
     // Link a provisional session to the cookie's sign-on, so that a logout here ends that too.
-    if (isStandIn && (signOn.isFound() || signOn.isUnknown()))
+    if (isProvisional && (signOn.isFound() || signOn.isUnknown()))
       session.setNote(SignOn.NOTE, signOn.id);
-    if (signOn.isUnknown()) Exchange.begin().markStale();
+    if (signOn.isUnknown()) Exchange.currentOrCreate().markStale();
     return !signOn.isUnknown();
   }
 
   @Override
   protected void register(
       String id, Principal user, String authType, String name, String password) {
-    SignOnRepository store = store();
-    if (store == null) {
+    SignOnRepository repository = repository();
+    if (repository == null) {
       containerLog.error(Problem.SM_TOMCAT_SSO_MANAGER.message());
       return;
     }
     writeForRequest(
         () -> {
-          SignOn signOn = store.create(getContainer(), id, user, authType);
-          if (reads.get() != null) reads.get().signOns.put(id, signOn);
+          SignOn signOn = repository.create(getContainer(), id, user, authType);
+          if (requestCache.get() != null) requestCache.get().signOns.put(id, signOn);
         });
   }
 
@@ -193,7 +195,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
 
   @Override
   protected void deregister(String id) {
-    Reads current = reads.get();
+    RequestCache current = requestCache.get();
     Session session = current == null ? null : current.request.getSessionInternal(false);
     boolean hasJoined = session != null && id.equals(session.getNote(SignOn.NOTE));
     SignOn signOn = read(id);
@@ -216,7 +218,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
    * during its save, requests with the old session id get the state from before the login.
    */
   private static void writeForRequest(Runnable write) {
-    Session own = Exchange.current() == null ? null : Exchange.current().ownSession();
+    Session own = Exchange.current() == null ? null : Exchange.current().requestSession();
     if (own instanceof MeshSession) ((MeshSession) own).writeForRequest(write);
     else write.run();
   }
@@ -228,35 +230,36 @@ public final class MeshSingleSignOn extends SingleSignOn {
 
   /** Reads a sign-on. Returns null if {@code id} is null, or no application has a MeshManager. */
   private SignOn read(String id) {
-    SignOnRepository store = id == null ? null : store();
-    return store == null ? null : read(id, store);
+    SignOnRepository repository = id == null ? null : repository();
+    return repository == null ? null : read(id, repository);
   }
 
-  private SignOn read(String id, SignOnRepository store) {
-    Map<String, SignOn> known = reads.get() == null ? new HashMap<>() : reads.get().signOns;
-    return known.computeIfAbsent(id, key -> store.read(getContainer(), id));
+  private SignOn read(String id, SignOnRepository repository) {
+    Map<String, SignOn> cached =
+        requestCache.get() == null ? new HashMap<>() : requestCache.get().signOns;
+    return cached.computeIfAbsent(id, key -> repository.read(getContainer(), id));
   }
 
-  private SignOnRepository store() {
-    Reads current = reads.get();
-    SignOnRepository own = current == null ? null : storeIn(current.request.getContext());
-    return own != null ? own : storeIn(getContainer());
+  private SignOnRepository repository() {
+    RequestCache current = requestCache.get();
+    SignOnRepository own = current == null ? null : findRepositoryIn(current.request.getContext());
+    return own != null ? own : findRepositoryIn(getContainer());
   }
 
-  private static SignOnRepository storeIn(Container container) {
+  private static SignOnRepository findRepositoryIn(Container container) {
     if (container instanceof Context) {
       Manager manager = ((Context) container).getManager();
       boolean isUsable = manager instanceof MeshManager && container.getState().isAvailable();
       return isUsable ? ((MeshManager) manager).signOns() : null;
     }
     for (Container child : container.findChildren()) {
-      SignOnRepository store = storeIn(child);
-      if (store != null) return store;
+      SignOnRepository repository = findRepositoryIn(child);
+      if (repository != null) return repository;
     }
     return null;
   }
 
-  private String cookieOf(Request request) {
+  private String signOnIdOf(Request request) {
     ServerCookies cookies = request.getServerCookies();
     for (int at = 0; at < cookies.getCookieCount(); at++) {
       if (cookies.getCookie(at).getName().equals(getCookieName())) {
@@ -268,7 +271,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
   }
 
   /** Replaces the map in which Tomcat's valve looks up sign-ons, and reads them from the mesh. */
-  private final class Entries extends AbstractMap<String, SingleSignOnEntry> {
+  private final class MeshEntryMap extends AbstractMap<String, SingleSignOnEntry> {
     @Override
     public SingleSignOnEntry get(Object id) {
       SignOn signOn = containsKey(id) ? read((String) id) : null;
@@ -289,7 +292,8 @@ public final class MeshSingleSignOn extends SingleSignOn {
     }
 
     private boolean hasJoined(SignOn signOn) {
-      Session session = reads.get() == null ? null : reads.get().request.getSessionInternal(false);
+      Session session =
+          requestCache.get() == null ? null : requestCache.get().request.getSessionInternal(false);
       return session != null && signOn.id.equals(session.getNote(SignOn.NOTE));
     }
   }

@@ -38,12 +38,12 @@ import sessionmesh.tomcat.internal.value.Sealer;
  */
 final class ReleaseCheck {
   /** Long timeouts, because no user waits for the check, and the command has its own limit. */
-  private static final Timeouts PATIENT = new Timeouts(5_000, 30_000, 5_000);
+  private static final Timeouts LONG_TIMEOUTS = new Timeouts(5_000, 30_000, 5_000);
 
   private ReleaseCheck() {}
 
   public static void main(String[] arguments) throws IOException {
-    CheckOutput answer = CheckOutput.takeStandardOutput();
+    CheckOutput output = CheckOutput.reserveStandardOutput();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Map<String, String> settings = new HashMap<>();
@@ -51,25 +51,26 @@ final class ReleaseCheck {
       String[] parts = pair.split("=", 2);
       settings.put(parts[0], URLDecoder.decode(parts[1], "UTF-8"));
     }
-    new Thread(() -> checkAndHalt(settings, answer)).start();
+    new Thread(() -> checkAndHalt(settings, output)).start();
     // Standard input closes when the command exits or is killed. Halt then, so that this JVM does
     // not outlive the command.
     in.read();
     Runtime.getRuntime().halt(1);
   }
 
-  private static void checkAndHalt(Map<String, String> settings, CheckOutput answer) {
+  private static void checkAndHalt(Map<String, String> settings, CheckOutput output) {
     try {
-      ManagerOptions next = optionsOf("new", settings);
-      ManagerOptions old = settings.containsKey("old") ? optionsOf("old", settings) : null;
-      int sample = Integer.parseInt(settings.getOrDefault("sample", "" + Integer.MAX_VALUE));
-      ReleaseChecker trial =
-          new ReleaseChecker(old == null ? null : readerOf(old), readerOf(next), answer);
-      trial.run(clientOf(old == null ? next : old), sample);
+      ManagerOptions newOptions = optionsOf("new", settings);
+      ManagerOptions oldOptions = settings.containsKey("old") ? optionsOf("old", settings) : null;
+      int sampleSize = Integer.parseInt(settings.getOrDefault("sample", "" + Integer.MAX_VALUE));
+      ReleaseChecker checker =
+          new ReleaseChecker(
+              oldOptions == null ? null : readerOf(oldOptions), readerOf(newOptions), output);
+      checker.run(clientOf(oldOptions == null ? newOptions : oldOptions), sampleSize);
     } catch (LifecycleException | MeshUnavailableException error) {
-      answer.failed(error.getMessage());
+      output.printFailure(error.getMessage());
     } catch (RuntimeException | Error error) {
-      answer.failed(error.getClass().getName());
+      output.printFailure(error.getClass().getName());
     } finally {
       // Halt instead of exiting, because the release may have started threads or added shutdown
       // hooks.
@@ -99,14 +100,19 @@ final class ReleaseCheck {
     AttributeCodec codec =
         options.newCodec(keys, options.application, UnstartedWebapp.loaderOf(options.getContext()));
     return new ReleaseReader(
-        options.prefixOf(options.application), options.application, codec, keys, options.isSealed);
+        options.keyPrefixOf(options.application),
+        options.application,
+        codec,
+        keys,
+        options.isSealed);
   }
 
   /** Creates a client that does not decrypt values, because each release uses its own keys. */
   private static MeshClient clientOf(ManagerOptions options) throws LifecycleException {
     InetSocketAddress address = new InetSocketAddress(options.host, options.port);
     Sealer keyless = new Sealer(Collections.emptyList(), false);
-    String prefix = options.prefixOf(options.application);
-    return new Sidecar(address, options.readPassword(), PATIENT, prefix, keyless, false).client;
+    String prefix = options.keyPrefixOf(options.application);
+    return new Sidecar(address, options.readPassword(), LONG_TIMEOUTS, prefix, keyless, false)
+        .client;
   }
 }

@@ -23,31 +23,32 @@ final class SecretFile {
    * @param base the directory at which a relative {@code path} starts
    * @throws LifecycleException if the file is unreadable, too large or empty
    */
-  static List<String> lines(String option, String path, File base) throws LifecycleException {
+  static List<String> readLines(String option, String path, File base) throws LifecycleException {
     File file = new File(path).isAbsolute() ? new File(path) : new File(base, path);
-    if (file.length() > BYTES_MAX) throw problem(option, "is too large");
+    if (file.length() > BYTES_MAX) throw invalidFile(option, "is too large");
     byte[] bytes;
     try {
       bytes = Files.readAllBytes(file.toPath());
     } catch (IOException | InvalidPathException error) {
       // Leave the path out of the message: the user may have put the secret itself into the option.
-      throw problem(option, "cannot be read (" + error.getClass().getSimpleName() + ")");
+      throw invalidFile(option, "cannot be read (" + error.getClass().getSimpleName() + ")");
     }
     List<String> lines = new ArrayList<>();
-    for (String line : text(bytes).split("[\r\n]+")) {
+    for (String line : decode(bytes).split("[\r\n]+")) {
       if (!line.trim().isEmpty()) lines.add(line);
     }
-    if (lines.isEmpty()) throw problem(option, "is empty");
+    if (lines.isEmpty()) throw invalidFile(option, "is empty");
     return lines;
   }
 
-  static LifecycleException problem(String option, String problem) {
+  static LifecycleException invalidFile(String option, String problem) {
     return new LifecycleException(Problem.SM_TOMCAT_SECRET_FILE.message(option, problem));
   }
 
-  private static String text(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
-    if (mark == 0xfeff || mark == 0xfffe) return new String(bytes, StandardCharsets.UTF_16);
+  private static String decode(byte[] bytes) {
+    int byteOrderMark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
+    if (byteOrderMark == 0xfeff || byteOrderMark == 0xfffe)
+      return new String(bytes, StandardCharsets.UTF_16);
     String text = new String(bytes, StandardCharsets.UTF_8);
     return text.startsWith("\ufeff") ? text.substring(1) : text;
   }

@@ -41,7 +41,7 @@ class ManagerOptionsTest {
     for (String charset : Arrays.asList("UTF-8", "UTF-16LE", "UTF-16BE")) {
       Files.write(folder.resolve("key"), "\ufeffone\r\n\r\ntwo\r\n".getBytes(charset));
       assertEquals(
-          Arrays.asList("one", "two"), SecretFile.lines("keyFile", "key", folder.toFile()));
+          Arrays.asList("one", "two"), SecretFile.readLines("keyFile", "key", folder.toFile()));
     }
   }
 

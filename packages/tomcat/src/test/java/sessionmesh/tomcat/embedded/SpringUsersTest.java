@@ -183,7 +183,7 @@ class SpringUsersTest {
 
   private int logOutSid(String sid) {
     String alias = Identity.aliasOf(claims("ada", sid), "shop", "sid");
-    return two.manager().userIndex().logOutAlias(alias).ended;
+    return two.manager().userIndex().logOutAlias(alias).endedCount;
   }
 
   private void logIn(Authentication login, boolean isLimited) throws Exception {

@@ -17,7 +17,7 @@ public final class AttributeGroups {
    * Characters that suggest a missing separator, JSON or a wildcard. A name that contains one is
    * rejected, because it would silently match no attribute.
    */
-  private static final Pattern NOT_IN_NAME =
+  private static final Pattern ILLEGAL_NAME_CHARS =
       Pattern.compile("(?U)[\\s\"'\\[\\]{}()*\\p{Pi}\\p{Pf}]");
 
   final List<List<String>> all = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class AttributeGroups {
     for (String name : group) {
       String quoted = "\"" + name + "\"";
       if (name.isEmpty()) throw malformed("has an empty name");
-      if (NOT_IN_NAME.matcher(name).find()) {
+      if (ILLEGAL_NAME_CHARS.matcher(name).find()) {
         throw malformed("has a space, a quote, a bracket or * in " + quoted);
       }
       if (group.size() == 1) throw malformed("has a group with only one attribute, " + quoted);

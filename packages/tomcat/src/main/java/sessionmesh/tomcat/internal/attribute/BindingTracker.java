@@ -21,8 +21,8 @@ public final class BindingTracker {
   private final SessionContent content;
   private final BooleanSupplier isAnnounced;
   private final BooleanSupplier isLive;
-  private final BiConsumer<String, Object> tellBound;
-  private final BiConsumer<String, Object> tellUnbound;
+  private final BiConsumer<String, Object> fireBound;
+  private final BiConsumer<String, Object> fireUnbound;
 
   /** Whether another copy of the session is now responsible for unbinding this copy's values. */
   private volatile boolean isHandedOver;
@@ -36,13 +36,13 @@ public final class BindingTracker {
       SessionContent content,
       BooleanSupplier isAnnounced,
       BooleanSupplier isLive,
-      BiConsumer<String, Object> tellBound,
-      BiConsumer<String, Object> tellUnbound) {
+      BiConsumer<String, Object> fireBound,
+      BiConsumer<String, Object> fireUnbound) {
     this.content = content;
     this.isAnnounced = isAnnounced;
     this.isLive = isLive;
-    this.tellBound = tellBound;
-    this.tellUnbound = tellUnbound;
+    this.fireBound = fireBound;
+    this.fireUnbound = fireUnbound;
   }
 
   /**
@@ -50,7 +50,7 @@ public final class BindingTracker {
    * was bound before, or null.
    */
   public Object onSet(String name, Object value) {
-    return Activation.binds(value) ? bound.put(name, value) : bound.remove(name);
+    return Activation.isBindingListener(value) ? bound.put(name, value) : bound.remove(name);
   }
 
   /**
@@ -59,19 +59,19 @@ public final class BindingTracker {
    * Tomcat removed it, or after another copy of the session took it over.
    */
   Object onReplaced(String name, Object before, Object value, boolean wasRemoved) {
-    Object wasBound = onSet(name, value);
+    Object previouslyBound = onSet(name, value);
     // After a removal on another Tomcat, `before` can be null although another request has bound a
     // value that is not saved yet.
-    if (wasBound != null) return before == null ? wasBound : before;
-    return (isHandedOver || wasRemoved) && Activation.binds(before) ? null : before;
+    if (previouslyBound != null) return before == null ? previouslyBound : before;
+    return (isHandedOver || wasRemoved) && Activation.isBindingListener(before) ? null : before;
   }
 
   /**
    * Records a value that a listener set in an overlay, so that it was bound but not stored. It
    * counts as the binding of the stored value. If a value is bound already, this one is unbound.
    */
-  public void onSetAside(String name, Object value) {
-    if (bound.putIfAbsent(name, value) != null) tellUnbound.accept(name, value);
+  public void onSetInOverlay(String name, Object value) {
+    if (bound.putIfAbsent(name, value) != null) fireUnbound.accept(name, value);
   }
 
   /**
@@ -81,31 +81,32 @@ public final class BindingTracker {
   void onDecoded(String name, Object value) {
     if (isHandedOver || !isAnnounced.getAsBoolean()) return;
     Object before = onSet(name, value);
-    if (Activation.binds(value) && before == null) tellBound.accept(name, value);
-    if (!Activation.binds(value) && before != null) tellUnbound.accept(name, before);
+    if (Activation.isBindingListener(value) && before == null) fireBound.accept(name, value);
+    if (!Activation.isBindingListener(value) && before != null) fireUnbound.accept(name, before);
   }
 
   /** Unbinds the values that the session no longer has, and binds those that a save restored. */
-  public void settle() {
-    content.takeDropped().forEach(this::dropLocal);
-    for (Attribute each : content.takeRestored()) onDecoded(each.name, each.value);
+  public void reconcile() {
+    content.drainToUnbind().forEach(this::dropLocal);
+    for (Attribute each : content.drainToRebind()) onDecoded(each.name, each.value);
     bound.forEach(
         (name, value) -> {
           // Check for an unsaved value first: in the other order, a save between the two checks
           // would hide the value from both.
-          boolean stays = (isLive.getAsBoolean() && content.awaits(name)) || content.has(name);
-          if (!stays && bound.remove(name, value)) tellUnbound.accept(name, value);
+          boolean isStillInSession =
+              (isLive.getAsBoolean() && content.hasUnsavedValue(name)) || content.has(name);
+          if (!isStillInSession && bound.remove(name, value)) fireUnbound.accept(name, value);
         });
   }
 
   /** Removes and unbinds the values that only this Tomcat has. */
   public void unbindLocal() {
-    content.takeLocal().forEach(this::dropLocal);
+    content.removeLocal().forEach(this::dropLocal);
   }
 
   private void dropLocal(Attribute local) {
     bound.remove(local.name, local.value);
-    tellUnbound.accept(local.name, local.value);
+    fireUnbound.accept(local.name, local.value);
   }
 
   /** Takes over the bound and the local-only values from another copy of the session. */
@@ -113,20 +114,21 @@ public final class BindingTracker {
     bound.putAll(former.bound);
     former.bound.clear();
     former.isHandedOver = true;
-    for (Attribute each : former.content.takeLocal()) {
+    for (Attribute each : former.content.removeLocal()) {
       // A different marker means that the value has since been replaced, or was set under the old
       // id after the id changed.
-      if (content.hasMarkOf(former.content, each.name)) content.addLocal(each.name, each.value);
+      if (content.hasSameLocalMarker(former.content, each.name))
+        content.addLocal(each.name, each.value);
     }
   }
 
   /** Records that another copy of the session binds and unbinds the stored values. */
-  public void leaveToOther() {
+  public void markHandedOver() {
     isHandedOver = true;
   }
 
   /** If another copy has taken over, unbinds the values that requests have set here since. */
-  public void release() {
+  public void unbindIfHandedOver() {
     if (isHandedOver) unbindAll();
   }
 
@@ -134,14 +136,14 @@ public final class BindingTracker {
   public void unbindAll() {
     bound.forEach(
         (name, value) -> {
-          if (bound.remove(name, value)) tellUnbound.accept(name, value);
+          if (bound.remove(name, value)) fireUnbound.accept(name, value);
         });
   }
 
   /** Binds all objects, because this copy has become an independent session. */
   public void bindAll() {
     isHandedOver = false;
-    for (Attribute each : content.attributes()) onDecoded(each.name, each.value);
-    settle();
+    for (Attribute each : content.liveAttributes()) onDecoded(each.name, each.value);
+    reconcile();
   }
 }

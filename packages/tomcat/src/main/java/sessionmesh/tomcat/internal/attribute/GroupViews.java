@@ -1,8 +1,8 @@
 package sessionmesh.tomcat.internal.attribute;
 
-import static sessionmesh.tomcat.internal.attribute.AttributeView.ATTRIBUTE;
-import static sessionmesh.tomcat.internal.attribute.AttributeView.DEFAULT;
-import static sessionmesh.tomcat.internal.attribute.AttributeView.LOCAL;
+import static sessionmesh.tomcat.internal.attribute.AttributeView.DEFAULT_PREFIX;
+import static sessionmesh.tomcat.internal.attribute.AttributeView.LOCAL_PREFIX;
+import static sessionmesh.tomcat.internal.attribute.AttributeView.VALUE_PREFIX;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,15 +28,15 @@ import java.util.Map;
  */
 final class GroupViews {
   /** A new value in this field makes the sidecar write a save's unchanged and absent fields too. */
-  private static final String GROUP_MARK = "mesh:together";
+  private static final String GROUP_MARKER_FIELD = "mesh:together";
 
-  private static final String[] PREFIXES = {ATTRIBUTE, LOCAL, DEFAULT};
+  private static final String[] PREFIXES = {VALUE_PREFIX, LOCAL_PREFIX, DEFAULT_PREFIX};
 
   private final AttributeGroups groups;
   private final AttributeView latest;
-  private final List<SessionAccess> visits;
-  private final List<Attribute> dropped;
-  private final List<Attribute> restored;
+  private final List<SessionAccess> accesses;
+  private final List<Attribute> toUnbind;
+  private final List<Attribute> toRebind;
 
   /** All fields of one group, as one view has them. A null value removes its field. */
   static final class Write {
@@ -60,20 +60,20 @@ final class GroupViews {
   GroupViews(
       AttributeGroups groups,
       AttributeView latest,
-      List<SessionAccess> visits,
-      List<Attribute> dropped,
-      List<Attribute> restored) {
+      List<SessionAccess> accesses,
+      List<Attribute> toUnbind,
+      List<Attribute> toRebind) {
     this.groups = groups;
     this.latest = latest;
-    this.visits = visits;
-    this.dropped = dropped;
-    this.restored = restored;
+    this.accesses = accesses;
+    this.toUnbind = toUnbind;
+    this.toRebind = toRebind;
   }
 
   /** The view in which a request finds this attribute. Without a request, it is the latest. */
-  AttributeView viewOf(String name, SessionAccess visit) {
+  AttributeView viewOf(String name, SessionAccess access) {
     List<String> group = groups.groupOf(name);
-    return group == null || visit == null ? latest : visit.views.getOrDefault(group, latest);
+    return group == null || access == null ? latest : access.views.getOrDefault(group, latest);
   }
 
   AttributeView viewOf(Attribute attribute) {
@@ -89,17 +89,17 @@ final class GroupViews {
    * Pins a request to its current view of the attribute's group. All requests on that view then
    * save the same objects of the group. Otherwise one of them could store half of another's change.
    */
-  void onUse(String name, SessionAccess visit) {
+  void onUse(String name, SessionAccess access) {
     List<String> group = groups.groupOf(name);
     if (group == null) return;
-    AttributeView view = visit.views.computeIfAbsent(group, first -> latest);
-    List<SessionAccess> sharing = new ArrayList<>(visits);
-    sharing.removeIf(each -> each.isDone || each.views.get(group) != view);
+    AttributeView view = access.views.computeIfAbsent(group, key -> latest);
+    List<SessionAccess> accessesOnView = new ArrayList<>(accesses);
+    accessesOnView.removeIf(each -> each.isFullySaved || each.views.get(group) != view);
     for (String member : group) {
       Attribute attribute = view.objects.get(member);
-      if (sharing.stream().noneMatch(each -> each.used.contains(attribute))) continue;
-      for (SessionAccess each : sharing) {
-        if (!each.used.contains(attribute)) each.use(attribute);
+      if (accessesOnView.stream().noneMatch(each -> each.used.contains(attribute))) continue;
+      for (SessionAccess each : accessesOnView) {
+        if (!each.used.contains(attribute)) each.markUsed(attribute);
       }
     }
   }
@@ -108,8 +108,8 @@ final class GroupViews {
   void beforeLoad(Map<String, byte[]> loaded) {
     for (List<String> group : groups.all) {
       if (fieldsOf(group).stream()
-          .anyMatch(field -> !Arrays.equals(latest.stored.get(field), loaded.get(field)))) {
-        setAside(group);
+          .anyMatch(field -> !Arrays.equals(latest.storedFields.get(field), loaded.get(field)))) {
+        moveToOutdatedView(group);
       }
     }
   }
@@ -121,55 +121,56 @@ final class GroupViews {
   List<Write> writesFor(AttributeView view, Map<String, byte[]> changes) {
     List<Write> writes = new ArrayList<>();
     for (List<String> group : groups.all) {
-      if (group.stream().noneMatch(name -> AttributeView.isTaken(name, changes))) continue;
+      if (group.stream().noneMatch(name -> AttributeView.hasNonDefaultValue(name, changes)))
+        continue;
       Write write = new Write(group, view);
       for (String name : group) addFieldsOf(name, write, changes);
-      write.fields.put(GROUP_MARK, AttributeView.newMark());
+      write.fields.put(GROUP_MARKER_FIELD, AttributeView.newMarker());
       writes.add(write);
     }
     return writes;
   }
 
   private void addFieldsOf(String name, Write write, Map<String, byte[]> changes) {
-    Map<String, byte[]> stored = write.view.stored;
-    String value = ATTRIBUTE + name;
-    write.fields.put(value, changes.getOrDefault(value, stored.get(value)));
+    Map<String, byte[]> stored = write.view.storedFields;
+    String valueField = VALUE_PREFIX + name;
+    write.fields.put(valueField, changes.getOrDefault(valueField, stored.get(valueField)));
 
     // If the attribute is local-only on another Tomcat, this request saw it as absent. So the write
     // removes that value's marker.
     Attribute object = write.view.objects.get(name);
-    byte[] mark = object != null && object.isLocal ? stored.get(LOCAL + name) : null;
-    write.fields.put(LOCAL + name, changes.getOrDefault(LOCAL + name, mark));
+    byte[] marker = object != null && object.isLocal ? stored.get(LOCAL_PREFIX + name) : null;
+    write.fields.put(LOCAL_PREFIX + name, changes.getOrDefault(LOCAL_PREFIX + name, marker));
 
-    String fallback = DEFAULT + name;
-    if (stored.containsKey(fallback) || latest.stored.containsKey(fallback)) {
-      write.fields.put(fallback, changes.getOrDefault(fallback, stored.get(fallback)));
+    String defaultField = DEFAULT_PREFIX + name;
+    if (stored.containsKey(defaultField) || latest.storedFields.containsKey(defaultField)) {
+      write.fields.put(defaultField, changes.getOrDefault(defaultField, stored.get(defaultField)));
     }
   }
 
   /** Makes the written view of a group the latest one. */
   void onSaved(Write write) {
     if (write.view != latest) {
-      setAside(write.group);
+      moveToOutdatedView(write.group);
       for (Attribute each : move(write.group, write.view, latest)) {
-        if (each.value != null) restored.add(each);
+        if (each.value != null) toRebind.add(each);
       }
     }
     write.fields.forEach(latest::store);
   }
 
   /** Copies the fields of a request's outdated views, for another copy of the session. */
-  Map<List<String>, AttributeView> copyOutdatedViews(SessionAccess visit) {
-    Map<List<String>, AttributeView> copies = new HashMap<>(visit.views);
+  Map<List<String>, AttributeView> copyOutdatedViews(SessionAccess access) {
+    Map<List<String>, AttributeView> copies = new HashMap<>(access.views);
     copies.values().removeIf(view -> view == latest);
     copies.replaceAll(GroupViews::copyFields);
     return copies;
   }
 
   /** Moves a group's objects, and the requests that have used it, to a new outdated view. */
-  private void setAside(List<String> group) {
+  private void moveToOutdatedView(List<String> group) {
     for (Attribute each : move(group, latest, copyFields(group, latest))) {
-      if (each.isLocal) dropped.add(each);
+      if (each.isLocal) toUnbind.add(each);
     }
   }
 
@@ -182,13 +183,13 @@ final class GroupViews {
       put(to, attribute);
       moved.add(attribute);
     }
-    for (SessionAccess each : visits) each.views.replace(group, from, to);
+    for (SessionAccess each : accesses) each.views.replace(group, from, to);
     return moved;
   }
 
   private static AttributeView copyFields(List<String> group, AttributeView view) {
     AttributeView copy = new AttributeView();
-    for (String field : fieldsOf(group)) copy.store(field, view.stored.get(field));
+    for (String field : fieldsOf(group)) copy.store(field, view.storedFields.get(field));
     return copy;
   }
 

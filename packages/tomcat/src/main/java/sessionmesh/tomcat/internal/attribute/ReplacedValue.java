@@ -14,14 +14,14 @@ final class ReplacedValue {
    * The digest of the value as this Tomcat serialized it, which can differ from the stored bytes.
    * May be null.
    */
-  private final Digest active;
+  private final Digest activeDigest;
 
-  private final Digest packed;
+  private final Digest passivatedDigest;
 
-  private ReplacedValue(byte[] bytes, Digest active, Digest packed) {
+  private ReplacedValue(byte[] bytes, Digest activeDigest, Digest passivatedDigest) {
     this.bytes = bytes;
-    this.active = active;
-    this.packed = packed;
+    this.activeDigest = activeDigest;
+    this.passivatedDigest = passivatedDigest;
   }
 
   /**
@@ -34,10 +34,10 @@ final class ReplacedValue {
     if (previous == null) return new ReplacedValue(stored, null, null);
     ReplacedValue earlier = previous.replacedValue;
     if (earlier != null && Arrays.equals(earlier.bytes, stored)) return earlier;
-    return new ReplacedValue(stored, previous.active, previous.packed);
+    return new ReplacedValue(stored, previous.activeDigest, previous.passivatedDigest);
   }
 
   boolean matches(Snapshot snapshot, byte[] signed) {
-    return Arrays.equals(signed, bytes) || snapshot.matches(active, packed);
+    return Arrays.equals(signed, bytes) || snapshot.matches(activeDigest, passivatedDigest);
   }
 }

@@ -33,9 +33,9 @@ public final class SerializationProbe {
    * probe counts stack frames instead. The JVM truncates a stack trace at about this many frames,
    * so a full trace shows only that the value may be too deep.
    */
-  private static final int LEVELS_MAX = 1_000;
+  private static final int DEPTH_MAX = 1_000;
 
-  private static final int OBJECTS_PER_TRACE = 200;
+  private static final int OBJECTS_PER_DEPTH_CHECK = 200;
 
   private static final List<String> WRITING_METHODS =
       Arrays.asList("writeObject", "writeReplace", "writeExternal");
@@ -79,26 +79,26 @@ public final class SerializationProbe {
     INHERITED
   }
 
-  public long bytes;
+  public long byteCount;
 
   /** Null if the whole value was written. */
   public Reason reason;
 
   /** The name of the class that the reason is about. */
-  public String culprit;
+  public String offendingClass;
 
   /** The field that holds the unserializable object, as {@code CLASS.NAME}. Empty if unknown. */
   public String field = "";
 
   /** The classes of the written objects that have {@link LostFields}. */
-  public final Set<Class<?>> losingFields = new LinkedHashSet<>();
+  public final Set<Class<?>> classesWithLostFields = new LinkedHashSet<>();
 
   /** The objects written so far, up to {@code OBJECTS_MAX}. */
   private final List<Object> written = new ArrayList<>();
 
   private final Object value;
   private Object unserializable;
-  private Object lastLocking;
+  private Object lastLockingObject;
   private boolean hasQueue;
   private volatile boolean isAbandoned;
 
@@ -109,21 +109,21 @@ public final class SerializationProbe {
   /** Serializes the value. This runs application code, which may never return. */
   public void run() {
     String type = value.getClass().getName();
-    try (ObjectOutputStream out = new Output()) {
+    try (ObjectOutputStream out = new InspectingOutput()) {
       out.writeObject(value);
     } catch (StackOverflowError error) {
-      note(Reason.DEEP, type);
+      recordReason(Reason.DEEP, type);
     } catch (IOException | RuntimeException | LinkageError | AssertionError error) {
-      String writer = writerOf(error, type);
+      String failingClass = failingClassOf(error, type);
       // A JDK collection that another thread is changing can throw various runtime exceptions.
-      boolean hasChanged =
+      boolean wasModifiedConcurrently =
           error instanceof ConcurrentModificationException
-              || (error instanceof RuntimeException && writer.startsWith("java.util."));
-      if (bytes > BYTES_MAX) note(Reason.LARGE, type);
-      else if (written.size() > OBJECTS_MAX) note(Reason.MANY, type);
+              || (error instanceof RuntimeException && failingClass.startsWith("java.util."));
+      if (byteCount > BYTES_MAX) recordReason(Reason.LARGE, type);
+      else if (written.size() > OBJECTS_MAX) recordReason(Reason.MANY, type);
       else if (unserializable != null)
-        note(Reason.UNSERIALIZABLE, unserializable.getClass().getName());
-      else note(hasChanged ? Reason.BUSY : Reason.THROWS, writer);
+        recordReason(Reason.UNSERIALIZABLE, unserializable.getClass().getName());
+      else recordReason(wasModifiedConcurrently ? Reason.BUSY : Reason.THROWS, failingClass);
     }
     if (reason == Reason.UNSERIALIZABLE) field = findField();
   }
@@ -133,19 +133,19 @@ public final class SerializationProbe {
     isAbandoned = true;
   }
 
-  private void note(Reason why, String type) {
-    if (reason != null && reason.compareTo(why) <= 0) return;
-    reason = why;
-    culprit = type;
+  private void recordReason(Reason newReason, String type) {
+    if (reason != null && reason.compareTo(newReason) <= 0) return;
+    reason = newReason;
+    offendingClass = type;
   }
 
-  private static String writerOf(Throwable error, String otherwise) {
+  private static String failingClassOf(Throwable error, String fallback) {
     return Arrays.stream(error.getStackTrace())
         .filter(frame -> WRITING_METHODS.contains(frame.getMethodName()))
         .map(StackTraceElement::getClassName)
         .filter(name -> !name.equals(ObjectOutputStream.class.getName()))
         .findFirst()
-        .orElse(otherwise);
+        .orElse(fallback);
   }
 
   /**
@@ -175,7 +175,7 @@ public final class SerializationProbe {
         if (each.get(holder) == unserializable) return each.getName();
       }
       return null;
-    } catch (IllegalAccessException | RuntimeException | LinkageError isClosed) {
+    } catch (IllegalAccessException | RuntimeException | LinkageError inaccessible) {
       return null;
     }
   }
@@ -186,34 +186,36 @@ public final class SerializationProbe {
     int objects = written.size();
     if (isAbandoned || objects > OBJECTS_MAX) throw new CancellationException();
     Class<?> type = next.getClass();
-    boolean isDue = reason == null && objects >= LEVELS_MAX && objects % OBJECTS_PER_TRACE == 0;
-    if (isDue && Thread.currentThread().getStackTrace().length > LEVELS_MAX)
-      note(Reason.NESTED, type.getName());
+    boolean isDepthCheckDue =
+        reason == null && objects >= DEPTH_MAX && objects % OBJECTS_PER_DEPTH_CHECK == 0;
+    if (isDepthCheckDue && Thread.currentThread().getStackTrace().length > DEPTH_MAX)
+      recordReason(Reason.NESTED, type.getName());
     if (!(next instanceof Serializable)) {
       // Only remember the object: the stream will throw, but a writeObject may catch that.
       if (unserializable == null) unserializable = next;
       return next;
     }
-    if (!HAS_CONSTRUCTOR.get(type)) note(Reason.CONSTRUCTOR, type.getName());
-    if (!LostFields.of(type).isEmpty()) losingFields.add(type);
+    if (!HAS_CONSTRUCTOR.get(type)) recordReason(Reason.CONSTRUCTOR, type.getName());
+    if (!LostFields.of(type).isEmpty()) classesWithLostFields.add(type);
     // A BlockingQueue writes its elements under a lock that Thread.holdsLock cannot detect.
     hasQueue |= next instanceof BlockingQueue;
     if (!LockGuard.MAY_LOCK.get(type)) return next;
     // Waiting for one lock while holding another could deadlock a request.
-    if (hasQueue || (lastLocking != null && Thread.holdsLock(lastLocking))) return skip(type);
-    if (UnlockedCopies.isWrapper(type)) {
-      Object twin = UnlockedCopies.of(next);
-      if (twin != null) return twin;
+    if (hasQueue || (lastLockingObject != null && Thread.holdsLock(lastLockingObject)))
+      return skip(type);
+    if (UnlockedCopies.isSynchronizedWrapper(type)) {
+      Object copy = UnlockedCopies.of(next);
+      if (copy != null) return copy;
       // A synchronized ArrayList needs no copy: its writeReplace has already made a new wrapper,
       // whose lock no other thread holds.
       return next instanceof List ? next : skip(type);
     }
-    lastLocking = next;
+    lastLockingObject = next;
     return next;
   }
 
   private Object skip(Class<?> type) {
-    note(Reason.LOCKS, type.getName());
+    recordReason(Reason.LOCKS, type.getName());
     return null;
   }
 
@@ -224,21 +226,22 @@ public final class SerializationProbe {
   private static boolean hasConstructor(Class<?> type) {
     boolean isExternal =
         Externalizable.class.isAssignableFrom(type) && !Enum.class.isAssignableFrom(type);
-    Class<?> made = type;
-    while (!isExternal && Serializable.class.isAssignableFrom(made)) made = made.getSuperclass();
+    Class<?> constructedClass = type;
+    while (!isExternal && Serializable.class.isAssignableFrom(constructedClass))
+      constructedClass = constructedClass.getSuperclass();
     try {
-      int access = made.getDeclaredConstructor().getModifiers();
-      if (Modifier.isPublic(access)) return true;
-      if (isExternal || Modifier.isPrivate(access)) return false;
-      return Modifier.isProtected(access) || made.getPackage() == type.getPackage();
+      int modifiers = constructedClass.getDeclaredConstructor().getModifiers();
+      if (Modifier.isPublic(modifiers)) return true;
+      if (isExternal || Modifier.isPrivate(modifiers)) return false;
+      return Modifier.isProtected(modifiers) || constructedClass.getPackage() == type.getPackage();
     } catch (NoSuchMethodException missing) {
       return false;
     }
   }
 
-  private final class Output extends ObjectOutputStream {
-    Output() throws IOException {
-      super(new Counter());
+  private final class InspectingOutput extends ObjectOutputStream {
+    InspectingOutput() throws IOException {
+      super(new CountingStream());
       enableReplaceObject(true);
     }
 
@@ -248,7 +251,7 @@ public final class SerializationProbe {
     }
   }
 
-  private final class Counter extends OutputStream {
+  private final class CountingStream extends OutputStream {
     @Override
     public void write(int one) {
       write(null, 0, 1);
@@ -256,8 +259,8 @@ public final class SerializationProbe {
 
     @Override
     public void write(byte[] part, int from, int length) {
-      bytes += length;
-      if (isAbandoned || bytes > BYTES_MAX) throw new CancellationException();
+      byteCount += length;
+      if (isAbandoned || byteCount > BYTES_MAX) throw new CancellationException();
     }
   }
 }

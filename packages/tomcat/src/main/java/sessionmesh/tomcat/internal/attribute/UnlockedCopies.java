@@ -27,7 +27,7 @@ final class UnlockedCopies {
   private UnlockedCopies() {}
 
   /** Whether the class is one of the {@code Collections.synchronized…} wrappers. */
-  static boolean isWrapper(Class<?> type) {
+  static boolean isSynchronizedWrapper(Class<?> type) {
     return type.getName().startsWith("java.util.Collections$Synchronized");
   }
 
@@ -43,7 +43,7 @@ final class UnlockedCopies {
       StringBuffer text = (StringBuffer) container;
       return new StringBuffer(text.capacity()).append(text);
     }
-    if (!isWrapper(type)) return null;
+    if (!isSynchronizedWrapper(type)) return null;
     List<Object> wrappers = wrappersOf(unwrap(container));
     return wrappers.stream().filter(each -> each.getClass() == type).findAny().orElse(null);
   }
@@ -52,11 +52,11 @@ final class UnlockedCopies {
    * Copies a Vector with its capacity, which is serialized but which {@code clone} does not keep.
    */
   private static Object ofVector(Vector<?> vector) {
-    Vector<?> twin = (Vector<?>) vector.clone();
-    twin.setSize(vector.capacity());
-    twin.trimToSize();
-    twin.setSize(vector.size());
-    return twin;
+    Vector<?> copy = (Vector<?>) vector.clone();
+    copy.setSize(vector.capacity());
+    copy.trimToSize();
+    copy.setSize(vector.size());
+    return copy;
   }
 
   /**

@@ -28,17 +28,17 @@ public final class CheckOutput {
    * Reserves standard output for the results. Anything that the release's own code prints from now
    * on goes to standard error, which the command does not show.
    */
-  public static CheckOutput takeStandardOutput() throws UnsupportedEncodingException {
-    CheckOutput answer = new CheckOutput(new PrintStream(System.out, true, "UTF-8"));
+  public static CheckOutput reserveStandardOutput() throws UnsupportedEncodingException {
+    CheckOutput output = new CheckOutput(new PrintStream(System.out, true, "UTF-8"));
     System.setOut(System.err);
-    return answer;
+    return output;
   }
 
-  public void failed(String reason) {
-    line("failed", reason);
+  public void printFailure(String reason) {
+    printLine("failed", reason);
   }
 
-  void line(Object... fields) {
+  void printLine(Object... fields) {
     out.println(
         Arrays.stream(fields).map(CheckOutput::printable).collect(Collectors.joining("\t")));
   }

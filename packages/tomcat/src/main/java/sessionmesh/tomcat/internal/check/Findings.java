@@ -13,25 +13,26 @@ import sessionmesh.tomcat.internal.evolution.ReadFailure;
  */
 final class Findings {
   private static final int COUNTED_MAX = 10_000;
-  private static final int TOLD_MAX = 100;
+  private static final int PRINTED_MAX = 100;
 
   private final Map<List<String>, Integer> counts = new HashMap<>();
 
-  void add(String attribute, ReadFailure why) {
-    List<String> finding = Arrays.asList(attribute, why.reason, why.remedy);
+  void add(String attribute, ReadFailure failure) {
+    List<String> finding = Arrays.asList(attribute, failure.reason, failure.remedy);
     if (counts.size() < COUNTED_MAX || counts.containsKey(finding)) {
       counts.merge(finding, 1, Integer::sum);
     }
   }
 
   /** Prints the most frequent findings, in descending order. */
-  void tell(CheckOutput answer, String kind) {
+  void print(CheckOutput output, String kind) {
     counts.keySet().stream()
         .sorted(
             Comparator.comparing((List<String> each) -> -counts.get(each))
                 .thenComparing(List::toString))
-        .limit(TOLD_MAX)
+        .limit(PRINTED_MAX)
         .forEach(
-            each -> answer.line(kind, counts.get(each), each.get(0), each.get(1), each.get(2)));
+            each ->
+                output.printLine(kind, counts.get(each), each.get(0), each.get(1), each.get(2)));
   }
 }

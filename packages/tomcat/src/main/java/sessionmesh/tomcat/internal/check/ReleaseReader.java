@@ -15,7 +15,7 @@ import sessionmesh.tomcat.internal.value.Sealer;
 
 /** Reads sessions as the Manager of one release would. */
 public final class ReleaseReader {
-  private static final ReadFailure ELSEWHERE =
+  private static final ReadFailure OTHER_KEY_PREFIX =
       new ReadFailure(
           "the release looks for its sessions under another name",
           "Keep `application` and `keyPrefix` of the Manager");
@@ -26,7 +26,7 @@ public final class ReleaseReader {
   private final LoginCodec logins;
 
   /** Collects the type mismatches of the value that is being read. */
-  private final List<ReadFailure> misfits = new ArrayList<>();
+  private final List<ReadFailure> typeMismatches = new ArrayList<>();
 
   public ReleaseReader(
       String prefix,
@@ -35,7 +35,7 @@ public final class ReleaseReader {
       List<String> keys,
       boolean isSealed) {
     this.prefix = prefix;
-    this.codec = codec.reporting(application, misfits::add);
+    this.codec = codec.forReleaseCheck(application, typeMismatches::add);
     sealer = new Sealer(keys, isSealed);
     logins =
         new LoginCodec(
@@ -47,31 +47,32 @@ public final class ReleaseReader {
   }
 
   ReadResult read(String key, Map<String, byte[]> stored) {
-    ReadResult found = new ReadResult();
+    ReadResult result = new ReadResult();
     if (!key.startsWith(prefix)) {
-      found.hidden.put("(session)", ELSEWHERE);
-      return found;
+      result.unreadable.put("(session)", OTHER_KEY_PREFIX);
+      return result;
     }
     Map<String, byte[]> fields = new HashMap<>(stored);
-    fields.replaceAll((field, value) -> sealer.open(key, field, value));
+    fields.replaceAll((field, value) -> sealer.unseal(key, field, value));
     SessionContent content = new SessionContent();
-    content.rebase(fields);
+    content.applyLoadedFields(fields);
     for (String name : content.names(null)) {
       byte[] bytes = content.bytesOf(name);
       if (bytes != null)
-        attempt(name, () -> codec.decode(SessionContent.fieldOf(name), bytes), found);
+        tryRead(name, () -> codec.decode(SessionContent.fieldOf(name), bytes), result);
     }
-    attempt(LoginCodec.SHOWN_AS, () -> logins.readWhole(fields, key), found);
-    return found;
+    tryRead(LoginCodec.DISPLAY_NAME, () -> logins.readStrictly(fields, key), result);
+    return result;
   }
 
-  private void attempt(String name, Callable<?> read, ReadResult found) {
-    misfits.clear();
+  private void tryRead(String name, Callable<?> read, ReadResult result) {
+    typeMismatches.clear();
     try {
       read.call();
-      if (!misfits.isEmpty()) found.misfits.put(name, new ArrayList<>(misfits));
+      if (!typeMismatches.isEmpty())
+        result.typeMismatches.put(name, new ArrayList<>(typeMismatches));
     } catch (Exception | LinkageError error) {
-      found.hidden.put(name, ReadFailure.of(error));
+      result.unreadable.put(name, ReadFailure.of(error));
     }
   }
 }

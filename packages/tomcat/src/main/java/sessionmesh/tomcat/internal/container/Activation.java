@@ -16,9 +16,9 @@ import sessionmesh.tomcat.internal.report.Problem;
 public final class Activation {
   private static final Log LOG = LogFactory.getLog(Activation.class);
   private static final Method GET_SESSION;
-  private static final Class<?> LISTENER;
+  private static final Class<?> ACTIVATION_LISTENER;
   private static final Class<?> BINDING_LISTENER;
-  private static final Constructor<?> NEW_EVENT;
+  private static final Constructor<?> EVENT_CONSTRUCTOR;
   private static final Method WILL_PASSIVATE;
   private static final Method DID_ACTIVATE;
 
@@ -27,11 +27,11 @@ public final class Activation {
       GET_SESSION = Session.class.getMethod("getSession");
       Class<?> session = GET_SESSION.getReturnType();
       Class<?> event = Class.forName(session.getName() + "Event");
-      LISTENER = Class.forName(session.getName() + "ActivationListener");
+      ACTIVATION_LISTENER = Class.forName(session.getName() + "ActivationListener");
       BINDING_LISTENER = Class.forName(session.getName() + "BindingListener");
-      NEW_EVENT = event.getConstructor(session);
-      WILL_PASSIVATE = LISTENER.getMethod("sessionWillPassivate", event);
-      DID_ACTIVATE = LISTENER.getMethod("sessionDidActivate", event);
+      EVENT_CONSTRUCTOR = event.getConstructor(session);
+      WILL_PASSIVATE = ACTIVATION_LISTENER.getMethod("sessionWillPassivate", event);
+      DID_ACTIVATE = ACTIVATION_LISTENER.getMethod("sessionDidActivate", event);
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }
@@ -54,12 +54,12 @@ public final class Activation {
     }
   }
 
-  public static boolean listens(Object value) {
-    return LISTENER.isInstance(value);
+  public static boolean isActivationListener(Object value) {
+    return ACTIVATION_LISTENER.isInstance(value);
   }
 
   /** Whether the value is an HttpSessionBindingListener. */
-  public static boolean binds(Object value) {
+  public static boolean isBindingListener(Object value) {
     return BINDING_LISTENER.isInstance(value);
   }
 
@@ -72,15 +72,15 @@ public final class Activation {
   }
 
   private void call(Method method, Object value) {
-    ClassLoader outer = ContextClassLoaders.use(loader);
+    ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try {
-      method.invoke(value, NEW_EVENT.newInstance(facade()));
+      method.invoke(value, EVENT_CONSTRUCTOR.newInstance(facade()));
     } catch (InvocationTargetException error) {
       LOG.error(Problem.SM_TOMCAT_LISTENER.message(), error.getCause());
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     } finally {
-      ContextClassLoaders.use(outer);
+      ContextClassLoaders.swap(previousLoader);
     }
   }
 }

@@ -39,21 +39,21 @@ public final class OpenWebBeans {
    * Returns false without running it if this version of OpenWebBeans cannot be cleaned up.
    */
   public boolean runAndCleanUp(Runnable call) {
-    List<Runnable> steps = new ArrayList<>();
-    ClassLoader outer = ContextClassLoaders.use(loader);
+    List<Runnable> cleanUpSteps = new ArrayList<>();
+    ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try {
-      if (!prepare(steps)) return false;
+      if (!prepareCleanUp(cleanUpSteps)) return false;
       call.run();
       return true;
     } finally {
-      steps.forEach(Runnable::run);
-      ContextClassLoaders.use(outer);
+      cleanUpSteps.forEach(Runnable::run);
+      ContextClassLoaders.swap(previousLoader);
     }
   }
 
-  private boolean prepare(List<Runnable> steps) {
+  private boolean prepareCleanUp(List<Runnable> cleanUpSteps) {
     try {
-      if (isRunning()) addCleanUp(steps);
+      if (isRunning()) addCleanUp(cleanUpSteps);
       return true;
     } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
       LOG.debug("[session-mesh] unknown OpenWebBeans", error);
@@ -77,10 +77,10 @@ public final class OpenWebBeans {
     return getAttribute.invoke(getContext.invoke(context), name) != null;
   }
 
-  private void addCleanUp(List<Runnable> steps) throws ReflectiveOperationException {
-    Class<?> root = loader.loadClass(PACKAGE + "config.WebBeansContext");
-    Object instance = root.getMethod("currentInstance").invoke(null);
-    Object service = root.getMethod("getContextsService").invoke(instance);
+  private void addCleanUp(List<Runnable> cleanUpSteps) throws ReflectiveOperationException {
+    Class<?> webBeansContextClass = loader.loadClass(PACKAGE + "config.WebBeansContext");
+    Object instance = webBeansContextClass.getMethod("currentInstance").invoke(null);
+    Object service = webBeansContextClass.getMethod("getContextsService").invoke(instance);
     // Avoid the service's public removeThreadLocals(), which also removes the request context.
     ThreadLocal<Object> sessions = threadLocal(service, "sessionContexts");
     ThreadLocal<Object> conversations = threadLocal(service, "conversationContexts");
@@ -89,16 +89,16 @@ public final class OpenWebBeans {
       // Release the conversation as the end of a request would. Otherwise it stays marked as busy.
       Class<?> type = loader.loadClass(PACKAGE + "context.ConversationContext");
       Method release = service.getClass().getMethod("destroyOutdatedConversations", type);
-      steps.add(
+      cleanUpSteps.add(
           () -> {
             if (conversations.get() != null) invoke(release, service, conversations.get());
           });
-      steps.add(conversations::remove);
+      cleanUpSteps.add(conversations::remove);
     }
-    steps.add(() -> sessions.set(session));
+    cleanUpSteps.add(() -> sessions.set(session));
     for (String name : CACHES) {
       Method clear = loader.loadClass(PACKAGE + name).getMethod("removeThreadLocals");
-      steps.add(() -> invoke(clear, null));
+      cleanUpSteps.add(() -> invoke(clear, null));
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 
 /** An immutable point in time on the monotonic clock. It serves as a deadline or a timestamp. */
 final class Deadline {
-  private static final long PAUSE_MS = 25;
+  private static final long POLL_INTERVAL_MS = 25;
 
   private final long atNanos;
 
@@ -13,7 +13,7 @@ final class Deadline {
     this.atNanos = atNanos;
   }
 
-  static Deadline in(long ms) {
+  static Deadline afterMs(long ms) {
     return new Deadline(System.nanoTime()).plus(ms);
   }
 
@@ -21,7 +21,7 @@ final class Deadline {
     return new Deadline(atNanos + TimeUnit.MILLISECONDS.toNanos(ms));
   }
 
-  long passedMs() {
+  long elapsedMs() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
   }
 
@@ -40,7 +40,7 @@ final class Deadline {
     try {
       while (!condition.getAsBoolean()) {
         if (hasPassed()) return false;
-        Thread.sleep(PAUSE_MS);
+        Thread.sleep(POLL_INTERVAL_MS);
       }
       return true;
     } catch (InterruptedException error) {

@@ -19,7 +19,7 @@ public final class DrainTimeouts {
     this.holdMs = holdMs;
   }
 
-  DrainTimeouts longest(DrainTimeouts other) {
+  DrainTimeouts max(DrainTimeouts other) {
     return new DrainTimeouts(
         Math.max(noticeMs, other.noticeMs),
         Math.max(drainMs, other.drainMs),

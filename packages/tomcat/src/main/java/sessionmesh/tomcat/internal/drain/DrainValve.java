@@ -22,7 +22,7 @@ public final class DrainValve implements Valve {
    * The request note that marks the application that a request has entered. A request passes this
    * valve again after a rewrite or a dispatch, and must not be held or refused then.
    */
-  private static final String ENTERED = "sessionmesh.entered";
+  private static final String ENTERED_NOTE = "sessionmesh.entered";
 
   private final Drain drain;
   private volatile Valve next;
@@ -34,22 +34,22 @@ public final class DrainValve implements Valve {
 
   @Override
   public void invoke(Request request, Response response) throws IOException {
-    if (ReadinessValve.isCheck(request)) {
+    if (ReadinessValve.isHealthCheck(request)) {
       invokeNext(request, response);
       return;
     }
     AtomicInteger running = drain.running();
     running.incrementAndGet();
     try {
-      if (drain.isShut() && request.getNote(ENTERED) == null) {
+      if (drain.isClosed() && request.getNote(ENTERED_NOTE) == null) {
         // Close the connection. The request has not run, so the proxy can retry it on another
         // server.
         response.getCoyoteResponse().action(ActionCode.CLOSE_NOW, null);
         return;
       }
-      if (drain.isShedding()) endHttpConnection(request, response);
-      RedeployWindow gap = tryApplication(request, response);
-      if (gap != null) serveAfter(gap, request, response);
+      if (drain.isKeepAliveDisabled()) endHttpConnection(request, response);
+      RedeployWindow window = tryServe(request, response);
+      if (window != null) holdAndServe(window, request, response);
       if (drain.isClosing()) endAjpConnection(request, response);
     } finally {
       drain.onRequestEnded();
@@ -57,27 +57,27 @@ public final class DrainValve implements Valve {
     }
   }
 
-  private void serveAfter(RedeployWindow first, Request request, Response response)
+  private void holdAndServe(RedeployWindow firstWindow, Request request, Response response)
       throws IOException {
-    Deadline arrival = Deadline.in(0);
-    RedeployWindow gap = first;
-    while (gap != null && drain.holding.hold(gap, request, arrival)) {
-      gap = tryApplication(request, response);
+    Deadline arrival = Deadline.afterMs(0);
+    RedeployWindow window = firstWindow;
+    while (window != null && drain.requestHolder.hold(window, request, arrival)) {
+      window = tryServe(request, response);
     }
   }
 
   /**
    * Serves the request and returns null, or returns the redeploy that the request must wait for.
    */
-  private RedeployWindow tryApplication(Request request, Response response) {
+  private RedeployWindow tryServe(Request request, Response response) {
     AtomicInteger running = drain.runningIn(request.getContext());
     running.incrementAndGet();
     try {
-      Object entered = request.getNote(ENTERED);
-      boolean isInside = request.isAsync() || running.equals(entered);
-      RedeployWindow gap = isInside ? null : drain.holding.gapOf(request);
-      if (gap != null) return gap;
-      request.setNote(ENTERED, running);
+      Object entered = request.getNote(ENTERED_NOTE);
+      boolean hasEntered = request.isAsync() || running.equals(entered);
+      RedeployWindow window = hasEntered ? null : drain.requestHolder.windowFor(request);
+      if (window != null) return window;
+      request.setNote(ENTERED_NOTE, running);
       invokeNext(request, response);
       return null;
     } finally {
@@ -105,13 +105,13 @@ public final class DrainValve implements Valve {
   private static void endAjpConnection(Request request, Response response) throws IOException {
     if (!isAjp(request) || request.isAsync()) return;
     response.flushBuffer();
-    org.apache.coyote.Response sent = response.getCoyoteResponse();
-    if (!sent.isCommitted()) return;
+    org.apache.coyote.Response coyoteResponse = response.getCoyoteResponse();
+    if (!coyoteResponse.isCommitted()) return;
     // This action tells the proxy not to reuse the connection. It also sets the status to 500, so
     // restore the status for the access log.
-    int status = sent.getStatus();
-    sent.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
-    sent.setStatus(status);
+    int status = coyoteResponse.getStatus();
+    coyoteResponse.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
+    coyoteResponse.setStatus(status);
   }
 
   private void invokeNext(Request request, Response response) {
@@ -134,7 +134,7 @@ public final class DrainValve implements Valve {
 
   @Override
   public void backgroundProcess() {
-    drain.holding.forgetEnded();
+    drain.requestHolder.removeEndedWindows();
   }
 
   @Override

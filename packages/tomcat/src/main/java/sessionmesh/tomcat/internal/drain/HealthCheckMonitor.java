@@ -12,35 +12,36 @@ import java.util.OptionalLong;
  */
 final class HealthCheckMonitor {
   /** Checks count as regular after this many intervals, which a manual test rarely reaches. */
-  private static final int PAUSES_MIN = 4;
+  private static final int INTERVALS_MIN = 4;
 
-  private static final int PAUSES_MAX = 6;
-  private static final long PAUSE_MS_MAX = 120_000;
+  private static final int INTERVALS_MAX = 6;
+  private static final long INTERVAL_MS_MAX = 120_000;
 
   /** Checks count as stopped after this many intervals without one. */
-  private static final int MISSED_MAX = 3;
+  private static final int MISSED_CHECKS_MAX = 3;
 
-  private final Deque<Long> pauses = new ArrayDeque<>();
-  private boolean wasAsked;
-  private long askedAtMs;
-  private long regularAtMs;
+  private final Deque<Long> intervals = new ArrayDeque<>();
+  private boolean wasChecked;
+  private long lastCheckAtMs;
+  private long lastRegularCheckAtMs;
 
   /** The longest recent interval between regular checks. It is 0 until checks have been regular. */
-  private long paceMs;
+  private long regularIntervalMs;
 
-  void note(long nowMs, boolean isReady) {
-    long pauseMs = wasAsked ? nowMs - askedAtMs : Long.MAX_VALUE;
-    wasAsked = true;
-    askedAtMs = nowMs;
-    boolean isExpected = pauseMs <= MISSED_MAX * Math.max(paceMs, longestPauseMs());
+  void recordCheck(long nowMs, boolean isReady) {
+    long intervalMs = wasChecked ? nowMs - lastCheckAtMs : Long.MAX_VALUE;
+    wasChecked = true;
+    lastCheckAtMs = nowMs;
+    boolean isExpected =
+        intervalMs <= MISSED_CHECKS_MAX * Math.max(regularIntervalMs, longestIntervalMs());
     // Count only successful checks. A script that waits for a start also polls regularly, but it
     // stops at the first success.
-    if (isReady) pauses.add(pauseMs);
-    if (pauses.size() > PAUSES_MAX) pauses.remove();
-    if (pauseMs > PAUSE_MS_MAX) pauses.clear();
+    if (isReady) intervals.add(intervalMs);
+    if (intervals.size() > INTERVALS_MAX) intervals.remove();
+    if (intervalMs > INTERVAL_MS_MAX) intervals.clear();
     if (!isExpected) return;
-    regularAtMs = nowMs;
-    if (pauses.size() >= PAUSES_MIN) paceMs = longestPauseMs();
+    lastRegularCheckAtMs = nowMs;
+    if (intervals.size() >= INTERVALS_MIN) regularIntervalMs = longestIntervalMs();
   }
 
   /**
@@ -48,12 +49,12 @@ final class HealthCheckMonitor {
    * empty if they have never been regular.
    */
   OptionalLong uncheckedMs(long nowMs) {
-    if (paceMs == 0) return OptionalLong.empty();
-    long silenceMs = nowMs - regularAtMs;
-    return OptionalLong.of(silenceMs > MISSED_MAX * paceMs ? silenceMs : 0);
+    if (regularIntervalMs == 0) return OptionalLong.empty();
+    long silenceMs = nowMs - lastRegularCheckAtMs;
+    return OptionalLong.of(silenceMs > MISSED_CHECKS_MAX * regularIntervalMs ? silenceMs : 0);
   }
 
-  private long longestPauseMs() {
-    return pauses.stream().reduce(0L, Math::max);
+  private long longestIntervalMs() {
+    return intervals.stream().reduce(0L, Math::max);
   }
 }

@@ -60,18 +60,18 @@ final class Ports {
    * @return whether there is such a Connector
    */
   boolean close() {
-    if (closable().count() == 0) return false;
-    mute(Acceptor.class);
-    mute(NioEndpoint.class);
+    if (closableEndpoints().count() == 0) return false;
+    muteLogger(Acceptor.class);
+    muteLogger(NioEndpoint.class);
     try {
-      for (Object each : closable().filter(NioEndpoint.class::isInstance).toArray()) {
+      for (Object each : closableEndpoints().filter(NioEndpoint.class::isInstance).toArray()) {
         call(AbstractEndpoint.class, "doCloseServerSocket", each);
       }
-      Deadline.in(HAND_OVER_MS).await();
+      Deadline.afterMs(HAND_OVER_MS).await();
     } catch (ReflectiveOperationException | RuntimeException error) {
       LOG.warn(Problem.SM_TOMCAT_INTERNALS.message(error));
     }
-    closable().forEach(AbstractEndpoint::closeServerSocketGraceful);
+    closableEndpoints().forEach(AbstractEndpoint::closeServerSocketGraceful);
     return true;
   }
 
@@ -81,7 +81,7 @@ final class Ports {
   long countDownloads() {
     return endpoints.stream()
         .flatMap(each -> each.getConnections().stream())
-        .filter(Ports::isSending)
+        .filter(Ports::isSendingFile)
         .count();
   }
 
@@ -90,27 +90,27 @@ final class Ports {
    * so that their application can close them properly.
    */
   void closeIdleConnections() {
-    closable()
+    closableEndpoints()
         .flatMap(each -> each.getConnections().stream())
         .filter(each -> each.getCurrentProcessor() == null)
         .forEach(SocketWrapperBase::close);
   }
 
-  private Stream<AbstractEndpoint<?, ?>> closable() {
+  private Stream<AbstractEndpoint<?, ?>> closableEndpoints() {
     return endpoints.stream().filter(each -> !each.getBindOnInit());
   }
 
-  private static boolean isSending(SocketWrapperBase<?> socket) {
+  private static boolean isSendingFile(SocketWrapperBase<?> socket) {
     if (socket instanceof NioSocketWrapper)
       return ((NioSocketWrapper) socket).getSendfileData() != null;
     return socket instanceof Nio2SocketWrapper
         && ((Nio2SocketWrapper) socket).getSendfileData() != null;
   }
 
-  private static void mute(Class<?> source) {
+  private static void muteLogger(Class<?> source) {
     Logger logger = Logger.getLogger(source.getName());
     Filter before = logger.getFilter();
-    Deadline end = Deadline.in(MUTED_MS);
+    Deadline end = Deadline.afterMs(MUTED_MS);
     logger.setFilter(line -> end.hasPassed() && (before == null || before.isLoggable(line)));
   }
 

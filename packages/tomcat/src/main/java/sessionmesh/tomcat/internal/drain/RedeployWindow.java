@@ -19,15 +19,15 @@ import sessionmesh.tomcat.internal.release.ApplicationReadiness;
  */
 final class RedeployWindow {
   /** How long a Host may be idle between the stop of an application and its successor's start. */
-  private static final long SUCCESSOR_MS = 5_000;
+  private static final long SUCCESSOR_TIMEOUT_MS = 5_000;
 
   /**
    * How long a Host may be idle after a successor has failed to start. Tomcat looks for a corrected
    * WAR every ten seconds.
    */
-  private static final long CORRECTION_MS = 25_000;
+  private static final long CORRECTED_WAR_TIMEOUT_MS = 25_000;
 
-  private static final Set<LifecycleState> CHANGING =
+  private static final Set<LifecycleState> TRANSITIONAL_STATES =
       EnumSet.of(
           LifecycleState.INITIALIZING,
           LifecycleState.STARTING_PREP,
@@ -38,50 +38,50 @@ final class RedeployWindow {
 
   final String name;
   final long holdMs;
-  private final Context leaving;
+  private final Context oldContext;
   private final Container host;
   private final String path;
-  private volatile Deadline hostBusyAt = Deadline.in(0);
+  private volatile Deadline hostBusyAt = Deadline.afterMs(0);
   private volatile boolean hadSuccessor;
   private volatile boolean isHolding;
   private volatile boolean isAbandoned;
 
-  RedeployWindow(Context leaving, long holdMs) {
-    this.leaving = leaving;
+  RedeployWindow(Context oldContext, long holdMs) {
+    this.oldContext = oldContext;
     this.holdMs = holdMs;
-    host = leaving.getParent();
-    path = leaving.getPath();
+    host = oldContext.getParent();
+    path = oldContext.getPath();
     name = host.getParent().getName() + "/" + host.getName() + path;
     // In a reload, the application is its own successor.
-    hadSuccessor = leaving.getPaused();
+    hadSuccessor = oldContext.getPaused();
   }
 
   void beginHolding() {
     isHolding = true;
   }
 
-  void noteHostBusy() {
-    hostBusyAt = Deadline.in(0);
+  void markHostBusy() {
+    hostBusyAt = Deadline.afterMs(0);
   }
 
   /**
    * Whether the request must wait: it is for this application, and Tomcat has not mapped it to a
    * running version.
    */
-  boolean takes(Request request) {
+  boolean shouldHold(Request request) {
     if (!isHolding || isAbandoned || !host.equals(request.getHost())) return false;
     Context mapped = request.getContext();
-    if (leaving.equals(mapped)) return leaving.getState() != LifecycleState.STARTED;
+    if (oldContext.equals(mapped)) return oldContext.getState() != LifecycleState.STARTED;
     if (mapped != null && mapped.getPath().length() >= path.length()) return false;
     return (request.getDecodedRequestURI() + "/").startsWith(path + "/");
   }
 
-  boolean isServed() {
+  boolean hasRunningVersion() {
     return versions().anyMatch(each -> each.getState() == LifecycleState.STARTED);
   }
 
-  boolean isOf(Container itsHost, String itsPath) {
-    return host.equals(itsHost) && path.equals(itsPath);
+  boolean matches(Container otherHost, String otherPath) {
+    return host.equals(otherHost) && path.equals(otherPath);
   }
 
   /**
@@ -95,16 +95,17 @@ final class RedeployWindow {
    * Whether a successor is still expected soon. This ends when the Host goes idle, so that a broken
    * application does not keep failing the health checks for the other applications.
    */
-  boolean isUnderWay() {
-    return !isAbandoned && !isServed() && hostIdleMs() < SUCCESSOR_MS;
+  boolean isInProgress() {
+    return !isAbandoned && !hasRunningVersion() && hostIdleMs() < SUCCESSOR_TIMEOUT_MS;
   }
 
   /** Whether requests can stop waiting, because a successor has started or none will come. */
   boolean isOver() {
     if (isAbandoned) return true;
-    if (isServed()) return leaving.getState() != LifecycleState.STOPPING_PREP;
-    if (versions().anyMatch(each -> !leaving.equals(each))) hadSuccessor = true;
-    if (hostIdleMs() > (hadSuccessor ? CORRECTION_MS : SUCCESSOR_MS)) isAbandoned = true;
+    if (hasRunningVersion()) return oldContext.getState() != LifecycleState.STOPPING_PREP;
+    if (versions().anyMatch(each -> !oldContext.equals(each))) hadSuccessor = true;
+    if (hostIdleMs() > (hadSuccessor ? CORRECTED_WAR_TIMEOUT_MS : SUCCESSOR_TIMEOUT_MS))
+      isAbandoned = true;
     return isAbandoned;
   }
 
@@ -115,9 +116,10 @@ final class RedeployWindow {
 
   private long hostIdleMs() {
     // A Host deploys one application at a time, so the successor may be waiting for any other.
-    if (Arrays.stream(host.findChildren()).anyMatch(each -> CHANGING.contains(each.getState()))) {
-      noteHostBusy();
+    if (Arrays.stream(host.findChildren())
+        .anyMatch(each -> TRANSITIONAL_STATES.contains(each.getState()))) {
+      markHostBusy();
     }
-    return hostBusyAt.passedMs();
+    return hostBusyAt.elapsedMs();
   }
 }

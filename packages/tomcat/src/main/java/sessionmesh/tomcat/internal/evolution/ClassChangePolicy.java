@@ -10,35 +10,35 @@ import java.util.function.Consumer;
  */
 public final class ClassChangePolicy {
   /** Whether harmless class changes are accepted. If false, they are rejected like any other. */
-  final boolean isOn;
+  final boolean isTolerant;
 
   /**
    * The names of the classes that Java has rejected as incompatible. Only classes that exist in the
    * application are added, so the set is bounded.
    */
-  final Set<String> refused = ConcurrentHashMap.newKeySet();
+  final Set<String> rejectedClasses = ConcurrentHashMap.newKeySet();
 
   /**
    * Is notified of elements that do not match their field's generic type, in values that plain Java
    * reads without error. If null, such values are not checked.
    */
-  final Consumer<ReadFailure> onMisfit;
+  final Consumer<ReadFailure> onTypeMismatch;
 
-  public ClassChangePolicy(boolean isOn) {
-    this(isOn, null);
+  public ClassChangePolicy(boolean isTolerant) {
+    this(isTolerant, null);
   }
 
-  private ClassChangePolicy(boolean isOn, Consumer<ReadFailure> onMisfit) {
-    this.isOn = isOn;
-    this.onMisfit = onMisfit;
+  private ClassChangePolicy(boolean isTolerant, Consumer<ReadFailure> onTypeMismatch) {
+    this.isTolerant = isTolerant;
+    this.onTypeMismatch = onTypeMismatch;
   }
 
   /** Whether the values are read only to check a release. */
-  public boolean isCheck() {
-    return onMisfit != null;
+  public boolean isReleaseCheck() {
+    return onTypeMismatch != null;
   }
 
-  public ClassChangePolicy reporting(Consumer<ReadFailure> listener) {
-    return new ClassChangePolicy(isOn, listener);
+  public ClassChangePolicy forReleaseCheck(Consumer<ReadFailure> listener) {
+    return new ClassChangePolicy(isTolerant, listener);
   }
 }

@@ -31,10 +31,10 @@ final class ElementTypeChecker {
   private static final Type KEY = Map.class.getTypeParameters()[0];
   private static final Type VALUE = Map.class.getTypeParameters()[1];
 
-  private final Set<String> reasons = new LinkedHashSet<>();
+  private final Set<String> mismatches = new LinkedHashSet<>();
   private final Map<ResolvedType, Set<Object>> seen = new HashMap<>();
-  private final Map<ResolvedType, Map<Type, ResolvedType>> variablesByShape = new HashMap<>();
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Map<ResolvedType, Map<Type, ResolvedType>> variablesByType = new HashMap<>();
+  private final Queue<Runnable> pendingChecks = new ArrayDeque<>();
 
   /**
    * Whether the stream has a collection that application code iterates, and that may be lazy. If
@@ -49,27 +49,27 @@ final class ElementTypeChecker {
   }
 
   /** Checks all objects of a stream, and returns one message for each distinct mismatch. */
-  static Set<String> among(List<Object> objects) {
-    ElementTypeChecker misfits = new ElementTypeChecker(objects);
+  static Set<String> findMismatches(List<Object> objects) {
+    ElementTypeChecker checker = new ElementTypeChecker(objects);
     for (Object each : objects) {
       if (each == null || isJdk(each.getClass())) continue;
-      misfits.enqueue(each, new ResolvedType(each.getClass()), null);
-      while (!misfits.waiting.isEmpty()) misfits.waiting.remove().run();
+      checker.enqueue(each, new ResolvedType(each.getClass()), null);
+      while (!checker.pendingChecks.isEmpty()) checker.pendingChecks.remove().run();
     }
-    return misfits.reasons;
+    return checker.mismatches;
   }
 
-  private void check(Object value, ResolvedType shape, String place) {
+  private void check(Object value, ResolvedType expected, String location) {
     if (value == null) return;
-    if (!shape.type.isInstance(value)) {
-      reasons.add(
-          place
+    if (!expected.type.isInstance(value)) {
+      mismatches.add(
+          location
               + " holds a "
               + value.getClass().getTypeName()
               + " where its type says "
-              + shape.type.getTypeName());
-    } else if (!shape.arguments.isEmpty()) {
-      enqueue(value, shape, place);
+              + expected.type.getTypeName());
+    } else if (!expected.arguments.isEmpty()) {
+      enqueue(value, expected, location);
     }
   }
 
@@ -79,63 +79,65 @@ final class ElementTypeChecker {
    * @param location describes the field that requires the type, or is null if the type is the
    *     object's own class
    */
-  private void enqueue(Object value, ResolvedType shape, String place) {
+  private void enqueue(Object value, ResolvedType expected, String location) {
     Set<Object> known =
-        seen.computeIfAbsent(shape, key -> Collections.newSetFromMap(new IdentityHashMap<>()));
-    if (known.add(value)) waiting.add(() -> lookInto(value, shape, place));
+        seen.computeIfAbsent(expected, key -> Collections.newSetFromMap(new IdentityHashMap<>()));
+    if (known.add(value)) pendingChecks.add(() -> checkContents(value, expected, location));
   }
 
   @SuppressWarnings("PMD.EmptyCatchBlock") // reason: only a proof may hide a value
-  private void lookInto(Object value, ResolvedType shape, String place) {
+  private void checkContents(Object value, ResolvedType expected, String location) {
     try {
-      if (value instanceof Object[] && !shape.arguments.isEmpty()) {
-        checkAll(Arrays.asList((Object[]) value), shape.arguments.get(0), place);
+      if (value instanceof Object[] && !expected.arguments.isEmpty()) {
+        checkAll(Arrays.asList((Object[]) value), expected.arguments.get(0), location);
         return;
       }
       Map<Type, ResolvedType> variables =
-          variablesByShape.computeIfAbsent(shape, ResolvedType::variables);
+          variablesByType.computeIfAbsent(expected, ResolvedType::variables);
       if (canIterate(value))
-        checkElements(value, variables, place == null ? shape.type.getName() : place);
-      for (Class<?> each = shape.type; each != null && !isJdk(each); each = each.getSuperclass()) {
-        for (Field field : each.getDeclaredFields()) checkField(value, field, variables, place);
+        checkElements(value, variables, location == null ? expected.type.getName() : location);
+      for (Class<?> each = expected.type;
+          each != null && !isJdk(each);
+          each = each.getSuperclass()) {
+        for (Field field : each.getDeclaredFields()) checkField(value, field, variables, location);
       }
       Class<?> actual = value.getClass();
-      if (actual != shape.type && !isJdk(actual) && !isContainer(value))
-        check(value, shape.narrowedTo(actual), place);
+      if (actual != expected.type && !isJdk(actual) && !isContainer(value))
+        check(value, expected.narrowedTo(actual), location);
     } catch (IllegalAccessException | RuntimeException | LinkageError error) {
       // Skip the value: its module is closed, or a generic type names a missing class.
     }
   }
 
   private void checkField(
-      Object owner, Field field, Map<Type, ResolvedType> variables, String place)
+      Object owner, Field field, Map<Type, ResolvedType> variables, String location)
       throws IllegalAccessException {
     boolean isStored = (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
     if (!isStored || field.getGenericType() instanceof Class) return;
     field.setAccessible(true);
-    String own = "the field \"" + field.getName() + "\" of " + owner.getClass().getName();
+    String fieldLocation = "the field \"" + field.getName() + "\" of " + owner.getClass().getName();
     check(
         field.get(owner),
         ResolvedType.of(field.getGenericType(), variables),
-        place == null ? own : place);
+        location == null ? fieldLocation : location);
   }
 
-  private void checkElements(Object container, Map<Type, ResolvedType> variables, String place) {
+  private void checkElements(Object container, Map<Type, ResolvedType> variables, String location) {
     if (container instanceof Collection) {
-      checkAll((Collection<?>) container, ResolvedType.of(ELEMENT, variables), place);
+      checkAll((Collection<?>) container, ResolvedType.of(ELEMENT, variables), location);
       return;
     }
     for (Map.Entry<?, ?> each : ((Map<?, ?>) container).entrySet()) {
-      check(each.getKey(), ResolvedType.of(KEY, variables), place);
-      check(each.getValue(), ResolvedType.of(VALUE, variables), place);
+      check(each.getKey(), ResolvedType.of(KEY, variables), location);
+      check(each.getValue(), ResolvedType.of(VALUE, variables), location);
     }
   }
 
-  private void checkAll(Collection<?> elements, ResolvedType shape, String place) {
+  private void checkAll(Collection<?> elements, ResolvedType expected, String location) {
     for (Object each : elements) {
       if (elementsLeft == 0) return;
       elementsLeft--;
-      check(each, shape, place);
+      check(each, expected, location);
     }
   }
 

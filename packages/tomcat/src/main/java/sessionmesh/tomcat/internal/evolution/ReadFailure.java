@@ -5,9 +5,9 @@ import java.util.Arrays;
 
 /** Why a value cannot be deserialized, and how to fix that. Neither text contains session data. */
 public final class ReadFailure {
-  static final String KEEP_TYPE = "Keep the field's type, and add a field of another name";
+  static final String KEEP_TYPE_REMEDY = "Keep the field's type, and add a field of another name";
 
-  private static final String KEEP_CLASS =
+  private static final String KEEP_CLASS_REMEDY =
       "Keep the class under this name until its sessions have ended";
 
   public final String reason;
@@ -19,56 +19,58 @@ public final class ReadFailure {
    * Whether the cause is a changed or missing class. Any other failure may occur only because the
    * application is not running.
    */
-  public final boolean isOfClass;
+  public final boolean isCausedByClassChange;
 
   public ReadFailure(String reason, String remedy) {
     this(reason, remedy, false);
   }
 
-  private ReadFailure(String reason, String remedy, boolean isOfClass) {
+  private ReadFailure(String reason, String remedy, boolean isCausedByClassChange) {
     this.reason = reason;
     this.remedy = remedy;
-    this.isOfClass = isOfClass;
+    this.isCausedByClassChange = isCausedByClassChange;
   }
 
   /** Explains an exception that deserialization has thrown. */
   public static ReadFailure of(Throwable error) {
     String message = String.valueOf(error.getMessage());
-    if (error instanceof ClassChange.Refusal) {
-      return new ReadFailure(message, ((ClassChange.Refusal) error).remedy, true);
+    if (error instanceof ClassChange.IncompatibleChangeException) {
+      return new ReadFailure(
+          message, ((ClassChange.IncompatibleChangeException) error).remedy, true);
     }
     if (error instanceof ClassNotFoundException) {
-      return new ReadFailure("the class " + message + " is missing", KEEP_CLASS, true);
+      return new ReadFailure("the class " + message + " is missing", KEEP_CLASS_REMEDY, true);
     }
     for (Throwable earlier : error.getSuppressed()) {
       if (earlier instanceof ClassNotFoundException) return of(earlier);
     }
     if (error instanceof LinkageError) {
       return new ReadFailure(
-          error + " in " + placeOf(error.getCause() == null ? error : error.getCause()),
+          error + " in " + applicationMethodOf(error.getCause() == null ? error : error.getCause()),
           "Check the release's libraries, its static initializers, and the Java that it was built for",
           error.getCause() instanceof ClassNotFoundException);
     }
     StackTraceElement[] frames = error.getStackTrace();
-    String thrower = frames.length == 0 ? "" : frames[0].getClassName();
-    if (thrower.startsWith("sessionmesh.")) {
+    String throwingClass = frames.length == 0 ? "" : frames[0].getClassName();
+    if (throwingClass.startsWith("sessionmesh.")) {
       return new ReadFailure(
           message, "Use the same jar, `allow` and `keyFile` for all releases and servers");
     }
-    if (thrower.startsWith("java.io.Object") && error.getMessage() != null) {
-      return ofJavas(error, message);
+    if (throwingClass.startsWith("java.io.Object") && error.getMessage() != null) {
+      return ofJdkError(error, message);
     }
     // Omit the message of any other exception, because it may quote the value.
     return new ReadFailure(
-        placeOf(error) + " throws " + error.getClass().getName(),
+        applicationMethodOf(error) + " throws " + error.getClass().getName(),
         "Make that code accept the values of the other release");
   }
 
-  private static ReadFailure ofJavas(Throwable error, String message) {
+  private static ReadFailure ofJdkError(Throwable error, String message) {
     if (message.startsWith("enum constant")) {
       return new ReadFailure(message, "Keep the constant until its sessions have ended", true);
     }
-    if (message.startsWith("cannot assign")) return new ReadFailure(message, KEEP_TYPE, true);
+    if (message.startsWith("cannot assign"))
+      return new ReadFailure(message, KEEP_TYPE_REMEDY, true);
     return new ReadFailure(
         message,
         "Keep the class as it was until its sessions have ended",
@@ -76,7 +78,7 @@ public final class ReadFailure {
   }
 
   /** Returns the innermost application method in the stack trace, or "deserialization" if none. */
-  private static String placeOf(Throwable error) {
+  private static String applicationMethodOf(Throwable error) {
     return Arrays.stream(error.getStackTrace())
         .map(frame -> frame.getClassName() + "." + frame.getMethodName())
         .filter(name -> !name.matches("(java|jdk|sun|org\\.apache\\.catalina)\\..*"))

@@ -31,11 +31,11 @@ final class ResolvedType {
   }
 
   private ResolvedType(Class<?> type, List<ResolvedType> arguments) {
-    int below = 0;
-    for (ResolvedType each : arguments) below = Math.max(below, each.depth);
+    int argumentDepth = 0;
+    for (ResolvedType each : arguments) argumentDepth = Math.max(argumentDepth, each.depth);
     this.type = type;
-    this.arguments = below < DEPTH_MAX ? arguments : Collections.emptyList();
-    depth = below + 1;
+    this.arguments = argumentDepth < DEPTH_MAX ? arguments : Collections.emptyList();
+    depth = argumentDepth + 1;
   }
 
   static ResolvedType of(Type type, Map<Type, ResolvedType> variables) {
@@ -65,16 +65,18 @@ final class ResolvedType {
    * {@code Box<Long>} narrowed to {@code Crate<T> extends Box<T>} is {@code Crate<Long>}.
    */
   ResolvedType narrowedTo(Class<?> subclass) {
-    List<ResolvedType> own = new ArrayList<>();
-    for (Type each : subclass.getTypeParameters()) own.add(of(each, Collections.emptyMap()));
-    Map<Type, ResolvedType> passed = new ResolvedType(subclass, own).variables();
-    Map<ResolvedType, ResolvedType> demanded = new IdentityHashMap<>();
-    Type[] names = type.getTypeParameters();
+    List<ResolvedType> subclassArguments = new ArrayList<>();
+    for (Type each : subclass.getTypeParameters())
+      subclassArguments.add(of(each, Collections.emptyMap()));
+    Map<Type, ResolvedType> inheritedVariables =
+        new ResolvedType(subclass, subclassArguments).variables();
+    Map<ResolvedType, ResolvedType> substitutions = new IdentityHashMap<>();
+    Type[] parameters = type.getTypeParameters();
     for (int at = 0; at < arguments.size(); at++) {
-      demanded.put(passed.get(names[at]), arguments.get(at));
+      substitutions.put(inheritedVariables.get(parameters[at]), arguments.get(at));
     }
-    own.replaceAll(each -> demanded.getOrDefault(each, each));
-    return new ResolvedType(subclass, own);
+    subclassArguments.replaceAll(each -> substitutions.getOrDefault(each, each));
+    return new ResolvedType(subclass, subclassArguments);
   }
 
   /** Maps the type variables of this class and of all its supertypes to their resolved types. */
@@ -85,9 +87,9 @@ final class ResolvedType {
   }
 
   private void bind(Map<Type, ResolvedType> variables) {
-    Type[] names = type.getTypeParameters();
-    for (int at = 0; at < Math.min(names.length, arguments.size()); at++) {
-      variables.put(names[at], arguments.get(at));
+    Type[] parameters = type.getTypeParameters();
+    for (int at = 0; at < Math.min(parameters.length, arguments.size()); at++) {
+      variables.put(parameters[at], arguments.get(at));
     }
     for (Type each : type.getGenericInterfaces()) of(each, variables).bind(variables);
     if (type.getSuperclass() != null) of(type.getGenericSuperclass(), variables).bind(variables);

@@ -22,13 +22,13 @@ import java.util.Set;
  * nothing extra, and no class is initialized before {@code jdk.serialFilter} has accepted it.
  */
 public abstract class TolerantInput extends ObjectInputStream {
-  private final Source source;
-  private final ClassChangePolicy tolerance;
+  private final SeekableInput source;
+  private final ClassChangePolicy changePolicy;
 
   /** The offset of each class descriptor in the stream, by class name. */
-  private final Map<String, Integer> offsets = new HashMap<>();
+  private final Map<String, Integer> descriptorOffsets = new HashMap<>();
 
-  private final Set<String> examined = new HashSet<>();
+  private final Set<String> examinedClasses = new HashSet<>();
 
   /**
    * All objects read so far, for {@link #checkElements}. Null, so that no change is tolerated, if
@@ -39,10 +39,10 @@ public abstract class TolerantInput extends ObjectInputStream {
   /**
    * For each class that was read despite a different serialVersionUID, the declaration it lacks.
    */
-  private final List<String> tolerated = new ArrayList<>();
+  private final List<String> missingUidDeclarations = new ArrayList<>();
 
-  private static final class Source extends ByteArrayInputStream {
-    Source(byte[] bytes, int offset) {
+  private static final class SeekableInput extends ByteArrayInputStream {
+    SeekableInput(byte[] bytes, int offset) {
       super(bytes, offset, bytes.length - offset);
     }
 
@@ -55,16 +55,19 @@ public abstract class TolerantInput extends ObjectInputStream {
     }
   }
 
-  protected TolerantInput(byte[] bytes, int offset, ClassChangePolicy tolerance)
+  protected TolerantInput(byte[] bytes, int offset, ClassChangePolicy changePolicy)
       throws IOException {
-    this(new Source(bytes, offset), tolerance);
+    this(new SeekableInput(bytes, offset), changePolicy);
   }
 
-  private TolerantInput(Source source, ClassChangePolicy tolerance) throws IOException {
+  private TolerantInput(SeekableInput source, ClassChangePolicy changePolicy) throws IOException {
     super(source);
     this.source = source;
-    this.tolerance = tolerance;
-    objects = tolerance.refused.isEmpty() && tolerance.onMisfit == null ? null : new ArrayList<>();
+    this.changePolicy = changePolicy;
+    objects =
+        changePolicy.rejectedClasses.isEmpty() && changePolicy.onTypeMismatch == null
+            ? null
+            : new ArrayList<>();
     enableResolveObject(objects != null);
   }
 
@@ -81,11 +84,13 @@ public abstract class TolerantInput extends ObjectInputStream {
    * @throws InvalidClassException if a class change was tolerated and an element does not match
    */
   public final void checkElements() throws InvalidClassException {
-    if (tolerated.isEmpty() && tolerance.onMisfit == null) return;
-    for (String reason : ElementTypeChecker.among(objects)) {
-      if (!tolerated.isEmpty()) throw new ClassChange.Refusal(reason, remedyForMisfit());
-      tolerance.onMisfit.accept(
-          new ReadFailure(reason + ", so code that uses it will throw", ReadFailure.KEEP_TYPE));
+    if (missingUidDeclarations.isEmpty() && changePolicy.onTypeMismatch == null) return;
+    for (String reason : ElementTypeChecker.findMismatches(objects)) {
+      if (!missingUidDeclarations.isEmpty())
+        throw new ClassChange.IncompatibleChangeException(reason, remedyForTypeMismatch());
+      changePolicy.onTypeMismatch.accept(
+          new ReadFailure(
+              reason + ", so code that uses it will throw", ReadFailure.KEEP_TYPE_REMEDY));
     }
   }
 
@@ -93,9 +98,9 @@ public abstract class TolerantInput extends ObjectInputStream {
    * Returns advice for both possible causes of a mismatch, because the stream does not show whether
    * the field's type has changed or the element never matched it.
    */
-  private String remedyForMisfit() {
+  private String remedyForTypeMismatch() {
     return "If the field has always had this type, declare "
-        + String.join(", and ", tolerated)
+        + String.join(", and ", missingUidDeclarations)
         + ". If not, give it its old type back, and add a field of another name";
   }
 
@@ -103,11 +108,12 @@ public abstract class TolerantInput extends ObjectInputStream {
    * Records the class that Java has rejected, so that the next stream examines it. Returns whether
    * the caller should read the bytes again with a new stream.
    */
-  public final boolean learnFrom(InvalidClassException refusal) {
-    String name = refusal.classname;
-    boolean isJavas = refusal.getClass() == InvalidClassException.class;
-    if (!isJavas || !offsets.containsKey(name) || examined.contains(name)) return false;
-    tolerance.refused.add(name);
+  public final boolean prepareRetry(InvalidClassException rejection) {
+    String name = rejection.classname;
+    boolean isThrownByJdk = rejection.getClass() == InvalidClassException.class;
+    if (!isThrownByJdk || !descriptorOffsets.containsKey(name) || examinedClasses.contains(name))
+      return false;
+    changePolicy.rejectedClasses.add(name);
     return true;
   }
 
@@ -116,18 +122,18 @@ public abstract class TolerantInput extends ObjectInputStream {
       throws IOException, ClassNotFoundException {
     int offset = source.position();
     ObjectStreamClass stored = super.readClassDescriptor();
-    offsets.put(stored.getName(), offset);
-    if (objects == null || !tolerance.refused.contains(stored.getName())) return stored;
-    examined.add(stored.getName());
+    descriptorOffsets.put(stored.getName(), offset);
+    if (objects == null || !changePolicy.rejectedClasses.contains(stored.getName())) return stored;
+    examinedClasses.add(stored.getName());
     ObjectStreamClass local = ObjectStreamClass.lookup(resolveClass(stored));
     if (local == null) return stored;
     int end = source.position();
     source.seek(offset);
     ClassChange change = readChange(stored, local);
     source.seek(end);
-    ObjectStreamClass used = change.descriptorToUse(tolerance.isOn);
+    ObjectStreamClass used = change.descriptorToUse(changePolicy.isTolerant);
     if (used.getSerialVersionUID() != stored.getSerialVersionUID()) {
-      tolerated.add(ClassChange.declarationOf(stored));
+      missingUidDeclarations.add(ClassChange.uidDeclarationOf(stored));
     }
     return used;
   }
@@ -145,7 +151,7 @@ public abstract class TolerantInput extends ObjectInputStream {
     for (byte tag = in.readByte(); tag != TC_NULL; tag = in.readByte()) {
       if (tag == TC_REFERENCE) {
         source.seek(source.position() - 1);
-        source.seek(offsets.get(((ObjectStreamClass) readObject()).getName()));
+        source.seek(descriptorOffsets.get(((ObjectStreamClass) readObject()).getName()));
       }
       String name = in.readUTF();
       if (superclasses.contains(name)) throw new StreamCorruptedException(name);

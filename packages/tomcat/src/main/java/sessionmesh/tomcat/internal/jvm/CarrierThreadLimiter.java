@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * thread waits in {@code Object.wait}.
  */
 public final class CarrierThreadLimiter {
-  private static final int FIRST_UNPINNED_JAVA = 24;
+  private static final int FIRST_JAVA_WITHOUT_PINNING = 24;
 
   /** {@code Thread.isVirtual}, or null if no thread of this JVM is ever pinned by a monitor. */
   private static final Method IS_VIRTUAL = findIsVirtual();
@@ -32,7 +32,7 @@ public final class CarrierThreadLimiter {
    * Makes a blocking call, on a platform thread if the caller is a virtual thread that can be
    * pinned.
    */
-  public static <T> T spare(Supplier<T> blocking) {
+  public static <T> T callBlocking(Supplier<T> blocking) {
     return canBePinned() ? new Call<>(blocking).await() : blocking.get();
   }
 
@@ -65,7 +65,7 @@ public final class CarrierThreadLimiter {
       // the pool's ReentrantLock.
       synchronized (this) {
         POOL.execute(this);
-        waitUntil(this, () -> isDone);
+        waitUninterruptibly(this, () -> isDone);
       }
       if (failure != null) throw Unchecked.rethrow(failure);
       return result;
@@ -76,7 +76,7 @@ public final class CarrierThreadLimiter {
    * Waits on a monitor that the caller holds until the condition is true. An interrupt does not end
    * the wait, and the interrupt status is restored afterwards.
    */
-  static void waitUntil(Object monitor, BooleanSupplier condition) {
+  static void waitUninterruptibly(Object monitor, BooleanSupplier condition) {
     boolean wasInterrupted = false;
     while (!condition.getAsBoolean()) {
       try {
@@ -99,7 +99,7 @@ public final class CarrierThreadLimiter {
   private static Method findIsVirtual() {
     try {
       Method method = Thread.class.getMethod("isVirtual");
-      return Integer.getInteger("java.specification.version", 0) < FIRST_UNPINNED_JAVA
+      return Integer.getInteger("java.specification.version", 0) < FIRST_JAVA_WITHOUT_PINNING
           ? method
           : null;
     } catch (NoSuchMethodException beforeVirtualThreads) {

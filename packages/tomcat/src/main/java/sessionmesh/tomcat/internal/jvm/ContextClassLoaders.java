@@ -5,9 +5,9 @@ public final class ContextClassLoaders {
   private ContextClassLoaders() {}
 
   /** Sets the current thread's context class loader, and returns the previous one. */
-  public static ClassLoader use(ClassLoader loader) {
-    ClassLoader outer = Thread.currentThread().getContextClassLoader();
-    if (outer != loader) Thread.currentThread().setContextClassLoader(loader);
-    return outer;
+  public static ClassLoader swap(ClassLoader loader) {
+    ClassLoader previous = Thread.currentThread().getContextClassLoader();
+    if (previous != loader) Thread.currentThread().setContextClassLoader(loader);
+    return previous;
   }
 }

@@ -31,26 +31,26 @@ public final class HelperExecutor {
   private static final long POLL_MS_MAX = 32;
 
   /** The longest chain of waiting threads that deadlock detection follows. */
-  private static final int CHAIN_MAX = 16;
+  private static final int WAIT_CHAIN_MAX = 16;
 
-  private static final long NOBODY = -1;
+  private static final long NO_THREAD = -1;
 
   /**
    * Maps the id of each thread in {@link HelperTask#await} to the id of the thread it waits for.
    */
-  private static final Map<Long, Long> WAITING = new ConcurrentHashMap<>();
+  private static final Map<Long, Long> WAITS_FOR = new ConcurrentHashMap<>();
 
-  private static final ThreadLocal<Boolean> INSIDE = new ThreadLocal<>();
+  private static final ThreadLocal<Boolean> INSIDE_TASK = new ThreadLocal<>();
 
   /**
-   * A call of application code that other threads can wait for. Its monitor guards
-   * {@code lockOwnerId} and {@code lockOwnerSinceNanos}.
+   * A call of application code that other threads can wait for. Its monitor guards {@code
+   * lockOwnerId} and {@code lockOwnerSinceNanos}.
    */
   public static final class HelperTask<T> extends FutureTask<T> {
-    private final Supplier<Object> wanted;
+    private final Supplier<Object> awaitedMonitor;
     private volatile Thread thread;
-    private long owner = Long.MIN_VALUE;
-    private long ownerSinceNanos;
+    private long lockOwnerId = Long.MIN_VALUE;
+    private long lockOwnerSinceNanos;
 
     public HelperTask(Callable<T> call) {
       this(call, () -> null);
@@ -61,20 +61,20 @@ public final class HelperExecutor {
      *
      * @param awaitedMonitor returns the object whose monitor the call may be waiting for, or null
      */
-    public HelperTask(Callable<T> call, Supplier<Object> wanted) {
+    public HelperTask(Callable<T> call, Supplier<Object> awaitedMonitor) {
       super(call);
-      this.wanted = wanted;
+      this.awaitedMonitor = awaitedMonitor;
     }
 
     @Override
     public void run() {
       thread = Thread.currentThread();
-      Boolean outer = INSIDE.get();
-      INSIDE.set(Boolean.TRUE);
+      Boolean wasInsideTask = INSIDE_TASK.get();
+      INSIDE_TASK.set(Boolean.TRUE);
       try {
         super.run();
       } finally {
-        INSIDE.set(outer);
+        INSIDE_TASK.set(wasInsideTask);
       }
     }
 
@@ -86,27 +86,28 @@ public final class HelperExecutor {
      * @return false if the wait was given up; true if the task has finished, or the calling thread
      *     is the one that runs it
      */
-    public boolean await(long patienceMs) {
+    public boolean await(long lockTimeoutMs) {
       if (thread == Thread.currentThread()) return true;
       long self = Thread.currentThread().getId();
-      long lockedMs = 0;
+      long blockedMs = 0;
       try {
         for (long pollMs = 1; !isDoneWithin(pollMs); pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
           Thread runner = thread;
           if (runner == null) continue;
-          WAITING.put(self, runner.getId());
+          WAITS_FOR.put(self, runner.getId());
           Thread.State state = runner.getState();
           if (state != Thread.State.BLOCKED && state != Thread.State.WAITING) continue;
-          long holder = awaitedBy(runner.getId());
+          long holder = threadAwaitedBy(runner.getId());
           // Check again, because the state just read may belong to the helper's next task.
           if (isDone()) break;
-          lockedMs += pollMs;
-          boolean isTooLong = Math.max(lockedMs, heldMs(holder)) > patienceMs;
-          if (isTooLong || leadsTo(self, holder) || ownLock() != null) return false;
+          blockedMs += pollMs;
+          boolean isTooLong = Math.max(blockedMs, lockHeldMs(holder)) > lockTimeoutMs;
+          if (isTooLong || waitChainReaches(self, holder) || monitorHeldByCaller() != null)
+            return false;
         }
         return true;
       } finally {
-        WAITING.remove(self);
+        WAITS_FOR.remove(self);
       }
     }
 
@@ -114,8 +115,8 @@ public final class HelperExecutor {
      * Returns the object on whose monitor the task is blocked, if the calling thread holds that
      * monitor. Otherwise returns null.
      */
-    public Object ownLock() {
-      Object object = wanted.get();
+    public Object monitorHeldByCaller() {
+      Object object = awaitedMonitor.get();
       if (object == null || !Thread.holdsLock(object)) return null;
       ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
       LockInfo lock = info == null ? null : info.getLockInfo();
@@ -134,7 +135,7 @@ public final class HelperExecutor {
       } catch (ExecutionException error) {
         throw Unchecked.rethrow(error.getCause());
       } catch (InterruptedException error) {
-        throw new AssertionError("The errand has not finished", error);
+        throw new AssertionError("The task has not finished", error);
       }
     }
 
@@ -142,10 +143,10 @@ public final class HelperExecutor {
      * Returns for how long {@code holder} has held the lock that blocks this task, counted from
      * when any waiting thread first saw that.
      */
-    private synchronized long heldMs(long holder) {
-      if (holder != owner) ownerSinceNanos = System.nanoTime();
-      owner = holder;
-      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ownerSinceNanos);
+    private synchronized long lockHeldMs(long holder) {
+      if (holder != lockOwnerId) lockOwnerSinceNanos = System.nanoTime();
+      lockOwnerId = holder;
+      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockOwnerSinceNanos);
     }
 
     /** Waits up to {@code ms} for the task, and preserves the calling thread's interrupt status. */
@@ -155,7 +156,7 @@ public final class HelperExecutor {
         get(ms, TimeUnit.MILLISECONDS);
       } catch (InterruptedException error) {
         wasInterrupted = true;
-      } catch (ExecutionException | TimeoutException seenBelow) {
+      } catch (ExecutionException | TimeoutException ignored) {
         return isDone();
       } finally {
         if (wasInterrupted) Thread.currentThread().interrupt();
@@ -204,41 +205,41 @@ public final class HelperExecutor {
    * Whether the current thread is inside a {@link HelperTask}, so that the manager itself has
    * called the running application code.
    */
-  public static boolean isInside() {
-    return INSIDE.get() != null;
+  public static boolean isInsideTask() {
+    return INSIDE_TASK.get() != null;
   }
 
   /** Calls application code on the current thread, with {@link #isInsideTask} true meanwhile. */
-  public static <T> T runHere(Callable<T> call) {
-    HelperTask<T> errand = new HelperTask<>(call);
-    errand.run();
-    return errand.result();
+  public static <T> T runOnCurrentThread(Callable<T> call) {
+    HelperTask<T> task = new HelperTask<>(call);
+    task.run();
+    return task.result();
   }
 
   /**
    * Calls application code on a new thread, so that it neither sees nor changes the caller's
    * ThreadLocals. Waits for the call to finish, unless it needs a lock that the caller holds.
    */
-  public static void runAlone(String name, Runnable call) {
-    HelperTask<Void> errand = new HelperTask<>(Executors.callable(call, null));
-    Thread thread = newThread(errand, name);
+  public static void runOnNewThread(String name, Runnable call) {
+    HelperTask<Void> task = new HelperTask<>(Executors.callable(call, null));
+    Thread thread = newThread(task, name);
     thread.setDaemon(true);
     thread.start();
-    if (errand.await(Long.MAX_VALUE)) errand.result();
+    if (task.await(Long.MAX_VALUE)) task.result();
   }
 
   /** Starts a task on a helper thread. Returns false if all threads are busy. */
-  public boolean start(HelperTask<?> errand) {
+  public boolean tryStart(HelperTask<?> task) {
     try {
       // The monitor pins a virtual thread, so that it keeps its carrier while it holds or awaits
       // the pool's ReentrantLock.
       synchronized (this) {
-        pool.execute(errand);
+        pool.execute(task);
       }
     } catch (RejectedExecutionException error) {
       if (!pool.isShutdown()) return false;
       // The application has stopped while a request is still running, so run the task here.
-      errand.run();
+      task.run();
     }
     return true;
   }
@@ -247,10 +248,10 @@ public final class HelperExecutor {
     pool.shutdown();
   }
 
-  private static boolean leadsTo(long self, long from) {
+  private static boolean waitChainReaches(long self, long from) {
     long at = from;
-    for (int steps = 0; steps < CHAIN_MAX && at != NOBODY && at != self; steps++) {
-      at = awaitedBy(at);
+    for (int steps = 0; steps < WAIT_CHAIN_MAX && at != NO_THREAD && at != self; steps++) {
+      at = threadAwaitedBy(at);
     }
     return at == self;
   }
@@ -259,10 +260,10 @@ public final class HelperExecutor {
    * Returns the id of the thread that the given thread waits for, or {@code NO_THREAD}. The JVM
    * does not report lock owners for virtual threads.
    */
-  private static long awaitedBy(long thread) {
-    Long runner = WAITING.get(thread);
+  private static long threadAwaitedBy(long thread) {
+    Long runner = WAITS_FOR.get(thread);
     if (runner != null) return runner;
     ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread);
-    return info == null ? NOBODY : info.getLockOwnerId();
+    return info == null ? NO_THREAD : info.getLockOwnerId();
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  */
 public final class QueuedMonitor {
   private final Object monitor = new Object();
-  private boolean isTaken;
+  private boolean isHeld;
 
   public void run(Runnable work) {
     call(
@@ -22,7 +22,7 @@ public final class QueuedMonitor {
 
   public <T> T call(Supplier<T> work) {
     if (Thread.holdsLock(monitor)) return work.get();
-    take();
+    acquire();
     try {
       synchronized (monitor) {
         return work.get();
@@ -32,13 +32,13 @@ public final class QueuedMonitor {
     }
   }
 
-  private synchronized void take() {
-    CarrierThreadLimiter.waitUntil(this, () -> !isTaken);
-    isTaken = true;
+  private synchronized void acquire() {
+    CarrierThreadLimiter.waitUninterruptibly(this, () -> !isHeld);
+    isHeld = true;
   }
 
   private synchronized void release() {
-    isTaken = false;
+    isHeld = false;
     notifyAll();
   }
 }

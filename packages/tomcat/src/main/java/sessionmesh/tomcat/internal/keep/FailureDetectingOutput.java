@@ -11,12 +11,12 @@ import sessionmesh.tomcat.internal.attribute.SerializationProbe;
  * StandardSession only logs a failed write, and continues.
  */
 final class FailureDetectingOutput extends ObjectOutputStream {
-  boolean isSpoiled;
+  boolean isCorrupt;
 
-  private final ObjectOutputStream objects;
+  private final ObjectOutputStream delegate;
 
   FailureDetectingOutput(OutputStream bytes) throws IOException {
-    objects = new Inspecting(bytes);
+    delegate = new ConstructorCheckingStream(bytes);
   }
 
   /**
@@ -25,27 +25,27 @@ final class FailureDetectingOutput extends ObjectOutputStream {
   @Override
   protected void writeObjectOverride(Object value) throws IOException {
     try {
-      objects.writeObject(value);
+      delegate.writeObject(value);
     } catch (IOException error) {
-      isSpoiled = true;
+      isCorrupt = true;
       throw error;
     }
   }
 
   @Override
   public void close() throws IOException {
-    objects.close();
+    delegate.close();
   }
 
-  private final class Inspecting extends ObjectOutputStream {
-    Inspecting(OutputStream bytes) throws IOException {
+  private final class ConstructorCheckingStream extends ObjectOutputStream {
+    ConstructorCheckingStream(OutputStream bytes) throws IOException {
       super(bytes);
       enableReplaceObject(true);
     }
 
     @Override
     protected Object replaceObject(Object next) {
-      isSpoiled |=
+      isCorrupt |=
           next instanceof Serializable && !SerializationProbe.HAS_CONSTRUCTOR.get(next.getClass());
       return next;
     }

@@ -21,7 +21,7 @@ public final class LiveSessionReader {
   private static final int NAME_LENGTH_MAX = 200;
 
   /** The names of Tomcat's internal attributes, which no Manager replicates. */
-  private static final List<String> TOMCATS =
+  private static final List<String> INTERNAL_ATTRIBUTES =
       Arrays.asList(
           "javax.security.auth.subject",
           "org.apache.tomcat.websocket.server.WsHttpSessionBindingListener");
@@ -29,33 +29,35 @@ public final class LiveSessionReader {
   final List<StandardSession> sessions = new ArrayList<>();
 
   /** For each attribute name, whether several sessions use the same String instance for it. */
-  private final Map<String, Boolean> isCommon = new IdentityHashMap<>();
+  private final Map<String, Boolean> isSharedName = new IdentityHashMap<>();
 
   public LiveSessionReader(Manager manager) {
-    int names = 0;
+    int nameCount = 0;
     for (Session each : manager.findSessions()) {
       if (!(each instanceof StandardSession)) continue;
       sessions.add((StandardSession) each);
-      Map<String, Object> values = names < NAMES_MAX ? of((StandardSession) each) : null;
+      Map<String, Object> values =
+          nameCount < NAMES_MAX ? attributesOf((StandardSession) each) : null;
       if (values == null) continue;
-      names += values.size();
-      for (String name : values.keySet()) isCommon.put(name, isCommon.containsKey(name));
+      nameCount += values.size();
+      for (String name : values.keySet()) isSharedName.put(name, isSharedName.containsKey(name));
     }
   }
 
   /** Whether any session has an attribute or a logged-in user. */
-  public boolean hasAny() {
-    return !isCommon.isEmpty() || sessions.stream().anyMatch(each -> each.getPrincipal() != null);
+  public boolean hasUserData() {
+    return !isSharedName.isEmpty()
+        || sessions.stream().anyMatch(each -> each.getPrincipal() != null);
   }
 
   /** The attributes, or null if the session has ended. */
   @SuppressWarnings("PMD.ReturnEmptyCollectionRatherThanNull") // reason: an empty session is live
-  static Map<String, Object> of(StandardSession session) {
+  static Map<String, Object> attributesOf(StandardSession session) {
     Map<String, Object> values = new TreeMap<>();
     try {
       for (String name : Collections.list(session.getAttributeNames())) {
         Object value = session.getAttribute(name);
-        if (value != null && !TOMCATS.contains(name)) values.put(name, value);
+        if (value != null && !INTERNAL_ATTRIBUTES.contains(name)) values.put(name, value);
       }
     } catch (IllegalStateException hasEnded) {
       return null;
@@ -72,8 +74,9 @@ public final class LiveSessionReader {
     "PMD.StringInstantiation",
     "PMD.UseEqualsToCompareStrings"
   }) // reason: only identity shows that a name is interned
-  String shown(String name) {
-    boolean isConstant = isCommon.getOrDefault(name, false) || new String(name).intern() == name;
+  String displayName(String name) {
+    boolean isConstant =
+        isSharedName.getOrDefault(name, false) || new String(name).intern() == name;
     return isConstant ? name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)) : "";
   }
 }

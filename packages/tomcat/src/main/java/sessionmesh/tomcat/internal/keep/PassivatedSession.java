@@ -11,8 +11,8 @@ import org.apache.catalina.session.StandardSession;
 final class PassivatedSession {
   final String id;
   final long createdMs;
-  final long usedMs;
-  final int idleSeconds;
+  final long lastAccessedMs;
+  final int maxInactiveSeconds;
   final String authType;
   final Principal principal;
   final Map<String, Object> values;
@@ -20,11 +20,11 @@ final class PassivatedSession {
   PassivatedSession(StandardSession session) {
     id = session.getIdInternal();
     createdMs = session.getCreationTimeInternal();
-    usedMs = System.currentTimeMillis() - session.getIdleTimeInternal();
-    idleSeconds = session.getMaxInactiveInterval();
+    lastAccessedMs = System.currentTimeMillis() - session.getIdleTimeInternal();
+    maxInactiveSeconds = session.getMaxInactiveInterval();
     authType = session.getAuthType();
     principal = session.getPrincipal();
-    values = LiveSessionReader.of(session);
+    values = LiveSessionReader.attributesOf(session);
   }
 
   boolean hasEnded() {

@@ -30,12 +30,12 @@ public final class SaveOnStop implements Runnable, Closeable {
   private static final int EXIT_SECONDS_MAX = 90;
 
   private final Server server;
-  private final List<Runnable> restorers = new ArrayList<>();
+  private final List<Runnable> undoActions = new ArrayList<>();
 
   public SaveOnStop(Server server, List<StandardManager> managers) {
     this.server = server;
     delayExit();
-    managers.forEach(this::makeSave);
+    managers.forEach(this::enableSaving);
   }
 
   /**
@@ -46,7 +46,7 @@ public final class SaveOnStop implements Runnable, Closeable {
   public void run() {
     // If the command dies after this, close() must end the process, which no longer serves
     // anything.
-    restorers.add(((StandardServer) server)::stopAwait);
+    undoActions.add(((StandardServer) server)::stopAwait);
     for (Service service : server.findServices()) {
       try {
         service.stop();
@@ -58,7 +58,7 @@ public final class SaveOnStop implements Runnable, Closeable {
 
   @Override
   public void close() {
-    restorers.forEach(Runnable::run);
+    undoActions.forEach(Runnable::run);
   }
 
   /**
@@ -69,7 +69,7 @@ public final class SaveOnStop implements Runnable, Closeable {
     CountDownLatch stopped = new CountDownLatch(1);
     Thread hook = new Thread(() -> await(stopped), "session-mesh-saving");
     Runtime.getRuntime().addShutdownHook(hook);
-    restorers.add(() -> Runtime.getRuntime().removeShutdownHook(hook));
+    undoActions.add(() -> Runtime.getRuntime().removeShutdownHook(hook));
     listen(
         server,
         event -> {
@@ -79,9 +79,9 @@ public final class SaveOnStop implements Runnable, Closeable {
 
   private void await(CountDownLatch stopped) {
     try {
-      for (int left = EXIT_SECONDS_MAX;
-          left > 0 && server.getState() != LifecycleState.FAILED;
-          left--) {
+      for (int secondsLeft = EXIT_SECONDS_MAX;
+          secondsLeft > 0 && server.getState() != LifecycleState.FAILED;
+          secondsLeft--) {
         if (stopped.await(1, TimeUnit.SECONDS)) return;
       }
     } catch (InterruptedException error) {
@@ -89,10 +89,10 @@ public final class SaveOnStop implements Runnable, Closeable {
     }
   }
 
-  private void makeSave(StandardManager manager) {
+  private void enableSaving(StandardManager manager) {
     String pathname = manager.getPathname();
     boolean persistsAuthentication = manager.getPersistAuthentication();
-    restorers.add(
+    undoActions.add(
         () -> {
           manager.setPathname(pathname);
           manager.setPersistAuthentication(persistsAuthentication);
@@ -113,6 +113,6 @@ public final class SaveOnStop implements Runnable, Closeable {
 
   private void listen(Lifecycle source, LifecycleListener listener) {
     source.addLifecycleListener(listener);
-    restorers.add(() -> source.removeLifecycleListener(listener));
+    undoActions.add(() -> source.removeLifecycleListener(listener));
   }
 }

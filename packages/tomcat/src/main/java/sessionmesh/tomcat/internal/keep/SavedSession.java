@@ -26,11 +26,11 @@ public final class SavedSession extends StandardSession {
   /**
    * Sets the id and the times directly, because {@code setId} would add the session to the Manager.
    */
-  void begin(String savedId, long createdMs, long usedMs) {
+  void initialize(String savedId, long createdMs, long lastAccessedMs) {
     id = savedId;
     creationTime = createdMs;
-    lastAccessedTime = usedMs;
-    thisAccessedTime = usedMs;
+    lastAccessedTime = lastAccessedMs;
+    thisAccessedTime = lastAccessedMs;
     isValid = true;
   }
 

@@ -35,72 +35,73 @@ public final class SavedSessions implements Closeable {
   /**
    * Whether a matching {@link SessionValuesFile} exists, which names every value that is left out.
    */
-  public final boolean isPacked;
+  public final boolean hasValuesFile;
 
-  private final Path plain;
+  private final Path tomcatFile;
   private final Manager manager;
   private final ClassLoader loader;
 
   /** The labels of the values that Tomcat's own file lacks, by session id. */
-  private final Map<String, List<String>> losses = new HashMap<>();
+  private final Map<String, List<String>> leftOutById = new HashMap<>();
 
   private DataInputStream in;
 
   /** Reads Tomcat's own file. Null if the values come from the {@link SessionValuesFile}. */
-  private ObjectInputStream objects;
+  private ObjectInputStream tomcatStream;
 
-  public SavedSessions(Path plain, Manager manager, ClassLoader loader) throws IOException {
-    this.plain = plain;
+  public SavedSessions(Path tomcatFile, Manager manager, ClassLoader loader) throws IOException {
+    this.tomcatFile = tomcatFile;
     this.manager = manager;
     this.loader = loader;
-    isPacked = hasPacked(plain);
+    hasValuesFile = hasMatchingValuesFile(tomcatFile);
     // Delete a values file from an earlier stop, which could bring back a session that has ended.
-    if (!isPacked) deletePacked(plain);
-    in = open(isPacked ? SessionValuesFile.beside(plain) : plain);
+    if (!hasValuesFile) deleteValuesFile(tomcatFile);
+    in = open(hasValuesFile ? SessionValuesFile.pathFor(tomcatFile) : tomcatFile);
   }
 
-  public static void deletePacked(Path plain) throws IOException {
-    if (Files.isRegularFile(SessionValuesFile.beside(plain)))
-      Files.delete(SessionValuesFile.beside(plain));
+  public static void deleteValuesFile(Path tomcatFile) throws IOException {
+    if (Files.isRegularFile(SessionValuesFile.pathFor(tomcatFile)))
+      Files.delete(SessionValuesFile.pathFor(tomcatFile));
   }
 
   private static DataInputStream open(Path file) throws IOException {
     return new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
   }
 
-  private static boolean hasPacked(Path plain) {
-    try (DataInputStream head = open(SessionValuesFile.beside(plain))) {
+  private static boolean hasMatchingValuesFile(Path tomcatFile) {
+    try (DataInputStream head = open(SessionValuesFile.pathFor(tomcatFile))) {
       if (head.readInt() != SessionValuesFile.FORMAT) return false;
       byte[] stamp = new byte[SessionValuesFile.STAMP_BYTES];
       head.readFully(stamp);
-      return Arrays.equals(stamp, SessionValuesFile.stampOf(plain));
-    } catch (IOException absentOrTorn) {
+      return Arrays.equals(stamp, SessionValuesFile.stampOf(tomcatFile));
+    } catch (IOException missingOrTruncated) {
       return false;
     }
   }
 
   /** Returns the number of sessions. Call it once, and then call {@link #next} for each session. */
   public int readCount() throws IOException, ClassNotFoundException {
-    if (isPacked) {
+    if (hasValuesFile) {
       in.readFully(new byte[Integer.BYTES + SessionValuesFile.STAMP_BYTES]);
       if (in.readBoolean()) return in.readInt();
       for (String id = readText(); !id.isEmpty(); id = readText())
-        losses.computeIfAbsent(id, key -> new ArrayList<>()).add(readText().intern());
+        leftOutById.computeIfAbsent(id, key -> new ArrayList<>()).add(readText().intern());
       in.close();
-      in = open(plain);
+      in = open(tomcatFile);
     }
-    objects = new CustomObjectInputStream(in, loader);
-    return (Integer) objects.readObject();
+    tomcatStream = new CustomObjectInputStream(in, loader);
+    return (Integer) tomcatStream.readObject();
   }
 
   public SavedSession next() throws IOException, ClassNotFoundException {
     SavedSession session = new SavedSession(manager);
-    if (objects != null) {
-      session.readObjectData(objects);
-      session.leftOut.addAll(losses.getOrDefault(session.getIdInternal(), Collections.emptyList()));
+    if (tomcatStream != null) {
+      session.readObjectData(tomcatStream);
+      session.leftOut.addAll(
+          leftOutById.getOrDefault(session.getIdInternal(), Collections.emptyList()));
       return session;
     }
-    session.begin(readText(), in.readLong(), in.readLong());
+    session.initialize(readText(), in.readLong(), in.readLong());
     session.setMaxInactiveInterval(in.readInt());
     String authType = readText();
     if (in.readBoolean()) {
@@ -111,14 +112,14 @@ public final class SavedSessions implements Closeable {
         session.setAuthType(authType.isEmpty() ? null : authType);
       } else session.leftOut.add(label);
     }
-    for (int left = in.readInt(); left > 0; left--)
+    for (int remaining = in.readInt(); remaining > 0; remaining--)
       session.put(readText(), readText(), readValue());
     return session;
   }
 
   private String readText() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (int left = in.readInt(); left > 0; left--) text.append(in.readChar());
+    for (int remaining = in.readInt(); remaining > 0; remaining--) text.append(in.readChar());
     return text.toString();
   }
 
@@ -135,7 +136,7 @@ public final class SavedSessions implements Closeable {
       bytes += length;
       if (bytes <= VALUE_BYTES_MAX) parts.add(new ByteArrayInputStream(part));
     }
-    if (length != SessionValuesFile.WHOLE || bytes > VALUE_BYTES_MAX) return null;
+    if (length != SessionValuesFile.COMPLETE || bytes > VALUE_BYTES_MAX) return null;
     try (ObjectInputStream value =
         new CustomObjectInputStream(
             new SequenceInputStream(Collections.enumeration(parts)), loader)) {

@@ -20,63 +20,63 @@ import org.apache.juli.logging.LogFactory;
  */
 final class SessionUnloader {
   private final StandardManager manager;
-  private final Path plain;
-  private final LiveSessionReader live;
-  private final List<PassivatedSession> passive = new ArrayList<>();
-  private boolean isSpoiled;
+  private final Path tomcatFile;
+  private final LiveSessionReader reader;
+  private final List<PassivatedSession> passivated = new ArrayList<>();
+  private boolean isTomcatFileCorrupt;
 
   private interface Step {
     void run() throws IOException;
   }
 
-  SessionUnloader(StandardManager manager, Path plain) {
+  SessionUnloader(StandardManager manager, Path tomcatFile) {
     this.manager = manager;
-    this.plain = plain;
-    live = new LiveSessionReader(manager);
+    this.tomcatFile = tomcatFile;
+    reader = new LiveSessionReader(manager);
   }
 
   void run() {
-    if (live.sessions.isEmpty()) return;
+    if (reader.sessions.isEmpty()) return;
     manager.setPathname(null);
-    boolean hasPlain = attempt(this::writePlain);
-    isSpoiled |= !hasPlain;
-    boolean hasPacked = attempt(this::writePacked);
+    boolean hasTomcatFile = tryRun(this::writeTomcatFile);
+    isTomcatFileCorrupt |= !hasTomcatFile;
+    boolean hasValuesFile = tryRun(this::writeValuesFile);
     // If neither file was written, leave the sessions to Tomcat, which expires them and notifies
     // the listeners. Otherwise expire them silently.
-    if (!hasPlain && !hasPacked) return;
-    for (StandardSession each : live.sessions) attempt(() -> each.expire(false));
+    if (!hasTomcatFile && !hasValuesFile) return;
+    for (StandardSession each : reader.sessions) tryRun(() -> each.expire(false));
   }
 
   /** Writes SESSIONS.ser in the format of StandardManager. */
-  private void writePlain() throws IOException {
-    try (OutputStream file = new FileOutputStream(plain.toFile());
+  private void writeTomcatFile() throws IOException {
+    try (OutputStream file = new FileOutputStream(tomcatFile.toFile());
         FailureDetectingOutput out = new FailureDetectingOutput(new BufferedOutputStream(file))) {
-      out.writeObject(live.sessions.size());
-      while (hasActive()) passivateNext().writeObjectData(out);
-      isSpoiled = out.isSpoiled;
+      out.writeObject(reader.sessions.size());
+      while (hasMoreToPassivate()) passivateNext().writeObjectData(out);
+      isTomcatFileCorrupt = out.isCorrupt;
     }
   }
 
-  private void writePacked() throws IOException {
+  private void writeValuesFile() throws IOException {
     // Passivate the remaining sessions, in case a failure ended the writing of Tomcat's file early.
-    while (hasActive()) passivateNext();
-    passive.removeIf(PassivatedSession::hasEnded);
-    new SessionValuesFile(plain, manager, live).write(passive, isSpoiled);
+    while (hasMoreToPassivate()) passivateNext();
+    passivated.removeIf(PassivatedSession::hasEnded);
+    new SessionValuesFile(tomcatFile, manager, reader).write(passivated, isTomcatFileCorrupt);
   }
 
-  private boolean hasActive() {
-    return passive.size() < live.sessions.size();
+  private boolean hasMoreToPassivate() {
+    return passivated.size() < reader.sessions.size();
   }
 
   private StandardSession passivateNext() {
-    StandardSession session = live.sessions.get(passive.size());
+    StandardSession session = reader.sessions.get(passivated.size());
     session.passivate();
-    passive.add(new PassivatedSession(session));
+    passivated.add(new PassivatedSession(session));
     return session;
   }
 
   @SuppressWarnings("PMD.AvoidCatchingThrowable") // reason: a writeObject may throw anything
-  private boolean attempt(Step step) {
+  private boolean tryRun(Step step) {
     try {
       step.run();
       return true;

@@ -36,37 +36,37 @@ final class SessionValuesFile {
   static final int FORMAT = 1;
   static final int STAMP_BYTES = 3 * Long.BYTES;
   static final int CHUNK_BYTES_MAX = 4_096;
-  static final int WHOLE = 0;
+  static final int COMPLETE = 0;
   private static final int FAILED = -1;
-  private static final String LOGIN = "Tomcat's login";
+  private static final String LOGIN_LABEL = "Tomcat's login";
 
-  private final Path plain;
+  private final Path tomcatFile;
   private final Path path;
   private final Manager manager;
-  private final LiveSessionReader live;
+  private final LiveSessionReader reader;
 
-  SessionValuesFile(Path plain, Manager manager, LiveSessionReader live) {
+  SessionValuesFile(Path tomcatFile, Manager manager, LiveSessionReader reader) {
     this.manager = manager;
-    this.live = live;
-    this.plain = plain;
-    path = beside(plain);
+    this.reader = reader;
+    this.tomcatFile = tomcatFile;
+    path = pathFor(tomcatFile);
   }
 
-  static Path beside(Path plain) {
-    return plain.resolveSibling(plain.getFileName() + ".values");
+  static Path pathFor(Path tomcatFile) {
+    return tomcatFile.resolveSibling(tomcatFile.getFileName() + ".values");
   }
 
-  static byte[] stampOf(Path plain) throws IOException {
+  static byte[] stampOf(Path tomcatFile) throws IOException {
     CRC32 sum = new CRC32();
     byte[] part = new byte[1 << 16];
-    try (InputStream in = Files.newInputStream(plain)) {
+    try (InputStream in = Files.newInputStream(tomcatFile)) {
       for (int length = in.read(part); length >= 0; length = in.read(part))
         sum.update(part, 0, length);
     }
-    long time = Files.getLastModifiedTime(plain).toMillis();
+    long time = Files.getLastModifiedTime(tomcatFile).toMillis();
     return ByteBuffer.allocate(STAMP_BYTES)
         .putLong(time)
-        .putLong(Files.size(plain))
+        .putLong(Files.size(tomcatFile))
         .putLong(sum.getValue())
         .array();
   }
@@ -80,7 +80,7 @@ final class SessionValuesFile {
   void write(List<PassivatedSession> sessions, boolean hasValues) throws IOException {
     Files.deleteIfExists(path);
     ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + STAMP_BYTES);
-    head.putInt(FORMAT).put(stampOf(plain));
+    head.putInt(FORMAT).put(stampOf(tomcatFile));
     Files.createFile(
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
@@ -89,7 +89,7 @@ final class SessionValuesFile {
         out.write(new byte[head.capacity()]);
         out.writeBoolean(hasValues);
         if (hasValues) writeSessions(out, sessions);
-        else writeLosses(out, sessions);
+        else writeLeftOutLabels(out, sessions);
       }
       Files.write(path, head.array(), StandardOpenOption.WRITE);
     } catch (IOException diskMayBeFull) {
@@ -98,14 +98,14 @@ final class SessionValuesFile {
     }
   }
 
-  private void writeLosses(DataOutputStream out, List<PassivatedSession> sessions)
+  private void writeLeftOutLabels(DataOutputStream out, List<PassivatedSession> sessions)
       throws IOException {
     for (PassivatedSession session : sessions) {
       List<String> labels = new ArrayList<>();
       if (session.principal != null && !(session.principal instanceof Serializable))
-        labels.add(labelOf(LOGIN, session.principal));
+        labels.add(labelOf(LOGIN_LABEL, session.principal));
       for (Map.Entry<String, Object> each : session.values.entrySet()) {
-        if (!isWanted(each)) labels.add(labelOf(nameOf(each), each.getValue()));
+        if (!isDistributable(each)) labels.add(labelOf(nameOf(each), each.getValue()));
       }
       for (String label : labels) {
         writeText(out, session.id);
@@ -124,44 +124,44 @@ final class SessionValuesFile {
   private void writeSession(DataOutputStream out, PassivatedSession session) throws IOException {
     writeText(out, session.id);
     out.writeLong(session.createdMs);
-    out.writeLong(session.usedMs);
-    out.writeInt(session.idleSeconds);
+    out.writeLong(session.lastAccessedMs);
+    out.writeInt(session.maxInactiveSeconds);
     writeText(out, session.authType == null ? "" : session.authType);
     out.writeBoolean(session.principal != null);
-    if (session.principal != null) writeValue(out, LOGIN, session.principal, true);
+    if (session.principal != null) writeValue(out, LOGIN_LABEL, session.principal, true);
     out.writeInt(session.values.size());
     for (Map.Entry<String, Object> each : session.values.entrySet()) {
       writeText(out, each.getKey());
-      writeValue(out, nameOf(each), each.getValue(), isWanted(each));
+      writeValue(out, nameOf(each), each.getValue(), isDistributable(each));
     }
   }
 
-  private boolean isWanted(Map.Entry<String, Object> attribute) {
+  private boolean isDistributable(Map.Entry<String, Object> attribute) {
     Object value = attribute.getValue();
     return value instanceof Serializable
         && manager.willAttributeDistribute(attribute.getKey(), value);
   }
 
   private String nameOf(Map.Entry<String, Object> attribute) {
-    String shown = live.shown(attribute.getKey());
-    return shown.isEmpty() ? "an attribute with a computed name" : "\"" + shown + "\"";
+    String displayName = reader.displayName(attribute.getKey());
+    return displayName.isEmpty() ? "an attribute with a computed name" : "\"" + displayName + "\"";
   }
 
   static String labelOf(String name, Object value) {
     return name + " (" + value.getClass().getName() + ")";
   }
 
-  private static void writeValue(DataOutputStream out, String name, Object value, boolean isWanted)
-      throws IOException {
+  private static void writeValue(
+      DataOutputStream out, String name, Object value, boolean isDistributable) throws IOException {
     writeText(out, labelOf(name, value));
-    Chunks chunks = new Chunks(out);
-    boolean isWhole = isWanted && serialize(value, chunks);
-    if (chunks.ofDisk != null) throw chunks.ofDisk;
-    out.writeInt(isWhole ? WHOLE : FAILED);
+    ChunkedOutputStream chunks = new ChunkedOutputStream(out);
+    boolean isComplete = isDistributable && serialize(value, chunks);
+    if (chunks.diskError != null) throw chunks.diskError;
+    out.writeInt(isComplete ? COMPLETE : FAILED);
   }
 
   @SuppressWarnings("PMD.AvoidCatchingThrowable") // reason: a writeObject may throw anything
-  private static boolean serialize(Object value, Chunks chunks) {
+  private static boolean serialize(Object value, ChunkedOutputStream chunks) {
     try {
       ObjectOutputStream objects = new ObjectOutputStream(chunks);
       objects.writeObject(value);
@@ -181,11 +181,11 @@ final class SessionValuesFile {
   /**
    * Writes a value in length-prefixed chunks, so that a large value is not buffered in the heap.
    */
-  private static final class Chunks extends OutputStream {
+  private static final class ChunkedOutputStream extends OutputStream {
     private final OutputStream out;
-    private IOException ofDisk;
+    private IOException diskError;
 
-    Chunks(OutputStream out) {
+    ChunkedOutputStream(OutputStream out) {
       this.out = out;
     }
 
@@ -208,7 +208,7 @@ final class SessionValuesFile {
                   .array());
         }
       } catch (IOException error) {
-        ofDisk = error;
+        diskError = error;
         throw error;
       }
     }

@@ -32,7 +32,7 @@ public final class Survey {
   private static final int SECONDS_MAX = 10;
   private static final int VALUE_SECONDS_MAX = 2;
   private static final int SESSIONS_MAX = 100_000;
-  private static final int STUCK_MAX = 3;
+  private static final int TIMEOUTS_MAX = 3;
 
   /**
    * The limit on findings for each reason, so that inconclusive ones cannot crowd out real faults.
@@ -49,20 +49,20 @@ public final class Survey {
   public final Map<List<String>, Integer> findings = new LinkedHashMap<>();
 
   /** Whether findings were left out. */
-  public boolean hasMore;
+  public boolean isTruncated;
 
-  private final LiveSessionReader live;
+  private final LiveSessionReader reader;
   private final ExecutorService workers;
   private final BooleanSupplier isCancelled;
   private final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
 
   /** The attribute name and the class of each value whose serialization has timed out. */
-  private final List<String> stuck = new ArrayList<>();
+  private final List<String> timedOut = new ArrayList<>();
 
   public Survey(Manager manager, ClassLoader loader, BooleanSupplier isCancelled) {
     this.isCancelled = isCancelled;
-    live = new LiveSessionReader(manager);
-    workers = Executors.newCachedThreadPool(work -> worker(work, loader));
+    reader = new LiveSessionReader(manager);
+    workers = Executors.newCachedThreadPool(work -> newWorkerThread(work, loader));
   }
 
   /**
@@ -73,16 +73,16 @@ public final class Survey {
     return !Boolean.getBoolean("sun.io.serialization.extendedDebugInfo");
   }
 
-  public int sessions() {
-    return live.sessions.size();
+  public int sessionCount() {
+    return reader.sessions.size();
   }
 
   public void run() {
     try {
-      for (StandardSession session : live.sessions) {
-        if (isOver()) break;
+      for (StandardSession session : reader.sessions) {
+        if (shouldStop()) break;
         Set<List<String>> found = new HashSet<>();
-        look(session, found);
+        surveySession(session, found);
         found.forEach(this::count);
       }
     } finally {
@@ -93,46 +93,46 @@ public final class Survey {
     Collections.sort(sizes);
   }
 
-  private boolean isOver() {
-    return stuck.size() >= STUCK_MAX
+  private boolean shouldStop() {
+    return timedOut.size() >= TIMEOUTS_MAX
         || sizes.size() >= SESSIONS_MAX
         || System.nanoTime() - endNanos > 0
         || isCancelled.getAsBoolean();
   }
 
-  private void look(StandardSession session, Set<List<String>> found) {
-    Map<String, Object> values = LiveSessionReader.of(session);
+  private void surveySession(StandardSession session, Set<List<String>> found) {
+    Map<String, Object> values = LiveSessionReader.attributesOf(session);
     if (values == null) return;
-    values.computeIfAbsent(LoginCodec.SHOWN_AS, name -> session.getPrincipal());
+    values.computeIfAbsent(LoginCodec.DISPLAY_NAME, name -> session.getPrincipal());
     long bytes = 0;
     long shareable = 0;
     long largestBytes = 0;
     String largest = null;
     for (Map.Entry<String, Object> each : values.entrySet()) {
-      if (isOver()) return;
+      if (shouldStop()) return;
       String name = each.getKey();
       Object value = each.getValue();
-      if (Activation.listens(value) && value instanceof Serializable)
+      if (Activation.isActivationListener(value) && value instanceof Serializable)
         found.add(finding(Reason.ACTIVATION, name, value, value.getClass().getName(), ""));
-      SerializationProbe trial = attempt(name, value);
+      SerializationProbe probe = tryProbe(name, value);
       // Try once more, because a request may have been changing the value.
-      if (trial != null && (trial.reason == Reason.BUSY || trial.reason == Reason.THROWS))
-        trial = attempt(name, value);
-      if (trial == null) {
+      if (probe != null && (probe.reason == Reason.BUSY || probe.reason == Reason.THROWS))
+        probe = tryProbe(name, value);
+      if (probe == null) {
         found.add(finding(Reason.BUSY, name, value, value.getClass().getName(), ""));
         continue;
       }
-      for (Class<?> type : trial.losingFields)
+      for (Class<?> type : probe.classesWithLostFields)
         found.add(finding(Reason.INHERITED, name, value, type.getName(), LostFields.of(type)));
-      if (trial.reason == null) {
-        shareable += trial.bytes;
-        if (trial.bytes > largestBytes) largest = name;
-        largestBytes = Math.max(largestBytes, trial.bytes);
+      if (probe.reason == null) {
+        shareable += probe.byteCount;
+        if (probe.byteCount > largestBytes) largest = name;
+        largestBytes = Math.max(largestBytes, probe.byteCount);
       } else {
-        found.add(finding(trial.reason, name, value, trial.culprit, trial.field));
+        found.add(finding(probe.reason, name, value, probe.offendingClass, probe.field));
         // Do not count the bytes of a failed write, because they include the serialized exception.
-        if (trial.reason != Reason.UNSERIALIZABLE && trial.reason != Reason.THROWS)
-          bytes += trial.bytes;
+        if (probe.reason != Reason.UNSERIALIZABLE && probe.reason != Reason.THROWS)
+          bytes += probe.byteCount;
       }
     }
     sizes.add(bytes + shareable);
@@ -144,34 +144,34 @@ public final class Survey {
   /**
    * Tries to serialize a value. Returns null if that times out, or has repeatedly done so before.
    */
-  private SerializationProbe attempt(String name, Object value) {
-    SerializationProbe trial = new SerializationProbe(value);
+  private SerializationProbe tryProbe(String name, Object value) {
+    SerializationProbe probe = new SerializationProbe(value);
     if (AttributeCodec.isImmutable(value)) {
-      trial.run();
-      return trial;
+      probe.run();
+      return probe;
     }
-    String kind = name + " " + value.getClass().getName();
+    String valueKey = name + " " + value.getClass().getName();
     // Skip an attribute that keeps hanging, so that it alone cannot reach TIMEOUTS_MAX and end the
     // survey.
-    if (Collections.frequency(stuck, kind) >= STUCK_MAX - 1) return null;
+    if (Collections.frequency(timedOut, valueKey) >= TIMEOUTS_MAX - 1) return null;
     try {
-      return workers.submit(trial::run, trial).get(VALUE_SECONDS_MAX, TimeUnit.SECONDS);
+      return workers.submit(probe::run, probe).get(VALUE_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (TimeoutException | InterruptedException | ExecutionException unfinished) {
-      trial.abandon();
-      stuck.add(kind);
+      probe.abandon();
+      timedOut.add(valueKey);
       return null;
     }
   }
 
   private List<String> finding(
       Reason reason, String name, Object value, String culprit, String field) {
-    boolean mayPack =
+    boolean mayChangeOnPassivation =
         reason.compareTo(Reason.BUSY) < 0
-            && Activation.listens(value)
+            && Activation.isActivationListener(value)
             && value instanceof Serializable;
     return Arrays.asList(
-        (mayPack ? Reason.LISTENER : reason).name(),
-        live.shown(name),
+        (mayChangeOnPassivation ? Reason.LISTENER : reason).name(),
+        reader.displayName(name),
         value.getClass().getName(),
         culprit,
         field);
@@ -183,10 +183,10 @@ public final class Survey {
             || findings.keySet().stream().filter(each -> each.get(0).equals(finding.get(0))).count()
                 < FINDINGS_MAX;
     if (fits) findings.merge(finding, 1, Integer::sum);
-    else hasMore |= !finding.get(0).equals(Reason.ACTIVATION.name());
+    else isTruncated |= !finding.get(0).equals(Reason.ACTIVATION.name());
   }
 
-  private static Thread worker(Runnable work, ClassLoader loader) {
+  private static Thread newWorkerThread(Runnable work, ClassLoader loader) {
     Thread thread = new Thread(work, "session-mesh-survey");
     thread.setContextClassLoader(loader);
     thread.setDaemon(true);

@@ -18,23 +18,23 @@ public final class Login {
   public final Principal principal;
   public final String authType;
   final byte[] text;
-  final byte[] object;
-  final boolean isRead;
+  final byte[] serialized;
+  final boolean isLoaded;
 
   /** False if the login was loaded without a valid signature. This Tomcat then never signs it. */
-  private boolean isVouched = true;
+  private boolean isTrusted = true;
 
   /** The signature that was loaded or last computed. It applies to {@code signedLocation}. */
   private byte[] signature;
 
-  private String signedFor;
+  private String signedLocation;
 
-  Login(Principal principal, String authType, byte[] text, byte[] object, boolean isRead) {
+  Login(Principal principal, String authType, byte[] text, byte[] serialized, boolean isLoaded) {
     this.principal = principal;
     this.authType = authType;
     this.text = text;
-    this.object = object;
-    this.isRead = isRead;
+    this.serialized = serialized;
+    this.isLoaded = isLoaded;
   }
 
   /**
@@ -42,19 +42,19 @@ public final class Login {
    *
    * @param location the field name and session key under which the login is stored
    */
-  synchronized byte[] signature(String place, LoginSigner signer) {
-    if (text == null && object == null) return null;
-    if (isVouched && !place.equals(signedFor)) {
-      signature = signer.sign(place, text, object);
-      signedFor = place;
+  synchronized byte[] signature(String location, LoginSigner signer) {
+    if (text == null && serialized == null) return null;
+    if (isTrusted && !location.equals(signedLocation)) {
+      signature = signer.sign(location, text, serialized);
+      signedLocation = location;
     }
     return signature;
   }
 
   /** Records the signature that was loaded with this login, which may be null. */
-  synchronized void noteSignature(String place, byte[] stored, boolean isValid) {
-    isVouched = isValid;
+  synchronized void setLoadedSignature(String location, byte[] stored, boolean isValid) {
+    isTrusted = isValid;
     signature = stored;
-    signedFor = place;
+    signedLocation = location;
   }
 }

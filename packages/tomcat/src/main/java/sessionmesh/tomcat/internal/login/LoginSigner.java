@@ -20,7 +20,7 @@ import sessionmesh.tomcat.internal.value.ValueSigner;
  * distinguishes such a leftover, which counts as unsigned, from a login that was tampered with.
  */
 public final class LoginSigner {
-  private static final int PLACE_BYTES = 8;
+  private static final int LOCATION_MAC_BYTES = 8;
 
   /** The result of verifying a login's signature. */
   enum Verdict {
@@ -42,30 +42,31 @@ public final class LoginSigner {
    *
    * @param location the field name and session key under which the login is stored
    */
-  byte[] sign(String place, byte[] text, byte[] object) {
-    return keys.isEmpty() ? null : signatureOf(keys.get(0), place, text, object);
+  byte[] sign(String location, byte[] text, byte[] serialized) {
+    return keys.isEmpty() ? null : signatureOf(keys.get(0), location, text, serialized);
   }
 
-  Verdict check(String place, byte[] text, byte[] object, byte[] signature) {
+  Verdict verify(String location, byte[] text, byte[] serialized, byte[] signature) {
     if (signature == null) return Verdict.UNSIGNED;
     for (String key : keys) {
-      byte[] right = signatureOf(key, place, text, object);
-      if (MessageDigest.isEqual(right, signature)) return Verdict.SIGNED;
-      if (MessageDigest.isEqual(headOf(right), headOf(signature))) return Verdict.ALTERED;
+      byte[] expected = signatureOf(key, location, text, serialized);
+      if (MessageDigest.isEqual(expected, signature)) return Verdict.SIGNED;
+      if (MessageDigest.isEqual(locationPartOf(expected), locationPartOf(signature)))
+        return Verdict.ALTERED;
     }
     return Verdict.UNSIGNED;
   }
 
-  private static byte[] headOf(byte[] signature) {
-    return Arrays.copyOf(signature, 1 + PLACE_BYTES);
+  private static byte[] locationPartOf(byte[] signature) {
+    return Arrays.copyOf(signature, 1 + LOCATION_MAC_BYTES);
   }
 
-  private static byte[] signatureOf(String key, String place, byte[] text, byte[] object) {
-    byte[] name = place.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(1 + PLACE_BYTES + ValueSigner.MAC_BYTES)
+  private static byte[] signatureOf(String key, String location, byte[] text, byte[] serialized) {
+    byte[] name = location.getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(1 + LOCATION_MAC_BYTES + ValueSigner.MAC_BYTES)
         .put((byte) 'g')
-        .put(macOf(key, name), 0, PLACE_BYTES)
-        .put(macOf(key, name, text, object))
+        .put(macOf(key, name), 0, LOCATION_MAC_BYTES)
+        .put(macOf(key, name, text, serialized))
         .array();
   }
 

@@ -13,19 +13,19 @@ public final class SignOnRepository {
   private final Context context;
   private final MeshClient client;
   private final String keyPrefix;
-  private final LoginCodec logins;
+  private final LoginCodec loginCodec;
   private final SidecarOutcomes outcomes;
 
   public SignOnRepository(
       Context context,
       MeshClient client,
       String keyPrefix,
-      LoginCodec logins,
+      LoginCodec loginCodec,
       SidecarOutcomes outcomes) {
     this.context = context;
     this.client = client;
     this.keyPrefix = keyPrefix;
-    this.logins = logins;
+    this.loginCodec = loginCodec;
     this.outcomes = outcomes;
   }
 
@@ -49,10 +49,11 @@ public final class SignOnRepository {
   }
 
   private SignOn signOn(Container scope, String id) {
-    return new SignOn(id, clientOf(scope), logins.forSignOn(Application.nameOf(scope)), outcomes);
+    return new SignOn(
+        id, clientOf(scope), loginCodec.forSignOn(Application.nameOf(scope)), outcomes);
   }
 
   private MeshClient clientOf(Container scope) {
-    return client.under(keyPrefix + "-sso:" + Application.nameOf(scope) + ":");
+    return client.withPrefix(keyPrefix + "-sso:" + Application.nameOf(scope) + ":");
   }
 }

@@ -28,19 +28,22 @@ final class ApplicationFacts {
     if (host == null || context.getCatalinaBase() == null) return facts;
     Collections.addAll(facts, "catalinaBase", context.getCatalinaBase());
     Collections.addAll(facts, "host", host.getName(), "prefix", Application.localNameOf(host));
-    Collections.addAll(facts, "instance", Application.instance());
+    Collections.addAll(facts, "instance", Application.instanceName());
     Collections.addAll(facts, "appBase", host.getAppBaseFile(), "autoDeploy", host.getAutoDeploy());
     Collections.addAll(facts, "xmlBase", host.getConfigBaseFile());
     Collections.addAll(facts, "fileName", context.getBaseName());
-    File pages = compiledIn(context, "generatedJspPackageName", "JSP_PACKAGE_NAME", "");
+    File pages = jasperOutputDirectory(context, "generatedJspPackageName", "JSP_PACKAGE_NAME", "");
     if (pages != null) Collections.addAll(facts, "compiledPages", pages);
-    File tags = compiledIn(context, "generatedTagFilePackageName", "TAG_FILE_PACKAGE_NAME", ".tag");
+    File tags =
+        jasperOutputDirectory(
+            context, "generatedTagFilePackageName", "TAG_FILE_PACKAGE_NAME", ".tag");
     if (tags != null) Collections.addAll(facts, "compiledTags", tags);
-    StartResultListener last = StartResultListener.of(context);
-    LoadedFiles origin = last == null ? null : last.origin;
-    if (origin != null) Collections.addAll(facts, "base", origin.base);
-    if (origin != null && origin.war != null) Collections.addAll(facts, "war", origin.war);
-    if (last != null) Collections.addAll(facts, "startMs", last.tookMs);
+    StartResultListener lastStart = StartResultListener.of(context);
+    LoadedFiles loadedFiles = lastStart == null ? null : lastStart.loadedFiles;
+    if (loadedFiles != null) Collections.addAll(facts, "base", loadedFiles.base);
+    if (loadedFiles != null && loadedFiles.war != null)
+      Collections.addAll(facts, "war", loadedFiles.war);
+    if (lastStart != null) Collections.addAll(facts, "startMs", lastStart.startDurationMs);
     for (Connector each : ((Engine) host.getParent()).getService().findConnectors()) {
       String url = urlOf(each);
       if (url != null) Collections.addAll(facts, "connector", url);
@@ -55,7 +58,8 @@ final class ApplicationFacts {
    * @param constant the end of the system property that names it in Tomcat 9
    * @param defaultSuffix what follows {@code org.apache.jsp} in the default package
    */
-  private static File compiledIn(Context context, String parameter, String constant, String usual) {
+  private static File jasperOutputDirectory(
+      Context context, String parameter, String constant, String defaultSuffix) {
     Wrapper jasper = (Wrapper) context.findChild("jsp");
     if (jasper == null || !(context instanceof StandardContext)) return null;
     String scratch = jasper.findInitParameter("scratchdir");
@@ -64,7 +68,7 @@ final class ApplicationFacts {
         ServerInfo.getServerNumber().startsWith("9.")
             ? System.getProperty("org.apache.jasper.Constants." + constant)
             : jasper.findInitParameter(parameter);
-    if (name == null) name = "org.apache.jsp" + usual;
+    if (name == null) name = "org.apache.jsp" + defaultSuffix;
     // Accept only a valid package name. A deploy empties this directory, so it must be inside the
     // work directory.
     if (work == null || !name.matches("[\\p{L}_$][\\p{L}\\d_$.]*")) return null;

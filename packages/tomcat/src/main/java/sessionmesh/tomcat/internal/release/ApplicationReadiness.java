@@ -22,19 +22,19 @@ import org.apache.catalina.startup.HostConfig;
  * other classes what a running {@code tomcat deploy} has requested.
  */
 public final class ApplicationReadiness {
-  private static final String PARAMETER = "app=";
+  private static final String APP_PARAMETER = "app=";
 
   /**
    * The response header with an application's state and the id of its last start. {@code tomcat
    * deploy} uses that id to tell the new release from the old one.
    */
-  private static final String HEADER = "Session-Mesh-Application";
+  private static final String STATUS_HEADER = "Session-Mesh-Application";
 
   /**
    * The header of a probe from {@code tomcat deploy}. In the request, it has the size and date of
    * the expected WAR. In the response, it has the words from {@link #findings}.
    */
-  private static final String PROBE = "Session-Mesh-Probe";
+  private static final String PROBE_HEADER = "Session-Mesh-Probe";
 
   private ApplicationReadiness() {}
 
@@ -43,13 +43,13 @@ public final class ApplicationReadiness {
    * check.
    */
   public static boolean isProbe(Request request) {
-    return request.getHeader(PROBE) != null;
+    return request.getHeader(PROBE_HEADER) != null;
   }
 
   /** Whether {@code tomcat deploy} is replacing an existing application of this Engine. */
-  public static boolean hasDeploy(Container engine) {
+  public static boolean isDeploying(Container engine) {
     return Arrays.stream(engine.findChildren())
-        .anyMatch(host -> "false".equals(ordersOf(host).get("isNew")));
+        .anyMatch(host -> "false".equals(instructionsOf(host).get("isNew")));
   }
 
   /**
@@ -57,12 +57,13 @@ public final class ApplicationReadiness {
    * this path, because no other Tomcat can take its users.
    */
   public static boolean staysReady(Container host, String path) {
-    Properties orders = ordersOf(host);
-    return isLast(orders) && path.equals(pathOf(orders.getProperty("context", "")));
+    Properties instructions = instructionsOf(host);
+    return isLastTomcat(instructions)
+        && path.equals(pathOf(instructions.getProperty("context", "")));
   }
 
-  private static boolean isLast(Properties orders) {
-    return "true".equals(orders.get("isLast"));
+  private static boolean isLastTomcat(Properties instructions) {
+    return "true".equals(instructions.get("isLast"));
   }
 
   private static String pathOf(String name) {
@@ -73,12 +74,13 @@ public final class ApplicationReadiness {
    * Whether {@code tomcat deploy} is still testing a new release of an existing application of this
    * Engine. Health checks fail meanwhile, to keep users away from the release.
    */
-  public static boolean hasUnproven(Container engine) {
+  public static boolean hasReleaseUnderTest(Container engine) {
     for (Container host : engine.findChildren()) {
-      Properties orders = ordersOf(host);
-      Context context = (Context) host.findChild(orders.getProperty("context"));
-      if (context == null || "true".equals(orders.get("isNew"))) continue;
-      if (context.equals(newest(host, context.getPath())) && isUnproven(context)) return true;
+      Properties instructions = instructionsOf(host);
+      Context context = (Context) host.findChild(instructions.getProperty("context"));
+      if (context == null || "true".equals(instructions.get("isNew"))) continue;
+      if (context.equals(newestVersion(host, context.getPath())) && isUnderTest(context))
+        return true;
     }
     return false;
   }
@@ -87,10 +89,10 @@ public final class ApplicationReadiness {
    * Whether this version must be protected from {@code undeployOldVersions}, because {@code tomcat
    * deploy} is still testing another version of the application.
    */
-  public static boolean mustOutlastDeploy(Context context) {
+  public static boolean mustKeepDuringDeploy(Context context) {
     Container host = context == null ? null : context.getParent();
     if (!(host instanceof Host) || !((Host) host).getUndeployOldVersions()) return false;
-    String tested = ordersOf(host).getProperty("context", "");
+    String tested = instructionsOf(host).getProperty("context", "");
     return tested.startsWith(context.getPath() + "##") && !tested.equals(context.getName());
   }
 
@@ -98,15 +100,15 @@ public final class ApplicationReadiness {
    * Whether the application has restarted during a {@code tomcat deploy} that is still running.
    * Always false if no other Tomcat can take the users.
    */
-  private static boolean isUnproven(Context context) {
-    Properties orders = ordersOf(context.getParent());
-    return !isLast(orders)
-        && context.getName().equals(orders.get("context"))
-        && !StartResultListener.statusOf(context).mark.equals(orders.get("before"));
+  private static boolean isUnderTest(Context context) {
+    Properties instructions = instructionsOf(context.getParent());
+    return !isLastTomcat(instructions)
+        && context.getName().equals(instructions.get("context"))
+        && !StartResultListener.statusOf(context).startId.equals(instructions.get("before"));
   }
 
-  private static Properties ordersOf(Container host) {
-    return new DeployFile(((Host) host).getAppBaseFile()).orders();
+  private static Properties instructionsOf(Container host) {
+    return new DeployFile(((Host) host).getAppBaseFile()).instructions();
   }
 
   /**
@@ -116,7 +118,7 @@ public final class ApplicationReadiness {
    * @param isHeld tests whether the requests for a Host and a path are waiting for a redeploy
    */
   public static String whyNotServed(Request request, BiPredicate<Container, String> isHeld) {
-    for (String each : askedIn(request)) {
+    for (String each : appParametersOf(request)) {
       String reason = whyNotServed(request, each, isHeld);
       if (reason != null) return "the application " + reason;
     }
@@ -124,64 +126,69 @@ public final class ApplicationReadiness {
   }
 
   /** The applications that the request names, with null for each that is missing. */
-  static List<Context> namedIn(Request request) {
-    return askedIn(request).stream()
-        .map(asked -> newest(hostOf(request, asked), nameOf(asked)))
+  static List<Context> contextsNamedIn(Request request) {
+    return appParametersOf(request).stream()
+        .map(appParameter -> newestVersion(hostOf(request, appParameter), nameOf(appParameter)))
         .collect(Collectors.toList());
   }
 
   /** Returns the values of the {@code app} parameters. Each has the form [HOST]/PATH[##VERSION]. */
-  private static List<String> askedIn(Request request) {
+  private static List<String> appParametersOf(Request request) {
     // Parse the query string, because getParameter would wait for the body of a POST.
     String query = request.getQueryString();
     return Arrays.stream((query == null ? "" : query).split("&"))
-        .filter(each -> each.startsWith(PARAMETER))
-        .map(each -> decode(each.substring(PARAMETER.length())))
+        .filter(each -> each.startsWith(APP_PARAMETER))
+        .map(each -> decode(each.substring(APP_PARAMETER.length())))
         .collect(Collectors.toList());
   }
 
-  private static Container hostOf(Request request, String asked) {
-    int slash = asked.indexOf('/');
-    Container host = asked.isEmpty() ? null : request.getHost();
+  private static Container hostOf(Request request, String appParameter) {
+    int slash = appParameter.indexOf('/');
+    Container host = appParameter.isEmpty() ? null : request.getHost();
     if (host == null || slash <= 0) return host;
-    return host.getParent().findChild(asked.substring(0, slash).toLowerCase(Locale.ROOT));
+    return host.getParent().findChild(appParameter.substring(0, slash).toLowerCase(Locale.ROOT));
   }
 
-  private static String nameOf(String asked) {
-    int slash = asked.indexOf('/');
-    return (slash < 0 ? "/" + asked : asked.substring(slash)).replaceFirst("/(?=##|$)", "");
+  private static String nameOf(String appParameter) {
+    int slash = appParameter.indexOf('/');
+    return (slash < 0 ? "/" + appParameter : appParameter.substring(slash))
+        .replaceFirst("/(?=##|$)", "");
   }
 
   private static String whyNotServed(
-      Request request, String asked, BiPredicate<Container, String> isHeld) {
-    Container host = hostOf(request, asked);
-    String name = nameOf(asked);
+      Request request, String appParameter, BiPredicate<Container, String> isHeld) {
+    Container host = hostOf(request, appParameter);
+    String name = nameOf(appParameter);
     boolean isProbe = host != null && isProbe(request);
-    Context context = isProbe ? (Context) host.findChild(name) : newest(host, name);
+    Context context = isProbe ? (Context) host.findChild(name) : newestVersion(host, name);
     StartResultListener.Status status = StartResultListener.statusOf(context);
     String state = status.state.name().toLowerCase(Locale.ROOT);
-    request.getResponse().setHeader(HEADER, state + " " + status.mark);
+    request.getResponse().setHeader(STATUS_HEADER, state + " " + status.startId);
     if (isProbe) {
-      request.getResponse().setHeader(PROBE, findings(host, name, request.getHeader(PROBE)));
+      request
+          .getResponse()
+          .setHeader(PROBE_HEADER, findings(host, name, request.getHeader(PROBE_HEADER)));
     }
     if (status.state == ApplicationState.SERVING)
-      return !isProbe && isUnproven(context) ? "is being tested" : null;
+      return !isProbe && isUnderTest(context) ? "is being tested" : null;
     String path = pathOf(name);
-    boolean isAwaited = !isProbe && isHeld.test(host, path) && staysReady(host, path);
-    return isAwaited ? null : status.state.phrase;
+    boolean isHeldWhileReady = !isProbe && isHeld.test(host, path) && staysReady(host, path);
+    return isHeldWhileReady ? null : status.state.phrase;
   }
 
-  private static String findings(Container host, String name, String stamp) {
+  private static String findings(Container host, String name, String warStamp) {
     StringJoiner words = new StringJoiner(" ").add("known").add("can-stay-ready");
-    Context newest = newest(host, pathOf(name));
-    if (newest != null && newest.getState().isAvailable() && newest.getName().compareTo(name) > 0) {
+    Context newestVersion = newestVersion(host, pathOf(name));
+    if (newestVersion != null
+        && newestVersion.getState().isAvailable()
+        && newestVersion.getName().compareTo(name) > 0) {
       words.add("superseded");
     }
     Context context = (Context) host.findChild(name);
     if (context == null) return words.toString();
-    LoadedFiles origin = StartResultListener.originOf(context);
+    LoadedFiles origin = StartResultListener.loadedFilesOf(context);
     if (origin != null) words.add("pausable");
-    if (origin != null && !origin.stamp.equals(stamp)) words.add("other-files");
+    if (origin != null && !origin.warStamp.equals(warStamp)) words.add("other-files");
     boolean isWatched =
         Stream.of(host.findLifecycleListeners())
             .anyMatch(each -> each instanceof HostConfig && ((HostConfig) each).isDeployed(name));
@@ -193,7 +200,7 @@ public final class ApplicationReadiness {
    * Returns the newest version of an application, preferring running ones, or null if there is
    * none. Tomcat sends new users to that version.
    */
-  static Context newest(Container host, String name) {
+  static Context newestVersion(Container host, String name) {
     if (host == null) return null;
     return Arrays.stream(host.findChildren())
         .map(Context.class::cast)

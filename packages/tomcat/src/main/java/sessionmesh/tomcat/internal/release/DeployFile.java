@@ -35,9 +35,9 @@ final class DeployFile {
    * The command writes to the file every second. After this long without a write, it counts as
    * dead.
    */
-  private static final long SILENCE_MS = 5_000;
+  private static final long COMMAND_TIMEOUT_MS = 5_000;
 
-  private static final long LOOK_MS = 20;
+  private static final long POLL_INTERVAL_MS = 20;
   private static final long BYTES_MAX = 1 << 20;
 
   private final File file;
@@ -47,19 +47,21 @@ final class DeployFile {
   }
 
   /** Returns the command's instructions, which are empty unless the command is running. */
-  Properties orders() {
-    boolean isLive = Math.abs(System.currentTimeMillis() - file.lastModified()) < SILENCE_MS;
-    return isLive ? read() : new Properties();
+  Properties instructions() {
+    boolean isCommandRunning =
+        Math.abs(System.currentTimeMillis() - file.lastModified()) < COMMAND_TIMEOUT_MS;
+    return isCommandRunning ? read() : new Properties();
   }
 
   /** Waits at the step "stop" or "start", if the command has asked for that. */
-  void pause(String context, String step) {
-    Properties orders = orders();
-    if (!context.equals(orders.get("context")) || !"wait".equals(orders.get(step))) return;
+  void pauseIfRequested(String context, String step) {
+    Properties instructions = instructions();
+    if (!context.equals(instructions.get("context")) || !"wait".equals(instructions.get(step)))
+      return;
     try {
       byte[] line = (step + "=reached\n").getBytes(StandardCharsets.UTF_8);
       Files.write(file.toPath(), line, StandardOpenOption.APPEND);
-      while ("reached".equals(orders().get(step))) Thread.sleep(LOOK_MS);
+      while ("reached".equals(instructions().get(step))) Thread.sleep(POLL_INTERVAL_MS);
     } catch (IOException error) {
       LOG.warn(Problem.SM_TOMCAT_DEPLOY_FILE.message(error));
     } catch (InterruptedException error) {
@@ -72,9 +74,10 @@ final class DeployFile {
    * WAR. Tomcat is about to delete that directory, and would also empty the links' targets. The
    * command's backup still has the links.
    */
-  void detachLinksIfAbandoned(String mark, File directory) {
-    Properties orders = read();
-    if (!mark.equals(orders.get("before")) || "go".equals(orders.getProperty("stop", "go"))) return;
+  void detachLinksIfAbandoned(String startId, File directory) {
+    Properties instructions = read();
+    if (!startId.equals(instructions.get("before"))
+        || "go".equals(instructions.getProperty("stop", "go"))) return;
     try (Stream<Path> all = Files.walk(directory.toPath())) {
       for (Path link : all.filter(Files::isSymbolicLink).toArray(Path[]::new)) Files.delete(link);
     } catch (IOException | UncheckedIOException error) {
@@ -83,13 +86,13 @@ final class DeployFile {
   }
 
   private Properties read() {
-    Properties orders = new Properties();
-    if (!file.isFile() || file.length() > BYTES_MAX) return orders;
+    Properties instructions = new Properties();
+    if (!file.isFile() || file.length() > BYTES_MAX) return instructions;
     try (Reader in = Files.newBufferedReader(file.toPath())) {
-      orders.load(in);
+      instructions.load(in);
     } catch (IOException | IllegalArgumentException error) {
       LOG.debug("[session-mesh] the deploy has just ended", error);
     }
-    return orders;
+    return instructions;
   }
 }

@@ -16,7 +16,7 @@ import org.apache.catalina.core.StandardContext;
 /** Describes the directory and the WAR that an application was started from. Immutable. */
 final class LoadedFiles {
   /** Tomcat sets this file's modification time to that of the WAR that it has unpacked. */
-  private static final String TRACKER = "META-INF/war-tracker";
+  private static final String WAR_TRACKER = "META-INF/war-tracker";
 
   /** The directory or the archive that the application runs from. */
   final File base;
@@ -27,17 +27,17 @@ final class LoadedFiles {
   final File war;
 
   /** The WAR's size and modification time, or empty if the application was not loaded from it. */
-  final String stamp;
+  final String warStamp;
 
   /** The name of the release, from {@link ReleaseName}, or empty if it has none. */
-  final String name;
+  final String releaseName;
 
   LoadedFiles(File base, File war) {
     this.base = base;
     this.war = war;
-    boolean isOfWar = war != null && (!base.isDirectory() || isUnpacked(war, base));
-    stamp = isOfWar ? war.length() + "-" + war.lastModified() / 1_000 : "";
-    name = ReleaseName.of(isOfWar ? war : base);
+    boolean isLoadedFromWar = war != null && (!base.isDirectory() || isUnpacked(war, base));
+    warStamp = isLoadedFromWar ? war.length() + "-" + war.lastModified() / 1_000 : "";
+    releaseName = ReleaseName.of(isLoadedFromWar ? war : base);
   }
 
   /** Null if the application has no files, as in some embedded Tomcats. */
@@ -64,7 +64,7 @@ final class LoadedFiles {
   }
 
   private static boolean isUnpacked(File war, File directory) {
-    File tracker = new File(directory, TRACKER);
+    File tracker = new File(directory, WAR_TRACKER);
     if (tracker.exists() && tracker.lastModified() == war.lastModified()) return true;
     try (ZipFile archive = new ZipFile(war)) {
       for (ZipEntry each : Collections.list(archive.entries())) {
@@ -80,9 +80,10 @@ final class LoadedFiles {
 
   private static long checksumOf(File file) throws IOException {
     CRC32 sum = new CRC32();
-    byte[] part = new byte[8_192];
+    byte[] buffer = new byte[8_192];
     try (InputStream in = Files.newInputStream(file.toPath())) {
-      for (int count = in.read(part); count >= 0; count = in.read(part)) sum.update(part, 0, count);
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer))
+        sum.update(buffer, 0, count);
     }
     return sum.getValue();
   }

@@ -19,13 +19,14 @@ final class ReleaseName {
   private ReleaseName() {}
 
   /** Returns the context's version, or else a name from its files, or else an empty string. */
-  static String of(Context context, LoadedFiles origin) {
-    if (!context.getWebappVersion().isEmpty() || origin == null) return context.getWebappVersion();
-    String name = origin.name;
+  static String of(Context context, LoadedFiles loadedFiles) {
+    if (!context.getWebappVersion().isEmpty() || loadedFiles == null)
+      return context.getWebappVersion();
+    String name = loadedFiles.releaseName;
     // An embedded Tomcat that was started with java -jar has its application in that jar.
-    File program = new File(System.getProperty("java.class.path", ""));
-    boolean isEmbedded = program.isFile() && !"bootstrap.jar".equals(program.getName());
-    return name.isEmpty() && isEmbedded ? of(program) : name;
+    File classPath = new File(System.getProperty("java.class.path", ""));
+    boolean isEmbedded = classPath.isFile() && !"bootstrap.jar".equals(classPath.getName());
+    return name.isEmpty() && isEmbedded ? of(classPath) : name;
   }
 
   /**

@@ -16,25 +16,25 @@ import org.apache.catalina.LifecycleListener;
  */
 public final class StartResultListener implements LifecycleListener {
   /** A random number that identifies the last start. */
-  private volatile int mark = ThreadLocalRandom.current().nextInt();
+  private volatile int startId = ThreadLocalRandom.current().nextInt();
 
   private volatile boolean hasSucceeded;
   private volatile long beganAtNanos = System.nanoTime();
 
   /** How long the last successful start took. */
-  volatile long tookMs;
+  volatile long startDurationMs;
 
   /** The files of the last start, or null until Tomcat has unpacked the WAR. */
-  volatile LoadedFiles origin;
+  volatile LoadedFiles loadedFiles;
 
   /** An application's state, and the id of the start that led to it. */
   static final class Status {
     final ApplicationState state;
-    final String mark;
+    final String startId;
 
-    private Status(ApplicationState state, int mark) {
+    private Status(ApplicationState state, int startId) {
       this.state = state;
-      this.mark = Integer.toHexString(mark);
+      this.startId = Integer.toHexString(startId);
     }
   }
 
@@ -51,11 +51,11 @@ public final class StartResultListener implements LifecycleListener {
   /** Returns the application's status, which is MISSING if {@code context} is null. */
   static Status statusOf(Context context) {
     if (context == null) return new Status(ApplicationState.MISSING, 0);
-    StartResultListener last = of(context);
+    StartResultListener listener = of(context);
     // Read the id before the state, so that a new id is never paired with the previous start's
     // state.
-    int mark = last == null ? System.identityHashCode(context) : last.mark;
-    return new Status(stateOf(context, last == null || last.hasSucceeded), mark);
+    int startId = listener == null ? System.identityHashCode(context) : listener.startId;
+    return new Status(stateOf(context, listener == null || listener.hasSucceeded), startId);
   }
 
   private static ApplicationState stateOf(Context context, boolean hasSucceeded) {
@@ -88,20 +88,20 @@ public final class StartResultListener implements LifecycleListener {
     switch (event.getType()) {
       case Lifecycle.BEFORE_START_EVENT:
         hasSucceeded = false;
-        origin = null;
-        mark = ThreadLocalRandom.current().nextInt();
-        deployFileOf(context).pause(context.getName(), "start");
+        loadedFiles = null;
+        startId = ThreadLocalRandom.current().nextInt();
+        deployFileOf(context).pauseIfRequested(context.getName(), "start");
         beganAtNanos = System.nanoTime();
         break;
       case Lifecycle.CONFIGURE_START_EVENT:
-        origin = LoadedFiles.of(context);
+        loadedFiles = LoadedFiles.of(context);
         break;
       case Lifecycle.AFTER_START_EVENT:
-        tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
+        startDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
         hasSucceeded = true;
         break;
       case Lifecycle.CONFIGURE_STOP_EVENT:
-        onLastWrite(context);
+        onConfigureStop(context);
         break;
       default:
         break;
@@ -112,11 +112,11 @@ public final class StartResultListener implements LifecycleListener {
    * Lets {@code tomcat deploy} back up the application's directory. At this point of a stop,
    * requests and listeners have ended, and Tomcat has deleted nothing yet.
    */
-  private void onLastWrite(Context context) {
-    if (origin == null || !origin.base.isDirectory()) return;
+  private void onConfigureStop(Context context) {
+    if (loadedFiles == null || !loadedFiles.base.isDirectory()) return;
     DeployFile deploy = deployFileOf(context);
-    deploy.pause(context.getName(), "stop");
-    deploy.detachLinksIfAbandoned(Integer.toHexString(mark), origin.base);
+    deploy.pauseIfRequested(context.getName(), "stop");
+    deploy.detachLinksIfAbandoned(Integer.toHexString(startId), loadedFiles.base);
   }
 
   private static DeployFile deployFileOf(Context context) {
@@ -124,8 +124,8 @@ public final class StartResultListener implements LifecycleListener {
   }
 
   /** Returns the files of the application's last start, or null if they are not known. */
-  static LoadedFiles originOf(Context context) {
-    StartResultListener last = of(context);
-    return last == null ? null : last.origin;
+  static LoadedFiles loadedFilesOf(Context context) {
+    StartResultListener listener = of(context);
+    return listener == null ? null : listener.loadedFiles;
   }
 }

@@ -14,15 +14,15 @@ public final class SidecarOutcomes {
   private final AtomicLong degradedSaves = new AtomicLong();
   private final AtomicLong outages = new AtomicLong();
   private final AtomicLong lostChanges = new AtomicLong();
-  private final BooleanSupplier isFailing;
+  private final BooleanSupplier failsOnError;
 
-  public SidecarOutcomes(BooleanSupplier isFailing) {
-    this.isFailing = isFailing;
+  public SidecarOutcomes(BooleanSupplier failsOnError) {
+    this.failsOnError = failsOnError;
   }
 
   /** Whether the option {@code onError} is "fail". */
-  public boolean isFailing() {
-    return isFailing.getAsBoolean();
+  public boolean failsOnError() {
+    return failsOnError.getAsBoolean();
   }
 
   /** Counts an acknowledged save or logout. */
@@ -39,9 +39,9 @@ public final class SidecarOutcomes {
    * Handles a save that was not acknowledged. Rethrows the error if {@code onError} is "fail", and
    * otherwise logs that the change may be lost.
    */
-  public void onUnsaved(MeshUnavailableException error) {
+  public void onSaveFailed(MeshUnavailableException error) {
     onOutage();
-    if (isFailing()) throw error;
+    if (failsOnError()) throw error;
     onLostChange(error);
   }
 

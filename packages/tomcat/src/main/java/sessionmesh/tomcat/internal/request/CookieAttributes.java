@@ -9,7 +9,7 @@ import sessionmesh.tomcat.internal.report.Problem;
 
 /** Gives version cookies the scope of the session cookie, so that browsers send them together. */
 final class CookieAttributes {
-  private static final Pattern NOT_COPIED =
+  private static final Pattern EXCLUDED_PARTS =
       Pattern.compile("^[^;]*|; *(?:Max-Age=|Expires=|HttpOnly)[^;]*", Pattern.CASE_INSENSITIVE);
 
   private CookieAttributes() {}
@@ -26,7 +26,7 @@ final class CookieAttributes {
           Response.class
               .getMethod("generateCookieString", cookie.getClass())
               .invoke(response, cookie);
-      return NOT_COPIED.matcher((String) header).replaceAll("");
+      return EXCLUDED_PARTS.matcher((String) header).replaceAll("");
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }

@@ -15,22 +15,22 @@ final class FlushTracker {
   private static final long UNCOMMITTED = -1;
 
   private long writtenBefore = -1;
-  private long passedOnBefore;
+  private long sentBefore;
 
   /** Returns whether this flush sends nothing new. Must be called on every commit and flush. */
-  boolean isRepeated(Response response) {
-    org.apache.coyote.Response wire = response.getCoyoteResponse();
+  boolean isRedundant(Response response) {
+    org.apache.coyote.Response coyoteResponse = response.getCoyoteResponse();
     long written = response.getContentWritten();
-    long passedOn = wire.isCommitted() ? wire.getContentWritten() : UNCOMMITTED;
+    long sent = coyoteResponse.isCommitted() ? coyoteResponse.getContentWritten() : UNCOMMITTED;
     // Tomcat signals the flush that commits the response twice. If a full buffer was sent in
     // between, an overflow committed the response instead, and this is a separate flush.
-    boolean isSameFlush = passedOnBefore == UNCOMMITTED && passedOn < response.getBufferSize();
-    boolean isRepeated = written == writtenBefore && (isSameFlush || passedOn == passedOnBefore);
+    boolean isSameFlush = sentBefore == UNCOMMITTED && sent < response.getBufferSize();
+    boolean isRedundant = written == writtenBefore && (isSameFlush || sent == sentBefore);
     writtenBefore = written;
-    passedOnBefore = passedOn;
+    sentBefore = sent;
     // Under AJP, the final bytes of a response with a Content-Length are sent before Tomcat signals
     // their flush. So no flush is redundant while such bytes are outstanding.
-    boolean owesBytes = Math.max(written, passedOn) < wire.getContentLengthLong();
-    return isRepeated && wire.isCommitted() && !owesBytes;
+    boolean hasOutstandingBytes = Math.max(written, sent) < coyoteResponse.getContentLengthLong();
+    return isRedundant && coyoteResponse.isCommitted() && !hasOutstandingBytes;
   }
 }

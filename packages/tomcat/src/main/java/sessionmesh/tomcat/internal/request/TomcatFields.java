@@ -17,7 +17,7 @@ public final class TomcatFields {
   private TomcatFields() {}
 
   /** Looks up the fields on the first call. Throws if this Tomcat version lacks one of them. */
-  public static void find() throws ReflectiveOperationException {
+  public static void init() throws ReflectiveOperationException {
     if (hook != null) return;
     session = fieldOf(Request.class, "session");
     outputBuffer = fieldOf(Response.class, "outputBuffer");
@@ -31,16 +31,16 @@ public final class TomcatFields {
   }
 
   /** Installs the hook for the response's commit, flush and close. Returns the previous hook. */
-  static ActionHook install(Request request, ActionHook first) {
+  static ActionHook installHook(Request request, ActionHook newHook) {
     Response response = request.getResponse().getCoyoteResponse();
     try {
-      find();
+      init();
       if (request.getConnector().getProtocolHandler() instanceof AbstractAjpProtocol) {
         AjpCommit.install(response, (OutputBuffer) outputBuffer.get(response));
       }
-      ActionHook before = (ActionHook) hook.get(response);
-      hook.set(response, first);
-      return before;
+      ActionHook previousHook = (ActionHook) hook.get(response);
+      hook.set(response, newHook);
+      return previousHook;
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }
@@ -64,17 +64,17 @@ public final class TomcatFields {
     }
   }
 
-  static void replaceSession(Request request, StoredSession next) {
+  static void replaceSession(Request request, StoredSession replacement) {
     try {
-      session.set(request, next);
+      session.set(request, replacement);
     } catch (IllegalAccessException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }
   }
 
-  static void restore(Response response, ActionHook before) {
+  static void restoreHook(Response response, ActionHook previousHook) {
     try {
-      hook.set(response, before);
+      hook.set(response, previousHook);
     } catch (IllegalAccessException error) {
       throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
     }

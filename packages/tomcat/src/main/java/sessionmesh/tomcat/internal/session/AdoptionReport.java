@@ -28,31 +28,31 @@ import sessionmesh.tomcat.internal.report.LogText;
  * thread that runs the adoption uses the other fields.
  */
 final class AdoptionReport {
-  private static final String FILE = "session-mesh-adoption";
+  private static final String FILE_NAME = "session-mesh-adoption";
   private static final int LABELS_MAX = 100;
   private static final int LABEL_LENGTH_MAX = 400;
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WRITE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * What became of a saved session. {@code KNOWN} means that the cluster already has the session,
    * or has ended it.
    */
-  enum Fate {
+  enum Outcome {
     ADOPTED,
     EXPIRED,
     KNOWN
   }
 
-  private final int[] counts = new int[Fate.values().length];
+  private final int[] counts = new int[Outcome.values().length];
   private final OutputStream out;
-  private final Map<String, Integer> leftOut = new HashMap<>();
+  private final Map<String, Integer> omittedCounts = new HashMap<>();
   private boolean isPacked = true;
-  private int saved;
-  private String reason = "";
+  private int savedSessionCount;
+  private String failureReason = "";
   private long writtenAtNanos = System.nanoTime();
 
-  AdoptionReport(Path sessions) {
-    out = open(sessions.resolveSibling(FILE));
+  AdoptionReport(Path sessionsFile) {
+    out = open(sessionsFile.resolveSibling(FILE_NAME));
   }
 
   /**
@@ -71,45 +71,46 @@ final class AdoptionReport {
 
   void begin(int savedCount, boolean isFromPacked) {
     isPacked = isFromPacked;
-    saved = savedCount;
+    savedSessionCount = savedCount;
     write("running");
   }
 
-  void count(Fate fate) {
-    counts[fate.ordinal()]++;
+  void count(Outcome outcome) {
+    counts[outcome.ordinal()]++;
     showProgress();
   }
 
   /** Records a failure. Only the latest reason is kept, because a fatal error always comes last. */
-  void fail(String why) {
-    reason = LogText.oneLine(why);
+  void fail(String message) {
+    failureReason = LogText.oneLine(message);
     showProgress();
   }
 
   /** Counts one session from which this value was left out. Called by the worker threads. */
-  synchronized void leaveOut(String label) {
+  synchronized void countOmittedValue(String label) {
     String line = LogText.oneLine(label);
-    String shown = line.substring(0, Math.min(line.length(), LABEL_LENGTH_MAX));
-    boolean fits = leftOut.size() < LABELS_MAX || leftOut.containsKey(shown);
-    leftOut.merge(fits ? shown : "", 1, Integer::sum);
+    String truncated = line.substring(0, Math.min(line.length(), LABEL_LENGTH_MAX));
+    boolean fits = omittedCounts.size() < LABELS_MAX || omittedCounts.containsKey(truncated);
+    omittedCounts.merge(fits ? truncated : "", 1, Integer::sum);
   }
 
-  int adopted() {
-    return counts[Fate.ADOPTED.ordinal()];
+  int adoptedCount() {
+    return counts[Outcome.ADOPTED.ordinal()];
   }
 
   private void showProgress() {
-    if (System.nanoTime() - writtenAtNanos >= PAUSE_NANOS) write("running");
+    if (System.nanoTime() - writtenAtNanos >= WRITE_INTERVAL_NANOS) write("running");
   }
 
   @SuppressWarnings("PMD.EmptyCatchBlock") // reason: a report must not end the adoption
   private synchronized void write(String state) {
     if (out == null) return;
     writtenAtNanos = System.nanoTime();
-    StringJoiner line = new StringJoiner("\t", "", "\n").add(state).add(String.valueOf(saved));
+    StringJoiner line =
+        new StringJoiner("\t", "", "\n").add(state).add(String.valueOf(savedSessionCount));
     for (int count : counts) line.add(String.valueOf(count));
-    line.add(reason).add(isPacked ? "packed" : "plain");
-    leftOut.forEach((label, count) -> line.add(String.valueOf(count)).add(label));
+    line.add(failureReason).add(isPacked ? "packed" : "plain");
+    omittedCounts.forEach((label, count) -> line.add(String.valueOf(count)).add(label));
     try {
       out.write(line.toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException diskIsFull) {

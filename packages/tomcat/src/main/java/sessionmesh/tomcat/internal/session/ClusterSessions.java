@@ -20,7 +20,7 @@ import org.apache.catalina.Session;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.container.Application;
 import sessionmesh.tomcat.internal.request.Exchange;
-import sessionmesh.tomcat.internal.session.SessionSync.Verdict;
+import sessionmesh.tomcat.internal.session.SessionSync.LoadOutcome;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
@@ -38,42 +38,42 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
    * Recent listings that took several commands, shared by all applications. They are cached because
    * a listing scans all keys of the sidecar.
    */
-  private static final Map<String, SoftReference<MeshClient.Listing>> LONG_LISTINGS =
+  private static final Map<String, SoftReference<MeshClient.Listing>> LISTING_CACHE =
       new ConcurrentHashMap<>();
 
-  private static final long LISTING_KEPT_MS = 10_000;
+  private static final long LISTING_TTL_MS = 10_000;
 
   /**
    * How many sessions a listing loads at once. The others are loaded on first use, because Tomcat
    * often lists sessions only to count them.
    */
-  private static final int LOADED_MAX = 100;
+  private static final int EAGER_LOADS_MAX = 100;
 
-  private final SessionRepository sessions;
+  private final SessionRepository repository;
   private final SessionServices services;
-  private final SessionCache held;
+  private final SessionCache cache;
   private final String keyPrefix;
   private final IntConsumer onCounted;
-  private volatile int count;
-  private volatile long countEndsAtNanos = System.nanoTime();
+  private volatile int cachedCount;
+  private volatile long countExpiresAtNanos = System.nanoTime();
 
   /** In a parallel deployment, the application version that created each listed session, by id. */
-  private volatile Map<String, String> makers = Collections.emptyMap();
+  private volatile Map<String, String> creatorVersions = Collections.emptyMap();
 
-  public ClusterSessions(SessionRepository sessions, String keyPrefix, IntConsumer onCounted) {
-    this.sessions = sessions;
+  public ClusterSessions(SessionRepository repository, String keyPrefix, IntConsumer onCounted) {
+    this.repository = repository;
     this.keyPrefix = keyPrefix;
     this.onCounted = onCounted;
-    services = sessions.services;
-    held = sessions.held;
+    services = repository.services;
+    cache = repository.cache;
   }
 
   @Override
   public int size() {
-    if (!sessions.isOpen()) return 0;
+    if (!repository.isAvailable()) return 0;
     Application app = services.application;
-    if (!app.versions().last().equals(app.version)) return sizeOfOldVersion();
-    return System.nanoTime() - countEndsAtNanos < 0 ? count : keySet().size();
+    if (!app.runningVersions().last().equals(app.version)) return sizeOfOldVersion();
+    return System.nanoTime() - countExpiresAtNanos < 0 ? cachedCount : keySet().size();
   }
 
   /**
@@ -82,9 +82,10 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
    */
   private int sizeOfOldVersion() {
     Set<String> ids = new LinkedHashSet<>(keySet());
-    for (MeshSession each : held.all()) {
-      boolean isOwn = each.usage.hasRequests() || services.application.serves(each.madeBy());
-      if (isOwn) ids.add(each.getIdInternal());
+    for (MeshSession each : cache.liveSessions()) {
+      boolean belongsToThisVersion =
+          each.usage.hasRequests() || services.application.serves(each.creatorVersion());
+      if (belongsToThisVersion) ids.add(each.getIdInternal());
     }
     if (!ids.isEmpty()) return ids.size();
     try {
@@ -98,24 +99,24 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
   public Set<String> keySet() {
     Set<String> ids = new LinkedHashSet<>();
     try {
-      if (sessions.isOpen()) ids.addAll(readIds(services.sidecar.client, false));
+      if (repository.isAvailable()) ids.addAll(readIds(services.sidecar.client, false));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
-      for (MeshSession each : held.all()) ids.add(each.getIdInternal());
+      for (MeshSession each : cache.liveSessions()) ids.add(each.getIdInternal());
     }
     return ids;
   }
 
   @Override
   public Session get(Object id) {
-    MeshSession session = sessions.isId((String) id) ? load((String) id) : null;
+    MeshSession session = repository.isValidId((String) id) ? load((String) id) : null;
     return session != null && session.isValid() ? session : null;
   }
 
   /** Checks only this Tomcat's cache, because Tomcat 9 calls this for each id that it generates. */
   @Override
   public boolean containsKey(Object id) {
-    return held.get((String) id) != null;
+    return cache.get((String) id) != null;
   }
 
   /**
@@ -124,11 +125,11 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
    */
   @Override
   public Set<Entry<String, Session>> entrySet() {
-    Exchange exchange = Exchange.begin();
+    Exchange exchange = Exchange.currentOrCreate();
     Map<String, Session> all =
-        exchange == null ? null : exchange.listed(services.application.context);
+        exchange == null ? null : exchange.listedSessions(services.application.context);
     if (all == null) all = list();
-    if (exchange != null) exchange.rememberListed(services.application.context, all);
+    if (exchange != null) exchange.rememberListedSessions(services.application.context, all);
     all.values().removeIf(session -> !session.isValid());
     return all.entrySet();
   }
@@ -155,68 +156,69 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
    *
    * @param bypassCache whether to ask the sidecar even if a recent listing is cached
    */
-  Set<String> readIds(MeshClient client, boolean isFresh) {
-    String source = services.sidecar.client.address() + " " + keyPrefix;
-    SoftReference<MeshClient.Listing> kept = LONG_LISTINGS.get(source);
-    MeshClient.Listing listing = kept == null ? null : kept.get();
-    long keptNanos = LISTING_KEPT_MS * 1_000_000L;
-    if (isFresh || listing == null || System.nanoTime() - listing.endedAtNanos > keptNanos) {
-      listing = client.under(keyPrefix + ":").list();
-      if (listing.isLong) LONG_LISTINGS.put(source, new SoftReference<>(listing));
+  Set<String> readIds(MeshClient client, boolean bypassCache) {
+    String cacheKey = services.sidecar.client.address() + " " + keyPrefix;
+    SoftReference<MeshClient.Listing> cachedListing = LISTING_CACHE.get(cacheKey);
+    MeshClient.Listing listing = cachedListing == null ? null : cachedListing.get();
+    long ttlNanos = LISTING_TTL_MS * 1_000_000L;
+    if (bypassCache || listing == null || System.nanoTime() - listing.endedAtNanos > ttlNanos) {
+      listing = client.withPrefix(keyPrefix + ":").list();
+      if (listing.tookSeveralScans) LISTING_CACHE.put(cacheKey, new SoftReference<>(listing));
     }
     String prefix = services.sidecar.client.keyOf("");
     Set<String> ids = new LinkedHashSet<>();
     for (String key : listing.keys) {
       String id = key.startsWith(prefix) ? key.substring(prefix.length()) : null;
-      if (sessions.isId(id)) ids.add(id);
+      if (repository.isValidId(id)) ids.add(id);
     }
-    keepServed(ids, client);
-    count = ids.size();
-    countEndsAtNanos = listing.endedAtNanos + (listing.isLong ? keptNanos : 0);
-    onCounted.accept(count);
+    retainServedIds(ids, client);
+    cachedCount = ids.size();
+    countExpiresAtNanos = listing.endedAtNanos + (listing.tookSeveralScans ? ttlNanos : 0);
+    onCounted.accept(cachedCount);
     return ids;
   }
 
-  private void keepServed(Set<String> ids, MeshClient client) {
-    SortedSet<String> versions = services.application.versions();
-    Map<String, String> known = makers;
-    Map<String, String> now = new HashMap<>();
+  private void retainServedIds(Set<String> ids, MeshClient client) {
+    SortedSet<String> versions = services.application.runningVersions();
+    Map<String, String> cached = creatorVersions;
+    Map<String, String> updated = new HashMap<>();
     if (versions.size() > 1) {
       for (String id : ids) {
-        String maker = known.get(id);
-        if (maker == null)
-          maker = Application.versionIn(client.field(id, UnsealedFields.APPLICATION_VERSION));
-        now.put(id, maker);
+        String creatorVersion = cached.get(id);
+        if (creatorVersion == null)
+          creatorVersion =
+              Application.parseVersion(client.readField(id, UnsealedFields.APPLICATION_VERSION));
+        updated.put(id, creatorVersion);
       }
-      ids.removeIf(id -> !services.application.serves(now.get(id), versions));
+      ids.removeIf(id -> !services.application.serves(updated.get(id), versions));
     }
-    makers = now;
+    creatorVersions = updated;
   }
 
   private Map<String, Session> list() {
     Map<String, Session> all = new LinkedHashMap<>();
     try {
-      if (!sessions.isOpen()) return all;
+      if (!repository.isAvailable()) return all;
       for (String id : readIds(services.sidecar.client, false))
-        all.put(id, all.size() < LOADED_MAX ? load(id) : later(id));
+        all.put(id, all.size() < EAGER_LOADS_MAX ? load(id) : lazyProxy(id));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
-      for (MeshSession each : held.all()) all.put(each.getIdInternal(), each);
+      for (MeshSession each : cache.liveSessions()) all.put(each.getIdInternal(), each);
     }
     return all;
   }
 
   /** Loads a session without renewing it. Returns an invalid session if it is not found. */
   private MeshSession load(String id) {
-    MeshSession known = held.get(id);
-    MeshSession session = known != null ? known : sessions.copyOf(id);
-    if (session.refresh(null, services.sidecar.client) == Verdict.FOUND) return session;
-    MeshSession ended = sessions.copyOf(id);
+    MeshSession cached = cache.get(id);
+    MeshSession session = cached != null ? cached : repository.newUnloadedCopy(id);
+    if (session.refresh(null, services.sidecar.client) == LoadOutcome.FOUND) return session;
+    MeshSession ended = repository.newUnloadedCopy(id);
     ended.setValid(false);
     return ended;
   }
 
-  private Session later(String id) {
+  private Session lazyProxy(String id) {
     InvocationHandler handler =
         new InvocationHandler() {
           private Session loaded;

@@ -18,22 +18,22 @@ final class OldIds {
     return byId.getOrDefault(id, Collections.emptyList());
   }
 
-  void add(OldId old) {
+  void add(OldId entry) {
     byId.compute(
-        old.id,
+        entry.id,
         (id, others) -> {
           List<OldId> all = others == null ? new ArrayList<>() : new ArrayList<>(others);
-          all.add(old);
+          all.add(entry);
           return all;
         });
   }
 
-  void remove(OldId old) {
+  void remove(OldId entry) {
     byId.computeIfPresent(
-        old.id,
+        entry.id,
         (id, all) -> {
           List<OldId> others = new ArrayList<>(all);
-          others.remove(old);
+          others.remove(entry);
           return others.isEmpty() ? null : others;
         });
   }

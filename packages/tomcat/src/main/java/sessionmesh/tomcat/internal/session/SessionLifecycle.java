@@ -34,7 +34,7 @@ final class SessionLifecycle {
    * request.
    */
   private enum Origin {
-    USUAL,
+    NORMAL,
     /**
      * The sidecar is down or cannot check the id, so nothing may be saved under the requested id.
      */
@@ -43,7 +43,7 @@ final class SessionLifecycle {
      * The real session may be on an unreachable machine. If this provisional session keeps the
      * requested id, the two merge later (P9).
      */
-    STAND_IN
+    PROVISIONAL
   }
 
   enum Stage {
@@ -73,34 +73,34 @@ final class SessionLifecycle {
     /** This Tomcat's listeners are being notified of the session's end, or have been. */
     ENDED;
 
-    private static final Set<Stage> UNUSED = EnumSet.of(EMPTY, RENAMED);
-    private static final Set<Stage> UNSAVED = EnumSet.of(NEW, REPLACING);
-    private static final Set<Stage> IN_MESH = EnumSet.of(SHARED, SUPERSEDED);
-    private static final Set<Stage> GONE = EnumSet.of(MOVED, EXPIRED, DESTROYED);
+    private static final Set<Stage> EMPTY_STAGES = EnumSet.of(EMPTY, RENAMED);
+    private static final Set<Stage> UNSAVED_STAGES = EnumSet.of(NEW, REPLACING);
+    private static final Set<Stage> SHARED_STAGES = EnumSet.of(SHARED, SUPERSEDED);
+    private static final Set<Stage> GONE_STAGES = EnumSet.of(MOVED, EXPIRED, DESTROYED);
 
     /**
      * Returns the stage after an event. An event that does not apply to this stage changes nothing,
      * because requests and the watcher thread can report events late or out of order.
      */
-    private Stage after(Event event, boolean isStandIn) {
+    private Stage transition(Event event, boolean isProvisional) {
       if (this == ENDED) return ENDED;
       switch (event) {
         case RENAME:
           return this == EMPTY ? RENAMED : this;
         case USE:
-          if (this == RENAMED) return isStandIn ? REPLACING : NEW;
-          return this == EMPTY && isStandIn ? NEW : this;
+          if (this == RENAMED) return isProvisional ? REPLACING : NEW;
+          return this == EMPTY && isProvisional ? NEW : this;
         case SAVE:
-          return UNSAVED.contains(this) ? SHARED : this;
+          return UNSAVED_STAGES.contains(this) ? SHARED : this;
         case SUPERSEDE:
-          if (GONE.contains(this)) return MOVED;
+          if (GONE_STAGES.contains(this)) return MOVED;
           // A provisional session can be superseded even before its first save, because it has the
           // id of a session in the mesh.
-          return IN_MESH.contains(this) || (this == NEW && isStandIn) ? SUPERSEDED : this;
+          return SHARED_STAGES.contains(this) || (this == NEW && isProvisional) ? SUPERSEDED : this;
         case EXPIRE:
-          return lost(EXPIRED);
+          return afterIdLost(EXPIRED);
         case DESTROY:
-          return lost(DESTROYED);
+          return afterIdLost(DESTROYED);
         case FOLLOW:
           return SHARED;
         case END:
@@ -110,9 +110,9 @@ final class SessionLifecycle {
       }
     }
 
-    private Stage lost(Stage how) {
+    private Stage afterIdLost(Stage lostStage) {
       if (this == SUPERSEDED) return MOVED;
-      return IN_MESH.contains(this) || UNSAVED.contains(this) ? how : this;
+      return SHARED_STAGES.contains(this) || UNSAVED_STAGES.contains(this) ? lostStage : this;
     }
   }
 
@@ -133,36 +133,36 @@ final class SessionLifecycle {
   /**
    * The session id that the request sent, if this copy began as an empty placeholder; else null.
    */
-  final String cameAs;
+  final String requestedId;
 
   private final Origin origin;
   private volatile Stage stage;
 
-  private SessionLifecycle(Origin origin, Stage stage, String cameAs) {
+  private SessionLifecycle(Origin origin, Stage stage, String requestedId) {
     this.origin = origin;
     this.stage = stage;
-    this.cameAs = cameAs;
+    this.requestedId = requestedId;
   }
 
-  static SessionLifecycle created() {
-    return new SessionLifecycle(Origin.USUAL, Stage.NEW, null);
+  static SessionLifecycle forNewSession() {
+    return new SessionLifecycle(Origin.NORMAL, Stage.NEW, null);
   }
 
-  static SessionLifecycle shared() {
-    return new SessionLifecycle(Origin.USUAL, Stage.SHARED, null);
+  static SessionLifecycle forSharedSession() {
+    return new SessionLifecycle(Origin.NORMAL, Stage.SHARED, null);
   }
 
-  static SessionLifecycle inOutage(String cameAs) {
-    return new SessionLifecycle(Origin.OUTAGE, Stage.EMPTY, cameAs);
+  static SessionLifecycle forOutage(String requestedId) {
+    return new SessionLifecycle(Origin.OUTAGE, Stage.EMPTY, requestedId);
   }
 
-  static SessionLifecycle standIn(String cameAs) {
-    return new SessionLifecycle(Origin.STAND_IN, Stage.EMPTY, cameAs);
+  static SessionLifecycle forProvisionalSession(String requestedId) {
+    return new SessionLifecycle(Origin.PROVISIONAL, Stage.EMPTY, requestedId);
   }
 
   /** Applies an event, and returns whether the stage has changed. */
-  boolean on(Event event) {
-    Stage next = stage.after(event, origin == Origin.STAND_IN);
+  boolean apply(Event event) {
+    Stage next = stage.transition(event, origin == Origin.PROVISIONAL);
     if (next == stage) return false;
     stage = next;
     return true;
@@ -178,16 +178,16 @@ final class SessionLifecycle {
 
   /** Whether this copy is an unused placeholder for a session that could not be loaded. */
   boolean isEmpty() {
-    return Stage.UNUSED.contains(stage);
+    return Stage.EMPTY_STAGES.contains(stage);
   }
 
   /** Whether the session's next save is the first one under its id. */
   boolean isUnsaved() {
-    return Stage.UNSAVED.contains(stage);
+    return Stage.UNSAVED_STAGES.contains(stage);
   }
 
   boolean isShared() {
-    return Stage.IN_MESH.contains(stage);
+    return Stage.SHARED_STAGES.contains(stage);
   }
 
   /**
@@ -195,14 +195,14 @@ final class SessionLifecycle {
    * listeners have not been notified of an end.
    */
   boolean isGone() {
-    return Stage.GONE.contains(stage);
+    return Stage.GONE_STAGES.contains(stage);
   }
 
   boolean isEnded() {
     return stage == Stage.ENDED;
   }
 
-  boolean isStandIn() {
-    return origin == Origin.STAND_IN && (isEmpty() || isUnsaved());
+  boolean isProvisional() {
+    return origin == Origin.PROVISIONAL && (isEmpty() || isUnsaved());
   }
 }

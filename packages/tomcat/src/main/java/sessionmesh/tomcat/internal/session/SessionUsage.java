@@ -14,21 +14,21 @@ import sessionmesh.tomcat.internal.attribute.SessionAccess;
  */
 final class SessionUsage {
   /** Even a session without an idle timeout is checked, because it has a maximum lifetime. */
-  private static final long UNCHECKED_MS_MAX = 600_000;
+  private static final long CHECK_INTERVAL_MS_MAX = 600_000;
 
-  final AtomicInteger requests = new AtomicInteger();
-  private volatile long usedAtNanos = System.nanoTime();
-  private volatile long dueAtNanos = usedAtNanos + UNCHECKED_MS_MAX * 1_000_000L;
+  final AtomicInteger requestCount = new AtomicInteger();
+  private volatile long lastUsedNanos = System.nanoTime();
+  private volatile long nextCheckNanos = lastUsedNanos + CHECK_INTERVAL_MS_MAX * 1_000_000L;
 
   /**
    * Requests that may have a reference to the session, but are not in {@code requestCount}: for
    * example, Tomcat has found the session for them and has not yet called {@code access()}.
    */
-  private final List<SessionAccess> uncounted = new ArrayList<>(0);
+  private final List<SessionAccess> uncountedAccesses = new ArrayList<>(0);
 
-  synchronized void addUncounted(SessionAccess visit) {
-    forgetEnded();
-    if (!uncounted.contains(visit)) uncounted.add(visit);
+  synchronized void addUncountedAccess(SessionAccess access) {
+    removeEndedAccesses();
+    if (!uncountedAccesses.contains(access)) uncountedAccesses.add(access);
   }
 
   /**
@@ -36,19 +36,19 @@ final class SessionUsage {
    *
    * @param access the request's use of the session; null if it is not known
    */
-  synchronized void count(SessionAccess visit) {
-    requests.incrementAndGet();
-    uncounted.remove(visit);
+  synchronized void countRequest(SessionAccess access) {
+    requestCount.incrementAndGet();
+    uncountedAccesses.remove(access);
   }
 
-  synchronized void forgetEnded() {
-    uncounted.removeIf(each -> each.isOver.getAsBoolean());
+  synchronized void removeEndedAccesses() {
+    uncountedAccesses.removeIf(each -> each.isRequestRecycled.getAsBoolean());
   }
 
   /** Whether any request uses the session, including one that is not counted yet. */
-  synchronized boolean isHeld() {
-    forgetEnded();
-    return hasRequests() || !uncounted.isEmpty();
+  synchronized boolean isInUse() {
+    removeEndedAccesses();
+    return hasRequests() || !uncountedAccesses.isEmpty();
   }
 
   /**
@@ -56,34 +56,36 @@ final class SessionUsage {
    *
    * @param callerAccess the caller's use of the session; null if it is not known
    */
-  synchronized boolean isHeldByOthers(SessionAccess own) {
-    forgetEnded();
-    return requests.get() > 1 || uncounted.stream().anyMatch(each -> each != own);
+  synchronized boolean isInUseByOthers(SessionAccess callerAccess) {
+    removeEndedAccesses();
+    return requestCount.get() > 1
+        || uncountedAccesses.stream().anyMatch(each -> each != callerAccess);
   }
 
   boolean hasRequests() {
-    return requests.get() > 0;
+    return requestCount.get() > 0;
   }
 
   void touch() {
-    usedAtNanos = System.nanoTime();
+    lastUsedNanos = System.nanoTime();
   }
 
-  long usedAtNanos() {
-    return usedAtNanos;
+  long lastUsedNanos() {
+    return lastUsedNanos;
   }
 
   /** Whether no request is running, and the session was last used at least {@code ms} ago. */
   boolean isIdleFor(long ms) {
-    return requests.get() == 0 && System.nanoTime() - usedAtNanos >= ms * 1_000_000L;
+    return requestCount.get() == 0 && System.nanoTime() - lastUsedNanos >= ms * 1_000_000L;
   }
 
   /** Whether the next expiry check is due within {@code ms} milliseconds. */
-  boolean isDueIn(long ms) {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms) - dueAtNanos >= 0;
+  boolean isCheckDueWithin(long ms) {
+    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms) - nextCheckNanos >= 0;
   }
 
-  void checkIn(long ms) {
-    dueAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(ms, UNCHECKED_MS_MAX));
+  void scheduleCheckIn(long ms) {
+    nextCheckNanos =
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(ms, CHECK_INTERVAL_MS_MAX));
   }
 }

@@ -22,22 +22,24 @@ final class SiblingCookiePolicy {
    * Returns a check of whether the response may set the cookie of a sibling that was just created.
    * The check runs when the headers are sent.
    */
-  static BooleanSupplier checkOfSibling(MeshSession sibling, String otherId) {
-    Map<String, byte[]> first = sibling.content.all();
+  static BooleanSupplier cookieCheckFor(MeshSession sibling, String otherId) {
+    Map<String, byte[]> initialFields = sibling.content.storedFields();
     return () -> {
-      Map<String, byte[]> own = sibling.content.all();
-      if (own.containsKey(UnsealedFields.USER)) return true;
-      Map<String, byte[]> other = latestFields(sibling, otherId);
-      if (other.containsKey(UnsealedFields.USER)) return false;
+      Map<String, byte[]> siblingFields = sibling.content.storedFields();
+      if (siblingFields.containsKey(UnsealedFields.USER)) return true;
+      Map<String, byte[]> otherFields = latestFields(sibling, otherId);
+      if (otherFields.containsKey(UnsealedFields.USER)) return false;
       // Neither session has a known user, but an application may keep its own login in any
       // attribute. So set the cookie only if the sibling has written an attribute, or has all the
       // attribute names of the other session.
-      boolean hasWritten =
-          own.keySet().stream()
+      boolean hasWrittenAttribute =
+          siblingFields.keySet().stream()
               .filter(SessionContent::isAttribute)
-              .anyMatch(each -> !Arrays.equals(own.get(each), first.get(each)));
-      return hasWritten
-          || other.keySet().stream().filter(SessionContent::isAttribute).allMatch(own::containsKey);
+              .anyMatch(each -> !Arrays.equals(siblingFields.get(each), initialFields.get(each)));
+      return hasWrittenAttribute
+          || otherFields.keySet().stream()
+              .filter(SessionContent::isAttribute)
+              .allMatch(siblingFields::containsKey);
     };
   }
 
@@ -45,11 +47,11 @@ final class SiblingCookiePolicy {
    * Returns the current fields of the session that has or had this id. The map is empty if that
    * session has ended or cannot be reached.
    */
-  private static Map<String, byte[]> latestFields(MeshSession asker, String id) {
+  private static Map<String, byte[]> latestFields(MeshSession session, String id) {
     try {
-      return IdChangeLinks.latest(asker.services.sidecar.impatient, id).loaded.fields;
+      return IdChangeLinks.loadLatest(session.services.sidecar.failFastClient, id).loaded.fields;
     } catch (MeshUnavailableException error) {
-      asker.services.outcomes.onOutage();
+      session.services.outcomes.onOutage();
       return Collections.emptyMap();
     }
   }

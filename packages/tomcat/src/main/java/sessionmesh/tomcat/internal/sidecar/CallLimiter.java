@@ -25,13 +25,13 @@ final class CallLimiter {
    * A call loses its permit after this many ping round trips. A write normally takes about four
    * iterations of a busy sidecar's event loop, and a ping takes one.
    */
-  private static final int PINGS_PER_TURN = 8;
+  private static final int SLOW_CALL_PINGS = 8;
 
-  private static final long PING_PAUSE_MS = 5;
+  private static final long PING_INTERVAL_MS = 5;
 
   private final Clock clock;
-  private final Deque<Turn> running = new ArrayDeque<>();
-  private final Deque<Turn> waiting = new ArrayDeque<>();
+  private final Deque<Permit> running = new ArrayDeque<>();
+  private final Deque<Permit> waiting = new ArrayDeque<>();
   private boolean isPinging;
   private long pingedAtNanos;
 
@@ -41,9 +41,9 @@ final class CallLimiter {
   }
 
   /** One call's entry in the wait queue and, once granted, its permission to run. */
-  static final class Turn {
-    private volatile boolean hasBegun;
-    private long beganAtNanos;
+  static final class Permit {
+    private volatile boolean isGranted;
+    private long grantedAtNanos;
     private boolean isWoken;
     private boolean wasInterrupted;
 
@@ -77,52 +77,53 @@ final class CallLimiter {
    *
    * @throws IOException if this thread pings the sidecar while it waits, and the ping fails
    */
-  Turn take(Ping ping) throws IOException {
-    Turn turn = new Turn();
+  Permit acquire(Ping ping) throws IOException {
+    Permit permit = new Permit();
     synchronized (this) {
-      waiting.add(turn);
-      admit();
+      waiting.add(permit);
+      admitWaiting();
     }
-    boolean isTaken = false;
+    boolean isAcquired = false;
     try {
-      while (!turn.hasBegun) {
-        if (beginPing(turn)) releaseSlowCalls(ping);
-        else turn.sleep(isFirst(turn) ? PING_PAUSE_MS : 0);
+      while (!permit.isGranted) {
+        if (tryBeginPing(permit)) pingAndReleaseSlowCalls(ping);
+        else permit.sleep(isFirst(permit) ? PING_INTERVAL_MS : 0);
       }
-      isTaken = true;
-      return turn;
+      isAcquired = true;
+      return permit;
     } finally {
-      if (!isTaken) end(turn);
-      if (turn.wasInterrupted) Thread.currentThread().interrupt();
+      if (!isAcquired) release(permit);
+      if (permit.wasInterrupted) Thread.currentThread().interrupt();
     }
   }
 
-  synchronized void end(Turn turn) {
-    (turn.hasBegun ? running : waiting).remove(turn);
-    admit();
+  synchronized void release(Permit permit) {
+    (permit.isGranted ? running : waiting).remove(permit);
+    admitWaiting();
     wakeFirst();
   }
 
-  private synchronized boolean isFirst(Turn turn) {
-    return waiting.peek() == turn;
+  private synchronized boolean isFirst(Permit permit) {
+    return waiting.peek() == permit;
   }
 
-  private synchronized boolean beginPing(Turn turn) {
-    boolean isDue = clock.nanos() - pingedAtNanos >= TimeUnit.MILLISECONDS.toNanos(PING_PAUSE_MS);
-    if (isPinging || !isDue || !isFirst(turn)) return false;
+  private synchronized boolean tryBeginPing(Permit permit) {
+    boolean isDue =
+        clock.nanos() - pingedAtNanos >= TimeUnit.MILLISECONDS.toNanos(PING_INTERVAL_MS);
+    if (isPinging || !isDue || !isFirst(permit)) return false;
     isPinging = true;
     return true;
   }
 
-  private void releaseSlowCalls(Ping ping) throws IOException {
-    long fromNanos = clock.nanos();
+  private void pingAndReleaseSlowCalls(Ping ping) throws IOException {
+    long pingStartNanos = clock.nanos();
     try {
       ping.run();
       synchronized (this) {
         pingedAtNanos = clock.nanos();
-        long turnNanos = PINGS_PER_TURN * (pingedAtNanos - fromNanos);
-        running.removeIf(each -> pingedAtNanos - each.beganAtNanos > turnNanos);
-        admit();
+        long slowCallNanos = SLOW_CALL_PINGS * (pingedAtNanos - pingStartNanos);
+        running.removeIf(each -> pingedAtNanos - each.grantedAtNanos > slowCallNanos);
+        admitWaiting();
       }
     } finally {
       synchronized (this) {
@@ -132,13 +133,13 @@ final class CallLimiter {
     }
   }
 
-  private void admit() {
+  private void admitWaiting() {
     while (running.size() < CALLS_MAX && !waiting.isEmpty()) {
-      Turn turn = waiting.remove();
-      running.add(turn);
-      turn.beganAtNanos = clock.nanos();
-      turn.hasBegun = true;
-      turn.wake();
+      Permit permit = waiting.remove();
+      running.add(permit);
+      permit.grantedAtNanos = clock.nanos();
+      permit.isGranted = true;
+      permit.wake();
     }
   }
 

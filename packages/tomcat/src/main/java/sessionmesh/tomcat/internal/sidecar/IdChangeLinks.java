@@ -31,15 +31,15 @@ public final class IdChangeLinks {
   public static final String SIBLINGS = "r";
   private static final String NEW_ID = "id";
   private static final int HASH_BYTES = 6;
-  private static final int LISTED_MAX = 4;
-  private static final long KEPT_MS = 120_000;
+  private static final int IDS_PER_FIELD_MAX = 4;
+  private static final long LINK_LIFETIME_MS = 120_000;
 
   /** A session's most recent id, found by following its id changes, and the load of that id. */
-  public static final class Latest {
+  public static final class LatestSession {
     public final String id;
     public final LoadResult loaded;
 
-    private Latest(String id, LoadResult loaded) {
+    private LatestSession(String id, LoadResult loaded) {
       this.id = id;
       this.loaded = loaded;
     }
@@ -49,38 +49,38 @@ public final class IdChangeLinks {
     }
 
     public boolean hasEnded() {
-      return !isFound() && !loaded.status.isInDoubt();
+      return !isFound() && !loaded.status.mayExistElsewhere();
     }
   }
 
   private IdChangeLinks() {}
 
   /** Parses a field that lists session ids, newest first. A null field gives an empty list. */
-  public static List<String> idsIn(byte[] field) {
+  public static List<String> parseIds(byte[] field) {
     String ids = Sealer.textOf(field);
     return ids == null ? Collections.emptyList() : Arrays.asList(ids.split(" "));
   }
 
   /** Returns the id list in {@code field} with {@code id} in front, dropping the oldest if full. */
   public static byte[] withId(byte[] field, String id) {
-    List<String> ids = new ArrayList<>(idsIn(field));
+    List<String> ids = new ArrayList<>(parseIds(field));
     ids.remove(id);
     ids.add(0, id);
-    String text = String.join(" ", ids.subList(0, Math.min(ids.size(), LISTED_MAX)));
+    String text = String.join(" ", ids.subList(0, Math.min(ids.size(), IDS_PER_FIELD_MAX)));
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Stores the short-lived key that maps {@code oldId} to {@code newId}. */
-  public static void record(MeshClient sessions, String oldId, String newId) {
+  public static void recordIdChange(MeshClient client, String oldId, String newId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
-    options.idleMs = KEPT_MS;
+    options.idleMs = LINK_LIFETIME_MS;
     byte[] value = newId.getBytes(StandardCharsets.UTF_8);
     options.change.set.put(NEW_ID, value);
     // Another Tomcat that changes the same id overwrites NEW_ID, so also store the id in a field of
     // its own. The field's name has only a hash of the id, because names are never encrypted.
     byte[] hash = Arrays.copyOf(Digest.sha256(value), HASH_BYTES);
     options.change.set.put(NEW_ID + ":" + Base64.getUrlEncoder().encodeToString(hash), value);
-    sessions.beside("renamed").save(oldId, MeshClient.Mode.CREATE, options);
+    client.withKindPrefix("renamed").save(oldId, MeshClient.Mode.CREATE, options);
   }
 
   /**
@@ -88,37 +88,37 @@ public final class IdChangeLinks {
    * Each Tomcat calls this after {@link #recordIdChange}, so of any two, at least one sees the
    * other's new id.
    */
-  public static void joinSimultaneous(MeshClient sessions, String oldId, String ownId) {
+  public static void linkConcurrentSiblings(MeshClient client, String oldId, String ownId) {
     Set<String> others = new LinkedHashSet<>();
-    for (byte[] each : sessions.beside("renamed").read(oldId, false).fields.values()) {
-      others.addAll(idsIn(each));
+    for (byte[] each : client.withKindPrefix("renamed").read(oldId, false).fields.values()) {
+      others.addAll(parseIds(each));
     }
     others.remove(ownId);
     for (String id : others) {
-      Latest other = addSibling(sessions, id, ownId);
-      if (!other.hasEnded()) addSibling(sessions, ownId, other.id);
+      LatestSession other = addSibling(client, id, ownId);
+      if (!other.hasEnded()) addSibling(client, ownId, other.id);
     }
   }
 
   /** Reads the session that has or had this id. */
-  public static Latest latest(MeshClient sessions, String firstId) {
+  public static LatestSession loadLatest(MeshClient client, String firstId) {
     Set<String> seen = new LinkedHashSet<>();
     String id = firstId;
     while (true) {
-      Latest read = new Latest(id, sessions.read(id, false));
-      id = read.isFound() || !seen.add(id) ? null : newIdOf(sessions, id);
+      LatestSession read = new LatestSession(id, client.read(id, false));
+      id = read.isFound() || !seen.add(id) ? null : newIdOf(client, id);
       if (id == null) return read;
     }
   }
 
   /** Returns the current ids of these sessions and their siblings, omitting ended sessions. */
-  public static Set<String> withSiblings(MeshClient sessions, List<String> ids) {
+  public static Set<String> withSiblings(MeshClient client, List<String> ids) {
     Set<String> found = new LinkedHashSet<>();
-    Deque<String> left = new ArrayDeque<>(ids);
-    while (!left.isEmpty()) {
-      Latest each = latest(sessions, left.remove());
+    Deque<String> pending = new ArrayDeque<>(ids);
+    while (!pending.isEmpty()) {
+      LatestSession each = loadLatest(client, pending.remove());
       if (!each.hasEnded() && found.add(each.id))
-        left.addAll(idsIn(each.loaded.fields.get(SIBLINGS)));
+        pending.addAll(parseIds(each.loaded.fields.get(SIBLINGS)));
     }
     return found;
   }
@@ -127,26 +127,26 @@ public final class IdChangeLinks {
    * Adds {@code siblingId} to the sibling list of the session that has or had {@code id}, if that
    * session is found. Returns the result of looking it up.
    */
-  public static Latest addSibling(MeshClient sessions, String id, String siblingId) {
+  public static LatestSession addSibling(MeshClient client, String id, String siblingId) {
     while (true) {
-      Latest session = latest(sessions, id);
-      if (!session.isFound() || saveSibling(sessions, session, siblingId)) return session;
+      LatestSession session = loadLatest(client, id);
+      if (!session.isFound() || saveSibling(client, session, siblingId)) return session;
     }
   }
 
   /** Returns false if the session was destroyed or got a new id after it was read. */
-  private static boolean saveSibling(MeshClient sessions, Latest session, String siblingId) {
+  private static boolean saveSibling(MeshClient client, LatestSession session, String siblingId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = session.loaded.idleMs;
     options.keepsIdleTime = true;
     options.versionCookies = null;
     options.change.put(SIBLINGS, withId(session.loaded.fields.get(SIBLINGS), siblingId));
-    return sessions.save(session.id, MeshClient.Mode.UPDATE, options).status
+    return client.save(session.id, MeshClient.Mode.UPDATE, options).status
         != SaveResult.Status.GONE;
   }
 
   /** Returns the id that replaced {@code oldId}, or null if no recent id change is recorded. */
-  public static String newIdOf(MeshClient sessions, String oldId) {
-    return Sealer.textOf(sessions.beside("renamed").read(oldId, false).fields.get(NEW_ID));
+  public static String newIdOf(MeshClient client, String oldId) {
+    return Sealer.textOf(client.withKindPrefix("renamed").read(oldId, false).fields.get(NEW_ID));
   }
 }

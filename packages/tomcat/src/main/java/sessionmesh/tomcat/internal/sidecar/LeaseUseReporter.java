@@ -19,8 +19,8 @@ import sessionmesh.tomcat.internal.sidecar.Leases.Lease;
 final class LeaseUseReporter {
   private static final Log LOG =
       LogFactory.getLog("sessionmesh.tomcat.internal.sidecar.UseReports");
-  private static final long ROUND_MS = 1_000;
-  private static final long STOP_MS = 5_000;
+  private static final long REPORT_INTERVAL_MS = 1_000;
+  private static final long STOP_TIMEOUT_MS = 5_000;
   private static final int UNREPORTED_MAX = 65_536;
 
   /** The most sessions in one report. Kept small, because a report blocks the sidecar. */
@@ -36,12 +36,12 @@ final class LeaseUseReporter {
   static final class Use {
     final String id;
     final Lease lease;
-    final long atNanos;
+    final long usedAtNanos;
 
-    Use(String id, Lease lease, long atNanos) {
+    Use(String id, Lease lease, long usedAtNanos) {
       this.id = id;
       this.lease = lease;
-      this.atNanos = atNanos;
+      this.usedAtNanos = usedAtNanos;
     }
   }
 
@@ -71,7 +71,7 @@ final class LeaseUseReporter {
   void stop() {
     stopping.countDown();
     try {
-      thread.join(STOP_MS);
+      thread.join(STOP_TIMEOUT_MS);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     }
@@ -79,7 +79,7 @@ final class LeaseUseReporter {
 
   private void run() {
     try {
-      while (!stopping.await(ROUND_MS, TimeUnit.MILLISECONDS)) reportAll();
+      while (!stopping.await(REPORT_INTERVAL_MS, TimeUnit.MILLISECONDS)) reportAll();
       reportAll();
     } catch (InterruptedException error) {
       stopping.countDown();
@@ -91,9 +91,9 @@ final class LeaseUseReporter {
     List<Use> uses = new ArrayList<>(unreported.values());
     try {
       for (int from = 0; from < uses.size(); from += REPORT_SIZE_MAX) {
-        List<Use> some = uses.subList(from, Math.min(uses.size(), from + REPORT_SIZE_MAX));
-        client.report(some, clock.nanos());
-        for (Use each : some) unreported.remove(each.id, each);
+        List<Use> batch = uses.subList(from, Math.min(uses.size(), from + REPORT_SIZE_MAX));
+        client.reportUses(batch, clock.nanos());
+        for (Use each : batch) unreported.remove(each.id, each);
       }
     } catch (MeshUnavailableException error) {
       LOG.debug("[session-mesh] requests report this too, and the next round tries again", error);

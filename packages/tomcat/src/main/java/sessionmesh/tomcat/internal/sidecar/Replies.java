@@ -9,35 +9,36 @@ import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /**
- * Converts the parts of a RESP reply to Java types. A part of an unexpected type causes a
- * {@link MeshUnavailableException}.
+ * Converts the parts of a RESP reply to Java types. A part of an unexpected type causes a {@link
+ * MeshUnavailableException}.
  */
 final class Replies {
   private Replies() {}
 
   static Object[] array(Object reply, int lengthMin) {
-    boolean isGood = reply instanceof Object[] && ((Object[]) reply).length >= lengthMin;
-    if (isGood) return (Object[]) reply;
-    throw unexpected();
+    boolean isValid = reply instanceof Object[] && ((Object[]) reply).length >= lengthMin;
+    if (isValid) return (Object[]) reply;
+    throw unexpectedReply();
   }
 
   static long number(Object reply) {
     if (reply instanceof Long) return (Long) reply;
-    throw unexpected();
+    throw unexpectedReply();
   }
 
   static byte[] bytes(Object reply) {
     if (reply instanceof byte[]) return (byte[]) reply;
-    throw unexpected();
+    throw unexpectedReply();
   }
 
-  private static MeshUnavailableException unexpected() {
+  private static MeshUnavailableException unexpectedReply() {
     return new MeshUnavailableException(Problem.SM_TOMCAT_REPLY.message(), null);
   }
 
-  static Map<String, byte[]> fields(Object[] flat) {
+  static Map<String, byte[]> fields(Object[] namesAndValues) {
     Map<String, byte[]> fields = new LinkedHashMap<>();
-    for (int i = 0; i + 1 < flat.length; i += 2) fields.put(text(flat[i]), bytes(flat[i + 1]));
+    for (int i = 0; i + 1 < namesAndValues.length; i += 2)
+      fields.put(text(namesAndValues[i]), bytes(namesAndValues[i + 1]));
     return fields;
   }
 
@@ -52,11 +53,11 @@ final class Replies {
   }
 
   /** Whether the sidecar answered with an error that begins with {@code prefix}. */
-  static boolean isRefusal(MeshUnavailableException error, String start) {
-    return isRefusal(error) && error.getCause().getMessage().startsWith(start);
+  static boolean isErrorReply(MeshUnavailableException error, String prefix) {
+    return isErrorReply(error) && error.getCause().getMessage().startsWith(prefix);
   }
 
-  static boolean isRefusal(MeshUnavailableException error) {
+  static boolean isErrorReply(MeshUnavailableException error) {
     return error.getCause() instanceof RespConnection.ErrorReply;
   }
 }

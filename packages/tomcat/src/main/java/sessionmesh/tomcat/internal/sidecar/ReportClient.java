@@ -34,7 +34,7 @@ public final class ReportClient implements AutoCloseable {
   private final RespPool pool;
   private final String application;
   private final Warnings warnings;
-  private volatile boolean isUnchecked;
+  private volatile boolean haveHealthChecksStopped;
 
   public ReportClient(
       InetSocketAddress address, String password, String application, Warnings warnings) {
@@ -43,32 +43,33 @@ public final class ReportClient implements AutoCloseable {
     this.warnings = warnings;
   }
 
-  public void send(String instance, String state, long forMs, String release, List<Object> facts) {
+  public void send(
+      String instance, String state, long stateDurationMs, String release, List<Object> facts) {
     List<Object> words = new ArrayList<>();
     Collections.addAll(
-        words, "MESH.REPORT", instance, application, state, forMs, release, Jar.VERSION);
+        words, "MESH.REPORT", instance, application, state, stateDurationMs, release, Jar.VERSION);
     warnings
-        .localNames
+        .localAttributes
         .byName()
         .forEach((name, count) -> Collections.addAll(words, "LOCAL", name, count));
     warnings
-        .unreadableNames
+        .unreadableAttributes
         .byName()
         .forEach((name, count) -> Collections.addAll(words, "UNREADABLE", name, count));
     call(words);
     if (facts.isEmpty()) return;
-    List<Object> more = new ArrayList<>(Arrays.asList("MESH.FACTS", instance));
-    more.addAll(facts);
-    isUnchecked = "UNCHECKED".equals(Replies.text(call(more)));
+    List<Object> factsCommand = new ArrayList<>(Arrays.asList("MESH.FACTS", instance));
+    factsCommand.addAll(facts);
+    haveHealthChecksStopped = "UNCHECKED".equals(Replies.text(call(factsCommand)));
   }
 
   /** Whether the sidecar's last reply said that this Tomcat's health checks have stopped. */
-  public boolean isUnchecked() {
-    return isUnchecked;
+  public boolean haveHealthChecksStopped() {
+    return haveHealthChecksStopped;
   }
 
   /** Asks the sidecar for its name and peer count. Returns empty if it does not answer. */
-  public Optional<Node> askNode() {
+  public Optional<Node> fetchNode() {
     try {
       Object[] info = Replies.array(call(Collections.singletonList("MESH.INFO")), 6);
       return Optional.of(new Node(Replies.text(info[1]), Replies.number(info[5])));
@@ -85,8 +86,8 @@ public final class ReportClient implements AutoCloseable {
               .collect(Collectors.toList()));
     } catch (MeshUnavailableException error) {
       // Warn here: requests may still work with an older sidecar, so nothing else would log this.
-      if (Replies.isRefusal(error, RespPool.UNKNOWN_COMMAND)) {
-        warnings.once(Problem.SM_TOMCAT_OLD_SIDECAR, pool.address());
+      if (Replies.isErrorReply(error, RespPool.UNKNOWN_COMMAND)) {
+        warnings.warnOnce(Problem.SM_TOMCAT_OLD_SIDECAR, pool.address());
       }
       throw error;
     }

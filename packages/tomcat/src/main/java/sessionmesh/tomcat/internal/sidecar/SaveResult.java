@@ -31,15 +31,15 @@ public final class SaveResult {
     status = statusOf(text(reply[0]));
     if (!text(reply[1]).isEmpty()) cookies.put(text(reply[1]), text(reply[2]));
     isDegraded = number(reply[4]) != 0;
-    Object[] further = Replies.array(reply[5], 0);
-    for (int i = 0; i + 1 < further.length; i += 2) {
-      cookies.put(text(further[i]), text(further[i + 1]));
+    Object[] extraCookies = Replies.array(reply[5], 0);
+    for (int i = 0; i + 1 < extraCookies.length; i += 2) {
+      cookies.put(text(extraCookies[i]), text(extraCookies[i + 1]));
     }
     version = new Version(text(reply[6]));
   }
 
-  private static Status statusOf(String word) {
-    switch (word) {
+  private static Status statusOf(String statusText) {
+    switch (statusText) {
       case "committed":
         return Status.COMMITTED;
       case "absent":

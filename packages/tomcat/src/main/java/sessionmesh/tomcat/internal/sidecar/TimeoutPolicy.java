@@ -18,36 +18,36 @@ final class TimeoutPolicy {
    * The longest wait for one reply while other replies arrive, in multiples of the timeout. With
    * the defaults, that is twice as long as a sidecar waits for a peer.
    */
-  private static final int TIMEOUTS_MAX = 5;
+  private static final int MAX_WAIT_FACTOR = 5;
 
   /**
    * A sent call waits at least the timeout divided by this, unless the sidecar is known to be down.
    * The timeout may have been used up by a pause of this JVM, and not by a silent sidecar.
    */
-  private static final int LAST_CHANCE_ONE_IN = 8;
+  private static final int MIN_WAIT_DIVISOR = 8;
 
   private final Timeouts timeouts;
   private final Clock clock;
   private volatile boolean isDown;
-  private volatile long answeredAtNanos;
-  private volatile long goneAtNanos;
+  private volatile long lastReplyAtNanos;
+  private volatile long disconnectedAtNanos;
 
   TimeoutPolicy(Timeouts timeouts, Clock clock) {
     this.timeouts = timeouts;
     this.clock = clock;
-    goneAtNanos = clock.nanos();
-    answeredAtNanos = goneAtNanos;
+    disconnectedAtNanos = clock.nanos();
+    lastReplyAtNanos = disconnectedAtNanos;
   }
 
   /** Records any reply, even to a health check. Calls will wait for the next restart again. */
-  void onAnswer() {
-    answeredAtNanos = clock.nanos();
+  void onReply() {
+    lastReplyAtNanos = clock.nanos();
     isDown = false;
   }
 
   /** Records a closed or refused connection, which suggests a restart rather than a freeze. */
-  void onGone() {
-    goneAtNanos = clock.nanos();
+  void onDisconnected() {
+    disconnectedAtNanos = clock.nanos();
   }
 
   /** Marks the sidecar as down after a call has given up, so that later calls fail sooner. */
@@ -60,7 +60,7 @@ final class TimeoutPolicy {
   }
 
   boolean isAnswering() {
-    return msSince(answeredAtNanos) < timeouts.replyMs;
+    return msSince(lastReplyAtNanos) < timeouts.replyMs;
   }
 
   /**
@@ -69,16 +69,18 @@ final class TimeoutPolicy {
    * @param queuedAtNanos when the call began to wait for a permit
    * @param sentAtNanos when its command was sent
    */
-  int leftMs(long queuedAtNanos, long sentAtNanos) {
+  int remainingMs(long queuedAtNanos, long sentAtNanos) {
     long replyMs = timeouts.replyMs;
     if (replyMs == 0) return Integer.MAX_VALUE;
-    long silentMs = Math.min(msSince(queuedAtNanos), msSince(answeredAtNanos));
-    long leftMs = Math.min(replyMs - silentMs, TIMEOUTS_MAX * replyMs - msSince(sentAtNanos));
+    long silentMs = Math.min(msSince(queuedAtNanos), msSince(lastReplyAtNanos));
+    long remainingMs =
+        Math.min(replyMs - silentMs, MAX_WAIT_FACTOR * replyMs - msSince(sentAtNanos));
     if (!isDown) {
-      leftMs = Math.max(leftMs, replyMs / LAST_CHANCE_ONE_IN - msSince(sentAtNanos));
-      leftMs = Math.max(leftMs, replyMs + timeouts.reconnectMs - msSince(goneAtNanos));
+      remainingMs = Math.max(remainingMs, replyMs / MIN_WAIT_DIVISOR - msSince(sentAtNanos));
+      remainingMs =
+          Math.max(remainingMs, replyMs + timeouts.reconnectMs - msSince(disconnectedAtNanos));
     }
-    return (int) Math.max(0, Math.min(Integer.MAX_VALUE, leftMs));
+    return (int) Math.max(0, Math.min(Integer.MAX_VALUE, remainingMs));
   }
 
   long msSince(long nanos) {

@@ -11,23 +11,23 @@ public final class UserCommands {
   private final MeshClient client;
 
   /** The answer to MESH.SESSIONS. */
-  public static final class Listed {
+  public static final class SessionList {
     public final List<String> ids;
     public final boolean isComplete;
 
-    Listed(List<String> ids, boolean isComplete) {
+    SessionList(List<String> ids, boolean isComplete) {
       this.ids = ids;
       this.isComplete = isComplete;
     }
   }
 
   /** The answer to MESH.REVOKE. */
-  public static final class Revoked {
-    public final int ended;
+  public static final class RevokeResult {
+    public final int endedCount;
     public final boolean isConfirmed;
 
-    Revoked(int ended, boolean isConfirmed) {
-      this.ended = ended;
+    RevokeResult(int endedCount, boolean isConfirmed) {
+      this.endedCount = endedCount;
       this.isConfirmed = isConfirmed;
     }
   }
@@ -41,54 +41,54 @@ public final class UserCommands {
    * the user's last logout, even if this machine's clock is behind.
    */
   public long loginTimeMs(List<String> names) {
-    return askTimeMs(String.join(" ", names));
+    return fetchLoginTimeMs(String.join(" ", names));
   }
 
   /**
-   * Returns the login time to store when these names are added to an existing login:
-   * {@code sinceMs}, or a new timestamp if one of the names has been logged out since then.
+   * Returns the login time to store when these names are added to an existing login: {@code
+   * sinceMs}, or a new timestamp if one of the names has been logged out since then.
    */
-  public long keptTimeMs(List<String> names, long sinceMs) {
-    return askTimeMs(String.join(" ", names) + " since=" + sinceMs);
+  public long loginTimeForAddedNamesMs(List<String> names, long sinceMs) {
+    return fetchLoginTimeMs(String.join(" ", names) + " since=" + sinceMs);
   }
 
-  private long askTimeMs(String words) {
-    return number(client.call(("MESH.LOGINTIME " + words).split(" ")));
+  private long fetchLoginTimeMs(String arguments) {
+    return number(client.call(("MESH.LOGINTIME " + arguments).split(" ")));
   }
 
-  public Listed sessions(String name) {
-    return sessionsIn(client.call("MESH.SESSIONS", name));
+  public SessionList sessions(String name) {
+    return parseSessionList(client.call("MESH.SESSIONS", name));
   }
 
-  public Revoked revoke(String name) {
-    return logoutIn(client.call("MESH.REVOKE", name));
+  public RevokeResult revoke(String name) {
+    return parseRevokeResult(client.call("MESH.REVOKE", name));
   }
 
   /**
-   * Like {@link #revoke(String)}, but the mesh need only remember the logout for
-   * {@code retentionMs}. An earlier login that is replicated after that may survive.
+   * Like {@link #revoke(String)}, but the mesh need only remember the logout for {@code
+   * retentionMs}. An earlier login that is replicated after that may survive.
    */
-  public Revoked revoke(String name, long keptMs) {
-    return logoutIn(client.call("MESH.REVOKE", name, Long.toString(keptMs)));
+  public RevokeResult revoke(String name, long retentionMs) {
+    return parseRevokeResult(client.call("MESH.REVOKE", name, Long.toString(retentionMs)));
   }
 
   /** Whether the exception stands for an error reply, as opposed to an unreachable sidecar. */
-  public static boolean isRefusal(MeshUnavailableException error) {
-    return Replies.isRefusal(error);
+  public static boolean isErrorReply(MeshUnavailableException error) {
+    return Replies.isErrorReply(error);
   }
 
-  private Listed sessionsIn(Object reply) {
+  private SessionList parseSessionList(Object reply) {
     Object[] parts = Replies.array(reply, 2);
     String prefix = client.keyOf("");
     List<String> ids = new ArrayList<>();
     for (String key : Replies.texts(parts[0])) {
       if (key.startsWith(prefix)) ids.add(key.substring(prefix.length()));
     }
-    return new Listed(ids, number(parts[1]) != 0);
+    return new SessionList(ids, number(parts[1]) != 0);
   }
 
-  private static Revoked logoutIn(Object reply) {
+  private static RevokeResult parseRevokeResult(Object reply) {
     Object[] parts = Replies.array(reply, 2);
-    return new Revoked((int) number(parts[0]), number(parts[1]) != 0);
+    return new RevokeResult((int) number(parts[0]), number(parts[1]) != 0);
   }
 }

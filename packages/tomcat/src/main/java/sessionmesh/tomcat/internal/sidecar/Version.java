@@ -6,18 +6,18 @@ public final class Version {
   public static final Version NONE = new Version("");
 
   /** The name that identifies the session in MESH.CHANGES, or null if this version has none. */
-  public final String session;
+  public final String sessionName;
 
   final String text;
 
   Version(String text) {
     this.text = text;
     int colon = text.indexOf(':');
-    session = colon < 0 ? null : text.substring(0, colon);
+    sessionName = colon < 0 ? null : text.substring(0, colon);
   }
 
   /** Whether the session id has ended, through a logout or an id change. */
-  public boolean isEnd() {
+  public boolean hasIdEnded() {
     return text.endsWith(":destroyed") || isReplaced();
   }
 

@@ -47,9 +47,9 @@ public final class Identity {
   }
 
   /**
-   * Determines a session's user: Spring Security's user, or else the one in the attribute
-   * {@code userAttribute}, or else the container's principal. Runs application code, and throws if
-   * that code fails or if the attribute's value cannot serve as a user name.
+   * Determines a session's user: Spring Security's user, or else the one in the attribute {@code
+   * userAttribute}, or else the container's principal. Runs application code, and throws if that
+   * code fails or if the attribute's value cannot serve as a user name.
    */
   public static Identity of(
       Function<String, Object> attributes, String userAttribute, Principal container) {

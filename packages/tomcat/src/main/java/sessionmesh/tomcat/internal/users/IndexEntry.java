@@ -27,11 +27,11 @@ final class IndexEntry {
 
   private static final Pattern TIME = Pattern.compile("\\d{1,15}");
 
-  final long sinceMs;
+  final long loginTimeMs;
   final List<String> names;
 
-  IndexEntry(long sinceMs, List<String> names) {
-    this.sinceMs = sinceMs;
+  IndexEntry(long loginTimeMs, List<String> names) {
+    this.loginTimeMs = loginTimeMs;
     this.names = names;
   }
 
@@ -39,7 +39,7 @@ final class IndexEntry {
    * Parses the field, or returns {@link #NONE} if it is absent or unreadable. Version 0.8 of this
    * jar encrypts the field when it copies it to a new id, which makes it unreadable.
    */
-  static IndexEntry in(byte[] field) {
+  static IndexEntry parse(byte[] field) {
     String text = Sealer.textOf(field);
     if (text == null) return NONE;
     List<String> words = Arrays.asList(text.split(" ", -1));
@@ -67,6 +67,6 @@ final class IndexEntry {
   /** Encodes the entry, or returns null if it has no names. */
   byte[] bytes() {
     if (names.isEmpty()) return null;
-    return (sinceMs + " " + String.join(" ", names)).getBytes(StandardCharsets.US_ASCII);
+    return (loginTimeMs + " " + String.join(" ", names)).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -22,37 +22,38 @@ import sessionmesh.tomcat.internal.value.Sealer;
 final class Registration {
   static final String FIELD = "u";
 
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile("\\d{1,15} (true|false)( [\\w-]+){2}( [\\w,-]*){2}");
 
-  final long sinceMs;
+  final long loginTimeMs;
 
   /** Whether the login was registered with the SessionRegistry, for {@code maximumSessions}. */
   final boolean isLimited;
 
   final UserHashes names;
-  private final String id;
-  private final String actor;
+  private final String idHash;
+  private final String actorHash;
 
   /** Creates an unsaved registration, which has no login time, id or actor yet. */
   Registration(UserHashes names, boolean isLimited) {
     this(0, isLimited, "", "", names);
   }
 
-  private Registration(long sinceMs, boolean isLimited, String id, String actor, UserHashes names) {
-    this.sinceMs = sinceMs;
+  private Registration(
+      long loginTimeMs, boolean isLimited, String idHash, String actorHash, UserHashes names) {
+    this.loginTimeMs = loginTimeMs;
     this.isLimited = isLimited;
-    this.id = id;
-    this.actor = actor;
+    this.idHash = idHash;
+    this.actorHash = actorHash;
     this.names = names;
   }
 
   /** Parses the field, or returns null if it is absent or unreadable. */
-  static Registration in(byte[] field) {
+  static Registration parse(byte[] field) {
     String text = Sealer.textOf(field);
-    if (text == null || !FORM.matcher(text).matches()) return null;
+    if (text == null || !FORMAT.matcher(text).matches()) return null;
     List<String> words = Arrays.asList(text.split(" ", -1));
-    UserHashes names = new UserHashes(listIn(words.get(4)), listIn(words.get(5)));
+    UserHashes names = new UserHashes(parseList(words.get(4)), parseList(words.get(5)));
     return new Registration(
         Long.parseLong(words.get(0)),
         Boolean.parseBoolean(words.get(1)),
@@ -61,22 +62,22 @@ final class Registration {
         names);
   }
 
-  private static List<String> listIn(String word) {
+  private static List<String> parseList(String word) {
     return word.isEmpty() ? Collections.emptyList() : Arrays.asList(word.split(","));
   }
 
   byte[] bytes() {
-    String head = sinceMs + " " + isLimited + " " + id + " " + actor + " ";
+    String head = loginTimeMs + " " + isLimited + " " + idHash + " " + actorHash + " ";
     return (head + String.join(",", names.user) + " " + String.join(",", names.aliases))
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  Registration dated(long atMs) {
-    return new Registration(atMs, isLimited, id, actor, names);
+  Registration withLoginTime(long atMs) {
+    return new Registration(atMs, isLimited, idHash, actorHash, names);
   }
 
-  Registration under(String newId) {
-    return new Registration(sinceMs, isLimited, newId, actor, names);
+  Registration withIdHash(String newIdHash) {
+    return new Registration(loginTimeMs, isLimited, newIdHash, actorHash, names);
   }
 
   /**
@@ -84,22 +85,25 @@ final class Registration {
    * drops the user's names and no longer counts for {@code maximumSessions}. It keeps the OpenID
    * aliases, because the application may restore the user later; without aliases, it is null.
    */
-  Registration usedBy(UserHashes now) {
-    boolean isLeft = now.all.isEmpty() && !actor.isEmpty() && !actor.equals(now.word());
-    if (!isLeft) return new Registration(sinceMs, isLimited, id, now.word(), names);
+  Registration withActor(UserHashes newActor) {
+    boolean hasLostUser =
+        newActor.all.isEmpty() && !actorHash.isEmpty() && !actorHash.equals(newActor.primaryHash());
+    if (!hasLostUser)
+      return new Registration(loginTimeMs, isLimited, idHash, newActor.primaryHash(), names);
     if (names.aliases.isEmpty()) return null;
-    return new Registration(sinceMs, false, id, now.word(), now.orAliasesOf(names));
+    return new Registration(
+        loginTimeMs, false, idHash, newActor.primaryHash(), newActor.withFallbackAliases(names));
   }
 
-  boolean knows(UserHashes user) {
-    return names.word().equals(user.word()) || actor.equals(user.word());
+  boolean matchesUser(UserHashes user) {
+    return names.primaryHash().equals(user.primaryHash()) || actorHash.equals(user.primaryHash());
   }
 
   /**
    * Whether an older jar seems to have logged a user in since this record was written: the session
    * id has changed, and the record has no names or does not match the acting user.
    */
-  boolean isOutdated(String idNow, UserHashes actorNow) {
-    return !id.equals(idNow) && (names.all.isEmpty() || !knows(actorNow));
+  boolean isOutdated(String currentIdHash, UserHashes currentActor) {
+    return !idHash.equals(currentIdHash) && (names.all.isEmpty() || !matchesUser(currentActor));
   }
 }

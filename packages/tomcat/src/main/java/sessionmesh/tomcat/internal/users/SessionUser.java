@@ -26,7 +26,7 @@ import sessionmesh.tomcat.internal.value.UnsealedFields;
  * user name that has not reached this machine yet.
  */
 public final class SessionUser {
-  private static final Registration BY_CODE = new Registration(UserHashes.NONE, false);
+  private static final Registration PROGRAMMATIC_LOGIN = new Registration(UserHashes.NONE, false);
 
   private final UserIndex index;
   private final Session session;
@@ -37,10 +37,10 @@ public final class SessionUser {
   private final AtomicReference<Registration> unsaved = new AtomicReference<>();
 
   /** The registration that the current save writes. Guarded by the session's save lock. */
-  private Registration saving;
+  private Registration beingSaved;
 
   /** The result of {@link #storedLogin} when {@link #repairIndex} last verified the fields. */
-  private volatile Object[] checked;
+  private volatile Object[] lastVerifiedLogin;
 
   public SessionUser(
       UserIndex index,
@@ -57,15 +57,17 @@ public final class SessionUser {
 
   /** Records a login for the next save. Spring may report the same login twice. */
   public void register(Identity identity, boolean isLimited) {
-    UserHashes names = index.namesOf(identity);
+    UserHashes names = index.hashesOf(identity);
     Registration earlier = registration();
     // A second factor or a re-entered password continues the earlier login: keep its details.
-    boolean continues = earlier != null && (unsaved.get() != null || earlier.knows(names));
+    boolean continuesLogin =
+        earlier != null && (unsaved.get() != null || earlier.matchesUser(names));
     unsaved.set(
-        continues
-            ? new Registration(names.orAliasesOf(earlier.names), isLimited || earlier.isLimited)
+        continuesLogin
+            ? new Registration(
+                names.withFallbackAliases(earlier.names), isLimited || earlier.isLimited)
             : new Registration(names, isLimited));
-    content.noteOtherChange();
+    content.markMetadataChanged();
   }
 
   /**
@@ -74,11 +76,11 @@ public final class SessionUser {
    */
   public void link(Identity identity) {
     Registration earlier = registration();
-    if (earlier == null) earlier = BY_CODE;
-    UserHashes names = new UserHashes(earlier.names.user, index.namesOf(identity).aliases);
+    if (earlier == null) earlier = PROGRAMMATIC_LOGIN;
+    UserHashes names = new UserHashes(earlier.names.user, index.hashesOf(identity).aliases);
     if (names.aliases.isEmpty()) return;
     unsaved.set(new Registration(names, earlier.isLimited));
-    content.noteOtherChange();
+    content.markMetadataChanged();
   }
 
   /** Whether the session has a {@link Registration}. A login made by an older jar has none. */
@@ -88,7 +90,7 @@ public final class SessionUser {
 
   public boolean isRegisteredAs(String user) {
     Registration login = registration();
-    return login != null && login.names.word().equals(index.nameOf(user));
+    return login != null && login.names.primaryHash().equals(index.hashOf(user));
   }
 
   /** Whether the session's login is known not to count for {@code maximumSessions}. */
@@ -101,7 +103,8 @@ public final class SessionUser {
   public long loginTimeMs() {
     if (unsaved.get() != null) return System.currentTimeMillis();
     Registration login = storedRegistration();
-    long sinceMs = login != null && login.sinceMs > 0 ? login.sinceMs : storedEntry().sinceMs;
+    long sinceMs =
+        login != null && login.loginTimeMs > 0 ? login.loginTimeMs : storedEntry().loginTimeMs;
     return sinceMs > 0 ? sinceMs : session.getCreationTimeInternal();
   }
 
@@ -115,7 +118,7 @@ public final class SessionUser {
   }
 
   public boolean isIndexedAs(String user) {
-    return storedEntry().names.contains(index.nameOf(user));
+    return storedEntry().names.contains(index.hashOf(user));
   }
 
   /** Returns the session's user. Runs application code, so the caller must hold no lock. */
@@ -123,7 +126,7 @@ public final class SessionUser {
     try {
       return Identity.of(attributes, index.userAttribute, session.getPrincipal());
     } catch (RuntimeException | LinkageError error) {
-      warnings.once(Problem.SM_TOMCAT_USER_UNKNOWN, error);
+      warnings.warnOnce(Problem.SM_TOMCAT_USER_UNKNOWN, error);
       return Identity.NOBODY;
     }
   }
@@ -136,28 +139,28 @@ public final class SessionUser {
   }
 
   /** Updates the registration in a session's {@code fields} for a new session id. */
-  public static void move(Map<String, byte[]> fields, String newId) {
-    Registration login = Registration.in(fields.get(Registration.FIELD));
+  public static void updateForNewId(Map<String, byte[]> fields, String newId) {
+    Registration login = Registration.parse(fields.get(Registration.FIELD));
     if (login != null)
-      fields.put(Registration.FIELD, login.under(UserIndex.hashOfId(newId)).bytes());
+      fields.put(Registration.FIELD, login.withIdHash(UserIndex.hashOfId(newId)).bytes());
   }
 
   /**
    * Removes the indexed user's login from {@code fields}, unless {@code laterFields} has the same
    * user. Returns whether it was removed.
    */
-  public boolean dropUnlessIn(Map<String, byte[]> later, Map<String, byte[]> fields) {
-    List<String> names = IndexEntry.in(fields.get(UnsealedFields.USER)).names;
-    List<String> laterNames = IndexEntry.in(later.get(UnsealedFields.USER)).names;
+  public boolean removeUserUnlessIn(Map<String, byte[]> laterFields, Map<String, byte[]> fields) {
+    List<String> names = IndexEntry.parse(fields.get(UnsealedFields.USER)).names;
+    List<String> laterNames = IndexEntry.parse(laterFields.get(UnsealedFields.USER)).names;
     if (names.isEmpty() || !Collections.disjoint(names, laterNames)) return false;
-    index.sources.forEach(fields::remove);
+    index.loginFields.forEach(fields::remove);
     fields.remove(UnsealedFields.USER);
     fields.remove(Registration.FIELD);
     return true;
   }
 
   private boolean changesUser(Change change) {
-    for (String field : index.sources) {
+    for (String field : index.loginFields) {
       byte[] bytes = change.set.get(field);
       if (bytes != null && !Arrays.equals(bytes, content.field(field))) return true;
       if (change.removed.contains(field)) return true;
@@ -166,24 +169,34 @@ public final class SessionUser {
   }
 
   /** Adds the updated index entry and registration to a change that affects the login. */
-  public void addTo(Change change, Identity identity) {
-    saving = unsaved.get();
+  public void addIndexFields(Change change, Identity identity) {
+    beingSaved = unsaved.get();
     Registration stored = storedRegistration();
-    if (saving != null) {
-      update(change, saving.dated(index.commands.loginTimeMs(saving.names.all)), identity, false);
+    if (beingSaved != null) {
+      update(
+          change,
+          beingSaved.withLoginTime(index.commands.loginTimeMs(beingSaved.names.all)),
+          identity,
+          false);
     } else if (changesUser(change)) {
-      boolean isFirst = stored == null && identity.user != null && storedEntry().names.isEmpty();
-      boolean isSprings = change.set.containsKey(SessionContent.fieldOf(Identity.SECURITY_CONTEXT));
-      update(change, isFirst && isSprings ? BY_CODE : stored, identity, false);
+      boolean isFirstLogin =
+          stored == null && identity.user != null && storedEntry().names.isEmpty();
+      boolean setsSecurityContext =
+          change.set.containsKey(SessionContent.fieldOf(Identity.SECURITY_CONTEXT));
+      update(
+          change,
+          isFirstLogin && setsSecurityContext ? PROGRAMMATIC_LOGIN : stored,
+          identity,
+          false);
     }
   }
 
   public void onSaved() {
-    unsaved.compareAndSet(saving, null);
+    unsaved.compareAndSet(beingSaved, null);
   }
 
   /** Discards the unsaved registration, when a login that could not be saved is rolled back. */
-  public void onUndone() {
+  public void onRolledBack() {
     unsaved.set(null);
   }
 
@@ -195,26 +208,26 @@ public final class SessionUser {
    *     after the session began
    * @return whether fields were written
    */
-  public boolean catchUp(boolean hasRequests, Consumer<Change> write) {
+  public boolean repairIndex(boolean hasRequests, Consumer<Change> write) {
     Object[] login = storedLogin();
-    if (Arrays.equals(login, checked) || unsaved.get() != null) return false;
+    if (Arrays.equals(login, lastVerifiedLogin) || unsaved.get() != null) return false;
     boolean isIndexed = isIndexed();
     // Running requests may still see the previous user, so leave an existing entry alone.
     if (hasRequests && isIndexed) return false;
-    boolean isStored = index.sources.stream().anyMatch(field -> content.field(field) != null);
+    boolean isStored = index.loginFields.stream().anyMatch(field -> content.field(field) != null);
     Identity identity = isStored ? identity() : Identity.NOBODY;
     Change change = new Change();
     // Keep an existing entry if no user is found: another release may be able to read the user.
     if (identity.user != null || !isIndexed) {
       Registration stored = storedRegistration();
       boolean isOutdated =
-          stored != null && stored.isOutdated(hashedId(), index.namesOf(identity.actor));
+          stored != null && stored.isOutdated(hashedId(), index.hashesOf(identity.actor));
       update(change, isOutdated ? null : stored, identity, true);
     }
     // Give up if a request changed the login while it was being read.
     if (!Arrays.equals(login, storedLogin()) || unsaved.get() != null) return false;
     if (!change.isEmpty() && !tryWrite(change, write)) return false;
-    checked = login;
+    lastVerifiedLogin = login;
     return !change.isEmpty();
   }
 
@@ -224,26 +237,29 @@ public final class SessionUser {
    *
    * @param isBackfill whether the login was saved earlier, so that it must not be dated now
    */
-  private void update(Change change, Registration before, Identity identity, boolean isLate) {
-    UserHashes actor = index.namesOf(identity.actor);
-    UserHashes current = index.namesOf(identity);
-    Registration login = before == null ? null : before.under(hashedId()).usedBy(actor);
+  private void update(Change change, Registration before, Identity identity, boolean isBackfill) {
+    UserHashes actor = index.hashesOf(identity.actor);
+    UserHashes current = index.hashesOf(identity);
+    Registration login = before == null ? null : before.withIdHash(hashedId()).withActor(actor);
     // Do not delete a registration that this Tomcat cannot decrypt: another may have the key.
     if (login != null || storedRegistration() != null) {
-      put(change, Registration.FIELD, login == null ? null : login.bytes());
+      putIfChanged(change, Registration.FIELD, login == null ? null : login.bytes());
     }
 
-    boolean isNamed = login != null && !login.names.all.isEmpty();
-    List<String> names = IndexEntry.namesOf(isNamed ? login.names : actor, actor, current);
+    boolean hasRegisteredNames = login != null && !login.names.all.isEmpty();
+    List<String> names =
+        IndexEntry.namesOf(hasRegisteredNames ? login.names : actor, actor, current);
     IndexEntry stored = storedEntry();
     long sinceMs;
     if (names.isEmpty()) sinceMs = 0;
-    else if (isNamed) sinceMs = timeOf(login.sinceMs, login.names.all, names);
-    else if (stored.names.contains(actor.word()) || stored.names.contains(current.word())) {
-      sinceMs = timeOf(stored.sinceMs, actor.user, names);
-    } else sinceMs = isLate ? session.getCreationTimeInternal() : index.commands.loginTimeMs(names);
+    else if (hasRegisteredNames) sinceMs = indexTimeOf(login.loginTimeMs, login.names.all, names);
+    else if (stored.names.contains(actor.primaryHash())
+        || stored.names.contains(current.primaryHash())) {
+      sinceMs = indexTimeOf(stored.loginTimeMs, actor.user, names);
+    } else
+      sinceMs = isBackfill ? session.getCreationTimeInternal() : index.commands.loginTimeMs(names);
     if (!names.isEmpty() || !stored.names.isEmpty())
-      put(change, UnsealedFields.USER, new IndexEntry(sinceMs, names).bytes());
+      putIfChanged(change, UnsealedFields.USER, new IndexEntry(sinceMs, names).bytes());
   }
 
   /**
@@ -251,17 +267,18 @@ public final class SessionUser {
    * beyond the user's own has been logged out since the login. For example, an administrator who
    * logs a customer out and then switches to that customer must not be ended by that logout.
    */
-  private long timeOf(long loginMs, List<String> own, List<String> names) {
-    List<String> further = new ArrayList<>(names);
-    further.removeAll(own);
-    if (further.isEmpty()) return loginMs;
+  private long indexTimeOf(long loginMs, List<String> ownNames, List<String> names) {
+    List<String> extraNames = new ArrayList<>(names);
+    extraNames.removeAll(ownNames);
+    if (extraNames.isEmpty()) return loginMs;
     IndexEntry stored = storedEntry();
-    if (stored.names.equals(names)) return Math.max(loginMs, stored.sinceMs);
+    if (stored.names.equals(names)) return Math.max(loginMs, stored.loginTimeMs);
     // If an older jar dropped the user's own names from the entry, a logout of that user may have
     // missed this session. Keep the old time then, so that the logout takes effect.
-    boolean wasMissed =
-        !stored.names.containsAll(own) && index.commands.keptTimeMs(own, loginMs) != loginMs;
-    return wasMissed ? loginMs : index.commands.keptTimeMs(further, loginMs);
+    boolean hasMissedLogout =
+        !stored.names.containsAll(ownNames)
+            && index.commands.loginTimeForAddedNamesMs(ownNames, loginMs) != loginMs;
+    return hasMissedLogout ? loginMs : index.commands.loginTimeForAddedNamesMs(extraNames, loginMs);
   }
 
   /**
@@ -273,10 +290,10 @@ public final class SessionUser {
       write.accept(change);
       return true;
     } catch (MeshUnavailableException error) {
-      if (!UserCommands.isRefusal(error)) throw error;
-      warnings.once(Problem.SM_TOMCAT_USER_UNLISTED, error.getCause());
+      if (!UserCommands.isErrorReply(error)) throw error;
+      warnings.warnOnce(Problem.SM_TOMCAT_USER_UNLISTED, error.getCause());
     } catch (AttributeException error) {
-      warnings.once(Problem.SM_TOMCAT_USER_UNLISTED, "the session is full");
+      warnings.warnOnce(Problem.SM_TOMCAT_USER_UNLISTED, "the session is full");
     }
     return false;
   }
@@ -288,20 +305,20 @@ public final class SessionUser {
    * keep overwriting each other's entry.
    */
   private Object[] storedLogin() {
-    int count = index.sources.size();
+    int count = index.loginFields.size();
     Object[] login = new Object[count + 2];
-    for (int at = 0; at < count; at++) login[at] = content.field(index.sources.get(at));
-    login[count] = storedEntry().sinceMs;
+    for (int at = 0; at < count; at++) login[at] = content.field(index.loginFields.get(at));
+    login[count] = storedEntry().loginTimeMs;
     login[count + 1] = session.getIdInternal();
     return login;
   }
 
   private IndexEntry storedEntry() {
-    return IndexEntry.in(content.field(UnsealedFields.USER));
+    return IndexEntry.parse(content.field(UnsealedFields.USER));
   }
 
   private Registration storedRegistration() {
-    return Registration.in(content.field(Registration.FIELD));
+    return Registration.parse(content.field(Registration.FIELD));
   }
 
   private Registration registration() {
@@ -313,7 +330,7 @@ public final class SessionUser {
     return UserIndex.hashOfId(session.getIdInternal());
   }
 
-  private void put(Change change, String field, byte[] bytes) {
+  private void putIfChanged(Change change, String field, byte[] bytes) {
     if (!Arrays.equals(bytes, content.field(field))) change.put(field, bytes);
   }
 }

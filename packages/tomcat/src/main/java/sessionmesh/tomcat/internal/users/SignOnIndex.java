@@ -28,18 +28,18 @@ public final class SignOnIndex {
     if (user == null || user.isEmpty()) return;
     List<String> names =
         Arrays.asList(
-            UserIndex.nameOf(scope, user), UserIndex.nameOf(UserIndex.ALL_APPLICATIONS, user));
-    if (IndexEntry.in(stored).names.equals(names)) return;
+            UserIndex.hashOf(scope, user), UserIndex.hashOf(UserIndex.ALL_APPLICATIONS, user));
+    if (IndexEntry.parse(stored).names.equals(names)) return;
     change.put(UnsealedFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
   }
 
   /** Returns the ids of the user's sign-ons that the sidecar knows of, newest first. */
   public List<String> idsOf(String user) {
-    return commands.sessions(UserIndex.nameOf(scope, user)).ids;
+    return commands.sessions(UserIndex.hashOf(scope, user)).ids;
   }
 
   /** Ends all of the user's existing sign-ons. Returns whether all machines have confirmed that. */
   public boolean logOut(String user) {
-    return commands.revoke(UserIndex.nameOf(scope, user)).isConfirmed;
+    return commands.revoke(UserIndex.hashOf(scope, user)).isConfirmed;
   }
 }

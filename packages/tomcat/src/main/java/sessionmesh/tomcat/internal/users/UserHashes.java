@@ -24,11 +24,11 @@ final class UserHashes {
   }
 
   /** Returns the user's hash for this application, or "-" if there is no user. */
-  String word() {
+  String primaryHash() {
     return user.isEmpty() ? "-" : user.get(0);
   }
 
-  UserHashes orAliasesOf(UserHashes earlier) {
+  UserHashes withFallbackAliases(UserHashes earlier) {
     return aliases.isEmpty() ? new UserHashes(user, earlier.aliases) : this;
   }
 }

@@ -46,8 +46,8 @@ import sessionmesh.tomcat.internal.report.Warnings;
  * object that two attributes share is read back as two objects.
  */
 public final class AttributeCodec {
-  private static final int TRIES = 8;
-  private static final List<Class<?>> IMMUTABLE =
+  private static final int ATTEMPTS_MAX = 8;
+  private static final List<Class<?>> IMMUTABLE_TYPES =
       Arrays.asList(
           String.class,
           Integer.class,
@@ -78,11 +78,11 @@ public final class AttributeCodec {
               void.class)
           .collect(Collectors.toMap(Class::getName, type -> type));
 
-  private final ClassAllowList allowed;
+  private final ClassAllowList allowList;
   private final List<String> keys;
   private final ValueSigner signer;
   private final ClassLoader loader;
-  private final ClassChangePolicy tolerance;
+  private final ClassChangePolicy changePolicy;
   private Warnings warnings = new Warnings();
 
   /** Whether signed values may have any class. */
@@ -94,23 +94,23 @@ public final class AttributeCodec {
    * @param loader the web application's class loader, from which classes are resolved
    */
   public AttributeCodec(
-      ClassAllowList allowed, List<String> keys, String application, ClassLoader loader) {
-    this(allowed, keys, application, loader, new ClassChangePolicy(false));
+      ClassAllowList allowList, List<String> keys, String application, ClassLoader loader) {
+    this(allowList, keys, application, loader, new ClassChangePolicy(false));
   }
 
   /** Creates a codec with a policy for classes that change between releases. */
   public AttributeCodec(
-      ClassAllowList allowed,
+      ClassAllowList allowList,
       List<String> keys,
       String application,
       ClassLoader loader,
-      ClassChangePolicy tolerance) {
-    this.tolerance = tolerance;
-    this.allowed = allowed;
+      ClassChangePolicy changePolicy) {
+    this.changePolicy = changePolicy;
+    this.allowList = allowList;
     this.keys = keys;
     this.loader = loader;
     signer = new ValueSigner(keys, application);
-    trustsSigned = allowed.hasStar && !keys.isEmpty();
+    trustsSigned = allowList.hasWildcard && !keys.isEmpty();
   }
 
   /** Makes a new codec use the application's {@link Warnings}, so that each is logged only once. */
@@ -121,7 +121,7 @@ public final class AttributeCodec {
 
   /** A codec for the principals of an application, or of a single sign-on. */
   public AttributeCodec forPrincipals(String application) {
-    return new AttributeCodec(allowed.withPrincipals(), keys, application, loader, tolerance)
+    return new AttributeCodec(allowList.withPrincipals(), keys, application, loader, changePolicy)
         .withWarnings(warnings);
   }
 
@@ -130,18 +130,19 @@ public final class AttributeCodec {
    * do not match their field's generic type. A value with {@link Uploads an upload on disk} is read
    * as null, after its classes have been checked.
    */
-  public AttributeCodec reporting(String application, Consumer<ReadFailure> onMisfit) {
-    return new AttributeCodec(allowed, keys, application, loader, tolerance.reporting(onMisfit));
+  public AttributeCodec forReleaseCheck(String application, Consumer<ReadFailure> onTypeMismatch) {
+    return new AttributeCodec(
+        allowList, keys, application, loader, changePolicy.forReleaseCheck(onTypeMismatch));
   }
 
   /** Whether a value cannot be changed in place, so that only setting it can change it. */
   public static boolean isImmutable(Object value) {
-    return value instanceof Enum || IMMUTABLE.contains(value.getClass());
+    return value instanceof Enum || IMMUTABLE_TYPES.contains(value.getClass());
   }
 
   /** Whether the value's own class is allowed. Nested classes are checked during serialization. */
   public boolean allows(Object value) {
-    return trustsSigned || allowed.allows(value.getClass(), loader);
+    return trustsSigned || allowList.allows(value.getClass(), loader);
   }
 
   /**
@@ -159,7 +160,7 @@ public final class AttributeCodec {
       // UTF-8 cannot represent a lone surrogate, so such a string is serialized as an object.
       if (text(bytes).equals(value)) return bytes;
     }
-    return stream(value);
+    return serialize(value);
   }
 
   /**
@@ -171,7 +172,7 @@ public final class AttributeCodec {
     byte[] bytes = written.bytes.toByteArray();
     warnOfLostFields(name, written);
     try {
-      if (!written.hasUpload) readStream(bytes, trustsSigned);
+      if (!written.hasUpload) deserialize(bytes, trustsSigned);
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
       warnIfUnreadable(name, error);
     }
@@ -187,7 +188,7 @@ public final class AttributeCodec {
   }
 
   public Object copy(Object value) throws IOException, ClassNotFoundException {
-    return readStream(stream(value), trustsSigned);
+    return deserialize(serialize(value), trustsSigned);
   }
 
   /**
@@ -219,17 +220,17 @@ public final class AttributeCodec {
       throws IOException {
     Exception cause = null;
     byte[] previous = null;
-    for (int tries = 0; tries < TRIES; tries++) {
+    for (int tries = 0; tries < ATTEMPTS_MAX; tries++) {
       try {
         AllowedOutput written = write(value, guard == null ? UnaryOperator.identity() : guard);
         byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
-        boolean isSteady = !isShared || Arrays.equals(bytes, previous);
+        boolean isStable = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
-        if (!isSteady) continue;
+        if (!isStable) continue;
         warnOfLostFields(name, written);
-        boolean ownsFile = written.hasUpload && Uploads.namesFile(bytes);
-        return ownsFile ? bytes : readBack(name, bytes, before);
+        boolean hasUploadOnDisk = written.hasUpload && Uploads.refersToExistingFile(bytes);
+        return hasUploadOnDisk ? bytes : readBack(name, bytes, before);
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException
@@ -294,10 +295,10 @@ public final class AttributeCodec {
    */
   private byte[] readBack(String name, byte[] bytes, Digest before) throws IOException {
     try {
-      Object copy = readStream(bytes, trustsSigned);
+      Object copy = deserialize(bytes, trustsSigned);
       if (before == null || before.length != bytes.length) return bytes;
-      byte[] again = stream(copy);
-      return isSame(before, again) ? again : bytes;
+      byte[] reserialized = serialize(copy);
+      return isSame(before, reserialized) ? reserialized : bytes;
     } catch (StreamLimits.ExceededException
         | OptionalDataException
         | StreamCorruptedException
@@ -312,14 +313,15 @@ public final class AttributeCodec {
 
   private void warnOfLostFields(String name, AllowedOutput written) {
     if (name == null) return;
-    for (Class<?> type : written.losingFields) {
-      warnings.once(Problem.SM_TOMCAT_FIELD_LOST, type.getName(), name, LostFields.of(type));
+    for (Class<?> type : written.classesWithLostFields) {
+      warnings.warnOnce(Problem.SM_TOMCAT_FIELD_LOST, type.getName(), name, LostFields.of(type));
     }
   }
 
   private void warnIfUnreadable(String name, Throwable error) {
-    ReadFailure why = name == null ? null : ReadBackFailures.explain(error);
-    if (why != null) warnings.once(Problem.SM_TOMCAT_READ_BACK, why.reason, name, why.remedy);
+    ReadFailure failure = name == null ? null : ReadBackFailures.explain(error);
+    if (failure != null)
+      warnings.warnOnce(Problem.SM_TOMCAT_READ_BACK, failure.reason, name, failure.remedy);
   }
 
   /**
@@ -339,7 +341,7 @@ public final class AttributeCodec {
       case 'd':
         return Double.valueOf(text(bytes));
       case 'j':
-        return readStream(bytes, trustsSigned && signer.isSigned(field, bytes));
+        return deserialize(bytes, trustsSigned && signer.isSigned(field, bytes));
       default:
         if (Sealer.isSealed(bytes)) throw new IOException("no key of `keyFile` opens it");
         throw new IOException("it was written by a later version of session-mesh");
@@ -347,30 +349,30 @@ public final class AttributeCodec {
   }
 
   private static boolean isSame(Digest before, byte[] bytes) {
-    return before != null && before.isOf(bytes);
+    return before != null && before.matchesBytes(bytes);
   }
 
-  private byte[] stream(Object value) throws IOException {
+  private byte[] serialize(Object value) throws IOException {
     return write(value, null).bytes.toByteArray();
   }
 
   private AllowedOutput write(Object value, UnaryOperator<Object> guard) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
-    ClassLoader outer = ContextClassLoaders.use(loader);
+    ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
       out.writeObject(value);
       return out;
     } catch (StackOverflowError error) {
-      throw new StreamLimits.ExceededException(StreamLimits.STACK);
+      throw new StreamLimits.ExceededException(StreamLimits.STACK_OVERFLOW_REASON);
     } finally {
-      ContextClassLoaders.use(outer);
+      ContextClassLoaders.swap(previousLoader);
     }
   }
 
-  private Object readStream(byte[] bytes, boolean isTrusted)
+  private Object deserialize(byte[] bytes, boolean isTrusted)
       throws IOException, ClassNotFoundException {
-    ClassLoader outer = ContextClassLoaders.use(loader);
+    ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try {
       while (true) {
         AllowedInput in = new AllowedInput(bytes, isTrusted);
@@ -378,18 +380,18 @@ public final class AttributeCodec {
           Object value = StreamLimits.readObject(in, bytes.length);
           in.checkElements();
           return value;
-        } catch (InvalidClassException refusal) {
-          if (!in.learnFrom(refusal)) throw refusal;
+        } catch (InvalidClassException rejection) {
+          if (!in.prepareRetry(rejection)) throw rejection;
         } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-          if (in.hasSkipped && in.missing != null) throw in.missing;
-          if (in.hasSkipped && !(error instanceof LinkageError)) return null;
-          if (in.missing != null && !(error instanceof ClassNotFoundException))
-            error.addSuppressed(in.missing);
+          if (in.hasSkippedUpload && in.firstMissingClass != null) throw in.firstMissingClass;
+          if (in.hasSkippedUpload && !(error instanceof LinkageError)) return null;
+          if (in.firstMissingClass != null && !(error instanceof ClassNotFoundException))
+            error.addSuppressed(in.firstMissingClass);
           throw error;
         }
       }
     } finally {
-      ContextClassLoaders.use(outer);
+      ContextClassLoaders.swap(previousLoader);
     }
   }
 
@@ -419,14 +421,13 @@ public final class AttributeCodec {
      * Whether a class was rejected. The stream then serializes the exception itself, whose class
      * must not be rejected too, or the error would name the wrong class.
      */
-    private boolean hasRefused;
+    private boolean hasRejectedClass;
 
     /**
-     * The written classes that have {@link LostFields}. They are collected in
-     * {@code replaceObject}, because {@code annotateClass} also sees superclasses and Class
-     * constants.
+     * The written classes that have {@link LostFields}. They are collected in {@code
+     * replaceObject}, because {@code annotateClass} also sees superclasses and Class constants.
      */
-    private final Set<Class<?>> losingFields = new LinkedHashSet<>();
+    private final Set<Class<?>> classesWithLostFields = new LinkedHashSet<>();
 
     private boolean hasUpload;
     private final ByteArrayOutputStream bytes;
@@ -443,15 +444,15 @@ public final class AttributeCodec {
     protected Object replaceObject(Object value) {
       // A writeReplace may have returned null.
       if (value == null) return null;
-      if (!LostFields.of(value.getClass()).isEmpty()) losingFields.add(value.getClass());
+      if (!LostFields.of(value.getClass()).isEmpty()) classesWithLostFields.add(value.getClass());
       return guard.apply(value);
     }
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
       hasUpload |= Uploads.isUpload(type);
-      if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
-      hasRefused = true;
+      if (trustsSigned || hasRejectedClass || allowList.allows(type, loader)) return;
+      hasRejectedClass = true;
       throw notAllowed(type.getName());
     }
 
@@ -472,29 +473,31 @@ public final class AttributeCodec {
      * The first class that was not found. Java keeps reading after a missing class, so a later
      * exception could hide this one.
      */
-    private ClassNotFoundException missing;
+    private ClassNotFoundException firstMissingClass;
 
     /** Whether a release check has skipped an upload, so that the value is incomplete. */
-    private boolean hasSkipped;
+    private boolean hasSkippedUpload;
 
     AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
-      super(bytes, 1, tolerance);
+      super(bytes, 1, changePolicy);
       this.bytes = bytes;
       this.isTrusted = isTrusted;
     }
 
     @Override
-    protected Class<?> resolveClass(ObjectStreamClass description)
+    protected Class<?> resolveClass(ObjectStreamClass descriptor)
         throws IOException, ClassNotFoundException {
-      Class<?> primitive = PRIMITIVES.get(description.getName());
-      Class<?> type = primitive != null ? primitive : load(description.getName());
-      if (!tolerance.isCheck() || !Uploads.isUpload(type) || !Uploads.namesFile(bytes)) return type;
+      Class<?> primitive = PRIMITIVES.get(descriptor.getName());
+      Class<?> type = primitive != null ? primitive : load(descriptor.getName());
+      if (!changePolicy.isReleaseCheck()
+          || !Uploads.isUpload(type)
+          || !Uploads.refersToExistingFile(bytes)) return type;
       // If the serialVersionUID differs, let Java reject the class. It does so before it creates an
       // object.
       ObjectStreamClass local = ObjectStreamClass.lookup(type);
-      if (local == null || local.getSerialVersionUID() != description.getSerialVersionUID())
+      if (local == null || local.getSerialVersionUID() != descriptor.getSerialVersionUID())
         return type;
-      hasSkipped = true;
+      hasSkippedUpload = true;
       throw new ClassNotFoundException(type.getName());
     }
 
@@ -503,25 +506,25 @@ public final class AttributeCodec {
     protected Class<?> resolveProxyClass(String[] names)
         throws IOException, ClassNotFoundException {
       Class<?>[] interfaces = new Class<?>[names.length];
-      ClassLoader definer = loader;
+      ClassLoader proxyLoader = loader;
       for (int at = 0; at < names.length; at++) {
         interfaces[at] = load(names[at]);
         // A proxy for a non-public interface must be defined by that interface's class loader.
         if (!Modifier.isPublic(interfaces[at].getModifiers()))
-          definer = interfaces[at].getClassLoader();
+          proxyLoader = interfaces[at].getClassLoader();
       }
-      return Proxy.getProxyClass(definer, interfaces);
+      return Proxy.getProxyClass(proxyLoader, interfaces);
     }
 
     private Class<?> load(String name) throws IOException, ClassNotFoundException {
-      boolean isNamed = isTrusted || allowed.allows(name);
-      if (!isNamed && !allowed.asksLoader()) throw notAllowed(name);
+      boolean isAllowedByName = isTrusted || allowList.allows(name);
+      if (!isAllowedByName && !allowList.needsLoadedClass()) throw notAllowed(name);
       try {
         Class<?> type = Class.forName(name, false, loader);
-        if (!isNamed && !allowed.allows(type, loader)) throw notAllowed(name);
+        if (!isAllowedByName && !allowList.allows(type, loader)) throw notAllowed(name);
         return type;
       } catch (ClassNotFoundException error) {
-        if (missing == null) missing = error;
+        if (firstMissingClass == null) firstMissingClass = error;
         throw error;
       }
     }

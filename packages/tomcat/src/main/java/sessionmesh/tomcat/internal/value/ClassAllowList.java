@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Decides which classes may be written to a session and read from one. Immutable. It allows the
  * JDK's value and collection classes, the classes that Tomcat itself stores, those named in the
- * option {@code allow}, and the web application's own if {@code allowWebappClasses} is on. A
- * {@code *} in {@code allow} adds no class here: it lets signed values bypass this list.
+ * option {@code allow}, and the web application's own if {@code allowWebappClasses} is on. A {@code
+ * *} in {@code allow} adds no class here: it lets signed values bypass this list.
  *
  * <p>Every class in an attribute is checked, not only the outermost. Writing and reading use the
  * same rule, so that any server can read what another has written. An array is judged by its
@@ -84,9 +84,9 @@ public final class ClassAllowList {
               + "\\.\\w*(Exception|Error)");
 
   /** Whether {@code allow} has a {@code *}. */
-  public final boolean hasStar;
+  public final boolean hasWildcard;
 
-  private final String[] named;
+  private final String[] allowedNames;
   private final boolean isWebappAllowed;
   private final boolean isForPrincipals;
 
@@ -98,21 +98,21 @@ public final class ClassAllowList {
    */
   public ClassAllowList(String allow, boolean isWebappAllowed) {
     List<String> names = new ArrayList<>(TOMCAT_CLASSES);
-    List<String> words = Arrays.asList(allow.split("[\\s,]+"));
-    hasStar = words.contains("*");
-    for (String each : words) {
+    List<String> entries = Arrays.asList(allow.split("[\\s,]+"));
+    hasWildcard = entries.contains("*");
+    for (String each : entries) {
       String name = each.replaceAll("\\.?\\*?$", "");
       if (!name.isEmpty()) names.add(name);
     }
-    this.named = names.toArray(new String[0]);
+    this.allowedNames = names.toArray(new String[0]);
     this.isWebappAllowed = isWebappAllowed;
     isForPrincipals = false;
   }
 
-  private ClassAllowList(ClassAllowList others) {
-    named = others.named;
-    hasStar = others.hasStar;
-    isWebappAllowed = others.isWebappAllowed;
+  private ClassAllowList(ClassAllowList base) {
+    allowedNames = base.allowedNames;
+    hasWildcard = base.hasWildcard;
+    isWebappAllowed = base.isWebappAllowed;
     isForPrincipals = true;
   }
 
@@ -126,11 +126,11 @@ public final class ClassAllowList {
 
   /** Whether a class is allowed by its name alone, without loading it. */
   boolean allows(String className) {
-    String name = element(className);
+    String name = elementClassName(className);
     if (name.isEmpty() || JDK_CLASSES.contains(name)) return true;
     int dot = name.lastIndexOf('.');
     if (dot > 0 && JDK_PACKAGES.contains(name.substring(0, dot))) return true;
-    for (String each : named) {
+    for (String each : allowedNames) {
       boolean isWithin =
           name.length() > each.length() && ".$".indexOf(name.charAt(each.length())) >= 0;
       if (name.equals(each) || (isWithin && name.startsWith(each))) return true;
@@ -159,7 +159,7 @@ public final class ClassAllowList {
    * Whether a class that is not allowed by name may still be allowed, so that the caller has to
    * load it, without initializing it, to decide.
    */
-  boolean asksLoader() {
+  boolean needsLoadedClass() {
     return isWebappAllowed || isForPrincipals;
   }
 
@@ -167,7 +167,7 @@ public final class ClassAllowList {
    * Returns the name of an array's element class, or an empty string for an array of primitives.
    * The name of any other class is returned unchanged.
    */
-  private static String element(String className) {
+  private static String elementClassName(String className) {
     if (!className.startsWith("[")) return className;
     String element = className.substring(className.lastIndexOf('[') + 1);
     return element.startsWith("L") ? element.substring(1, element.length() - 1) : "";

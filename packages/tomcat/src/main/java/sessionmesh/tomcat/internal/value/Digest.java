@@ -18,13 +18,13 @@ public final class Digest {
    * An array that starts with the digested bytes, for as long as other code keeps it alive.
    * Comparing with this array is far cheaper than hashing (see the benchmark {@code spring}).
    */
-  private volatile WeakReference<byte[]> sample;
+  private volatile WeakReference<byte[]> knownBytes;
 
   /** Digests the bytes. The caller must not modify an array after passing it to this class. */
   public Digest(byte[] bytes) {
     length = bytes.length;
     hash = sha256(bytes);
-    sample = new WeakReference<>(bytes);
+    knownBytes = new WeakReference<>(bytes);
   }
 
   /**
@@ -33,15 +33,15 @@ public final class Digest {
    * @param before an earlier digest, or null
    */
   public static Digest of(byte[] bytes, Digest before) {
-    return before != null && before.isOf(bytes) ? before : new Digest(bytes);
+    return before != null && before.matchesBytes(bytes) ? before : new Digest(bytes);
   }
 
-  boolean isOf(byte[] bytes) {
+  boolean matchesBytes(byte[] bytes) {
     if (bytes.length != length) return false;
-    byte[] known = sample.get();
-    if (known != null) return beginAlike(known, bytes);
+    byte[] known = knownBytes.get();
+    if (known != null) return haveSamePrefix(known, bytes);
     boolean isSame = Arrays.equals(hash, sha256(bytes));
-    if (isSame) sample = new WeakReference<>(bytes);
+    if (isSame) knownBytes = new WeakReference<>(bytes);
     return isSame;
   }
 
@@ -49,14 +49,14 @@ public final class Digest {
    * Uses the session's stored, possibly signed bytes for later comparisons, if they start with the
    * digested bytes.
    */
-  public void noteStored(byte[] stored) {
-    byte[] known = sample.get();
-    if (known != null && stored.length >= length && beginAlike(known, stored)) {
-      sample = new WeakReference<>(stored);
+  public void rememberStoredBytes(byte[] stored) {
+    byte[] known = knownBytes.get();
+    if (known != null && stored.length >= length && haveSamePrefix(known, stored)) {
+      knownBytes = new WeakReference<>(stored);
     }
   }
 
-  private boolean beginAlike(byte[] one, byte[] other) {
+  private boolean haveSamePrefix(byte[] one, byte[] other) {
     return ByteBuffer.wrap(one, 0, length).equals(ByteBuffer.wrap(other, 0, length));
   }
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public final class KeyDigests {
   /** The text whose HMAC is the digest. No other HMAC input under these keys starts with it. */
-  private static final String PURPOSE = "digest";
+  private static final String HMAC_INPUT = "digest";
 
   private KeyDigests() {}
 
@@ -28,7 +28,7 @@ public final class KeyDigests {
   }
 
   private static String of(String key) {
-    byte[] mac = ValueSigner.hmac(key.getBytes(UTF_8)).doFinal(PURPOSE.getBytes(UTF_8));
+    byte[] mac = ValueSigner.hmac(key.getBytes(UTF_8)).doFinal(HMAC_INPUT.getBytes(UTF_8));
     return String.format("%08x", ByteBuffer.wrap(mac).getInt());
   }
 }

@@ -52,14 +52,14 @@ public final class Sealer {
     return isSealing;
   }
 
-  public byte[] seal(String session, String field, byte[] value) {
+  public byte[] seal(String sessionKey, String field, byte[] value) {
     if (!isSealing || UnsealedFields.ALL.contains(field) || isSealed(value)) return value;
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
     byte[] sealed = new byte[HEADER_BYTES + value.length + TAG_BYTES];
     System.arraycopy(nonce, 0, sealed, 1, NONCE_BYTES);
     try {
-      cipherOf(Cipher.ENCRYPT_MODE, keys.get(0), session, field, nonce)
+      cipherOf(Cipher.ENCRYPT_MODE, keys.get(0), sessionKey, field, nonce)
           .doFinal(value, 0, value.length, sealed, HEADER_BYTES);
       return sealed;
     } catch (GeneralSecurityException error) {
@@ -71,14 +71,14 @@ public final class Sealer {
    * Decrypts a value. If no key fits, returns the value unchanged, and the code that decodes it
    * treats it as unreadable.
    */
-  public byte[] open(String session, String field, byte[] value) {
+  public byte[] unseal(String sessionKey, String field, byte[] value) {
     if (UnsealedFields.ALL.contains(field) || !isSealed(value)) return value;
     byte[] nonce = Arrays.copyOfRange(value, 1, HEADER_BYTES);
     for (String key : keys) {
       try {
-        return cipherOf(Cipher.DECRYPT_MODE, key, session, field, nonce)
+        return cipherOf(Cipher.DECRYPT_MODE, key, sessionKey, field, nonce)
             .doFinal(value, HEADER_BYTES, value.length - HEADER_BYTES);
-      } catch (AEADBadTagException otherKey) {
+      } catch (AEADBadTagException wrongKey) {
         continue;
       } catch (GeneralSecurityException error) {
         throw new AssertionError("This Java lacks AES-GCM", error);
@@ -92,11 +92,13 @@ public final class Sealer {
     return value == null || isSealed(value) ? null : new String(value, StandardCharsets.UTF_8);
   }
 
-  private static Cipher cipherOf(int mode, String key, String session, String field, byte[] nonce)
+  private static Cipher cipherOf(
+      int mode, String key, String sessionKey, String field, byte[] nonce)
       throws GeneralSecurityException {
     // ValueSigner's HMAC input starts with a length, so it never collides with this prefix.
-    byte[] purpose = ("seal " + session).getBytes(StandardCharsets.UTF_8);
-    byte[] derived = ValueSigner.hmac(key.getBytes(StandardCharsets.UTF_8)).doFinal(purpose);
+    byte[] derivationInput = ("seal " + sessionKey).getBytes(StandardCharsets.UTF_8);
+    byte[] derived =
+        ValueSigner.hmac(key.getBytes(StandardCharsets.UTF_8)).doFinal(derivationInput);
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
         mode,

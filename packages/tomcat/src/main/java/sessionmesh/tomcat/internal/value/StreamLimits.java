@@ -29,11 +29,11 @@ final class StreamLimits implements InvocationHandler {
   private static final int ELEMENTS_PER_BYTE_MAX = 8;
 
   /** The array elements that any stream may allocate, whatever its length. */
-  private static final int ELEMENTS_FREE = 1 << 20;
+  private static final int ELEMENTS_BASE_ALLOWANCE = 1 << 20;
 
-  static final String STACK = "more levels than the thread's stack holds";
+  static final String STACK_OVERFLOW_REASON = "more levels than the thread's stack holds";
 
-  private static final Api API = new Api();
+  private static final FilterApi API = new FilterApi();
 
   // The filter runs for every object of a stream. With plain reflection in place of method handles,
   // it took a quarter of the time of a JSF page.
@@ -41,9 +41,9 @@ final class StreamLimits implements InvocationHandler {
   private static final MethodHandle DEPTH = API.getterOf("depth");
   private static final MethodHandle REFERENCES = API.getterOf("references");
 
-  private final Object next;
+  private final Object jvmFilter;
   private long elementsLeft;
-  private String exceeded;
+  private String exceededLimit;
 
   /** Thrown if a value exceeds one of the limits. */
   static final class ExceededException extends InvalidObjectException {
@@ -54,9 +54,9 @@ final class StreamLimits implements InvocationHandler {
     }
   }
 
-  private StreamLimits(Object next, int length) {
-    this.next = next;
-    elementsLeft = ELEMENTS_FREE + (long) ELEMENTS_PER_BYTE_MAX * length;
+  private StreamLimits(Object jvmFilter, int length) {
+    this.jvmFilter = jvmFilter;
+    elementsLeft = ELEMENTS_BASE_ALLOWANCE + (long) ELEMENTS_PER_BYTE_MAX * length;
   }
 
   /**
@@ -70,9 +70,9 @@ final class StreamLimits implements InvocationHandler {
     try {
       return in.readObject();
     } catch (IOException error) {
-      throw limits.exceeded == null ? error : new ExceededException(limits.exceeded);
+      throw limits.exceededLimit == null ? error : new ExceededException(limits.exceededLimit);
     } catch (StackOverflowError error) {
-      throw new ExceededException(STACK);
+      throw new ExceededException(STACK_OVERFLOW_REASON);
     }
   }
 
@@ -81,38 +81,39 @@ final class StreamLimits implements InvocationHandler {
     if (method.getDeclaringClass() == Object.class) return method.invoke(this, arguments);
     Object info = arguments[0];
     elementsLeft -= Math.max(0, (long) ARRAY_LENGTH.invokeExact(info));
-    if (elementsLeft < 0) exceeded = "arrays that are far longer than its bytes";
-    if ((long) DEPTH.invokeExact(info) > DEPTH_MAX) exceeded = "more than " + DEPTH_MAX + " levels";
+    if (elementsLeft < 0) exceededLimit = "arrays that are far longer than its bytes";
+    if ((long) DEPTH.invokeExact(info) > DEPTH_MAX)
+      exceededLimit = "more than " + DEPTH_MAX + " levels";
     if ((long) REFERENCES.invokeExact(info) > OBJECTS_MAX) {
-      exceeded = "more than " + OBJECTS_MAX + " objects";
+      exceededLimit = "more than " + OBJECTS_MAX + " objects";
     }
-    if (exceeded != null) return API.rejected;
-    return next == null ? API.undecided : method.invoke(next, info);
+    if (exceededLimit != null) return API.rejected;
+    return jvmFilter == null ? API.undecided : method.invoke(jvmFilter, info);
   }
 
-  private static final class Api {
+  private static final class FilterApi {
     final Object rejected;
     final Object undecided;
     private final boolean isJava8 = System.getProperty("java.specification.version").equals("1.8");
-    private final Class<?> filter;
-    private final Class<?> info;
-    private final Method get;
-    private final Method set;
+    private final Class<?> filterClass;
+    private final Class<?> filterInfoClass;
+    private final Method getSerialFilter;
+    private final Method setObjectInputFilter;
 
-    Api() {
+    FilterApi() {
       String name = (isJava8 ? "sun.misc" : "java.io") + ".ObjectInputFilter";
       try {
-        filter = Class.forName(name);
-        info = Class.forName(name + "$FilterInfo");
+        filterClass = Class.forName(name);
+        filterInfoClass = Class.forName(name + "$FilterInfo");
         Class<?> status = Class.forName(name + "$Status");
         rejected = status.getField("REJECTED").get(null);
         undecided = status.getField("UNDECIDED").get(null);
         Class<?> config = Class.forName(name + "$Config");
-        get = config.getMethod("getSerialFilter");
-        set =
+        getSerialFilter = config.getMethod("getSerialFilter");
+        setObjectInputFilter =
             isJava8
-                ? config.getMethod("setObjectInputFilter", ObjectInputStream.class, filter)
-                : ObjectInputStream.class.getMethod("setObjectInputFilter", filter);
+                ? config.getMethod("setObjectInputFilter", ObjectInputStream.class, filterClass)
+                : ObjectInputStream.class.getMethod("setObjectInputFilter", filterClass);
       } catch (ReflectiveOperationException error) {
         throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
       }
@@ -121,7 +122,7 @@ final class StreamLimits implements InvocationHandler {
     MethodHandle getterOf(String name) {
       try {
         return MethodHandles.publicLookup()
-            .unreflect(info.getMethod(name))
+            .unreflect(filterInfoClass.getMethod(name))
             .asType(MethodType.methodType(long.class, Object.class));
       } catch (ReflectiveOperationException error) {
         throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);
@@ -130,11 +131,11 @@ final class StreamLimits implements InvocationHandler {
 
     StreamLimits install(ObjectInputStream in, int length) {
       try {
-        StreamLimits limits = new StreamLimits(get.invoke(null), length);
+        StreamLimits limits = new StreamLimits(getSerialFilter.invoke(null), length);
         ClassLoader loader = StreamLimits.class.getClassLoader();
-        Object proxy = Proxy.newProxyInstance(loader, new Class<?>[] {filter}, limits);
-        if (isJava8) set.invoke(null, in, proxy);
-        else set.invoke(in, proxy);
+        Object proxy = Proxy.newProxyInstance(loader, new Class<?>[] {filterClass}, limits);
+        if (isJava8) setObjectInputFilter.invoke(null, in, proxy);
+        else setObjectInputFilter.invoke(in, proxy);
         return limits;
       } catch (ReflectiveOperationException error) {
         throw new IllegalStateException(Problem.SM_TOMCAT_UNSUPPORTED.message(), error);

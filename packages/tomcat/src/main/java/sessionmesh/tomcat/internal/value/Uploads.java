@@ -29,7 +29,7 @@ final class Uploads {
    *
    * @throws IOException if the value exceeds the {@link StreamLimits}
    */
-  static boolean namesFile(byte[] bytes) throws IOException {
+  static boolean refersToExistingFile(byte[] bytes) throws IOException {
     try (FileSearch search = new FileSearch(bytes)) {
       try {
         StreamLimits.readObject(search, bytes.length);
@@ -61,8 +61,8 @@ final class Uploads {
     }
 
     @Override
-    protected Class<?> resolveClass(ObjectStreamClass description) throws ClassNotFoundException {
-      String name = description.getName();
+    protected Class<?> resolveClass(ObjectStreamClass descriptor) throws ClassNotFoundException {
+      String name = descriptor.getName();
       if (name.equals(File.class.getName())) return File.class;
       // Resolve primitive arrays such as `[I`: Java needs the class to know the element size.
       if (name.length() == 2 && name.charAt(0) == '[') return Class.forName(name);

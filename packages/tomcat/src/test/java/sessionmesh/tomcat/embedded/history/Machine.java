@@ -127,7 +127,7 @@ final class Machine {
     if (!server.live.isEmpty()) left = "listeners have not heard of an end";
     if (server.begun.get() < server.ended.size()) left = "listeners have heard of an end twice";
     if (copies() > 0) left = "a copy stays in the heap";
-    if (!isPlain()) call(part("held"), "clear");
+    if (!isPlain()) call(part("cache"), "clear");
     forgetWhatWasHeard();
     oldIds.clear();
     return left;
@@ -142,7 +142,8 @@ final class Machine {
 
   private int copies() throws Exception {
     if (isPlain()) return 0;
-    return ((Map<?, ?>) part("held", "live")).size() + ((Map<?, ?>) part("held", "leaving")).size();
+    return ((Map<?, ?>) part("cache", "live")).size()
+        + ((Map<?, ?>) part("cache", "unresolved")).size();
   }
 
   private void stopWatcher() throws Exception {

@@ -20,9 +20,9 @@ class BindingTrackerTest {
 
   @Test
   void discardedListenerValueIsUnboundAtOnceIfTheStoredValueIsAlreadyBound() {
-    bindings.onSetAside("x", new Seat(1));
+    bindings.onSetInOverlay("x", new Seat(1));
     bindings.onDecoded("x", new Seat(2));
-    bindings.onSetAside("x", new Seat(3));
+    bindings.onSetInOverlay("x", new Seat(3));
     bindings.unbindAll();
     bindings.unbindAll();
     assertEquals(List.of("-3", "-2"), heard);
@@ -41,16 +41,16 @@ class BindingTrackerTest {
     successor.takeOver(bindings);
     bindings.onDecoded("y", new Seat(2));
     bindings.onSet("z", new Seat(3));
-    successor.release();
-    bindings.release();
+    successor.unbindIfHandedOver();
+    bindings.unbindIfHandedOver();
     assertEquals(List.of("-3"), heard);
-    successor.settle();
+    successor.reconcile();
     assertEquals(List.of("-3", "-1"), heard);
   }
 
   @Test
   void bindAllBindsPresentValuesAndUnbindsMissingOnes() {
-    bindings.leaveToOther();
+    bindings.markHandedOver();
     content.set("x", new Seat(1), null);
     bindings.onSet("lost", new Seat(2));
     bindings.bindAll();
@@ -61,9 +61,9 @@ class BindingTrackerTest {
   void aLocalValueThatIsReplacedElsewhereIsUnboundOnce() {
     content.addLocal("x", new Seat(1));
     bindings.onSet("x", new Seat(1));
-    content.rebase(Map.of("a:x", new byte[1]));
-    bindings.settle();
-    bindings.settle();
+    content.applyLoadedFields(Map.of("a:x", new byte[1]));
+    bindings.reconcile();
+    bindings.reconcile();
     bindings.unbindAll();
     assertEquals(List.of("-1"), heard);
   }
@@ -71,15 +71,15 @@ class BindingTrackerTest {
   @Test
   void nestedListenerCallDoesNotChangeTheOuterListenersTemporaryAttributes() {
     AttributeMap map = new AttributeMap(content, null, bindings, () -> null);
-    map.aside(
+    map.runWithOverlay(
         new HashMap<>(),
         () -> {
           map.put("x", "outer");
-          map.aside(new HashMap<>(), () -> map.put("x", "inner"));
+          map.runWithOverlay(new HashMap<>(), () -> map.put("x", "inner"));
           heard.add((String) map.get("x"));
         });
     assertEquals(List.of("outer"), heard);
-    assertFalse(map.isAside() || map.containsKey("x"));
+    assertFalse(map.hasOverlay() || map.containsKey("x"));
   }
 
   private BindingTracker bindingsOf(SessionContent own) {

@@ -55,12 +55,12 @@ class SessionContentTest {
 
   @Test
   void anOlderSnapshotDoesNotOverwriteANewerOne() {
-    SessionAccess visit = enter();
+    SessionAccess access = enter();
     StringBuilder text = new StringBuilder("a");
-    content.set("x", text, visit);
-    List<Snapshot> older = look(visit);
+    content.set("x", text, access);
+    List<Snapshot> older = look(access);
     text.append('b');
-    save(look(visit));
+    save(look(access));
     assertTrue(save(older).isEmpty());
     assertArrayEquals(bytesOf("ab"), content.field("a:x"));
   }
@@ -68,32 +68,32 @@ class SessionContentTest {
   @Test
   void deferredSaveRemovesTheReplacedValueAndStaysPending() {
     receive("x", "ada");
-    SessionAccess visit = enter();
-    content.set("x", "bob", visit);
-    List<Snapshot> snapshots = look(visit);
-    snapshots.get(0).kind = Snapshot.Kind.LATER;
+    SessionAccess access = enter();
+    content.set("x", "bob", access);
+    List<Snapshot> snapshots = look(access);
+    snapshots.get(0).kind = Snapshot.Kind.DEFERRED;
     assertEquals(Collections.singletonList("a:x"), save(snapshots).removed);
-    content.leave(visit);
+    content.unregister(access);
     assertArrayEquals(bytesOf("bob"), save(look(null)).set.get("a:x"));
-    assertFalse(content.hasDue());
+    assertFalse(content.hasPending());
   }
 
   @Test
   void theChangesOfAFailedRequestAreUndone() {
     receive("x", "kept");
-    SessionAccess visit = enter();
-    content.set("x", "lost", visit);
-    visit.hasFailed = true;
-    content.leave(visit);
+    SessionAccess access = enter();
+    content.set("x", "lost", access);
+    access.hasSaveFailed = true;
+    content.unregister(access);
     assertEquals("kept", get("x", enter()));
   }
 
   @Test
   void removingAnAbsentAttributeDoesNotRemoveALaterRemoteValue() {
-    SessionAccess visit = enter();
-    content.set("x", null, visit);
+    SessionAccess access = enter();
+    content.set("x", null, access);
     receive("x", "later");
-    assertTrue(save(look(visit)).isEmpty());
+    assertTrue(save(look(access)).isEmpty());
   }
 
   @Test
@@ -106,12 +106,12 @@ class SessionContentTest {
 
   @Test
   void finishingASaveDoesNotRestoreAValueReplacedMeanwhile() {
-    SessionAccess visit = enter();
-    content.set("x", "first", visit);
+    SessionAccess access = enter();
+    content.set("x", "first", access);
     SessionContent.Draft draft =
-        content.draft(look(visit), Map.of(), false, (field, bytes) -> bytes);
+        content.prepareSave(look(access), Map.of(), false, (field, bytes) -> bytes);
     content.set("x", "second", enter());
-    content.saved(draft);
+    content.onSaved(draft);
     assertEquals("second", get("x", enter()));
   }
 
@@ -119,26 +119,26 @@ class SessionContentTest {
   void aValueThatIsReplacedOutsideOfRequestsIsNotSavedLater() {
     content.set("x", "first", null);
     save(look(null));
-    SessionAccess visit = enter();
-    get("x", visit);
-    List<Snapshot> slow = look(visit);
-    slow.get(0).active = new Digest(bytesOf("changed"));
+    SessionAccess access = enter();
+    get("x", access);
+    List<Snapshot> slow = look(access);
+    slow.get(0).activeDigest = new Digest(bytesOf("changed"));
     slow.get(0).bytes = bytesOf("changed");
-    content.leave(visit);
+    content.unregister(access);
     content.set("x", "second", null);
     assertTrue(save(slow).isEmpty());
   }
 
   @Test
   void outdatedValueIsVisibleOnlyToItsRequestAfterThatMovesToAnotherSession() {
-    SessionAccess visit = enter();
+    SessionAccess access = enter();
     receive("x", "old");
-    get("x", visit);
+    get("x", access);
     receive("x", "new");
     SessionContent other = new SessionContent();
     SessionAccess own = new SessionAccess(() -> false);
-    other.enter(own);
-    content.handOver(visit, other, own);
+    other.register(own);
+    content.copyAccessTo(access, other, own);
     assertEquals("old", other.find("x", own, false).value);
     assertEquals(Set.of("x"), other.names(own));
     assertFalse(other.has("x"));
@@ -146,24 +146,24 @@ class SessionContentTest {
 
   @Test
   void defaultValueIsVisibleAsAnAttributeUntilRemoved() {
-    content.rebase(Map.of("d:x", bytesOf("default")));
+    content.applyLoadedFields(Map.of("d:x", bytesOf("default")));
     assertEquals(Set.of("x"), content.names(null));
     content.set("x", null, null);
-    assertEquals(Map.of(), content.allButRemoved());
-    assertEquals(List.of(), content.attributes());
+    assertEquals(Map.of(), content.storedFieldsExceptRemoved());
+    assertEquals(List.of(), content.liveAttributes());
     assertEquals(List.of("d:x"), save(look(null)).removed);
     assertFalse(content.has("x"));
   }
 
   @Test
   void deferredSaveRemovesTheDefaultValueAndItsFailureDropsTheAttribute() {
-    content.rebase(Map.of("d:x", bytesOf("default")));
+    content.applyLoadedFields(Map.of("d:x", bytesOf("default")));
     content.set("x", "locked", null);
     List<Snapshot> snapshots = look(null);
-    snapshots.get(0).kind = Snapshot.Kind.LATER;
+    snapshots.get(0).kind = Snapshot.Kind.DEFERRED;
     assertEquals(List.of("d:x"), save(snapshots).removed);
-    content.undoDue(true);
-    assertFalse(content.hasDue() || content.has("x"));
+    content.discardPending(true);
+    assertFalse(content.hasPending() || content.has("x"));
   }
 
   @Test
@@ -172,21 +172,22 @@ class SessionContentTest {
     SessionAccess first = enter();
     SessionAccess last = enter();
     get("x", first);
-    content.find("x", last, true).needsPacking = true;
-    assertEquals(List.of(false, true), List.of(content.leave(first), content.leave(last)));
+    content.find("x", last, true).needsPassivation = true;
+    assertEquals(
+        List.of(false, true), List.of(content.unregister(first), content.unregister(last)));
     assertEquals(List.of(0, 1), List.of(look(last).size(), look(null).size()));
   }
 
   @Test
   void valueSetAgainByAnotherThreadIsSavedByTheNextRequest() {
-    SessionAccess visit = enter();
+    SessionAccess access = enter();
     StringBuilder text = new StringBuilder("a");
-    content.set("x", text, visit);
-    save(look(visit));
-    visit.isDone = true;
+    content.set("x", text, access);
+    save(look(access));
+    access.isFullySaved = true;
     content.set("x", text.append('b'), null);
-    assertFalse(visit.isDone);
-    content.leave(visit);
+    assertFalse(access.isFullySaved);
+    content.unregister(access);
     assertArrayEquals(bytesOf("ab"), save(look(enter())).set.get("a:x"));
   }
 
@@ -194,44 +195,44 @@ class SessionContentTest {
   void takeLocalRemovesOnlyUnsharedValues() {
     content.addLocal("x", "local");
     content.set("y", "shared", null);
-    assertEquals(1, content.takeLocal().size());
+    assertEquals(1, content.removeLocal().size());
     assertEquals(Set.of("y"), content.names(null));
   }
 
   private SessionAccess enter() {
-    SessionAccess visit = new SessionAccess(() -> false);
-    content.enter(visit);
-    return visit;
+    SessionAccess access = new SessionAccess(() -> false);
+    content.register(access);
+    return access;
   }
 
   private void receive(String name, String value) {
-    content.rebase(Collections.singletonMap("a:" + name, bytesOf(value)));
+    content.applyLoadedFields(Collections.singletonMap("a:" + name, bytesOf(value)));
   }
 
-  private Object get(String name, SessionAccess visit) {
-    if (content.find(name, visit, true) == null) {
+  private Object get(String name, SessionAccess access) {
+    if (content.find(name, access, true) == null) {
       byte[] bytes = content.field("a:" + name);
       Attribute attribute = new Attribute(name, new String(bytes, StandardCharsets.UTF_8));
-      attribute.active = new Digest(bytes);
+      attribute.activeDigest = new Digest(bytes);
       content.addDecoded(attribute, bytes, null);
     }
-    return content.find(name, visit, true).value;
+    return content.find(name, access, true).value;
   }
 
-  private List<Snapshot> look(SessionAccess visit) {
-    List<Snapshot> snapshots = content.toSave(visit, visit == null, new HashSet<>());
+  private List<Snapshot> look(SessionAccess access) {
+    List<Snapshot> snapshots = content.beginSnapshots(access, access == null, new HashSet<>());
     for (Snapshot each : snapshots) {
       each.kind = each.attribute.value == null ? Snapshot.Kind.REMOVED : Snapshot.Kind.VALUE;
       each.bytes = bytesOf(String.valueOf(each.attribute.value));
-      each.active = new Digest(each.bytes);
+      each.activeDigest = new Digest(each.bytes);
     }
     return snapshots;
   }
 
   private Change save(List<Snapshot> snapshots) {
     SessionContent.Draft draft =
-        content.draft(snapshots, Collections.emptyMap(), false, (field, bytes) -> bytes);
-    content.saved(draft);
+        content.prepareSave(snapshots, Collections.emptyMap(), false, (field, bytes) -> bytes);
+    content.onSaved(draft);
     return draft.change;
   }
 

@@ -118,7 +118,7 @@ class ClassChangeTest {
   @ParameterizedTest
   @MethodSource("rows")
   void valueIsDeserializedOnlyAfterACompatibleClassChange(Row row) throws Exception {
-    ReadFailure why = next.read(old.store("Shop$C" + ROWS.indexOf(row))).hidden.get("x");
+    ReadFailure why = next.read(old.store("Shop$C" + ROWS.indexOf(row))).unreadable.get("x");
     assertEquals(row.reason.isEmpty(), why == null);
     if (why == null) return;
     assertTrue(why.reason.contains(row.reason), why.reason);
@@ -140,6 +140,6 @@ class ClassChangeTest {
 
   @Test
   void resolvesASuperclassDescriptorThatAppearedEarlierInTheStream() throws Exception {
-    assertEquals(Map.of(), next.read(old.store("Shop$Both")).hidden);
+    assertEquals(Map.of(), next.read(old.store("Shop$Both")).unreadable);
   }
 }

@@ -48,8 +48,8 @@ class ContainerValuesTest {
     byte[] bytes = new Release(folder, "Cart", SOURCE).store("Cart");
     ReadResult before = new Release(folder, "Cart", deployed).read(bytes);
     ReadResult after = new Release(folder, "Cart", next).read(bytes);
-    assertEquals(1, before.hidden.size());
-    Map<String, ReadFailure> worse = after.worseThan(before);
+    assertEquals(1, before.unreadable.size());
+    Map<String, ReadFailure> worse = after.regressionsSince(before);
     return worse.isEmpty() ? "" : worse.get("x").reason;
   }
 }

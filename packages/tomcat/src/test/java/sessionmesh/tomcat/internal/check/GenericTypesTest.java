@@ -84,13 +84,13 @@ class GenericTypesTest {
     String edited = source.replace("*/", "*/ public void added() {}");
     Matcher advice =
         Pattern.compile("`(.*?)` in (\\w+)")
-            .matcher(new Release(folder, "Account", edited).read(bytes).hidden.get("x").remedy);
+            .matcher(new Release(folder, "Account", edited).read(bytes).unreadable.get("x").remedy);
     while (advice.find()) edited = edited.replace("/*" + advice.group(2) + "*/", advice.group(1));
     assertEquals("read", outcome(bytes, first, new Release(folder, "Account", edited)));
   }
 
   private static String outcome(byte[] bytes, Release first, Release second) throws Exception {
-    boolean isReported = !second.read(bytes).worseThan(first.read(bytes)).isEmpty();
+    boolean isReported = !second.read(bytes).regressionsSince(first.read(bytes)).isEmpty();
     try {
       second.decode(bytes);
       return isReported ? "reported" : "read";

@@ -105,7 +105,7 @@ class ReleaseCheckerTest {
     PrintStream before = System.out;
     System.setOut(new PrintStream(printed, true, UTF_8));
     try {
-      CheckOutput answer = CheckOutput.takeStandardOutput();
+      CheckOutput answer = CheckOutput.reserveStandardOutput();
       System.out.println("What a release prints is no part of the answer.");
       new ReleaseChecker(reader(prefix, KEYS, false), next, answer).run(client, sample);
     } finally {

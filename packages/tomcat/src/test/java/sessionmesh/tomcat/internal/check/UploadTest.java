@@ -61,8 +61,8 @@ class UploadTest {
   void releaseCheckDoesNotDeleteAnUploadsTempFile() throws Exception {
     Release release = cart("int count;");
     byte[] stored = save(upload, release);
-    assertEquals(Set.of(), release.read(stored).hidden.keySet());
-    assertEquals(Set.of("x"), cart("long count;").read(stored).hidden.keySet());
+    assertEquals(Set.of(), release.read(stored).unreadable.keySet());
+    assertEquals(Set.of("x"), cart("long count;").read(stored).unreadable.keySet());
     assertTrue(upload.getStoreLocation().exists());
     release.decode(stored);
     assertFalse(upload.getStoreLocation().exists());
@@ -100,7 +100,7 @@ class UploadTest {
     Release release = cart("int count; enum Size { S } Size size = Size.S;");
     Release next = cart(members);
     for (Object other : harmlessParts())
-      assertEquals(Set.of("x"), next.read(save(other, release)).hidden.keySet());
+      assertEquals(Set.of("x"), next.read(save(other, release)).unreadable.keySet());
   }
 
   private List<Object> harmlessParts() throws IOException {

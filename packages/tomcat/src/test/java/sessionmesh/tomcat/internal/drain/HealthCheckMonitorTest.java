@@ -26,7 +26,7 @@ class HealthCheckMonitorTest {
       String name, String checks, long now, long expected) {
     HealthCheckMonitor pace = new HealthCheckMonitor();
     for (String each : checks.split(" ")) {
-      pace.note(Long.parseLong(each.replace("!", "")) * 1_000, !each.endsWith("!"));
+      pace.recordCheck(Long.parseLong(each.replace("!", "")) * 1_000, !each.endsWith("!"));
     }
     assertEquals(expected * 1_000, pace.uncheckedMs(now * 1_000).orElse(-1_000), name);
   }
@@ -35,7 +35,7 @@ class HealthCheckMonitorTest {
   void adaptsWhenTheLoadBalancerShortensItsCheckInterval() {
     HealthCheckMonitor pace = new HealthCheckMonitor();
     for (long atMs = 0; atMs <= 70_000; atMs += atMs < 60_000 ? 10_000 : 1_000)
-      pace.note(atMs, true);
+      pace.recordCheck(atMs, true);
     assertEquals(5_000, pace.uncheckedMs(75_000).getAsLong());
   }
 }

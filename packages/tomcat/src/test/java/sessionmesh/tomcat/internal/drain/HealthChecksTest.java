@@ -31,7 +31,7 @@ class HealthChecksTest {
   void stopOutsideKubernetesWaitsOnlyAfterAHealthCheck() {
     HealthChecks checks = new HealthChecks(Collections.emptyMap());
     assertTrue(checks.stopNoticedAt(NOTICE_MS).hasPassed());
-    checks.note("balancer", true, NOTICE_MS);
+    checks.recordCheck("balancer", true, NOTICE_MS);
     assertFalse(checks.stopNoticedAt(NOTICE_MS).hasPassed());
   }
 
@@ -39,26 +39,26 @@ class HealthChecksTest {
   void reportsTheCheckIntervalOfARepeatClientUntilManyOthersEvictIt() throws Exception {
     HealthChecks checks = new HealthChecks(Map.of());
     assertEquals(List.of(), checks.facts());
-    checks.note("balancer", true, 0);
+    checks.recordCheck("balancer", true, 0);
     assertEquals(
         List.of("checkedAgoMs"), checks.facts().stream().filter(String.class::isInstance).toList());
     Patience.until(
         "it knows the pace",
         () -> {
-          checks.note("balancer", true, 0);
+          checks.recordCheck("balancer", true, 0);
           return checks.facts().containsAll(List.of("checkIntervalMs", "uncheckedMs"));
         });
-    for (int asker = 0; asker < 64; asker++) checks.note("stranger " + asker, true, 0);
+    for (int asker = 0; asker < 64; asker++) checks.recordCheck("stranger " + asker, true, 0);
     assertFalse(checks.facts().contains("checkIntervalMs"));
   }
 
   @Test
   void checksCountAsStoppedIfTheSidecarSaysSoUntilTheNextCheckArrives() {
     HealthChecks checks = new HealthChecks(Map.of());
-    checks.noteAnswer(true);
+    checks.recordResponse(true);
     assertEquals("unknown", checks.state(false));
     assertEquals("stopped", checks.state(true));
-    checks.note("balancer", true, 0);
+    checks.recordCheck("balancer", true, 0);
     assertEquals("unknown", checks.state(true));
   }
 
@@ -68,10 +68,10 @@ class HealthChecksTest {
     Patience.until(
         "it knows both intervals",
         () -> {
-          checks.note("monitor", true, 0);
+          checks.recordCheck("monitor", true, 0);
           for (int i = 0; i < 8; i++) {
             Thread.sleep(5);
-            checks.note("balancer", true, 0);
+            checks.recordCheck("balancer", true, 0);
           }
           return checks.facts().containsAll(List.of("checkIntervalMs", "fastestCheckMs"));
         });
@@ -84,7 +84,7 @@ class HealthChecksTest {
     Callable<Integer> ask =
         () -> {
           Thread.sleep(50);
-          checks.note("balancer", true, 100);
+          checks.recordCheck("balancer", true, 100);
           return logs.with("SM_TOMCAT_SLOW_CHECKS").size();
         };
     untilEquals(1, ask);

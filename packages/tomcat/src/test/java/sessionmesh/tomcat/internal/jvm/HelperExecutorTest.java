@@ -39,7 +39,7 @@ class HelperExecutorTest {
               Thread.sleep(100);
               return "done";
             });
-    errands.start(errand);
+    errands.tryStart(errand);
     assertTrue(errand.await(0));
     assertEquals("done", errand.result());
   }
@@ -50,7 +50,7 @@ class HelperExecutorTest {
     synchronized (lock) {
       HelperTask<Object> errand = needing(lock);
       assertFalse(errand.await(FOREVER_MS));
-      assertEquals(lock, errand.ownLock());
+      assertEquals(lock, errand.monitorHeldByCaller());
     }
   }
 
@@ -77,7 +77,7 @@ class HelperExecutorTest {
     ThreadLocal<String> user = new InheritableThreadLocal<>();
     user.set("ada");
     HelperTask<String> errand = new HelperTask<>(user::get);
-    errands.start(errand);
+    errands.tryStart(errand);
     errand.await(FOREVER_MS);
     Assertions.assertNull(errand.result());
   }
@@ -98,18 +98,18 @@ class HelperExecutorTest {
     closed.close();
     HelperExecutor.HelperTask<Thread> errand =
         new HelperExecutor.HelperTask<>(Thread::currentThread);
-    assertTrue(closed.start(errand) && errand.isDone());
+    assertTrue(closed.tryStart(errand) && errand.isDone());
     assertSame(Thread.currentThread(), errand.result());
-    assertFalse(HelperExecutor.isInside());
+    assertFalse(HelperExecutor.isInsideTask());
   }
 
   @Test
   void workerThreadDoesNotRetainTheWebappClassLoader() {
     HelperTask<ClassLoader> errand =
         new HelperTask<>(() -> Thread.currentThread().getContextClassLoader());
-    ClassLoader outer = ContextClassLoaders.use(new ClassLoader() {});
-    errands.start(errand);
-    ContextClassLoaders.use(outer);
+    ClassLoader outer = ContextClassLoaders.swap(new ClassLoader() {});
+    errands.tryStart(errand);
+    ContextClassLoaders.swap(outer);
     assertSame(HelperExecutor.class.getClassLoader(), errand.result());
   }
 
@@ -129,7 +129,7 @@ class HelperExecutorTest {
               }
             },
             () -> lock);
-    assertTrue(errands.start(errand));
+    assertTrue(errands.tryStart(errand));
     return errand;
   }
 }

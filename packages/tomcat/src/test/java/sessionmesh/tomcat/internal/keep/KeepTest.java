@@ -275,7 +275,7 @@ class KeepTest {
   void surveyReportsAtMostFiftyFindings() {
     for (int count = 0; count < 60; count++) add(("bean" + count).intern(), new Object());
     assertEquals(50, survey().findings.size());
-    assertTrue(survey().hasMore);
+    assertTrue(survey().isTruncated);
   }
 
   @Test
@@ -292,7 +292,7 @@ class KeepTest {
     assertEquals(
         "rw-------",
         PosixFilePermissions.toString(
-            Files.getPosixFilePermissions(SessionValuesFile.beside(plain))));
+            Files.getPosixFilePermissions(SessionValuesFile.pathFor(plain))));
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
       assertEquals(5, all.readCount());
       while (!types.isEmpty()) {
@@ -337,7 +337,7 @@ class KeepTest {
 
   @Test
   void truncatedFallbackSessionFileIsDeletedUnread() throws IOException {
-    Witness witness = new Witness(SessionValuesFile.beside(plain));
+    Witness witness = new Witness(SessionValuesFile.pathFor(plain));
     add("cart", new Bean(new Base(1)));
     add("cart", Arrays.asList(new byte[100_000], witness));
     stop();
@@ -364,8 +364,8 @@ class KeepTest {
 
   private void assertUnused() throws IOException {
     try (SavedSessions all = new SavedSessions(plain, manager, LOADER)) {
-      assertFalse(all.isPacked);
-      assertFalse(Files.exists(SessionValuesFile.beside(plain)));
+      assertFalse(all.hasValuesFile);
+      assertFalse(Files.exists(SessionValuesFile.pathFor(plain)));
     }
   }
 }

@@ -63,19 +63,19 @@ class AuthenticationTest {
             });
 
     Map<String, byte[]> save() {
-      Map<String, byte[]> fields = new HashMap<>(login.fields().bytes);
+      Map<String, byte[]> fields = new HashMap<>(login.encodeFields().bytes);
       fields.values().removeIf(Objects::isNull);
       return fields;
     }
 
     void receive(Map<String, byte[]> fields) {
       login.receive(fields, false);
-      content.rebase(fields);
+      content.applyLoadedFields(fields);
     }
 
     void load(Map<String, byte[]> fields) {
       receive(fields);
-      login.catchUp();
+      login.applyPending();
     }
   }
 
@@ -110,14 +110,14 @@ class AuthenticationTest {
   void aLogoutThatArrivesWhileTheLoginIsDecodedWins() {
     two.receive(loginOf("ada"));
     WHILE_READING.set(() -> two.receive(Map.of()));
-    two.login.catchUp();
+    two.login.applyPending();
     assertNull(two.session.getPrincipal());
   }
 
   @Test
   void saveDoesNotUndoAPendingRemoteLogout() {
     two.load(loginOf("ada"));
-    Authentication.Fields before = two.login.fields();
+    Authentication.Fields before = two.login.encodeFields();
     assertTrue(two.login.isCurrent(before));
     two.receive(Map.of());
     assertFalse(two.login.isCurrent(before));
@@ -126,7 +126,7 @@ class AuthenticationTest {
 
   @Test
   void loginDuringASaveMarksTheCapturedFieldsAsOutdated() {
-    Authentication.Fields before = one.login.fields();
+    Authentication.Fields before = one.login.encodeFields();
     one.session.setPrincipal(new Member("ada"));
     assertFalse(one.login.isCurrent(before));
   }
@@ -138,7 +138,7 @@ class AuthenticationTest {
     two.load(one.save());
     assertEquals(new Member("bob"), two.session.getPrincipal());
     two.login.receive(one.save(), true);
-    two.login.catchUp();
+    two.login.applyPending();
     assertNull(two.session.getPrincipal());
   }
 
@@ -146,7 +146,7 @@ class AuthenticationTest {
   void noteEncryptedWithAnotherKeyIsHiddenButNotRemoved() {
     two.load(Map.of("s", new Sealer(List.of("another key"), true).seal("key", "s", new byte[1])));
     assertNull(two.session.getNote(SignOn.NOTE));
-    assertFalse(two.login.fields().bytes.containsKey("s"));
+    assertFalse(two.login.encodeFields().bytes.containsKey("s"));
   }
 
   @Test
@@ -157,7 +157,7 @@ class AuthenticationTest {
     one.session.setNote(Constants.FORM_REQUEST_NOTE, request);
     assertEquals(Map.of(), one.save());
     two.load(Map.of("n:REQUEST", "junk".getBytes(StandardCharsets.UTF_8)));
-    assertFalse(Authentication.isAsked(two.session));
+    assertFalse(Authentication.isFormLoginPending(two.session));
     assertEquals(2, logs.with("SM_TOMCAT_LOGIN_REQUEST").size());
   }
 

@@ -39,9 +39,9 @@ class LoginCodecTest {
     Map<String, byte[]> fields = stored(strict, ada);
     assertEquals("FORM\0ada\0user", new String(fields.get("p"), StandardCharsets.UTF_8));
     assertNull(fields.get("q"));
-    Login login = strict.read(fields, LoginCodec.USER, "old");
+    Login login = strict.read(fields, LoginCodec.USER_FIELDS, "old");
     assertEquals("FORM " + ada, login.authType + " " + login.principal);
-    assertNull(strict.readWhole(fields, "old"));
+    assertNull(strict.readStrictly(fields, "old"));
   }
 
   @Test
@@ -49,7 +49,7 @@ class LoginCodecTest {
     Logs logs = new Logs();
     assertEquals(Map.of(), stored(strict, null));
     assertNull(userIn(strict, Map.of(), "old"));
-    assertNull(strict.readWhole(Map.of(), "old"));
+    assertNull(strict.readStrictly(Map.of(), "old"));
     assertEquals(List.of(), logs.with("SM_TOMCAT"));
   }
 
@@ -60,16 +60,17 @@ class LoginCodecTest {
     assertEquals("ada", userIn(lenient, fields, "old").getName());
     assertNull(userIn(strict, fields, "old"));
     assertEquals(1, logs.with("SM_TOMCAT_LOGIN_UNSIGNED").size());
-    assertThrows(IOException.class, () -> strict.readWhole(fields, "old"));
+    assertThrows(IOException.class, () -> strict.readStrictly(fields, "old"));
   }
 
   @Test
   void neitherASaveNorANewIdSignsAnUnsignedLogin() {
     Map<String, byte[]> fields = stored(keyless, ada);
-    Login read = lenient.read(fields, LoginCodec.USER, "old");
-    lenient.write(lenient.update(read, read.principal, "FORM"), fields, LoginCodec.USER, "old");
+    Login read = lenient.read(fields, LoginCodec.USER_FIELDS, "old");
+    lenient.write(
+        lenient.update(read, read.principal, "FORM"), fields, LoginCodec.USER_FIELDS, "old");
     assertNull(userIn(strict, fields, "old"));
-    lenient.move(fields, "old", "new");
+    lenient.signForNewKey(fields, "old", "new");
     assertNull(userIn(strict, fields, "new"));
     assertEquals("ada", userIn(lenient, fields, "new").getName());
   }
@@ -78,7 +79,7 @@ class LoginCodecTest {
   void signedLoginIsValidOnlyUnderItsCurrentSessionId() {
     Map<String, byte[]> fields = stored(strict, ada);
     assertNull(userIn(strict, fields, "new"));
-    strict.move(fields, "old", "new");
+    strict.signForNewKey(fields, "old", "new");
     assertEquals("ada", userIn(strict, fields, "new").getName());
     assertNull(userIn(strict, fields, "old"));
   }
@@ -88,16 +89,16 @@ class LoginCodecTest {
     Map<String, byte[]> fields = stored(lenient, ada);
     fields.put("p", "FORM\0ada\0admin".getBytes(StandardCharsets.UTF_8));
     assertNull(userIn(lenient, fields, "old"));
-    assertThrows(IOException.class, () -> lenient.readWhole(fields, "old"));
-    lenient.move(fields, "old", "new");
+    assertThrows(IOException.class, () -> lenient.readStrictly(fields, "old"));
+    lenient.signForNewKey(fields, "old", "new");
     assertNull(userIn(lenient, fields, "new"));
   }
 
   @Test
   void strictTomcatDoesNotEraseAnUnsignedLoginThatLenientTomcatsAccept() {
     Map<String, byte[]> fields = stored(keyless, ada);
-    Login refused = strict.read(fields, LoginCodec.USER, "old");
-    strict.write(strict.update(refused, null, null), fields, LoginCodec.USER, "old");
+    Login refused = strict.read(fields, LoginCodec.USER_FIELDS, "old");
+    strict.write(strict.update(refused, null, null), fields, LoginCodec.USER_FIELDS, "old");
     assertEquals("ada", userIn(lenient, fields, "old").getName());
   }
 
@@ -138,7 +139,7 @@ class LoginCodecTest {
     fields.put("q", "junk".getBytes(StandardCharsets.UTF_8));
     assertEquals(ada.toString(), userIn(keyless, fields, "old").toString());
     assertEquals(1, warnings.unreadableValues());
-    assertThrows(IOException.class, () -> keyless.readWhole(fields, "old"));
+    assertThrows(IOException.class, () -> keyless.readStrictly(fields, "old"));
   }
 
   @Test
@@ -150,12 +151,12 @@ class LoginCodecTest {
 
   private static Map<String, byte[]> stored(LoginCodec codec, Principal user) {
     Map<String, byte[]> fields = new HashMap<>();
-    codec.write(codec.update(Login.NONE, user, "FORM"), fields, LoginCodec.USER, "old");
+    codec.write(codec.update(Login.NONE, user, "FORM"), fields, LoginCodec.USER_FIELDS, "old");
     fields.values().removeIf(Objects::isNull);
     return fields;
   }
 
   private static Principal userIn(LoginCodec codec, Map<String, byte[]> fields, String key) {
-    return codec.read(fields, LoginCodec.USER, key).principal;
+    return codec.read(fields, LoginCodec.USER_FIELDS, key).principal;
   }
 }

@@ -17,22 +17,22 @@ class LoginSignerTest {
   @Test
   void signatureFromAnyConfiguredKeyIsAccepted() {
     LoginSigner rotated = new LoginSigner(Arrays.asList("new key", "old key"));
-    assertEquals(Verdict.SIGNED, rotated.check("here", USER, null, signature));
+    assertEquals(Verdict.SIGNED, rotated.verify("here", USER, null, signature));
     assertEquals(
-        Verdict.UNSIGNED, signer.check("here", USER, null, rotated.sign("here", USER, null)));
+        Verdict.UNSIGNED, signer.verify("here", USER, null, rotated.sign("here", USER, null)));
   }
 
   @Test
   void tamperingWithEitherSignedFieldIsDetected() {
-    assertEquals(Verdict.ALTERED, signer.check("here", new byte[] {1, 2, 3}, null, signature));
-    assertEquals(Verdict.ALTERED, signer.check("here", USER, new byte[0], signature));
-    assertEquals(Verdict.ALTERED, signer.check("here", null, USER, signature));
+    assertEquals(Verdict.ALTERED, signer.verify("here", new byte[] {1, 2, 3}, null, signature));
+    assertEquals(Verdict.ALTERED, signer.verify("here", USER, new byte[0], signature));
+    assertEquals(Verdict.ALTERED, signer.verify("here", null, USER, signature));
   }
 
   @Test
   void signatureIsNotValidForAnotherSession() {
-    assertEquals(Verdict.UNSIGNED, signer.check("there", USER, null, signature));
-    assertEquals(Verdict.UNSIGNED, signer.check("here", USER, null, new byte[0]));
+    assertEquals(Verdict.UNSIGNED, signer.verify("there", USER, null, signature));
+    assertEquals(Verdict.UNSIGNED, signer.verify("here", USER, null, new byte[0]));
   }
 
   /** Jars of other releases check the same bytes. */

@@ -81,7 +81,7 @@ class SignOnStoreTest {
   /** A new date would let it escape a logout that this machine has yet to hear of. */
   @Test
   void indexEntryIsNotRewrittenForTheSameOrAnEmptyUser() {
-    byte[] entry = client.field("sso", UnsealedFields.USER);
+    byte[] entry = client.readField("sso", UnsealedFields.USER);
     Change change = new Change();
     for (String user : Arrays.asList("ada", "", null))
       new SignOnIndex(client).addTo(change, entry, user);
@@ -90,7 +90,7 @@ class SignOnStoreTest {
 
   @Test
   void signOnIsMarkedToUseTheReservedMemoryOfAFullSidecar() {
-    Assertions.assertNotNull(client.field("sso", IdChangeLinks.FORMER_IDS));
+    Assertions.assertNotNull(client.readField("sso", IdChangeLinks.FORMER_IDS));
   }
 
   @Test

@@ -31,8 +31,8 @@ class DeployFileTest {
 
   @Test
   void instructionsExpireWhenTheDeployCommandStopsUpdatingTheFile() throws IOException {
-    assertEquals("go", written(0, "stop=wait", "", "stop=go").orders().get("stop"));
-    assertTrue(written(60_000, "context=/shop").orders().isEmpty());
+    assertEquals("go", written(0, "stop=wait", "", "stop=go").instructions().get("stop"));
+    assertTrue(written(60_000, "context=/shop").instructions().isEmpty());
   }
 
   @Test
@@ -51,11 +51,11 @@ class DeployFileTest {
     old.setPath("/shop");
     old.setParent(host);
     written(0, "context=/shop##2");
-    assertTrue(ApplicationReadiness.mustOutlastDeploy(old));
+    assertTrue(ApplicationReadiness.mustKeepDuringDeploy(old));
     written(0, "context=/shopping##2");
-    assertFalse(ApplicationReadiness.mustOutlastDeploy(old));
+    assertFalse(ApplicationReadiness.mustKeepDuringDeploy(old));
     written(60_000, "context=/shop##2");
-    assertFalse(ApplicationReadiness.mustOutlastDeploy(old));
+    assertFalse(ApplicationReadiness.mustKeepDuringDeploy(old));
   }
 
   @Test
@@ -73,7 +73,7 @@ class DeployFileTest {
 
   @Test
   void oversizedDeployFileIsIgnored() throws IOException {
-    assertTrue(written(0, "context=/shop", "#".repeat(1 << 20)).orders().isEmpty());
+    assertTrue(written(0, "context=/shop", "#".repeat(1 << 20)).instructions().isEmpty());
   }
 
   @Test
@@ -82,7 +82,7 @@ class DeployFileTest {
     Task<Boolean> stop =
         Task.call(
             () -> {
-              file.pause("/shop", "stop");
+              file.pauseIfRequested("/shop", "stop");
               return Thread.interrupted();
             });
     stop.awaitSleep();

@@ -47,10 +47,11 @@ class ReleaseNameTest {
     Files.write(folder.resolve("index.jsp"), "one".getBytes(StandardCharsets.UTF_8));
     Path war = webapps.resolve("shop.war");
     assertEquals(
-        nameOfWarWith("index.jsp", "one"), new LoadedFiles(folder.toFile(), war.toFile()).name);
+        nameOfWarWith("index.jsp", "one"),
+        new LoadedFiles(folder.toFile(), war.toFile()).releaseName);
     nameOfWarWith("index.jsp", "two");
-    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).name);
-    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).stamp);
+    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).releaseName);
+    assertEquals("", new LoadedFiles(folder.toFile(), war.toFile()).warStamp);
   }
 
   @Test

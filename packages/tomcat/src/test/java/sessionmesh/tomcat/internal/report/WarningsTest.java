@@ -16,11 +16,12 @@ class WarningsTest {
   @Test
   void eachValueIsCountedAndEachReasonLoggedOnce() {
     for (int count = 0; count < 2; count++) {
-      warnings.unreadable("cart", new ClassNotFoundException("Cart"));
-      warnings.once(Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED, "socket", "Socket", "not serializable");
+      warnings.onUnreadable("cart", new ClassNotFoundException("Cart"));
+      warnings.warnOnce(
+          Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED, "socket", "Socket", "not serializable");
     }
-    assertEquals(Map.of("cart", 2L), warnings.unreadableNames.byName());
-    assertEquals(Map.of("socket", 2L), warnings.localNames.byName());
+    assertEquals(Map.of("cart", 2L), warnings.unreadableAttributes.byName());
+    assertEquals(Map.of("socket", 2L), warnings.localAttributes.byName());
     assertEquals(1, logs.with("SM_TOMCAT_UNREADABLE").size());
     assertEquals(1, logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED").size());
   }

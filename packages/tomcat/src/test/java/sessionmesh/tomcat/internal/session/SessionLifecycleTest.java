@@ -16,24 +16,27 @@ import sessionmesh.tomcat.internal.session.SessionLifecycle.Stage;
 class SessionLifecycleTest {
   @Test
   void emptySessionFromAnOutageBecomesSavableOnlyAfterAnIdChange() {
-    SessionLifecycle life = after(SessionLifecycle.inOutage("cookie"), Event.USE, Event.SAVE);
+    SessionLifecycle life = after(SessionLifecycle.forOutage("cookie"), Event.USE, Event.SAVE);
     assertTrue(life.isEmpty());
     assertEquals(Stage.NEW, after(life, Event.RENAME, Event.USE).stage());
   }
 
   @Test
   void provisionalSessionReplacesTheUnreachableOneOnlyAfterAnIdChange() {
-    assertEquals(Stage.NEW, after(SessionLifecycle.standIn("cookie"), Event.USE).stage());
+    assertEquals(
+        Stage.NEW, after(SessionLifecycle.forProvisionalSession("cookie"), Event.USE).stage());
     assertEquals(
         Stage.REPLACING,
-        after(SessionLifecycle.standIn("cookie"), Event.RENAME, Event.USE).stage());
+        after(SessionLifecycle.forProvisionalSession("cookie"), Event.RENAME, Event.USE).stage());
   }
 
   @Test
   void remoteIdChangeIsNotTreatedAsALogoutInEitherEventOrder() {
     assertEquals(
-        Stage.MOVED, after(SessionLifecycle.shared(), Event.SUPERSEDE, Event.DESTROY).stage());
-    SessionLifecycle life = after(SessionLifecycle.shared(), Event.DESTROY, Event.SUPERSEDE);
+        Stage.MOVED,
+        after(SessionLifecycle.forSharedSession(), Event.SUPERSEDE, Event.DESTROY).stage());
+    SessionLifecycle life =
+        after(SessionLifecycle.forSharedSession(), Event.DESTROY, Event.SUPERSEDE);
     assertEquals(Stage.MOVED, life.stage());
     assertEquals(Stage.SHARED, after(life, Event.FOLLOW).stage());
   }
@@ -41,7 +44,8 @@ class SessionLifecycleTest {
   @Test
   void expiryAfterALogoutLeavesTheSessionDestroyed() {
     assertEquals(
-        Stage.DESTROYED, after(SessionLifecycle.shared(), Event.DESTROY, Event.EXPIRE).stage());
+        Stage.DESTROYED,
+        after(SessionLifecycle.forSharedSession(), Event.DESTROY, Event.EXPIRE).stage());
   }
 
   @Test
@@ -51,10 +55,10 @@ class SessionLifecycleTest {
     for (int run = 0; run < 1_000; run++) {
       for (SessionLifecycle life :
           Arrays.asList(
-              SessionLifecycle.created(),
-              SessionLifecycle.shared(),
-              SessionLifecycle.inOutage("a"),
-              SessionLifecycle.standIn("a"))) {
+              SessionLifecycle.forNewSession(),
+              SessionLifecycle.forSharedSession(),
+              SessionLifecycle.forOutage("a"),
+              SessionLifecycle.forProvisionalSession("a"))) {
         for (int step = 0; step < 8; step++) {
           check(life, Event.values()[random.nextInt(Event.values().length)]);
           reached.add(life.stage());
@@ -68,7 +72,7 @@ class SessionLifecycleTest {
     String step = event + " in " + life.stage();
     boolean wasEnded = life.isEnded();
     boolean wasGone = life.isGone();
-    life.on(event);
+    life.apply(event);
     assertEquals(wasEnded || event == Event.END, life.isEnded(), step);
     if (wasGone && event != Event.FOLLOW) assertTrue(life.isGone() || life.isEnded(), step);
     List<Boolean> kinds =
@@ -78,7 +82,7 @@ class SessionLifecycleTest {
   }
 
   private static SessionLifecycle after(SessionLifecycle life, Event... events) {
-    for (Event each : events) life.on(each);
+    for (Event each : events) life.apply(each);
     return life;
   }
 }

@@ -13,24 +13,24 @@ import sessionmesh.tomcat.internal.attribute.SessionAccess;
 class SessionUsageTest {
   private final SessionUsage usage = new SessionUsage();
   private final AtomicBoolean isOver = new AtomicBoolean();
-  private final SessionAccess visit = new SessionAccess(isOver::get);
+  private final SessionAccess access = new SessionAccess(isOver::get);
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sessionIsInUseUntilTheRequestThatLookedItUpEnds(boolean asksForOthers) {
-    BooleanSupplier isHeld = asksForOthers ? () -> usage.isHeldByOthers(null) : usage::isHeld;
-    usage.addUncounted(visit);
+    BooleanSupplier isHeld = asksForOthers ? () -> usage.isInUseByOthers(null) : usage::isInUse;
+    usage.addUncountedAccess(access);
     assertTrue(isHeld.getAsBoolean());
-    assertFalse(usage.isHeldByOthers(visit));
+    assertFalse(usage.isInUseByOthers(access));
     isOver.set(true);
     assertFalse(isHeld.getAsBoolean());
   }
 
   @Test
   void sessionIsHeldOnlyOnceByARequestThatIsAddedAndThenCounted() {
-    usage.addUncounted(visit);
-    usage.count(visit);
-    assertTrue(usage.isHeld());
-    assertFalse(usage.isHeldByOthers(null));
+    usage.addUncountedAccess(access);
+    usage.countRequest(access);
+    assertTrue(usage.isInUse());
+    assertFalse(usage.isInUseByOthers(null));
   }
 }

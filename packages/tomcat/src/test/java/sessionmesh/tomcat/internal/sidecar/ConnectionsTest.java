@@ -132,7 +132,7 @@ class ConnectionsTest {
   void closingTheClientClosesBothConnectionPools() throws Exception {
     Sidecar sidecar = new Sidecar(address, "", PATIENT, "", ScriptedSidecar.NO_SEAL, false);
     List<Socket> sockets = new ArrayList<>();
-    for (MeshClient each : List.of(sidecar.client, sidecar.impatient)) {
+    for (MeshClient each : List.of(sidecar.client, sidecar.failFastClient)) {
       Task<?> ping = Task.run(each::ping);
       sockets.add(answer(accept(), "MESH.INFO", ":1|"));
       ping.result();
@@ -144,8 +144,8 @@ class ConnectionsTest {
   @Test
   void reportToTheSidecarListsUnsharedAndUnreadableAttributes() throws Exception {
     Warnings warnings = new Warnings();
-    warnings.localNames.add("socket");
-    warnings.unreadableNames.add("cart");
+    warnings.localAttributes.add("socket");
+    warnings.unreadableAttributes.add("cart");
     Task<?> report =
         Task.run(
             () -> {

@@ -99,7 +99,7 @@ class CrowdTest {
           return ":1";
         });
     Future<String> load = threads.submit(() -> call("LOAD"));
-    RespPool background = pool.impatient();
+    RespPool background = pool.newFailFastPool();
     for (int ms = 0; ms <= TIMEOUT_MS + 500; ms += 100) {
       background.call(Collections.singletonList("PING".getBytes(StandardCharsets.UTF_8)));
       Thread.sleep(100);

@@ -17,7 +17,8 @@ class IdChangeLinksTest {
   @Test
   void idListHasNoDuplicatesAndPutsTheNewestFirst() {
     assertEquals(
-        List.of("b", "a"), IdChangeLinks.idsIn(IdChangeLinks.withId("a b".getBytes(UTF_8), "b")));
+        List.of("b", "a"),
+        IdChangeLinks.parseIds(IdChangeLinks.withId("a b".getBytes(UTF_8), "b")));
   }
 
   @Test
@@ -25,11 +26,13 @@ class IdChangeLinksTest {
     MeshClient client = Clients.at(sessionmesh.kit.Sidecar.shared(0).port, UUID.randomUUID() + ":");
     for (String id : List.of("a", "b")) {
       Clients.create(client, id, Map.of());
-      IdChangeLinks.record(client, "old", id);
+      IdChangeLinks.recordIdChange(client, "old", id);
     }
-    IdChangeLinks.joinSimultaneous(client, "old", "b");
-    assertEquals(List.of("b"), IdChangeLinks.idsIn(client.field("a", IdChangeLinks.SIBLINGS)));
-    assertEquals(List.of("a"), IdChangeLinks.idsIn(client.field("b", IdChangeLinks.SIBLINGS)));
+    IdChangeLinks.linkConcurrentSiblings(client, "old", "b");
+    assertEquals(
+        List.of("b"), IdChangeLinks.parseIds(client.readField("a", IdChangeLinks.SIBLINGS)));
+    assertEquals(
+        List.of("a"), IdChangeLinks.parseIds(client.readField("b", IdChangeLinks.SIBLINGS)));
     assertEquals(Set.of("a", "b"), IdChangeLinks.withSiblings(client, List.of("old")));
   }
 }

@@ -36,7 +36,7 @@ class LeasesTest {
 
   @BeforeEach
   void watch() {
-    assertNull(leases.next(null, NO_COOKIES));
+    assertNull(leases.newLease(null, NO_COOKIES));
     signals.say("+OK *1 :100 ");
     lease = granted(1_000);
   }
@@ -87,9 +87,9 @@ class LeasesTest {
 
   @Test
   void leaseTrustPeriodStartsWhenTheCommandLeavesTheQueue() {
-    Lease queued = leases.next(null, NO_COOKIES);
+    Lease queued = leases.newLease(null, NO_COOKIES);
     play("pass 500");
-    queued.noteAsking();
+    queued.markRequested();
     assertFalse(holds(lease));
     play("pass 60");
     queued.grant(1_000);
@@ -97,7 +97,7 @@ class LeasesTest {
     assertTrue(holds(lease));
     play("pass 1");
     assertFalse(holds(lease));
-    queued.noteAsking();
+    queued.markRequested();
     assertFalse(holds(lease));
   }
 
@@ -134,16 +134,16 @@ class LeasesTest {
   })
   void leaseCoversOnlyVersionCookiesThatTheSidecarHasChecked(
       String checked, String brought, boolean holds) {
-    Lease own = leases.next(null, cookies(checked));
+    Lease own = leases.newLease(null, cookies(checked));
     own.grant(1_000);
-    assertEquals(holds, leases.use("id", own, cookies(brought)));
+    assertEquals(holds, leases.tryUse("id", own, cookies(brought)));
   }
 
   @ParameterizedTest(name = "{1} ms, granted after {0} ms: {2}")
   @CsvSource({"0, 0, false", "49, 50, true", "50, 50, false", "99, 1000, true", "100, 1000, false"})
   void leaseDurationIsMeasuredFromTheRequestNotTheReply(
       long answerMs, long durationMs, boolean holds) {
-    Lease own = leases.next(null, NO_COOKIES);
+    Lease own = leases.newLease(null, NO_COOKIES);
     assertFalse(holds(own));
     clock.pass(answerMs);
     own.grant(durationMs);
@@ -153,15 +153,15 @@ class LeasesTest {
   @Test
   void refusedFirstLeaseIsNotValid() {
     try (Sidecar sidecar = new ScriptedSidecar(this::onReport).open(true)) {
-      Lease first = sidecar.leases.next(null, NO_COOKIES);
+      Lease first = sidecar.leases.newLease(null, NO_COOKIES);
       first.grant(0);
-      assertFalse(sidecar.leases.use("id", first, NO_COOKIES));
+      assertFalse(sidecar.leases.tryUse("id", first, NO_COOKIES));
     }
   }
 
   @Test
   void leaseRevokedBeforeItsGrantArrivesStaysInvalid() {
-    lease = leases.next(null, NO_COOKIES);
+    lease = leases.newLease(null, NO_COOKIES);
     play("change; say *2 :100 :OWN; poll");
     lease.grant(1_000);
     assertFalse(holds(lease));
@@ -170,7 +170,7 @@ class LeasesTest {
   @Test
   void grantOfAnotherLeaseDoesNotHideAnUnreadChangeNotification() {
     clock.pass(100);
-    Lease other = leases.next(null, NO_COOKIES);
+    Lease other = leases.newLease(null, NO_COOKIES);
     signals.afterRead =
         () -> {
           signals.say("+CHANGED ");
@@ -185,7 +185,7 @@ class LeasesTest {
     signals.say("+CHAN");
     play("hangUp; poll");
     assertFalse(signals.isConnected);
-    assertNull(leases.next(lease, NO_COOKIES));
+    assertNull(leases.newLease(lease, NO_COOKIES));
     play("pass 1000; poll; say *1 :100");
     assertTrue(holds(granted(1_000)));
     assertFalse(holds(lease));
@@ -201,10 +201,10 @@ class LeasesTest {
 
   @Test
   void leaseCarriesItsConnectionsPortAndThePreviousLeaseNumber() {
-    Lease next = leases.next(lease, NO_COOKIES);
+    Lease next = leases.newLease(lease, NO_COOKIES);
     assertEquals(ScriptedSignals.PORT, next.port);
-    assertEquals(lease.number, next.previous);
-    assertEquals(0, lease.previous);
+    assertEquals(lease.number, next.previousNumber);
+    assertEquals(0, lease.previousNumber);
     assertFalse(holds(null));
   }
 
@@ -214,7 +214,7 @@ class LeasesTest {
     ScriptedSidecar script = new ScriptedSidecar(this::onReport);
     script.location = new InetSocketAddress(host, 0);
     try (Sidecar sidecar = script.open(isWanted)) {
-      assertEquals(isGiven, sidecar.leases.next(null, NO_COOKIES) != null);
+      assertEquals(isGiven, sidecar.leases.newLease(null, NO_COOKIES) != null);
     }
   }
 
@@ -248,7 +248,7 @@ class LeasesTest {
   @Test
   void leaseIsNotUsedWhenTheReportQueueIsFullOrStopped() {
     synchronized (reports) {
-      for (int id = 0; id < 65_536; id++) assertTrue(leases.use("s" + id, lease, NO_COOKIES));
+      for (int id = 0; id < 65_536; id++) assertTrue(leases.tryUse("s" + id, lease, NO_COOKIES));
       assertFalse(holds(lease));
       reports.reportAll();
     }
@@ -337,13 +337,13 @@ class LeasesTest {
   }
 
   private Lease granted(long durationMs) {
-    Lease next = leases.next(null, NO_COOKIES);
+    Lease next = leases.newLease(null, NO_COOKIES);
     next.grant(durationMs);
     return next;
   }
 
   private boolean holds(Lease which) {
-    return leases.use("id", which, NO_COOKIES);
+    return leases.tryUse("id", which, NO_COOKIES);
   }
 
   /** "a1" is the cookie a with the value 1. */

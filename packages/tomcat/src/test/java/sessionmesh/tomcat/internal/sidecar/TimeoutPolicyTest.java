@@ -33,11 +33,11 @@ class TimeoutPolicyTest {
     long sentAt = queuedAt;
     for (String step : steps.split(" ")) {
       if ("send".equals(step)) sentAt = clock.nanos();
-      else if ("answer".equals(step)) patience.onAnswer();
-      else if ("gone".equals(step)) patience.onGone();
+      else if ("answer".equals(step)) patience.onReply();
+      else if ("gone".equals(step)) patience.onDisconnected();
       else if ("down".equals(step)) patience.onDown();
       else clock.pass(Long.parseLong(step));
     }
-    assertEquals(leftMs, patience.leftMs(queuedAt, sentAt), name);
+    assertEquals(leftMs, patience.remainingMs(queuedAt, sentAt), name);
   }
 }

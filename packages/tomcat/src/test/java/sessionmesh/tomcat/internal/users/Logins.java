@@ -17,8 +17,8 @@ public final class Logins {
   }
 
   public static String hashOf(UserIndex index, String name) {
-    UserHashes names = index.namesOf(new Identity(name, Collections.singletonList(name), null));
-    return name.startsWith("sid") ? names.aliases.get(0) : names.word();
+    UserHashes names = index.hashesOf(new Identity(name, Collections.singletonList(name), null));
+    return name.startsWith("sid") ? names.aliases.get(0) : names.primaryHash();
   }
 
   /** A stored index entry as "ann,sid1@TIME". */

@@ -103,27 +103,27 @@ class SessionUserTest {
   void duplicateSessionKeepsItsUserOnlyIfTheOtherSessionHasTheSameUser() {
     assertScenario("a login", "set a:x 1; login ann", "asAnn=true");
     Map<String, byte[]> fields = new HashMap<>(stored);
-    assertFalse(user.dropUnlessIn(stored, fields));
+    assertFalse(user.removeUserUnlessIn(stored, fields));
     assertEquals(stored, fields);
-    assertTrue(user.dropUnlessIn(Map.of(), fields));
+    assertTrue(user.removeUserUnlessIn(Map.of(), fields));
     assertEquals(Set.of("a:x"), fields.keySet());
   }
 
   @Test
   void loginIsUnregisteredIfItsSaveFails() {
     assertScenario("a login", "register ann", "asAnn=true");
-    user.onUndone();
+    user.onRolledBack();
     assertFalse(user.isRegistered());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"register ann", "provider ann,sid1"})
   void loginAfterARequestsFinalSaveRequiresAnotherSave(String step) {
-    SessionAccess visit = new SessionAccess(() -> false);
-    content.enter(visit);
-    visit.isDone = true;
+    SessionAccess access = new SessionAccess(() -> false);
+    content.register(access);
+    access.isFullySaved = true;
     play(step);
-    assertFalse(visit.isDone);
+    assertFalse(access.isFullySaved);
   }
 
   @Test
@@ -148,11 +148,11 @@ class SessionUserTest {
       case "oldRename" -> session.setId(session.getIdInternal() + "x", false);
       case "rename" -> {
         play("oldRename");
-        SessionUser.move(stored, session.getIdInternal());
-        content.rebase(stored);
+        SessionUser.updateForNewId(stored, session.getIdInternal());
+        content.applyLoadedFields(stored);
       }
       case "index" -> {
-        List<String> names = index.namesOf(Logins.identityOf(name)).all;
+        List<String> names = index.hashesOf(Logins.identityOf(name)).all;
         pending.put(UnsealedFields.USER, new IndexEntry(nowMs, names).bytes());
       }
       case "save" -> save();
@@ -167,7 +167,7 @@ class SessionUserTest {
 
   private void save() {
     if (user.isAffectedBy(pending)) {
-      user.addTo(pending, user.identity());
+      user.addIndexFields(pending, user.identity());
       user.onSaved();
     }
     storePending();
@@ -175,7 +175,7 @@ class SessionUserTest {
 
   private void load(String how) {
     try {
-      result = user.catchUp("inUse".equals(how), change -> amend(change, how));
+      result = user.repairIndex("inUse".equals(how), change -> amend(change, how));
     } catch (MeshUnavailableException error) {
       result = 503;
     }
@@ -199,7 +199,7 @@ class SessionUserTest {
   private void store(Change change) {
     stored.putAll(change.set);
     change.removed.forEach(stored::remove);
-    content.rebase(stored);
+    content.applyLoadedFields(stored);
   }
 
   private Object attribute(String name) {

@@ -54,9 +54,9 @@ class UserIndexTest {
 
   @Test
   void userHasAPerApplicationAndAGlobalIndexName() {
-    List<String> here = index.namesOf(Logins.identityOf("ann")).user;
+    List<String> here = index.hashesOf(Logins.identityOf("ann")).user;
     List<String> there =
-        new UserIndex(sidecar.client, "blog", "").namesOf(Logins.identityOf("ann")).user;
+        new UserIndex(sidecar.client, "blog", "").hashesOf(Logins.identityOf("ann")).user;
     assertNotEquals(here.get(0), there.get(0));
     assertEquals(here.get(1), there.get(1));
   }

@@ -22,7 +22,7 @@ class DigestTest {
   void digestMatchesOnlyItsOriginalBytesWhateverIsStoredLater() {
     for (byte[] stored : new byte[][] {{1}, {1, 2}, {1, 2, 9}, {1, 3, 9}}) {
       Digest digest = new Digest(new byte[] {1, 2});
-      digest.noteStored(stored);
+      digest.rememberStoredBytes(stored);
       assertKnowsOnlyOneTwo(digest);
       Reference.reachabilityFence(stored);
     }
@@ -36,7 +36,7 @@ class DigestTest {
     held[0] = null;
     System.gc();
     assertNull(bytes.get());
-    digest.noteStored(new byte[] {1, 3});
+    digest.rememberStoredBytes(new byte[] {1, 3});
     assertKnowsOnlyOneTwo(digest);
   }
 }

@@ -25,23 +25,23 @@ class SealerTest {
   @Test
   void withSealingOffPlainAndEncryptedValuesAreBothReadable() {
     Sealer other = new Sealer(Arrays.asList("next year's key", "this year's key"), false);
-    assertArrayEquals(COOKIE, other.open("session", "f", sealed));
-    assertArrayEquals(COOKIE, other.open("session", "f", COOKIE));
+    assertArrayEquals(COOKIE, other.unseal("session", "f", sealed));
+    assertArrayEquals(COOKIE, other.unseal("session", "f", COOKIE));
     assertArrayEquals(COOKIE, other.seal("session", "f", COOKIE));
   }
 
   @Test
   void decryptionFailsForAnotherKeySessionOrField() {
     Sealer stranger = new Sealer(Collections.singletonList("another key"), true);
-    assertNull(Sealer.textOf(stranger.open("session", "f", sealed)));
-    assertNull(Sealer.textOf(sealer.open("other", "f", sealed)));
-    assertNull(Sealer.textOf(sealer.open("session", "s", sealed)));
+    assertNull(Sealer.textOf(stranger.unseal("session", "f", sealed)));
+    assertNull(Sealer.textOf(sealer.unseal("other", "f", sealed)));
+    assertNull(Sealer.textOf(sealer.unseal("session", "s", sealed)));
   }
 
   @Test
   void doesNotEncryptExemptFieldsOrAlreadyEncryptedValues() {
     assertArrayEquals(COOKIE, sealer.seal("session", UnsealedFields.USER, COOKIE));
-    assertArrayEquals(sealed, sealer.open("session", UnsealedFields.USER, sealed));
+    assertArrayEquals(sealed, sealer.unseal("session", UnsealedFields.USER, sealed));
     assertArrayEquals(sealed, sealer.seal("session", "f", sealed));
   }
 
@@ -51,7 +51,7 @@ class SealerTest {
         Arrays.asList("1234".repeat(20).getBytes(StandardCharsets.UTF_8), new byte[1])) {
       byte[] stored = sealer.seal("session", "f", value);
       assertFalse(Arrays.equals(value, stored));
-      assertArrayEquals(value, sealer.open("session", "f", stored));
+      assertArrayEquals(value, sealer.unseal("session", "f", stored));
     }
   }
 
