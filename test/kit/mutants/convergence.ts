@@ -10,7 +10,7 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "convergence: removal ranges cover the elements of another generation",
     file: `${CORE}/session/document/entries.ts`,
-    find: "for (const each of this.#inEachGeneration(key)) {",
+    find: "for (const each of this.#branchesAcrossGenerations(key)) {",
     replace: "for (const each of [list]) {",
     tests: SEARCH,
   },
@@ -52,7 +52,7 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "convergence: a late move in a delta revives a removed element",
     file: `${CORE}/session/document/document.ts`,
-    find: 'forgetful === "delta" &&',
+    find: 'kindIfDiscarding === "delta" &&',
     replace: "false &&",
     tests: HISTORIES,
   },
@@ -73,7 +73,7 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "convergence: any move of a missing element is dropped, also after a snapshot",
     file: `${CORE}/session/document/late-moves.ts`,
-    find: "emptied.has(placeOf(move)) ||",
+    find: "emptied.has(unprefixedKeyOf(move)) ||",
     replace: "true ||",
     tests: [`${CORE}/local/new-writer.test.ts`],
   },

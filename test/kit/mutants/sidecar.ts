@@ -215,14 +215,14 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "P15: a lock is granted before the data that it guards arrives",
     file: "packages/core/src/key-owners.ts",
-    find: "this.#hasAll(message.seen)",
+    find: "this.#hasSeenChanges(message.seen)",
     replace: "true",
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },
   {
     name: "a key owner does not wait for what the holder wrote through another node",
     file: "packages/core/src/key-owners.ts",
-    find: "!this.#hasAll(inbox[0].seen)",
+    find: "!this.#hasSeenChanges(inbox[0].seen)",
     replace: "false",
     tests: ["test/processes/sidecar/lock-hand-over.test.ts"],
   },

@@ -277,7 +277,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "tomcat",
     {
       file: `${CORE}/reads/missed-changes.ts`,
-      find: "this.#ahead.get(peer) ?? this.#stalledAtMs;",
+      find: "this.#peersAheadSince.get(peer) ?? this.#stalledAtMs;",
       replace: "-Infinity;",
     },
   ),

@@ -189,7 +189,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/bootstrap.ts`,
-        find: "if (this.#graceLeftMs > 0 && !this.#auditAll()) return;",
+        find: "if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;",
         replace: "",
       },
     ],

@@ -12,7 +12,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/anti-entropy/round.ts`,
-        find: "return this.#ask(CELLS_FIRST);",
+        find: "return this.#requestComparison(INITIAL_CELL_COUNT);",
         replace: "return;",
       },
     ],
@@ -25,7 +25,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/anti-entropy/scrubber.ts`,
-        find: " || !isSame(own.digest, entry)",
+        find: " || !isSameDigest(own.digest, entry)",
         replace: "",
       },
     ],
@@ -151,7 +151,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication/pusher.ts`,
-        find: "this.#leaveToAudit(peer, sentSeq, floorSeq);",
+        find: "this.#leaveToAntiEntropy(peer, sentSeq, floorSeq);",
         replace: "",
       },
     ],
@@ -352,8 +352,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/members/deadlines.ts`,
-        find: "Math.min(neededMs, GROWN_DEADLINE_MS_MAX)",
-        replace: "neededMs + GROWN_DEADLINE_MS_MAX + 100",
+        find: "Math.min(neededMs, ADAPTIVE_DEADLINE_MS_MAX)",
+        replace: "neededMs + ADAPTIVE_DEADLINE_MS_MAX + 100",
       },
     ],
   },
@@ -375,7 +375,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
         file: `${CORE}/reads/pulls.ts`,
         find: "if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {",
         replace:
-          'if (!isFixed(this.#context, "pullDeadlineMs") && !pull.isSearch) {\n' +
+          'if (!isSetByUser(this.#context, "pullDeadlineMs") && !pull.isSearch) {\n' +
           '      this.#context.schedule({ kind: "pull-deadline", request }, 100);\n' +
           "      return undefined;\n" +
           "    } else if (false) {",

@@ -74,7 +74,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
   ]),
   canary("empty-voucher", "a node vouches before it is up to date", UNMARKED, [
     `${CORE}/reads/missed-changes.ts`,
-    "(member.doubts & WARNING_FLAGS.missed) === 0",
+    "(member.warningFlags & WARNING_FLAGS.missed) === 0",
     "true",
   ]),
 ];
