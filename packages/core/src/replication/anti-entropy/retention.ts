@@ -16,7 +16,7 @@ import type { ExpiryQueue } from "../../session/table/expiry-queue.js";
 import { Sweeper } from "../../session/table/sweeper.js";
 import type { SessionSummary } from "../../session/table/table.js";
 
-/** How many entries of `#settled` one sweep checks, to remove those of dropped sessions. */
+/** How many of the `#expiryConfirmations` one sweep checks, to remove those of dropped sessions. */
 const CLEANUP_CHECKS_MAX = 10_000;
 
 export interface Moment {

@@ -23,7 +23,7 @@ import {
  */
 const GENERATIONS_MAX = 16;
 
-/** What a commit does to the generations. Without it, the commit continues the newest. */
+/** What a commit does to a key's generations. By default, it writes to the newest generation. */
 export type GenerationChange =
   /**
    * Creates the key. `endsEarlier` also ends the earlier generations: set it only if no member can
@@ -112,8 +112,8 @@ function begin(
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.createdHlc;
   if (ended !== undefined) written.set(ENDED_UP_TO_FIELD, { join: "max", value: ended });
-  // Here `KEPT` only marks the session as having generations. A deletion writes its real value with
-  // the merge rule `last`, which wins over `max`.
+  // Here `KEPT_UNTIL_FIELD` only marks the session as having generations. A deletion writes its
+  // real value with the merge rule `last`, which wins over `max`.
   if (!known) written.set(KEPT_UNTIL_FIELD, { join: "max", value: 0 });
   return { createdHlc: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

@@ -29,7 +29,8 @@ interface MergeSide {
 }
 
 /**
- * Converts a peer's copy to a `Side`. A writer counts as seen only if its span starts at index 0.
+ * Converts a peer's copy to a `MergeSide`. A writer counts as seen only if its span starts at index
+ * 0.
  */
 export function toMergeSide(copy: readonly WriterSpan[]): MergeSide {
   let vector = EMPTY_VECTOR;

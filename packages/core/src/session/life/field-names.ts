@@ -1,8 +1,9 @@
 /** The names of the session metadata fields that several modules of core use. */
 
 /**
- * The prefix of the fields that hold when a reused id began a new session (a *life*). If an earlier
- * life turns out to have lasted until then, the two are merged.
+ * An id can be reused after its session has expired; each session under that id is a *life*. Fields
+ * with this prefix store the time at which a life began. If an earlier life turns out to have
+ * lasted until then, the two are merged.
  */
 export const LIFE_START = "life-from.";
 

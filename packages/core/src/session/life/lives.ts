@@ -24,8 +24,8 @@ import { versionOf } from "./version-vector.js";
 //   id   ├─ one session ── idle ┄┄┄ expired, dropped      ├─ the next ────
 //
 // Two sessions with one id that are live at the same time, as on both sides of a network partition,
-// are merged. `deadMs` is the current time minus `clockMarginMs`: a session that had expired by
-// then has expired on every node.
+// are merged. `expiredEverywhereMs` is the current time minus `clockMarginMs`: a session that had
+// expired by then has expired on every node.
 
 /**
  * Whether a delta certainly belongs to this session, and not to an earlier or later one with the
@@ -196,7 +196,7 @@ export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): bool
   return counter === writer || lifeOf(counter, writer) <= hlc;
 }
 
-/** The inverse of `writerIdForLife`. */
+/** The inverse of `deriveWriterId`. */
 function lifeOf(counter: WriterId, writer: WriterId): number {
   return counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
 }

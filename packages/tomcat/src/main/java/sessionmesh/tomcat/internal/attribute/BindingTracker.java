@@ -60,8 +60,8 @@ public final class BindingTracker {
    */
   Object onReplaced(String name, Object before, Object value, boolean wasRemoved) {
     Object previouslyBound = onSet(name, value);
-    // After a removal on another Tomcat, `before` can be null although another request has bound a
-    // value that is not saved yet.
+    // If another Tomcat has removed the attribute, `before` is null. Another request may still have
+    // bound a value here that is not saved yet, and then that value must be unbound.
     if (previouslyBound != null) return before == null ? previouslyBound : before;
     return (isHandedOver || wasRemoved) && Activation.isBindingListener(before) ? null : before;
   }

@@ -8,6 +8,9 @@ public enum SaveTrigger {
   COMPLETE,
   /** The application has finished with the request. */
   END,
-  /** A later attempt to save deferred attributes, mostly by the watcher. It waits for no lock. */
+  /**
+   * A later attempt to save attributes that an earlier save had to skip, usually on the background
+   * thread of {@code SessionWatcher}. It does not wait for a value that is locked.
+   */
   RETRY
 }
