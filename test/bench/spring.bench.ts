@@ -91,11 +91,11 @@ async function compare(crowd: Crowd, redis: RedisServer, database?: Postgres): P
       ...(database ? [await start("Spring Session JDBC", jdbc, [], { database })] : []),
     ];
     const peers = [...sharing, await start("plain servers", plain, [])];
-    // Four sites of such pages share two cores.
-    const users = Math.ceil(crowd.users * 0.3);
+    // With more users, four sites fill two cores, and latency measures only the wait for a core.
+    const users = Math.ceil(crowd.users * 0.2);
     const plan = { ...crowd, users, writingMs: crowd.readingMs / 3 };
     const results = [
-      ...(await compareSites(ours, peers, { ...plan, areAllSticky: true, warmUpClicks: 6 })),
+      ...(await compareSites(ours, peers, { ...plan, areAllSticky: true, warmUpClicks: 9 })),
       ...(await compareLogins(ours, peers, users, users / 10)),
     ];
     // Only a shared session is known to the other server.
