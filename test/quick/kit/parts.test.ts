@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { GATE, isInRun, PARTS, RUNS } from "../../kit/runner/parts.js";
 import { ROOT, sources } from "../../kit/sources.js";
-import { isQuick } from "../../kit/runner/tiers.js";
+import { isQuick, SLOW_UNITS } from "../../kit/runner/tiers.js";
 
 const tests = sources(".test.ts");
 const paths = tests.map(({ path }) => path);
@@ -19,6 +19,13 @@ test("each file is in exactly one part", () => {
 test("the gate runs the quick tier and its own list, and no file twice", () => {
   const ran = [undefined, "gate"].flatMap((run) => paths.filter((path) => isInRun(run, path)));
   expect(ran.sort()).toEqual([...paths.filter(isQuick), ...GATE.keys()].sort());
+});
+
+test("each slow unit test exists, and runs in the gate instead of plain `npm test`", () => {
+  for (const path of SLOW_UNITS) {
+    expect(paths).toContain(path);
+    expect([isInRun(undefined, path), isInRun("gate", path)], path).toEqual([false, true]);
+  }
 });
 
 test("a new file that no list names is in the last part", () => {
