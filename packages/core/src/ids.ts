@@ -1,4 +1,4 @@
-/** The names, units and logical clocks that all of core uses. */
+/** The id types, units and logical clocks that all of core uses. */
 import { assert } from "./errors.js";
 declare const brand: unique symbol;
 type Branded<T, B extends string> = T & { readonly [brand]: B };
@@ -50,7 +50,7 @@ export const PARTITION_COUNT = 256;
 /** The characters of a session id. */
 export const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-/** What each character of base64url stands for, by its code. */
+/** The 6-bit value of each base64url character, indexed by its character code. */
 const SIX_BITS = Uint8Array.from({ length: 128 }, (_, code) =>
   Math.max(0, BASE64URL.indexOf(String.fromCharCode(code))),
 );
@@ -93,19 +93,19 @@ export function sessionIdFrom(words: readonly number[]): SessionId {
  */
 export type Hlc = Branded<number, "Hlc">;
 
-/** The clock and writer of a write. Stamps decide which of two concurrent writes wins (M2). */
+/** The logical clock and writer of a write. Of two concurrent writes, the higher stamp wins. */
 export interface Stamp {
   readonly hlc: Hlc;
   readonly writer: WriterId;
 }
 
-/** The clock that is before every other. */
+/** The lowest value of a hybrid logical clock. */
 export const HLC_ZERO: Hlc = 0 as Hlc;
 
 const EPOCH_MS = Date.UTC(2020, 0, 1);
 const COUNTERS_PER_MS = 2048;
 
-/** The first clock of a millisecond; times before 2020 give {@link HLC_ZERO}. */
+/** The lowest logical clock value in a millisecond. Times before 2020 give {@link HLC_ZERO}. */
 export function hlcFromMillis(wallMs: Millis): Hlc {
   return (Math.max(0, Math.floor(wallMs) - EPOCH_MS) * COUNTERS_PER_MS) as Hlc;
 }

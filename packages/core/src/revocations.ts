@@ -1,7 +1,7 @@
 /**
- * Log out everywhere (P13).
+ * "Log out everywhere": ends all sessions of a user on all nodes.
  *
- * The commit that sets a session's user also records the user and the login time in the envelope. A
+ * The commit that sets a session's user also records the user and the login time in its metadata. A
  * revoke writes a cutoff time into a session of its own. Both replicate like any other change, and
  * each node destroys the sessions whose login is not after the cutoff.
  *
@@ -12,7 +12,7 @@
  * The replica carries these fields without reading them. Malformed ones count as absent.
  *
  * Invariants:
- * 1. Between two inputs of the replica, no marked session is at or before its user's cutoff.
+ * 1. Between two inputs of the replica, no session has a login at or before its user's cutoff.
  * 2. A node that has seen a cutoff dates later logins after it, regardless of its clock.
  * 3. A cutoff is kept as long as any session that it could end can live.
  */
@@ -28,7 +28,7 @@ import { CUTOFF } from "./session/life/field-names.js";
 /** A user's revocations within this period are stored in one session, which limits their number. */
 const CUTOFF_PERIOD_MS: Millis = 86_400_000;
 
-/** The maximum number of aliases of one login. */
+/** The most aliases (other names of the same user) that one login can have. */
 export const ALIASES_MAX = 7;
 
 /** The session metadata that revocations need. */
@@ -83,7 +83,7 @@ export class Revocations {
     this.#parts = parts;
   }
 
-  /** A login at this moment, dated after the user's cutoff (invariant 2). */
+  /** Creates a login, dated after the user's last revocation even if the local clock is behind. */
   loginNow(user: UserName): Login {
     const cutoffMs = this.index.cutoffOf(user) ?? -1;
     return { user, sinceMs: Math.max(this.#parts.wallMs(), cutoffMs + 1) };
@@ -95,7 +95,8 @@ export class Revocations {
   }
 
   /**
-   * Call after each change to a session, to enforce revocations. Returns an event for a new one.
+   * Call after each change to a session. Destroys the sessions that are now revoked, and returns an
+   * event if the change brought a new revocation.
    */
   changed(replica: RevokedSessions, session: SessionId): EventBody | undefined {
     const state = replica.get(session, "envelope");
@@ -110,7 +111,10 @@ export class Revocations {
     return this.index.raise(cutoff) ? this.#destroyRevoked(replica, cutoff) : undefined;
   }
 
-  /** The ids of the sessions that may store a revocation of this login, if those last `keptMs`. */
+  /**
+   * The ids of the sessions that may store a revocation of this login. Revocations are kept for
+   * `keptMs`.
+   */
   *holdersOf(login: Login, keptMs: Millis): Iterable<SessionId> {
     const fromMs = Math.max(login.sinceMs, this.#parts.wallMs() - keptMs - CUTOFF_PERIOD_MS);
     const last = Math.floor(this.#latestMs() / CUTOFF_PERIOD_MS);
@@ -119,7 +123,7 @@ export class Revocations {
     }
   }
 
-  /** Ends all sessions that the user has started so far. The cutoff is kept for `keptMs`. */
+  /** Ends all sessions that the user has started so far. The revocation is kept for `keptMs`. */
   revoke(
     replica: RevokedSessions,
     user: UserName,
@@ -128,7 +132,7 @@ export class Revocations {
     const cutoffMs = Math.max(this.#parts.wallMs(), this.index.cutoffOf(user) ?? 0);
     const cutoff: Cutoff = { user, atMs: cutoffMs };
     this.index.raise(cutoff);
-    // Destroy the known sessions first, so that peers have their tombstones before the cutoff.
+    // Destroy the known sessions first, so that peers get their tombstones before the revocation.
     const ended = this.index.sessionsOf(user);
     for (const [session] of ended) replica.destroy(session);
     const result = this.#commit(replica, cutoff, keptMs);
@@ -181,7 +185,10 @@ export class Revocations {
   }
 }
 
-/** Sessions by user, and cutoffs. In memory only: about 200 bytes for each session with a user. */
+/**
+ * An in-memory index of each user's sessions and latest revocation time (cutoff). It takes about
+ * 200 bytes for each session with a user.
+ */
 export class UserIndex {
   readonly #logins = new Map<SessionId, Login>();
   /** Each user's sessions. A single session, the usual case, is stored without a set. */
@@ -206,7 +213,8 @@ export class UserIndex {
   }
 
   /**
-   * Whether a login is revoked: its user or one of its aliases has a cutoff at or after its time.
+   * Whether a login is revoked: its user or one of its aliases was logged out everywhere at or
+   * after the time of the login.
    */
   isCutOff(login: Login): boolean {
     const { sinceMs } = login;
@@ -245,7 +253,8 @@ export class UserIndex {
     const cutoff = this.#cutoffSessions.get(session);
     if (!cutoff) return;
     this.#cutoffSessions.delete(session);
-    // If this was the user's latest cutoff, drop it: all sessions that it could end have expired.
+    // The record of the user's latest revocation expires only after all sessions that it could end,
+    // so the revocation can be forgotten with it.
     if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Decides whether a session was logged out, when its tombstone may have been collected (P3).
+ * Decides whether a session was logged out, when its tombstone may have been collected.
  *
  * One node, the *holder*, has a session that another, the *witness*, lacks. That proves a logout
  * only if the witness once had the session, and has collected tombstones that the holder missed.
@@ -57,17 +57,18 @@ export function inferLogout(
   const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
   if (Math.max(beganMs, lastCommonSyncMs) >= forgottenMs) return "lives";
   const lastSyncMs = witness.lastSyncWith(holder.writer);
-  // The witness met the holder recently, so it still has every tombstone that the holder may have
-  // missed (tombstone-holds.ts).
+  // If the two nodes were in sync recently, no logout was forgotten: the node that lacks the
+  // session still keeps every tombstone that the other may have missed (tombstone-holds.ts).
   if (lastSyncMs > nowMs - goneAfterMs) return "lives";
-  // The witness may have dropped the session as expired, because it was full or its clock jumped.
+  // The node that lacks the session may have dropped it as expired, because it was full or its
+  // clock jumped.
   if (witness.warningFlags & (WARNING_FLAGS.dropped | WARNING_FLAGS.leap)) return "unproven";
 
   const endStamp = newest && named.get(GENERATION_FIELD_PREFIX + newest.createdHlc)?.stamp;
   const stamp = endStamp ?? idleStamp;
   const stampedAtMs = Math.max(beganMs, hlcToMillis(stamp.hlc));
-  // The holder may have renewed the session during a network partition, while it expired on the
-  // witness (P4). Renewals carry no stamp, so the check below would miss that.
+  // One node may have renewed the session during a network partition, while it expired on the
+  // other. That is no logout. Renewals carry no stamp, so the check below would miss it.
   const wasUsedInPartition = !endStamp && lastSyncMs > 0 && touchedAtMs > lastSyncMs;
   if (wasUsedInPartition && stampedAtMs + idleMs < nowMs) return "unproven";
 

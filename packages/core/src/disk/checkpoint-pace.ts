@@ -16,7 +16,8 @@ export class CheckpointPace {
   readonly #context: Context;
   #hasTimer = false;
   /**
-   * The checkpoint's lead over new writes: records stored, minus twice the records added meanwhile.
+   * How far the checkpoint is ahead of new writes: the records that it has stored, minus twice the
+   * records that writes have added to its backlog.
    */
   #leadCount = 0;
   /** The total time of the current run of consecutive slow batches. */
@@ -35,7 +36,8 @@ export class CheckpointPace {
   }
 
   /**
-   * Whether even small slices make writes miss their deadline. A few large ones then do less harm.
+   * Whether even small checkpoint batches make writes miss their acknowledgement deadline. A few
+   * large batches then do less harm.
    */
   get isDiskSlow(): boolean {
     return this.#slowMs >= SLOW_DISK_MS;

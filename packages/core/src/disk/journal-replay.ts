@@ -106,7 +106,7 @@ function apply(session: Session, { envelope, commit }: Change): boolean {
 
 /** The result of closing a journal while no node is running. */
 export interface Checkpoint {
-  /** Stores all that the journal holds, and ends it. */
+  /** The batch that stores the journal's content as records, and removes the journal. */
   readonly batch: StorageBatch;
   readonly isTorn: boolean;
   readonly damagedCount: number;
@@ -126,8 +126,9 @@ export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord)
 }
 
 /**
- * Clears the stored tombstone horizons and sync times after damage. The next process will not see
- * the damage, and could otherwise mistake a lost session for a logout.
+ * Clears the stored record of when tombstones were collected and when peers were last in sync. Use
+ * it after damage: the next process will not see the damage, and could otherwise mistake a lost
+ * session for a logout.
  */
 function withoutSyncHistory(members: Uint8Array, key: RecordKey): Uint8Array {
   const cluster = decodeMembers(members, key);

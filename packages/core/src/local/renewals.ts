@@ -3,7 +3,7 @@
  * (bench: tomcat). Reads on this node see them at once.
  *
  * A crash loses deferred renewals. So one is deferred only if losing it would make its session
- * expire at most 5 % of its idle time early (P4).
+ * expire at most 5 % of its idle time early.
  */
 import { type Hlc, hlcAfter, type Millis, type SessionId } from "../ids.js";
 import type { ShellFields } from "../messages.js";
@@ -17,7 +17,10 @@ const RENEWALS_MAX = 500;
 /** The share of its idle time by which a crash may shorten a session. */
 const EARLY_SHARE_MAX = 0.05;
 
-/** The longest time that a renewal is assumed to stay deferred. It counts against the 5 %. */
+/**
+ * The longest that a renewal is assumed to wait for its commit. It counts as time that a crash can
+ * lose (`EARLY_SHARE_MAX`).
+ */
 const DEFERRAL_MS_MAX: Millis = 2_000;
 
 /**
@@ -26,8 +29,9 @@ const DEFERRAL_MS_MAX: Millis = 2_000;
 const CLOCK_LAG_MS: Millis = 1_000;
 
 /**
- * The clock with which a renewal is written: slightly before its use, but after the expiry that it
- * extends. A peer's later change of the expiry then wins, even if that peer's clock lags (M10).
+ * The logical clock with which a renewal is written: slightly before the session's use, but after
+ * the write of the expiry that it extends. If a peer changes the expiry later, that change then
+ * wins, even if the peer's clock lags.
  */
 export function renewalClockOf(usedAtMs: Millis, { idleMs, endClock }: CommittedExpiry): Hlc {
   return hlcAfter(usedAtMs - Math.min(CLOCK_LAG_MS, idleMs * EARLY_SHARE_MAX), endClock);

@@ -48,7 +48,10 @@ interface DialTarget {
   isSilent: boolean;
   /** An operator said that no node will return there. It is still dialled, in case one does. */
   isGivenUp: boolean;
-  /** The process that used to have this unlisted address, set once a different one has answered. */
+  /**
+   * Set once a different process answers at an address that DNS no longer lists: the process that
+   * used to be there.
+   */
   displaced: WriterId | undefined;
   isDialing: boolean;
   /** The start times of the pending dials, oldest first. */
@@ -178,7 +181,7 @@ export class Dialer {
     if (attempt) attempt.isDialing = attempt.isSilent = false;
   }
 
-  /** A member answered at this address. */
+  /** Records that a member answered at this address, and resets the backoff. */
   answered(address: string, node: NodeId): void {
     const attempt = this.#targets.get(address);
     if (!attempt) return;
@@ -186,7 +189,7 @@ export class Dialer {
     attempt.delayMs = FIRST_DELAY_MS;
   }
 
-  /** The attempt failed, or its link was refused. */
+  /** Records a failed dial. `empty`: nothing listens there. `silent`: there was no answer. */
   failed(address: string, reason?: "empty" | "silent"): void {
     const attempt = this.#targets.get(address);
     if (!attempt) return;
@@ -213,7 +216,10 @@ export class Dialer {
     attempt.nextAtMs = this.#context.elapsedMs();
   }
 
-  /** Records that an unlisted address now belongs to a different process, which stops its dials. */
+  /**
+   * Records that a different process now has an address that DNS no longer lists. That stops the
+   * dials to it.
+   */
   answeredByOtherProcess(address: string, roster: Roster): void {
     const attempt = this.#targets.get(address);
     if (attempt) attempt.displaced = roster.processAt(address);

@@ -27,8 +27,7 @@ export class ClockReadings {
       this.#formerLeadMs = this.#leadMs;
     }
     this.#leadMs = wallMs - nowMs;
-    // A link delivers in order, so an earlier time than the last one means that the clock was set
-    // back.
+    // A link delivers in order, so if the reported time goes down, the peer's clock was set back.
     if (wallMs < this.#wallMs) this.#formerLeadMs = this.#leadMs;
     this.#wallMs = wallMs;
     return Math.max(this.#leadMs, this.#formerLeadMs);
@@ -36,7 +35,7 @@ export class ClockReadings {
 }
 
 /**
- * The cluster's time: the median of the clocks of this node and its trusted peers (P4).
+ * The cluster's time: the median of the clocks of this node and its linked, unsuspected peers.
  *
  * With an even number of clocks there are two middle ones. Their mean could be wrong for every
  * node: 10:00 and 12:00 would give 11:00. So one node breaks the tie, and the middle clock nearer

@@ -5,7 +5,7 @@
  */
 import type { MemberInfo } from "../messages.js";
 
-/** The most parts that a roster is divided into. Their number is always a power of two. */
+/** The most checksums that a member list is split into. Their number is always a power of two. */
 export const PARTS_MAX = 128;
 
 /**

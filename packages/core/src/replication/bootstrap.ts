@@ -18,7 +18,8 @@ export interface FillingStatus {
 }
 
 /**
- * The share of the reported progress for the first peer's round. Further peers make up the rest.
+ * The part of the reported progress that stands for syncing with the first peer. Further peers make
+ * up the rest.
  */
 const FIRST_ROUND_SHARE = 0.9;
 
@@ -39,7 +40,8 @@ export class Bootstrap {
   readonly #antiEntropy: AntiEntropy;
   readonly #pushReceiver: PushReceiver;
   /**
-   * When the bootstrap last made progress. In `awakeMs`, so a stall does not use up `joinGraceMs`.
+   * When the bootstrap last made progress, in uptime without pauses of the process (`awakeMs`). A
+   * pause therefore does not use up `joinGraceMs`.
    */
   #progressAtMs: Millis = 0;
   #bootstrappedAtMs: Millis | undefined;
@@ -80,7 +82,9 @@ export class Bootstrap {
     this.#antiEntropy.filled();
   }
 
-  /** Requests a round with each bootstrapped peer that needs one. Returns whether all are done. */
+  /**
+   * Requests anti-entropy with each bootstrapped peer, unless done. Returns whether all are done.
+   */
   #syncWithAllPeers(): boolean {
     if (this.#membership.view.mayLinkMore) return false;
     const isDone = this.#bootstrappedPeers().map((peer) =>

@@ -1,4 +1,4 @@
-/** Puts the parts of a large copy together again. */
+/** Reassembles a large session that a peer sent in several parts. */
 import type { StateItem } from "../messages.js";
 import { SessionDocument } from "../session/document/document.js";
 import { deletionsDiscardedUpTo } from "../session/life/deleted-names.js";

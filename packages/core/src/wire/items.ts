@@ -36,7 +36,8 @@ export const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
   tombstone: 0,
   state: 1,
   delta: 2,
-  // Codes 3 and 5 are taken by records on disk: the members, and a replaced copy.
+  // Codes 3 and 5 are taken by records that exist only on disk: the member list, and an expired
+  // copy that a new session replaced.
   unreadable: 4,
 };
 
@@ -138,7 +139,7 @@ export function readItem(value: unknown): Item | undefined {
   }
 }
 
-/** An item that another node could not read. This one may be able to. */
+/** Decodes an item that another node forwarded because it could not read it. This node may. */
 function readForwardedItem(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
   const packed = readBytes(inner).slice();
   const unreadable: UnreadableItem = {

@@ -7,7 +7,7 @@ const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
 /** msgpackr grows its buffer to four times the largest value, and would keep that size for ever. */
 export const KEPT_BUFFER_BYTES_MAX: Bytes = 1_024 * 1_024;
 
-/** The result shares a buffer with other results, so copy it to keep it for long. */
+/** Encodes a value as MessagePack. The result shares a buffer with others: copy it to keep it. */
 export function pack(value: unknown): Uint8Array {
   const bytes: Uint8Array = packr.pack(value);
   // Given an empty buffer, msgpackr allocates a small one of the kind that its platform needs.

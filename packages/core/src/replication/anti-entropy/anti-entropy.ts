@@ -3,7 +3,7 @@
  * reconnection, periodically, and when this node starts empty or with an old disk.
  *
  * A node runs one {@link Round} at a time, and answers the rounds of others at any time. During its
- * bootstrap (a *join*), it differs in two ways, so that it receives each session only once (P9):
+ * bootstrap (a *join*), it differs in two ways, so that it receives each session only once:
  *
  * - It runs rounds with several bootstrapped peers, its *donors*, at once. Each hash partition is
  *   fetched by the first round that has capacity. The other rounds compare again at the end.
@@ -38,7 +38,7 @@ export interface RoundResult {
 }
 
 export class AntiEntropy {
-  /** The node still reads its disk, so it has nothing to compare yet. */
+  /** True while the node is loading sessions from its disk. No anti-entropy round starts then. */
   isLoading = false;
   readonly syncProofs: SyncProofs;
   readonly #parts: RepairParts;
@@ -55,7 +55,8 @@ export class AntiEntropy {
   readonly #rounds = new Map<NodeId, Round>();
   #roundCount = 0;
   /**
-   * The bootstrap rounds that share out the hash partitions. True if one has left some to another.
+   * The running bootstrap rounds, which divide the hash partitions among themselves. The value is
+   * true if the round left some partitions to another, and so must compare again at the end.
    */
   readonly #donorRounds = new Map<Round, boolean>();
   /** Each peer's latest `audit` message, held back until this node has loaded and bootstrapped. */
@@ -130,7 +131,8 @@ export class AntiEntropy {
    */
   require(peer: NodeId, sinceMs: Millis, copies: SyncDirection): boolean {
     if (this.syncProofs.isCompleteSince(peer, sinceMs, copies)) return true;
-    // With another digest version, a round can only send. The peer's own round brings its sessions.
+    // A peer with another digest version cannot be compared with, so our round would only send. Its
+    // sessions arrive through the round that it starts itself.
     if (copies === "theirs" && !this.#membership.links.isComparable(peer)) return false;
     const running = this.#rounds.get(peer);
     const willProve = running?.isThorough === true && running.syncPointMs >= sinceMs;
@@ -213,7 +215,7 @@ export class AntiEntropy {
     this.#membership.links.send(peer, { type: "synced", request });
   }
 
-  /** A peer with another digest version has sent all of its sessions. */
+  /** Call when a peer whose digests cannot be compared with ours has sent all of its sessions. */
   onSentAll(peer: NodeId): void {
     this.syncProofs.recordCompleteRound(peer, ["theirs"]);
     this.#results.push({ peer, hasReceivedAll: true });
@@ -225,7 +227,7 @@ export class AntiEntropy {
     this.sent(peer);
   }
 
-  /** The outbox for a peer has made progress, so the peer's round may continue. */
+  /** Continues the round with `peer`. Call it when queued sessions were sent or confirmed. */
   sent(peer: NodeId): void {
     const round = this.#rounds.get(peer);
     if (round) this.#advance(round);
@@ -283,7 +285,7 @@ export class AntiEntropy {
 
   // Finishing a round
 
-  /** The oldest result that has not been acted on. */
+  /** Removes and returns the oldest result of a finished round. */
   takeResult(): RoundResult | undefined {
     return this.#results.shift();
   }
@@ -345,7 +347,8 @@ export class AntiEntropy {
     this.#bootstrapReport = undefined;
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.auditDeadlineMs;
     for (const [peer, { message, atMs }] of this.#deferred) {
-      // Answer recent messages. The peer has abandoned an older round, so queue a new one instead.
+      // Answer a held-back `audit` if it is recent. Otherwise the peer has abandoned that round, so
+      // queue a new one.
       if (atMs > sinceMs) this.onAudit(peer, message);
       else this.#due.set(peer, true);
     }

@@ -58,7 +58,7 @@ export function isInFlight(context: Context, { changedAtMs }: SyncEntry): boolea
   return context.elapsedMs() - changedAtMs < context.limits.auditGraceMs;
 }
 
-/** Tells the peer to leave a session out of this round. */
+/** A list entry with a zero digest, which tells the peer to skip the session in this round. */
 export function skipEntry(session: SessionId): DigestEntry {
   return { session, a: 0, b: 0 };
 }

@@ -20,7 +20,8 @@ export function sliceSizeOf({ limits }: Context): number {
 }
 
 /**
- * A comparison in steps: yields batches of sessions to send, and returns the reply to send last.
+ * A comparison with a peer's session list, run in steps. It yields batches of sessions to send, and
+ * returns the reply that follows them.
  */
 export type Search = Iterator<readonly SessionId[], Message, undefined>;
 

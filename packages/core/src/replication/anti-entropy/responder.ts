@@ -72,7 +72,7 @@ export class Responder {
 
   /**
    * Compares a peer's list with the local sessions, and yields those to send. The `listed` reply
-   * follows them, so the peer has them all when its round ends (P9).
+   * follows them, so the peer has them all when its round ends.
    */
   *#search(peer: NodeId, list: ListMessage, listedAt: Moment): Search {
     const { table, unreadable } = this.#sessions;

@@ -16,7 +16,7 @@ import type { ExpiryQueue } from "../../session/table/expiry-queue.js";
 import { Sweeper } from "../../session/table/sweeper.js";
 import type { SessionSummary } from "../../session/table/table.js";
 
-/** How many of the `#expiryConfirmations` one sweep checks, to remove those of dropped sessions. */
+/** How many entries of `#expiryConfirmations` one sweep checks, to remove dropped sessions. */
 const CLEANUP_CHECKS_MAX = 10_000;
 
 export interface Moment {
@@ -32,9 +32,9 @@ export interface Moment {
 const NEVER: Moment = { earliestMs: 0, elapsedMs: Number.NEGATIVE_INFINITY };
 
 /**
- * Decides when an idle-expired session may be dropped (P4). Another member may have renewed it
- * without this node knowing. So it stays until anti-entropy has shown, after the expiry, that every
- * member has the same copy or none.
+ * Decides when an idle-expired session may be dropped. Another member may have renewed it without
+ * this node knowing. So it stays until anti-entropy has shown, after the expiry, that every member
+ * has the same copy or none.
  */
 export class Retention {
   readonly #context: Context;
@@ -42,7 +42,8 @@ export class Retention {
   readonly #sessions: ReplicatedSessions;
   readonly #sweeper: Sweeper;
   /**
-   * The last comparison with each member, and when the partitions that differed were last equal.
+   * When this node last compared its sessions with each member. For the hash partitions that
+   * differed then, `earlier` has the last time at which they were equal.
    */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last IBLT comparison with each member, and the sessions that differed in it. */
@@ -74,15 +75,16 @@ export class Retention {
   }
 
   /**
-   * All sessions except `differing` are equal on `peer` now. Without this, two expired sessions in
-   * one partition could keep each other from being dropped.
+   * Records that all sessions except `differing` are equal on `peer` now. With only the results per
+   * partition, two expired sessions in one partition could keep each other from being dropped.
    */
   recordSessionComparison(peer: NodeId, differing: readonly SessionId[]): void {
     this.#sessionComparisons.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
   }
 
   /**
-   * The latest time at which the current frame was sent. It may have waited during a stall here.
+   * When the frame being handled was sent: now, minus any time it waited while this process
+   * stalled.
    */
   #whenSent(): Moment {
     const { earliestMs, elapsedMs } = this.now();
@@ -96,7 +98,8 @@ export class Retention {
   }
 
   /**
-   * At `moment`, `peer` had no live copy of any session of these partitions that had expired here.
+   * Records that at `moment`, `peer` had no live copy of any session in these hash partitions that
+   * had expired here.
    */
   cleared(peer: NodeId, partitions: readonly number[], moment: Moment): void {
     const moments =
@@ -161,7 +164,8 @@ export class Retention {
     const isSettled = (summary: SessionSummary): boolean =>
       members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
     const { keptBeforeMs } = this.#membership.wallClock;
-    // A peer that distrusts its clock keeps its tombstones, so anti-entropy would bring ours back.
+    // Keep expired tombstones while a peer distrusts its clock. That peer keeps its own, so
+    // anti-entropy would only bring them back.
     const peers = this.#membership.roster.trusted();
     const keepsTombstones = peers.some(
       ({ warningFlags }) => (warningFlags & WARNING_FLAGS.clock) !== 0,
@@ -180,8 +184,9 @@ export class Retention {
   }
 
   /**
-   * Whether a member that left with a disk may have restarted behind a network partition. Expiries
-   * are not reported meanwhile: it may be renewing the session, and a report cannot be taken back.
+   * Whether a member that shut down with a disk may have restarted behind a network partition.
+   * Expiries are not reported to the app meanwhile: that member may be renewing the sessions, and a
+   * report cannot be taken back.
    */
   get #mayLeftMemberServe(): boolean {
     const ageMs = this.#membership.view.silentLeftMemberAgeMs ?? Infinity;

@@ -1,6 +1,6 @@
 /**
  * One anti-entropy round that this node has started. It finds and repairs every difference with one
- * peer (P8). The *root* is a checksum of all sessions, and *cells* are those of an invertible Bloom
+ * peer. The *root* is a checksum of all sessions, and *cells* are those of an invertible Bloom
  * lookup table (IBLT).
  *
  *   A ──audit(root)──────────▶ B
@@ -109,11 +109,13 @@ export class Round {
   #sums: { differing: readonly number[]; sizes: readonly number[] | undefined } | undefined;
   /** When the unanswered `audit` message was sent. */
   #askedAtMs: Millis | undefined;
-  /** The slices that await a `compared` reply, keyed by their first partition. */
+  /** The batches of partitions that await a `compared` reply, keyed by their first partition. */
   readonly #awaitingCompared = new Map<number, Slice>();
-  /** The slices that await a `listed` reply. Those replies arrive in order. */
+  /** The batches of partitions that await a `listed` reply. Those replies arrive in order. */
   readonly #awaitingListed: Slice[] = [];
-  /** How many IBLT cells the next slice requests. It adapts to the differences in the last one. */
+  /**
+   * How many IBLT cells to request for the next batch, based on the differences in the last one.
+   */
   #sliceCells = INITIAL_CELL_COUNT;
   /** How the differences were found. Events report it in the field `rung`. */
   #method: AuditEvent["rung"] = "none";
@@ -150,7 +152,7 @@ export class Round {
   }
 
   /**
-   * The hash partitions under repair, counting only slices that were opened at `sinceMs` or later.
+   * The hash partitions under repair, counting only those whose repair began at or after `sinceMs`.
    */
   openPartitions(sinceMs: Millis = Number.NEGATIVE_INFINITY): number[] {
     const slices = this.#slices.filter(({ openedAt }) => openedAt.elapsedMs >= sinceMs);
@@ -171,7 +173,7 @@ export class Round {
 
   // Which partitions differ
 
-  /** Compares everything, for the first time or again. */
+  /** Starts or restarts the round by sending the peer a checksum of all sessions. */
   begin(number: number): void {
     this.#number = number;
     this.#sums = undefined;
@@ -303,11 +305,11 @@ export class Round {
   #sliceOf(partitions: readonly number[]): Slice {
     const { membership, retention, sessions } = this.#parts;
     const openedAt = retention.now();
-    // A draining node may hold the only copy of an expired session that a missing member has used
-    // since, so it hands expired copies over too (P7).
+    // A node that is shutting down sends its expired sessions too. An unreachable member may have
+    // renewed one, and this node may hold the only copy of some of its writes.
     const mayHoldLastCopy = membership.roster.self.draining && retention.mayBeRenewedElsewhere;
-    // Also replicate expired copies that are kept for a former member, so they survive deploys
-    // (P1).
+    // Also send expired sessions while they are kept for a former member that may return, so that
+    // their writes survive a rolling restart.
     const isHandedOver =
       mayHoldLastCopy || (this.isThorough && sessions.history.vanished.count > 0);
     if (!isHandedOver) this.hasSkippedExpired = true;
@@ -439,8 +441,8 @@ export class Round {
     if (!this.knowsDifferences) return;
     this.#received += items.length;
     this.progressAtMs = this.#parts.context.elapsedMs();
-    // The peer sent a session that had expired here. Send ours back: it may have writes the peer
-    // lacks.
+    // If the peer sent a session that we did not list because it had expired here, send our copy
+    // back. It may have writes that the peer lacks.
     for (const { unlisted } of this.#awaitingListed) {
       if (unlisted.size > 0)
         this.#sendSessions(items.map(idOf).filter((id) => unlisted.delete(id)));

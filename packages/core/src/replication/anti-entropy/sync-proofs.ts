@@ -15,7 +15,7 @@ import type { Membership } from "../../members/membership.js";
  */
 export type SyncDirection = "theirs" | "ours" | "ours-with-expired";
 
-/** Added by each `mark`, so that its time is later than earlier events in the same millisecond. */
+/** `mark` adds this to the time, so that it sorts after earlier events in the same millisecond. */
 const SYNC_POINT_STEP_MS: Millis = 0.001;
 
 export class SyncProofs {
@@ -31,7 +31,9 @@ export class SyncProofs {
     this.#membership = membership;
   }
 
-  /** The start time to record for a new round. It is never before the latest `mark`. */
+  /**
+   * The start time to record for a new anti-entropy round. It is never before a result of `mark`.
+   */
   get nowMs(): Millis {
     return Math.max(this.#context.elapsedMs(), this.#lastSyncPointMs);
   }

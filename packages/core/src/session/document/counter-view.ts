@@ -1,5 +1,5 @@
 /**
- * Computes the value of a PN-counter (M8).
+ * Computes the value of a PN-counter, in which concurrent increments add up.
  *
  * Each writer has a *cell* with the totals that it has added and subtracted. A reset records the
  * totals that it has read as that cell's *floor*. The value is the start value plus whatever the

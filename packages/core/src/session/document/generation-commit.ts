@@ -18,12 +18,15 @@ import {
 } from "../life/generations.js";
 
 /**
- * The maximum number of generations of a key; beyond it, the oldest are ended. They accumulate
- * while a member is unreachable, because it may have renewed one that has expired here.
+ * The most creations (generations) of one key that are kept; beyond it, the oldest are ended. They
+ * accumulate while a member is unreachable, because it may have renewed one that has expired here.
  */
 const GENERATIONS_MAX = 16;
 
-/** What a commit does to a key's generations. By default, it writes to the newest generation. */
+/**
+ * Whether a commit creates or deletes a reusable key. Without this, it writes to the newest
+ * creation (generation) of the key.
+ */
 export type GenerationChange =
   /**
    * Creates the key. `endsEarlier` also ends the earlier generations: set it only if no member can
@@ -50,10 +53,10 @@ interface CommitMoment {
 }
 
 /**
- * Directs a commit at the key's newest generation: prefixes the keys of its operations, and moves
- * its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The result's
- * `createdHlc` is the generation's clock, and is absent for the plain generation, which has no
- * prefix.
+ * Directs a commit at the key's newest creation (generation): prefixes the keys of its operations,
+ * and moves its expiry (`idleMs` and `EXACT_END`) into that generation's metadata field. The
+ * result's `createdHlc` is the generation's clock, and is absent for the plain generation, which
+ * has no prefix.
  */
 export function rewriteForGeneration(
   writes: Writes,
@@ -83,8 +86,8 @@ export function rewriteForGeneration(
     const key = operation.key.slice(generationPrefixIn(operation.key).length);
     for (const { prefix } of shown) {
       operations.push({ ...operation, key: prefix + key });
-      // Writes go to the newest generation only. Deletions go to every visible one, because each
-      // discards its old deletions independently.
+      // Writes go only to the key's newest creation. Deletions go to every visible one, because
+      // each discards its old deletions independently.
       if (operation.kind !== "clear") break;
     }
   }
@@ -102,7 +105,7 @@ export function rewriteForGeneration(
   };
 }
 
-/** Returns a new generation. Adds to `written` the metadata fields that end earlier ones. */
+/** Starts a new creation of a key. Adds to `written` the metadata that ends earlier creations. */
 function begin(
   endsEarlier: boolean,
   known: Generations | undefined,
@@ -112,8 +115,8 @@ function begin(
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.createdHlc;
   if (ended !== undefined) written.set(ENDED_UP_TO_FIELD, { join: "max", value: ended });
-  // Here `KEPT_UNTIL_FIELD` only marks the session as having generations. A deletion writes its
-  // real value with the merge rule `last`, which wins over `max`.
+  // Here `KEPT_UNTIL_FIELD` only marks the session as a reusable key. A deletion writes its real
+  // value with the merge rule `last`, which wins over `max`.
   if (!known) written.set(KEPT_UNTIL_FIELD, { join: "max", value: 0 });
   return { createdHlc: hlc, prefix: prefixOf(hlc), startMs: Math.floor(nowMs) };
 }

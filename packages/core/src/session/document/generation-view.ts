@@ -6,8 +6,8 @@ import { type Generation, generationPrefixIn } from "../life/generations.js";
 import type { View } from "./view.js";
 
 /**
- * If exactly one visible generation of a key has content, returns its view. Returns undefined if
- * none has, and "several" if the content must go through `MergedGenerations`.
+ * If exactly one visible creation (generation) of a key has content, returns its view. Returns
+ * undefined if none has, and "several" if the content must go through `MergedGenerations`.
  */
 export function singleGenerationView(
   root: View | undefined,
@@ -23,10 +23,12 @@ export function singleGenerationView(
   return only && root.fields.get(only.prefix.slice(1));
 }
 
-/** The entries of several generations as one document. Later writes are added one by one. */
+/** The entries of several creations of one key, merged into one document without their prefixes. */
 export class MergedGenerations {
   readonly entries: Entries = new Entries();
-  /** For each generation's key prefix, the clock before which its entries are ignored. */
+  /**
+   * For the entry prefix of each creation of the key, the clock before which entries are ignored.
+   */
   readonly #since: ReadonlyMap<string, Hlc>;
 
   constructor(since: ReadonlyMap<string, Hlc>, entries: readonly StoredEntry[]) {

@@ -1,5 +1,5 @@
 /**
- * Keeps a removed list element from reappearing after the entry of its removal was discarded (M6).
+ * Keeps a removed list element from reappearing after the entry of its removal was discarded.
  *
  * A move rewrites the element's own entry, but not its fields. For example, A removes the element
  * `{ id: 7 }` while the unreachable B moves it. If B's move arrives after A has discarded the
@@ -29,8 +29,8 @@ interface MergeSide {
 }
 
 /**
- * Converts a peer's copy to a `MergeSide`. A writer counts as seen only if its span starts at index
- * 0.
+ * Converts a peer's copy to a `MergeSide`. Its vector lists a writer only if the copy covers that
+ * writer's entries from index 0.
  */
 export function toMergeSide(copy: readonly WriterSpan[]): MergeSide {
   let vector = EMPTY_VECTOR;
@@ -40,7 +40,7 @@ export function toMergeSide(copy: readonly WriterSpan[]): MergeSide {
   return { entries: copy.flatMap(({ entries }) => entries), vector };
 }
 
-/** Rule 1: the moves of `mover` whose elements `other` has removed. */
+/** The moves in `mover` of list elements that `other` has removed. They must be dropped. */
 export function lateMoves(mover: MergeSide, other: MergeSide): StoredEntry[] {
   const unseen = mover.entries.filter((entry) => !hasSeen(other, entry) && isMove(entry));
   if (unseen.length === 0) return unseen;
@@ -54,7 +54,10 @@ export function lateMoves(mover: MergeSide, other: MergeSide): StoredEntry[] {
   );
 }
 
-/** Rule 2: whether a delta moves an element of which `own` has neither an entry nor the removal. */
+/**
+ * Whether a delta moves a list element of which `own` has neither an entry nor the removal. The
+ * node must then fetch a whole copy.
+ */
 export function movesMissingElement(delta: readonly WriterSpan[], own: Entries): boolean {
   const isMissing = (key: string): boolean => !own.hasElement(key) && !own.isRemoved(key);
   return delta.some(({ entries }) => entries.some((it) => isMove(it) && isMissing(keyOf(it))));
@@ -80,7 +83,7 @@ function emptiedElements(mover: MergeSide, other: MergeSide): Set<string> {
   return new Set(dropped.flatMap((it) => enclosingElements(it).filter((at) => isOldest(it, at))));
 }
 
-/** Returns a test for whether `entries` remove a list element, in any generation. */
+/** Returns a test for whether `entries` remove a list element, given its unprefixed key. */
 function createRemovalTest(entries: readonly StoredEntry[]): (place: string) => boolean {
   const singles = new Set(entries.filter((entry) => !hasPayload(entry)).map(unprefixedKeyOf));
   const ranges = entries.filter(hasPayload).flatMap((entry) => {
@@ -108,7 +111,7 @@ function hasSeen({ vector }: MergeSide, { writer, index }: StoredEntry): boolean
   return index < versionOf(vector, writer);
 }
 
-/** The places of the list elements that contain an entry. */
+/** The keys of the list elements that contain an entry, without a generation prefix (`/@…`). */
 function enclosingElements(entry: StoredEntry): string[] {
   const { steps = [], keys = [] } = pathOf(entry) ?? {};
   return keys
@@ -121,8 +124,8 @@ function keyOf({ raw }: StoredEntry): string {
 }
 
 /**
- * A *place* is a key without its generation prefix. Several generations can be visible as one
- * value.
+ * Strips the prefix that ties a key to one creation (generation) of a sidecar's key. Several
+ * creations can be visible as one value, and are then compared without it.
  */
 const withoutGeneration = (key: string): string => key.slice(generationPrefixIn(key).length);
 const unprefixedKeyOf = (entry: StoredEntry): string => withoutGeneration(keyOf(entry));

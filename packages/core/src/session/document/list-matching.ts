@@ -4,7 +4,7 @@
  *
  * 1. Objects are matched by identity, wherever they are now.
  * 2. Between those that kept their order, equal values are matched by longest common subsequence.
- * 3. Remaining objects between the same neighbours are paired, and count as assigned (M14).
+ * 3. Remaining objects between the same neighbours are paired, and count as assigned.
  *
  * Everything else is inserted or removed. For example, `["a", "b", "c"]` saved as `["a", "c", "d"]`
  * removes "b" and inserts "d", so it does not undo a concurrent removal of "c".

@@ -110,8 +110,8 @@ class LazyBase implements Base {
 
   constructor(before: Base, difference: Difference, now: View | undefined) {
     this.handedOut = before.handedOut;
-    // V8 would allocate `this.#state = () => …` in its old generation, where it keeps the request
-    // alive until the next full collection (bench: young).
+    // Assign through a local variable. V8 would allocate `this.#state = () => …` in its old
+    // generation, where it keeps the request alive until the next full collection (bench: young).
     const compute = (): Pick<Base, "root" | "identities"> => {
       const builder = new NextBaseBuilder(before.identities);
       return {

@@ -1,5 +1,5 @@
 /**
- * Discards the deletion entries of attributes that were deleted long ago (M3).
+ * Discards the deletion entries of attributes that were deleted long ago.
  *
  * A deletion is stored so that it wins over an earlier write that arrives late. When there are too
  * many, a commit raises the metadata field `forgot`, and every node drops the deletions up to that

@@ -15,12 +15,12 @@ export const EXACT_END = "x";
 
 /**
  * The field with the idle time from which `EXACT_END` was computed. If a concurrent request changes
- * the idle time, the expiry moves by the difference (M10). The field counts only if the same commit
- * wrote `EXACT_END`.
+ * the idle time, the expiry moves by the difference. The field counts only if the same commit wrote
+ * `EXACT_END`.
  */
 export const END_IDLE = "xi";
 
-/** The time of a "log out everywhere" (P13). A session with this field holds nothing else. */
+/** The field with the time of a "log out everywhere". A session that has it holds no app data. */
 export const CUTOFF = "cutoff";
 
 /** The field with the encrypted name of a sidecar's key. Every session that holds a key has it. */

@@ -3,7 +3,7 @@
  *
  * Each creation begins a generation, named by its clock. A deletion ends every generation that
  * began before it, on any node. So a later creation survives it, and a later write to an ended
- * generation does not (M9).
+ * generation does not.
  *
  *   node A   ├─ generation 10 ── DEL 30          ├─ generation 50 ────
  *   node B   ├─ generation 10 ───────── write 40 (dropped)
@@ -22,11 +22,11 @@ import { EXACT_END, LIFE_START } from "./field-names.js";
 type NamedFields = Envelope["named"];
 
 /**
- * The prefix of each generation's metadata field, whose value is `[start, end, time to live]`. An
- * end of 0 means never, and a time to live of 0 means that none was set.
+ * The prefix of the metadata field for each creation (generation) of a key. Its value is `[start,
+ * end, time to live]`. An end of 0 means never, and a time to live of 0 means that none was set.
  */
 export const GENERATION_FIELD_PREFIX = "g.";
-/** The field with a clock: all generations that began at or before it have ended. */
+/** The field with the clock up to which a key's creations have ended, as by a deletion. */
 export const ENDED_UP_TO_FIELD = "ended";
 /**
  * The field with the time until which a deletion is remembered. By then, older copies have expired.
@@ -37,7 +37,7 @@ const KEY_PREFIX = "/@";
 
 export interface Generation {
   readonly createdHlc: Hlc;
-  /** The key prefix of this generation's entries. Empty for the plain generation. */
+  /** The prefix of this generation's entries, such as `/@1a2b`. Empty for version 0.5's format. */
   readonly prefix: string;
   readonly startMs: Millis;
   /** When the generation expires. Infinite for never. */
@@ -50,11 +50,13 @@ export interface Generation {
 /** A key's generations (one for each time it was created), parsed from its metadata. */
 export interface Generations {
   readonly ended: Hlc | undefined;
-  /** The generations that have not ended, newest first. A deleted session has none. */
+  /** The creations of the key that have not ended, newest first. A deleted key has none. */
   readonly all: readonly Generation[];
-  /** The visible generations: the newest, and earlier ones that were live when the next began. */
+  /**
+   * The creations whose content is visible: the newest, and those still live when the next began.
+   */
   readonly shown: readonly Generation[];
-  /** The expiry that was set last (M10). Infinite for never, and 0 for a deleted session. */
+  /** The key's expiry, as it was last set. Infinite for never, and 0 for a deleted key. */
   readonly endMs: Millis;
   readonly ttlMs: Millis | undefined;
   readonly keptUntilMs: Millis;
@@ -67,7 +69,7 @@ export function hasGenerations(fields: NamedFields): boolean {
   return fields.size > 0 && fields.has(KEPT_UNTIL_FIELD);
 }
 
-/** Parses the generations from a session's metadata. Undefined if it does not use generations. */
+/** Parses a key's creations (generations) from its metadata. Undefined for an ordinary session. */
 export function generationsIn(fields: NamedFields): Generations | undefined {
   if (!hasGenerations(fields)) return undefined;
   let generations = parsed.get(fields);
@@ -79,7 +81,7 @@ export function isDeleted(fields: NamedFields): boolean {
   return generationsIn(fields)?.all.length === 0;
 }
 
-/** Whether a generation began or ended after this clock. */
+/** Whether the key was created or deleted after this clock. */
 export function hasGenerationAfter(fields: NamedFields, hlc: Hlc): boolean {
   const generations = generationsIn(fields);
   return Math.max(generations?.ended ?? 0, generations?.all[0]?.createdHlc ?? 0) > hlc;
@@ -128,7 +130,8 @@ function plainGenerationIn(fields: NamedFields, ended: Hlc | undefined): Generat
   let createdHlc = ended === undefined ? HLC_ZERO : undefined;
   for (const name of ended === undefined ? [] : fields.keys()) {
     const since = parseClockSuffix(LIFE_START, name);
-    // Ignore lives with a start time of 0: they only change the writer id, and create nothing.
+    // Ignore a reuse of the id with a start time of 0: it only changed a writer id, and did not
+    // create the key.
     const isLater = since !== undefined && since > (ended as Hlc) && numberIn(fields, name) > 0;
     if (isLater && since < (createdHlc ?? Number.POSITIVE_INFINITY)) createdHlc = since;
   }
@@ -140,7 +143,7 @@ function plainGenerationIn(fields: NamedFields, ended: Hlc | undefined): Generat
   return { createdHlc, prefix: "", startMs, endMs, ttlMs: undefined, stamp };
 }
 
-/** Whether the field `name` describes a generation that has ended according to `a` or `b`. */
+/** Whether the field `name` belongs to a creation of the key that has ended in `a` or `b`. */
 export function isEndedField(name: string, a: NamedFields, b: NamedFields): boolean {
   const createdHlc = parseClockSuffix(GENERATION_FIELD_PREFIX, name);
   return (
@@ -148,13 +151,13 @@ export function isEndedField(name: string, a: NamedFields, b: NamedFields): bool
   );
 }
 
-/** The clock at or before which all generations have ended. Undefined if none has. */
+/** The clock up to which all creations of a key have ended, as by a deletion. Undefined if none. */
 export function endedUpToIn(fields: NamedFields): Hlc | undefined {
   const value = fields.size > 0 ? fields.get(ENDED_UP_TO_FIELD)?.value : undefined;
   return isHlc(value) ? value : undefined;
 }
 
-/** Whether an entry belongs to a generation that has ended, so that it can be dropped. */
+/** Whether an entry belongs to a creation of the key at or before `ended`, and can be dropped. */
 export function isEndedEntry(raw: unknown, ended: Hlc): boolean {
   if (!Array.isArray(raw) || typeof raw[0] !== "string") return false;
   const prefix = generationPrefixIn(raw[0]);
@@ -163,7 +166,10 @@ export function isEndedEntry(raw: unknown, ended: Hlc): boolean {
   );
 }
 
-/** The generation prefix of a key, such as `/@1a2b`. Empty if the key has none. */
+/**
+ * The prefix that ties an entry's key to one creation of a sidecar's key, such as `/@1a2b`. Empty
+ * if there is none.
+ */
 export function generationPrefixIn(key: string): string {
   if (!key.startsWith(KEY_PREFIX)) return "";
   const end = key.indexOf("/", 1);

@@ -60,7 +60,7 @@ export function supersededCopy(
   return expiredBefore(other, own) ? "other" : undefined;
 }
 
-// Provisional sessions (P9)
+// Provisional sessions
 //
 // A user whose session may still be live on an unreachable node gets an empty, provisional session
 // with the same id. The API calls it a stand-in.
@@ -80,20 +80,20 @@ const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
 /**
- * The prefix of the fields that record who began a life: `life-by.<clock>.<writer>`. `<writer>` is
- * the process's new writer id, or 0 if it kept its usual one. Several nodes can begin a life at the
- * same clock.
+ * The prefix of the fields that record who began a life (a new use of the id):
+ * `life-by.<clock>.<writer>`. `<writer>` is the process's new writer id, or 0 if it kept its usual
+ * one. Several nodes can begin a life at the same clock.
  */
 const LIFE_AUTHOR = "life-by.";
 
 /** The start of a new life of a session id, such as a provisional session. */
 export interface LifeStart {
-  /** The clock of the life's first commit. */
+  /** The clock of the first commit under the reused id. */
   readonly since: Hlc;
   /** The cluster's time. The clock of a commit can be far ahead of it. */
   readonly nowMs: Millis;
   readonly idleMs: Millis;
-  /** The new writer id that the process uses from this life on, if it needs one. */
+  /** The writer id that the process uses in this session from now on, if it needs a new one. */
   readonly newAuthor?: WriterId | undefined;
 }
 
@@ -133,7 +133,7 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
   if (!hasReusedId(named)) return undefined;
   const [latest, ...earlier] = livesIn(named);
   let since = latest?.since ?? HLC_ZERO;
-  // Check all earlier lives: even if one expired too early, an older one may still overlap.
+  // Check all earlier uses of the id: even if one expired too early, an older one may overlap.
   for (const life of earlier) {
     const start = named.get(LIFE_START + since)?.value;
     const startMs = typeof start === "number" ? start : hlcToMillis(since);
@@ -142,7 +142,10 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
   return since === HLC_ZERO ? undefined : since;
 }
 
-/** Derives a writer id for one life of a session: `own` plus the life's clock, wrapping around. */
+/**
+ * Derives a new writer id for a reused session id: `own` plus `life`, the clock at which the reuse
+ * began, wrapping around.
+ */
 export function deriveWriterId(life: Hlc, own: WriterId): WriterId {
   const headroom = Number.MAX_SAFE_INTEGER - own;
   return (life <= headroom ? own + life : life - headroom) as WriterId;
@@ -189,22 +192,24 @@ export function counterWriterIn(
 }
 
 /**
- * Whether an entry with this stamp may update the counter totals of the id `counter`. That must be
- * the writer's own id, or one derived from it for a life that had begun by the stamp's clock.
+ * Whether an entry with this stamp may update the counter totals that are kept under the writer id
+ * `counter`. That must be the writer's own id, or one that `deriveWriterId` made from it with a
+ * clock no later than the stamp's.
  */
 export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): boolean {
   return counter === writer || lifeOf(counter, writer) <= hlc;
 }
 
-/** The inverse of `deriveWriterId`. */
+/** The inverse of `deriveWriterId`: the clock with which `counter` was derived from `writer`. */
 function lifeOf(counter: WriterId, writer: WriterId): number {
   return counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
 }
 
 /**
- * Whether the counter totals that `writer` keeps under the id `counter` belong to a life that began
- * at or after `since`. The entry's clock cannot tell: a node with a slow clock can still add to the
- * expired session's totals, which include increments that must stay hidden.
+ * Whether the counter totals that `writer` keeps under the id `counter` belong to a use of the
+ * session id that began at or after `since`. The entry's clock cannot tell: a node with a slow
+ * clock can still add to the expired session's totals, which include increments that must stay
+ * hidden.
  */
 export function isCountedSince(
   since: Hlc,
@@ -222,11 +227,11 @@ export function isCountedSince(
 function mayHaveBegun(fields: NamedFields, life: Hlc, writer: WriterId): boolean {
   const prefix = `${LIFE_AUTHOR}${life}.`;
   if (fields.has(prefix + writer)) return true;
-  // Version 0.5 did not record who began a life, so without such a field any writer may have.
+  // Version 0.5 did not record which writer reused the id, so without such a field any may have.
   return ![...fields.keys()].some((name) => name.startsWith(prefix));
 }
 
-/** Whether a new life of this session id, such as a provisional session, began after this clock. */
+/** Whether the session's id was reused after this clock, as for a provisional session. */
 export function hasLifeAfter({ named }: Pick<Envelope, "named">, hlc: Hlc): boolean {
   return hasReusedId(named) && livesIn(named).some(({ since }) => since > hlc);
 }
@@ -252,14 +257,14 @@ function nameOfLatestLife(fields: NamedFields): string {
 }
 
 /**
- * The names of the metadata fields that tell a peer which life of a reused id a change belongs to.
+ * The names of the metadata fields that tell a peer which use of a reused id a change belongs to.
  */
 export function lifeFieldNames(fields: NamedFields): string[] {
   return hasReusedId(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
 }
 
 /**
- * For a reused id, raises the recorded expiry of its latest life to the session's current expiry.
+ * For a reused id, raises the recorded expiry of its latest use to the session's current expiry.
  */
 export function withLatestLife(envelope: Envelope): Envelope {
   if (!hasReusedId(envelope.named)) return envelope;
@@ -269,7 +274,8 @@ export function withLatestLife(envelope: Envelope): Envelope {
 
 /**
  * Completes the merge of two copies of which only one knows that the id was reused. The other is a
- * copy of the original session, so its expiry extends the first life.
+ * copy of the original session, so its expiry extends the one that is recorded for the id's first
+ * use.
  */
 export function joinLives(a: Envelope, b: Envelope, joined: NamedFields): NamedFields {
   if (hasReusedId(a.named) === hasReusedId(b.named)) return joined;

@@ -78,7 +78,8 @@ export function withExtensionFields(envelope: Envelope, fields: NamedFields): En
 }
 
 /**
- * Merges two sets of fields, dropping those of ended generations. Returns `a` if `b` adds nothing.
+ * Merges two sets of extension fields, and drops those that describe a creation of a key which has
+ * ended, as by a deletion. Returns `a` if `b` adds nothing.
  */
 export function joinFields(a: NamedFields, b: NamedFields): NamedFields {
   if (a === b) return a;

@@ -11,7 +11,9 @@ export interface InspectedCopy {
   readonly digest: string;
   /** The size of its document on the wire, or 0 for a tombstone. */
   readonly bytes: Bytes;
-  /** The committed expiry time. Like the digest, it ignores a deferred renewal. */
+  /**
+   * When the session expires. Like the digest, this ignores a renewal that is not committed yet.
+   */
   readonly expiresAtMs: Millis | undefined;
 }
 

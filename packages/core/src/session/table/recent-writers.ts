@@ -1,5 +1,5 @@
 /**
- * Tracks which writers have recent revisions that may not have reached every node (P5). A session's
+ * Tracks which writers have recent revisions that may not have reached every node. A session's
  * version vector lists every process that ever wrote to it. Version cookies need only these
  * writers.
  */
@@ -86,7 +86,7 @@ export class RecentWriters {
     return { kind, session, envelope, hlcMax, update, unsharedWriters };
   }
 
-  /** Drops what arrived before this time, which all members have. New members get it from them. */
+  /** Forgets the writes that arrived before `beforeMs`. Call it once all members have them. */
   settle(beforeMs: Millis): void {
     for (const [author, atMs] of this.#atMs) if (atMs < beforeMs) this.#atMs.delete(author);
     if ((this.#overflowedAtMs ?? Infinity) < beforeMs) this.#overflowedAtMs = undefined;

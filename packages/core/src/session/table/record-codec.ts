@@ -122,7 +122,10 @@ export function unpackSession(record: RecordView): PublicContent & PrivateConten
   };
 }
 
-/** Fixed field offsets, so that anti-entropy and the expiry sweep need not decode whole records. */
+/**
+ * Byte offsets in a packed session's record, so that anti-entropy and the expiry sweep need not
+ * decode whole records.
+ */
 const FIELD_OFFSETS = {
   a: 0,
   b: 4,
@@ -170,7 +173,9 @@ function appended(vector: VersionVector, writer: WriterId, count: number): Versi
 
 const JOINS: readonly Join[] = ["max", "min", "or", "last"];
 
-/** Named fields as one flat array in Yjs' encoding, or undefined if that would alter a value. */
+/**
+ * Encodes extension fields as one flat array in Yjs' encoding. Undefined if that alters a value.
+ */
 function encodeFields(fields: Envelope["named"]): Uint8Array | undefined {
   if (fields.size === 0) return NO_BYTES;
   const flat: unknown[] = [];

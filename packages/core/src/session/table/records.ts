@@ -19,7 +19,7 @@ import type { RecordView } from "../document/bytes.js";
 // without walking the others. An entry costs its id and about 23 bytes, where a Map of objects
 // costs 200.
 
-/** A slot contains an address plus one, or 0 if it is empty. */
+/** The hash table of one partition. Each slot holds a record's address plus one, or 0 if empty. */
 interface RecordPartition {
   slots: Uint32Array;
   /**
@@ -374,7 +374,10 @@ const SHARED_BYTES_MAX = SEGMENT_BYTES / 8;
 const SPARE_MAX = 4;
 const SIZE_BYTES = 4;
 const DEAD = 1;
-/** Compaction starts at this share of dead bytes, so it moves five live bytes per dead one. */
+/**
+ * Compaction starts when this share of the memory is freed records. It then moves about five live
+ * bytes for each byte that it reclaims.
+ */
 const DEAD_SHARE_MAX = 1 / 6;
 
 class Slab {

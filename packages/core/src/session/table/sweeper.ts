@@ -37,7 +37,7 @@ export class Sweeper {
 
   /**
    * Runs one step of the sweep, and returns whether more remain. An idle-expired session is dropped
-   * only if `isSettled` says that no member can have renewed it (P4).
+   * only if `isSettled` says that no member can have renewed it.
    */
   collect(
     nowMs: Millis,

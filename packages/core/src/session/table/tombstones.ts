@@ -1,6 +1,6 @@
 /**
- * The destroyed sessions, which make a logout final (P3, M9). There can be millions, so each is
- * seven words in the hash table of its partition, with linear probing.
+ * The tombstones: records of destroyed sessions, which keep them from coming back. There can be
+ * millions, so each is seven words in the hash table of its partition, with linear probing.
  *
  *   words 0 to 3   30 bits of the id each, and 2 bits of its last two characters
  *   words 4 and 5  the low 32 bits of the session's end, and of the time of its destruction

@@ -11,11 +11,13 @@ import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../
 import { type Category, markerKindOf, type Session, type Writable } from "./session.js";
 
 /**
- * From this share of `sessionsBytesMax` on, sizes must be nearly exact: a sidecar starts evicting.
+ * Above this share of `sessionsBytesMax`, session sizes must be nearly exact, because a sidecar
+ * starts evicting there.
  */
 const EXACT_SHARE = 3 / 4;
 /**
- * The estimated bytes allowed per free byte below `EXACT_SHARE`. Up to 60 % full, none is measured.
+ * For each byte that is still free below `EXACT_SHARE`, this many bytes of sessions may have only
+ * an estimated size. So no session needs measuring until the node is 60 % full.
  */
 const ESTIMATED_PER_FREE_BYTE = 4;
 /** This many bytes may always stay unmeasured, so that a burst of writes is measured only once. */
