@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.apache.catalina.LifecycleException;
 import sessionmesh.tomcat.internal.report.Problem;
 
 /** The groups of attribute names in the Manager's option {@code together}. Immutable. */
@@ -28,9 +27,9 @@ public final class AttributeGroups {
   /**
    * Reads a value such as {@code org,role;cart,total}.
    *
-   * @throws LifecycleException if the value is malformed
+   * @throws IllegalArgumentException if the value is malformed
    */
-  public static AttributeGroups parse(String option) throws LifecycleException {
+  public static AttributeGroups parse(String option) {
     AttributeGroups groups = new AttributeGroups();
     for (String group : option.split(";")) {
       if (!group.trim().isEmpty()) groups.add(Arrays.asList(group.trim().split("\\s*,\\s*", -1)));
@@ -38,7 +37,7 @@ public final class AttributeGroups {
     return groups;
   }
 
-  private void add(List<String> group) throws LifecycleException {
+  private void add(List<String> group) {
     for (String name : group) {
       String quoted = "\"" + name + "\"";
       if (name.isEmpty()) throw malformed("has an empty name");
@@ -51,8 +50,8 @@ public final class AttributeGroups {
     all.add(group);
   }
 
-  private static LifecycleException malformed(String reason) {
-    return new LifecycleException(Problem.SM_TOMCAT_TOGETHER.message(reason));
+  private static IllegalArgumentException malformed(String reason) {
+    return new IllegalArgumentException(Problem.SM_TOMCAT_TOGETHER.message(reason));
   }
 
   public boolean contains(String name) {

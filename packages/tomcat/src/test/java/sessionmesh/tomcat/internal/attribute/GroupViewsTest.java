@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.apache.catalina.LifecycleException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,15 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupViewsTest {
   private final Map<String, byte[]> mesh = new HashMap<>();
 
-  private Copy server(String together) throws LifecycleException {
+  private Copy server(String together) {
     return new Copy(mesh, false, AttributeGroups.parse(together));
   }
 
-  private Copy server() throws LifecycleException {
+  private Copy server() {
     return server(" org , role ;\n cart,total; ");
   }
 
-  private void setElsewhere(Map<String, Object> values) throws LifecycleException {
+  private void setElsewhere(Map<String, Object> values) {
     Copy.Call call = server().begin();
     call.session.putAll(values);
     call.end();
@@ -136,6 +135,26 @@ class GroupViewsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removingAnAttributeThatTheRequestNeverSawKeepsTheNewerGroupUnlessTheRequestChangesIt(
+      boolean changesGroup) throws Exception {
+    setElsewhere(Map.of("org", 1));
+    Copy copy = server();
+    Copy.Call slow = copy.begin();
+    slow.session.get("org");
+    setElsewhere(Map.of("org", 2, "role", "admin"));
+    copy.load();
+    slow.session.remove("role");
+    if (changesGroup) slow.session.put("org", 3);
+    slow.end();
+    Map<String, Object> expected = Map.of("org", changesGroup ? 3 : 2);
+    assertEquals(expected, Copy.attributesIn(mesh));
+    Copy.Call next = copy.begin();
+    assertEquals(expected, new HashMap<>(next.session));
+    next.end();
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "all",
@@ -149,7 +168,8 @@ class GroupViewsTest {
         "org,role.*"
       })
   void malformedTogetherOptionIsRejectedWithAnExample(String together) {
-    String message = assertThrows(LifecycleException.class, () -> server(together)).getMessage();
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> server(together)).getMessage();
     assertTrue(message.contains("org,role;cart,total"), message);
   }
 }
