@@ -10,7 +10,8 @@ const ODD_WAR = "-it's a:shop##2 $HOME.war";
 
 /**
  * The host `off` does not exist, and `refuses` takes no release. Only `new` and `swapped` print the
- * WAR's digest, and on `swapped` another job replaces the file. `TERM` gives the script a terminal.
+ * WAR's digest, and on `swapped` another job replaces the file. `TERM` gives the script a terminal,
+ * and a pause of 99 interrupts it.
  */
 async function deploy(variables: object, ...words: string[]): Promise<string> {
   const cwd = tempFolder();
@@ -23,7 +24,7 @@ async function deploy(variables: object, ...words: string[]): Promise<string> {
       case $host in new | swapped) exec echo "SHA-256 of the WAR: $(sha256sum <"$3" | cut -c-64)" ;; esac
       printf '%s|' "$host" "$@" "$(cat "$3")"; [ "$host" != refuses ]`,
     sudo: 'printf "sudo %s " "$1"; shift; exec "$@"',
-    sleep: 'echo "pause $1"',
+    sleep: '[ "$1" != 99 ] || kill -INT $PPID; echo "pause $1"',
   });
   const env = { PATH, ...variables };
   const script = join(ROOT, "deploy/deploy.sh");
@@ -58,6 +59,12 @@ test("runs the command through sudo, and hands on a wait unless a flag names one
 test("shows each step and the result at a terminal", async () => {
   expect(await deploy({ hosts: "a b", TERM: "dumb" }, "target/shop.war")).toMatch(
     /^0 \[1.2\] a: copying shop\.war.*\[2.2\] b: deploying.*\nDone\. .* is on: a b\r\n$/s,
+  );
+});
+
+test("names the hosts that have the release after Ctrl-C at a terminal", async () => {
+  expect(await deploy({ hosts: "a b", TERM: "dumb", pause: "99" }, "target/shop.war")).toMatch(
+    /^130 .*Interrupted at a\. The new release is on: a\r\n$/s,
   );
 });
 

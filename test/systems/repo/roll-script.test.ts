@@ -316,8 +316,16 @@ describe("with Tomcats that tell their state", () => {
     );
   });
 
-  test("it fails if the command breaks an application on the last host", async () => {
-    expect(await rollOver([WELL, `${WELL}|${FAILED}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+  test.each([
+    ["at once", FAILED],
+    ["during the pause", `${WELL}>${FAILED}`],
+  ])("it fails if an application on the last host fails %s", async (_, after) => {
+    expect(await rollOver([WELL, `${WELL}|${after}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+  });
+
+  test("it reads True and False, which Ansible makes of yes and no", async () => {
+    expect(await rollOver([CUT, CUT], "True")).toMatch(/^1 \[\] Stopped.*no peer/);
+    expect(await rollOver([CUT, CUT], "False")).toMatch(/^0 \[a b\] Warning/);
   });
 
   test.each([
