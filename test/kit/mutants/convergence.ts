@@ -71,6 +71,20 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
     tests: PARTS,
   },
   {
+    name: "convergence: the parts after an overflow are joined as if they were a whole copy",
+    file: `${CORE}/replication/replicated-sessions.ts`,
+    find: "kept.isTail ? items :",
+    replace: "false ? items :",
+    tests: PARTS,
+  },
+  {
+    name: "convergence: the parts of a copy are never joined",
+    file: `${CORE}/replication/replicated-sessions.ts`,
+    find: "joinParts(items, this.#table)",
+    replace: "items",
+    tests: PARTS,
+  },
+  {
     name: "convergence: any move of a missing element is dropped, also after a snapshot",
     file: `${CORE}/session/document/late-moves.ts`,
     find: "emptied.has(unprefixedKeyOf(move)) ||",

@@ -38,8 +38,8 @@ const CANARIES: [law: Law, scope: string, file: string, find: string, replace: s
     "generation && table.hasJustDropped(id)",
     "false",
   ],
-  ["agreement", "flat+late", DOCUMENT, "this.#loaded.missingFrom(spans)", "new Set()"],
-  ["invented", "moves+late", DOCUMENT, 'forgetful === "delta" &&', "false &&"],
+  ["agreement", "flat+late", DOCUMENT, "this.#unpackedEntries.missingFrom(spans)", "new Set()"],
+  ["invented", "moves+late", DOCUMENT, 'kindIfDiscarding === "delta" &&', "false &&"],
   [
     "lost",
     "texts",
@@ -68,7 +68,7 @@ const CANARIES: [law: Law, scope: string, file: string, find: string, replace: s
     "interrupted",
     "moves+forget+parts",
     "session/document/late-moves.ts",
-    "emptied.has(placeOf(move)) ||",
+    "emptied.has(unprefixedKeyOf(move)) ||",
     "true ||",
   ],
 ];

@@ -1,13 +1,14 @@
 /** Large copies of a session that has forgotten deletions. */
 import { describe, expect, test } from "vitest";
-import { HLC_ZERO, hlcAfter } from "../ids.js";
+import { HLC_ZERO, hlcAfter, type NodeId } from "../ids.js";
 import type { StateItem } from "../messages.js";
 import { TestNode } from "../model/node.suite.js";
 import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
-import { NO_REPLY_REQUEST } from "./replicated-sessions.js";
+import { NO_REPLY_REQUEST, PartBuffer } from "./replicated-sessions.js";
 
 const S = sessionId(1);
+const PEER = "b" as NodeId;
 const cartIn = (value: Record<string, unknown>) => value["cart"] as Record<string, number>[];
 const copyOf = ({ table }: TableNode) => table.toItem(S) as StateItem;
 
@@ -28,7 +29,7 @@ function nodeWith(copy: StateItem): TestNode {
   return node;
 }
 
-/** Sends each entry as a part. A heartbeat that overtakes them makes the node merge what it has. */
+/** Sends each entry as a part. A heartbeat overtakes the part with the index `heartbeatAt`. */
 function sendParts(from: TableNode, to: TestNode, heartbeatAt?: number): void {
   const parts = from.table.toParts(S, 1);
   for (const [i, part] of parts.entries()) {
@@ -81,6 +82,54 @@ describe.each([
         sendParts(mover, node, heartbeatAt);
         expect(node.read(1)).toEqual(mover.read(S));
       }
+    }
+  });
+
+  /** The receiver has the move, and a field whose deletion the mover has forgotten. */
+  function withForgottenField() {
+    const { mover } = moved();
+    mover.write(S, (value) => cartIn(value).forEach((item) => (item["count"] = 2)));
+    // The mover's parts outnumber the inserter's, so a buffer can overflow exactly between them.
+    mover.write(S, (value) => Object.assign(value, { b: 1, c: 1, d: 1, e: 1 }));
+    const earlier = copyOf(mover);
+    mover.write(S, (value) => cartIn(value).forEach((item) => delete item["id"]));
+    forget(mover);
+    return { mover, earlier, parts: mover.table.toParts(S, 1) };
+  }
+
+  test("a live element stays if a heartbeat overtakes the parts of its fields", () => {
+    const { mover, earlier, parts } = withForgottenField();
+    for (const heartbeatAt of parts.keys()) {
+      const node = nodeWith(earlier);
+      sendParts(mover, node, heartbeatAt);
+      expect(cartIn(node.read(1)!)).toHaveLength(2);
+    }
+  });
+
+  test("a node that hears a heartbeat has no half copy to pass on", () => {
+    const { mover, earlier, parts } = withForgottenField();
+    const node = new TestNode().meet("b");
+    node.hear("b", { type: "sync", request: NO_REPLY_REQUEST, items: [parts[0]!] });
+    node.hear("b", { type: "heartbeat", wallMs: node.nowMs, haveSeq: 0 });
+    expect(node.replica.heldCount).toBe(0);
+    node.hear("b", { type: "sync", request: 1, items: [earlier] });
+    expect(cartIn(node.read(1)!)).toHaveLength(cartIn(mover.read(S)!).length);
+  });
+
+  test("a live element stays, wherever the parts overflow the buffer", () => {
+    const { mover, earlier } = withForgottenField();
+    for (let bytesMax = 400; bytesMax < 4_000; bytesMax += 100) {
+      const node = new TableNode(33);
+      node.integrate(earlier);
+      const buffer = new PartBuffer(node.table, bytesMax);
+      const parts = mover.table.toParts(S, 1);
+      for (const part of parts) {
+        const request = part === parts.at(-1) ? 1 : NO_REPLY_REQUEST;
+        const message = { type: "sync", request, items: [part] } as const;
+        if (buffer.keep(PEER, message)) continue;
+        for (const item of [...(buffer.take(PEER, message) ?? []), part]) node.integrate(item);
+      }
+      expect(cartIn(node.read(S)!), `${bytesMax} bytes`).toHaveLength(2);
     }
   });
 
