@@ -146,6 +146,12 @@ test(
     states = { a: "removed", b: "removed", c: "removed" };
     await expectFirstRow("green", "green", GREY, GREY);
 
+    // A drained node runs, but takes no requests until its restart.
+    await cluster.command("b", "drain");
+    await expectFirstRow("red", "green", GREY, GREY);
+    await cluster.start("b");
+    await expectFirstRow("green", "green", GREY, GREY);
+
     // A node that an internal error has stopped still answers Prometheus.
     await cluster.harm("c", { hasBug: true });
     await expectFirstRow("red", "red", GREY, GREY);
