@@ -4,11 +4,11 @@ import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import { CHART, type Cost, costs, describe, README, withFigures } from "./figures.js";
 
-/** A phone shrinks the chart to about 340 pixels, where its text still has more than 11. */
-const WIDTH = 430;
+/** A phone shrinks the chart to about 340 pixels, where its text still has more than 10. */
+const WIDTH = 450;
 const LINE_HEIGHT = 18;
 /** Where each column of text is anchored, and where the bars begin. */
-const COLUMNS = { clicks: 8, figure: 86, ours: 214, theirs: 276, ratio: 326, bars: 332 };
+const COLUMNS = { clicks: 8, figure: 86, ours: 220, theirs: 288, ratio: 344, bars: 352 };
 
 // Colour-blind readers can tell these two apart, and both show on either background.
 const CHEAPER = "#2f81f7";
