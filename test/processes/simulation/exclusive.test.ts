@@ -90,7 +90,11 @@ test("others take over the keys of a node that has crashed", () => {
 });
 
 test.each([
-  ["a new owner waits for no confirmation", "linked.confirmedRound < this.#round &&", "false &&"],
+  [
+    "a new owner waits for no confirmation",
+    "linked.confirmedVersion < this.#priorityVersion &&",
+    "false &&",
+  ],
   ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
   ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
 ])("the check fails if %s", async (name, find, replace) => {
