@@ -144,8 +144,14 @@ class GroupViewsTest {
     slow.session.get("org");
     setElsewhere(Map.of("org", 2, "role", "admin"));
     copy.load();
-    slow.session.remove("role");
     if (changesGroup) slow.session.put("org", 3);
+    slow.session.put("role", "temporary");
+    slow.session.remove("role");
+    setElsewhere(Map.of("role", "guest"));
+    copy.load();
+    Copy.Call reader = copy.begin();
+    assertEquals("guest", reader.session.get("role"));
+    reader.end();
     slow.end();
     Map<String, Object> expected = Map.of("org", changesGroup ? 3 : 2);
     assertEquals(expected, Copy.attributesIn(mesh));
