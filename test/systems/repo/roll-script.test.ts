@@ -267,7 +267,7 @@ describe("with Tomcats that tell their state", () => {
               "session-mesh-roll",
               facts.includes("node") ? facts : `${facts} node=${index}`,
             );
-          response.writeHead(facts.includes("503") ? 503 : 200).end();
+          response.writeHead(Number(/503|404/.exec(facts)?.[0] ?? 200)).end();
         });
         return new URL(await listen(server)).host;
       }),
@@ -321,6 +321,10 @@ describe("with Tomcats that tell their state", () => {
     ["during the pause", `${WELL}>${FAILED}`],
   ])("it fails if an application on the last host fails %s", async (_, after) => {
     expect(await rollOver([WELL, `${WELL}|${after}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+  });
+
+  test("it passes if the last host answers 404 only after its pause", async () => {
+    expect(await rollOver([WELL, `${WELL}|${WELL}>404`], "yes")).toBe("0 [a b]");
   });
 
   test("it reads True and False, which Ansible makes of yes and no", async () => {
