@@ -55,7 +55,7 @@ const CANARIES: [law: Law, scope: string, file: string, find: string, replace: s
     "table.destroy(session, item)",
     "false",
   ],
-  ["own", "flat", ENTRIES, "< 0 ? rival : entry", "< 0 ? entry : rival"],
+  ["own", "flat", ENTRIES, "< 0 ? existing : entry", "< 0 ? entry : existing"],
   ["storage", "flat", SESSION, " || !dominates(theirs, this.stateVector)", ""],
   [
     "parts",
