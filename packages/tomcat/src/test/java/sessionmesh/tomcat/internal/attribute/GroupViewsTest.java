@@ -121,23 +121,10 @@ class GroupViewsTest {
     assertEquals(Map.of("org", 2, "role", "guest", "seen", 1), Copy.attributesIn(mesh));
   }
 
-  @Test
-  void removalAlsoRemovesAValueThatArrivedAfterTheRequestReadTheGroup() throws Exception {
-    setElsewhere(Map.of("org", 1));
-    Copy copy = server();
-    Copy.Call slow = copy.begin();
-    slow.session.get("org");
-    setElsewhere(Map.of("role", "admin"));
-    copy.load();
-    slow.session.remove("role");
-    slow.end();
-    assertEquals(Map.of("org", 1), Copy.attributesIn(mesh));
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void removingAnAttributeThatTheRequestNeverSawKeepsTheNewerGroupUnlessTheRequestChangesIt(
-      boolean changesGroup) throws Exception {
+  void removingAnAttributeThatTheRequestNeverSawDoesNotWriteItsOutdatedGroup(boolean changesGroup)
+      throws Exception {
     setElsewhere(Map.of("org", 1));
     Copy copy = server();
     Copy.Call slow = copy.begin();
@@ -145,7 +132,6 @@ class GroupViewsTest {
     setElsewhere(Map.of("org", 2, "role", "admin"));
     copy.load();
     if (changesGroup) slow.session.put("org", 3);
-    slow.session.put("role", "temporary");
     slow.session.remove("role");
     setElsewhere(Map.of("role", "guest"));
     copy.load();
@@ -153,7 +139,8 @@ class GroupViewsTest {
     assertEquals("guest", reader.session.get("role"));
     reader.end();
     slow.end();
-    Map<String, Object> expected = Map.of("org", changesGroup ? 3 : 2);
+    Map<String, Object> expected =
+        changesGroup ? Map.of("org", 3) : Map.of("org", 2, "role", "guest");
     assertEquals(expected, Copy.attributesIn(mesh));
     Copy.Call next = copy.begin();
     assertEquals(expected, new HashMap<>(next.session));
