@@ -254,6 +254,9 @@ class FirstByteTest {
   void versionCookieIsSentIfItExactlyFitsTheHeaderSizeLimit(Protocol protocol) throws Exception {
     startCutOff(protocol);
     Protocol.Head head = askWithHeaderOf(protocol, fullLength(protocol));
+    // About one cookie in a hundred gets a dot for firewalls, and so differs from the measured one.
+    for (int tries = 1; tries < 5 && head.bytes() != HEADER_BYTES_MAX; tries++)
+      head = askWithHeaderOf(protocol, fullLength(protocol));
     assertEquals("200 40000", head.status() + " " + head.body().read());
     assertTrue(hasVersionCookie(head));
     assertEquals(HEADER_BYTES_MAX, head.bytes());
@@ -262,7 +265,11 @@ class FirstByteTest {
   @Test
   void largeAjpResponseOmitsAVersionCookieThatExceedsTheHeaderSizeLimit() throws Exception {
     startCutOff(Protocol.AJP);
-    Protocol.Head head = askWithHeaderOf(Protocol.AJP, fullLength(Protocol.AJP) + 1);
+    Protocol.Head measured = askWithHeaderOf(Protocol.AJP, 7_600);
+    // The next cookie may lack the dots that this one has for firewalls.
+    int dots = (int) versionCookiesOf(measured).chars().filter(each -> each == '.').count();
+    int length = 7_600 + HEADER_BYTES_MAX - measured.bytes() + dots + 1;
+    Protocol.Head head = askWithHeaderOf(Protocol.AJP, length);
     assertEquals("200 40000", head.status() + " " + head.body().read());
     assertFalse(hasVersionCookie(head));
   }
@@ -285,7 +292,12 @@ class FirstByteTest {
   }
 
   private static boolean hasVersionCookie(Protocol.Head head) {
-    return head.cookies().stream().anyMatch(each -> each.startsWith("mesh-token-"));
+    return !versionCookiesOf(head).isEmpty();
+  }
+
+  private static String versionCookiesOf(Protocol.Head head) {
+    return String.join(
+        "", head.cookies().stream().filter(each -> each.startsWith("mesh-token-")).toList());
   }
 
   private Wire headOf(Server.Code code, Browser user) throws IOException {
