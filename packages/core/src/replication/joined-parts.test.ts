@@ -9,7 +9,7 @@ import { NO_REPLY_REQUEST, PartBuffer } from "./replicated-sessions.js";
 
 const S = sessionId(1);
 const PEER = "b" as NodeId;
-const cartIn = (value: Record<string, unknown>) => value["cart"] as Record<string, number>[];
+const cartIn = (value: unknown) => (value as { cart: Record<string, number>[] }).cart;
 const copyOf = ({ table }: TableNode) => table.toItem(S) as StateItem;
 
 function forget({ table, nowMs, writer }: TableNode): void {
@@ -102,7 +102,7 @@ describe.each([
     for (const heartbeatAt of parts.keys()) {
       const node = nodeWith(earlier);
       sendParts(mover, node, heartbeatAt);
-      expect(cartIn(node.read(1)!)).toHaveLength(2);
+      expect(cartIn(node.read(1))).toHaveLength(2);
     }
   });
 
@@ -113,7 +113,7 @@ describe.each([
     node.hear("b", { type: "heartbeat", wallMs: node.nowMs, haveSeq: 0 });
     expect(node.replica.heldCount).toBe(0);
     node.hear("b", { type: "sync", request: 1, items: [earlier] });
-    expect(cartIn(node.read(1)!)).toHaveLength(cartIn(mover.read(S)!).length);
+    expect(cartIn(node.read(1))).toHaveLength(cartIn(mover.read(S)).length);
   });
 
   test("a live element stays, wherever the parts overflow the buffer", () => {
@@ -129,7 +129,7 @@ describe.each([
         if (buffer.keep(PEER, message)) continue;
         for (const item of [...(buffer.take(PEER, message) ?? []), part]) node.integrate(item);
       }
-      expect(cartIn(node.read(S)!), `${bytesMax} bytes`).toHaveLength(2);
+      expect(cartIn(node.read(S)), `${bytesMax} bytes`).toHaveLength(2);
     }
   });
 
