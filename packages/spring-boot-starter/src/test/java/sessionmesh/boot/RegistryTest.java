@@ -65,6 +65,9 @@ class RegistryTest {
     Browser bob = logIn(one, "bob");
     Browser oldest = logIn(one, "ada");
     Browser middle = logIn(two, "ada");
+    // The second instance knows a rounded time for this request, and an exact one for the next.
+    assertEquals("ok", one.get(oldest, "/set?name=theme&value=dark"));
+    assertEquals("ada", two.get(middle, "/me"));
     Browser latest = logIn(two, "ada");
     assertTrue(one.get(oldest, "/me").contains("This session has been expired"));
     assertEquals("nobody", two.get(oldest, "/me"));
