@@ -173,7 +173,8 @@ public final class AttributeCodec {
     warnOfLostFields(name, written);
     try {
       if (!written.hasUpload) deserialize(bytes, trustsSigned);
-    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
+    } catch (IOException | ClassNotFoundException | RuntimeException | Error error) {
+      // This read only serves the warning, so no failure of it may fail the request.
       warnIfUnreadable(name, error);
     }
     return bytes;

@@ -1,11 +1,13 @@
 package sessionmesh.tomcat.internal.login;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
@@ -33,6 +35,25 @@ class LoginCodecTest {
   private final GenericPrincipal ada = Principals.generic("ada", null, "user");
 
   private record Member(String getName, Object badge) implements Principal, Serializable {}
+
+  private static final class WriteOnlyMember implements Principal, Serializable {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getName() {
+      return "ada";
+    }
+
+    private void readObject(ObjectInputStream in) {
+      throw new AssertionError("never read");
+    }
+  }
+
+  @Test
+  void loginSucceedsIfReadingItsPrincipalBackThrowsAnError() {
+    Map<String, byte[]> fields = stored(strict, new WriteOnlyMember());
+    assertNotNull(fields.get("q"));
+  }
 
   @Test
   void aPlainPrincipalIsStoredAsTextAlone() throws Exception {
