@@ -1,7 +1,6 @@
 package sessionmesh.tomcat.internal.login;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -44,7 +43,8 @@ class LoginCodecTest {
       return "ada";
     }
 
-    private void readObject(ObjectInputStream in) {
+    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+      in.defaultReadObject();
       throw new AssertionError("never read");
     }
   }
@@ -52,7 +52,7 @@ class LoginCodecTest {
   @Test
   void loginSucceedsIfReadingItsPrincipalBackThrowsAnError() {
     Map<String, byte[]> fields = stored(strict, new WriteOnlyMember());
-    assertNotNull(fields.get("q"));
+    Assertions.assertNotNull(fields.get("q"));
   }
 
   @Test
