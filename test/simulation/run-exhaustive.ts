@@ -35,10 +35,12 @@ export async function runExhaustive(
 
 async function runJob(worker: Worker, job: Job, print: Print): Promise<boolean> {
   const startMs = performance.now();
-  const lineOf = (status: string, { depth, histories, states, waived }: Result): string => {
+  const lineOf = (status: string, result: Result): string => {
+    const { depth, histories, states, waived, excused } = result;
     const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
     const waivers = waived > 0 ? ` (${waived} depend on the order, as allowed)` : "";
-    return `${status.padEnd(8)}${job.scope}, depth ${depth}: ${histories} histories${waivers}, ${states} states, ${seconds} s`;
+    const excuses = excused > 0 ? ` (${excused} start a deleted collection again, as allowed)` : "";
+    return `${status.padEnd(8)}${job.scope}, depth ${depth}: ${histories} histories${waivers}${excuses}, ${states} states, ${seconds} s`;
   };
   const result = await new Promise<Result>((resolve, reject) => {
     worker.postMessage(job);

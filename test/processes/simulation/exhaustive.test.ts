@@ -88,6 +88,20 @@ test.each(CANARIES)(
   },
 );
 
+test("only a change to the remains of a deleted list may replace an assigned one", async () => {
+  const excused = await run("--exhaustive --scope list --history A.push,B.delete,A.assign,B.push");
+  expect(excused.output).toContain("start a deleted collection again");
+  expect(excused.hasPassed).toBe(true);
+
+  // With this defect, a push also starts a short list again that was created after the deletion.
+  const file = "packages/core/src/session/document/diff.ts";
+  const find = "view.own?.kind === shown";
+  const edits = [{ file, find, replace: `(${find} && view.items.length > 1)` }];
+  const line = "--exhaustive --scope list --history A.delete,A.push,A.assign,B.push";
+  expect(await run(line)).toMatchObject({ hasPassed: true });
+  expect((await run(line, { name: "restart", edits })).output).toContain('Broken law "lost"');
+});
+
 test.each([
   ["--scope flat --history A.deleteX,A.deleteX", "This history cannot happen"],
   ["--scope hash+keys+forget --depth 1", "Raise --depth"],

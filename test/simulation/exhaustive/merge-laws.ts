@@ -12,6 +12,8 @@ const ROUNDS_MAX = 4;
 export class MergeLaws {
   /** How often a law was broken that the scope waives. */
   waivedCount = 0;
+  /** How often an assigned value was lost to the remains of a deleted one. */
+  excusedCount = 0;
   readonly #history: History;
   readonly #steps: Steps;
   /** Half of a copy is no state of the search, so its steps are kept apart. */
@@ -51,7 +53,7 @@ export class MergeLaws {
   #checkCopy(copy: Copy): void {
     if (this.#checked.has(copy)) return;
     this.#checked.add(copy);
-    checkValue(this.#history, copy);
+    checkValue(this.#history, copy, () => (this.excusedCount += 1));
     this.#expectSame("idempotent", "Before and after", copy, this.#join(copy, copy));
   }
 

@@ -41,6 +41,8 @@ export interface Result {
   states: number;
   /** The histories in which a law was broken that the scope waives. */
   waived: number;
+  /** The histories in which an assigned value was lost to the remains of a deleted one. */
+  excused: number;
   /** Whether any history had all steps of the job's, or all operations that the scope requires. */
   isReached: boolean;
   failure?: Failure;
@@ -77,7 +79,14 @@ class Search {
     this.#onProgress = onProgress;
     this.#steps = new Steps(scope);
     this.#interrupted = new Steps(scope);
-    this.#result = { depth: job.depth, histories: 0, states: 0, waived: 0, isReached: false };
+    this.#result = {
+      depth: job.depth,
+      histories: 0,
+      states: 0,
+      waived: 0,
+      excused: 0,
+      isReached: false,
+    };
     this.#at = { path: [], state: emptyState(scope.nodeCount) };
   }
 
@@ -213,6 +222,7 @@ class Search {
     result.histories += 1;
     result.states += states.length;
     if (laws.waivedCount > 0) result.waived += 1;
+    if (laws.excusedCount > 0) result.excused += 1;
     result.isReached ||= history
       ? path.length === history.length
       : unmetCount(scope, operations) === 0;

@@ -15,7 +15,8 @@ export interface History {
 /** Longer than the idle time, even if a touch is rounded up. */
 const SURELY_IDLE_MS = 1.1 * IDLE_MS;
 
-export function checkValue(history: History, copy: Copy): void {
+/** Calls `onExcused` for each assigned value that is lost to the remains of a deleted one. */
+export function checkValue(history: History, copy: Copy, onExcused: () => void): void {
   const { scope, operations } = history;
   const { facts, text } = copy;
   for (const [at, fact] of facts.entries()) {
@@ -35,13 +36,29 @@ export function checkValue(history: History, copy: Copy): void {
         throw new Violation("removed", `${text} has ${fact}.`);
     }
     for (const fact of operation.added) {
-      if (
-        !facts.includes(fact) &&
-        !unseen.some((other) => mayRemove(scope, other, operation, fact))
-      )
-        throw new Violation("lost", `${text} lacks ${fact}.`);
+      if (facts.includes(fact) || unseen.some((other) => mayRemove(scope, other, operation, fact)))
+        continue;
+      const isExcused =
+        scope.data.edits[operation.name]?.isAssignment &&
+        unseen.some((other) => other.number > operation.number && editsRemains(history, other));
+      if (!isExcused) throw new Violation("lost", `${text} lacks ${fact}.`);
+      onExcused();
     }
   }
+}
+
+/**
+ * Whether a request has read only what survived a concurrent deletion of an object or list. Its
+ * change then starts that collection again (LIMITS.md, "Concurrent writes").
+ */
+function editsRemains({ scope, operations }: History, { read }: Committed): boolean {
+  const seen = operations.filter((operation) => includes(read, operation));
+  const recreates = (deletion: Committed, other: Committed): boolean =>
+    includes(other.read, deletion) ||
+    (scope.data.edits[other.name]?.isAssignment === true && !includes(deletion.read, other));
+  return seen.some(
+    (deletion) => deletion.name === "delete" && !seen.some((other) => recreates(deletion, other)),
+  );
 }
 
 /** Where sessions expire, the writes within the idle time must show once the nodes agree. */
