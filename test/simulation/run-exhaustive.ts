@@ -39,7 +39,7 @@ async function runJob(worker: Worker, job: Job, print: Print): Promise<boolean> 
     const { depth, histories, states, waived, excused } = result;
     const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
     const waivers = waived > 0 ? ` (${waived} depend on the order, as allowed)` : "";
-    const excuses = excused > 0 ? ` (${excused} start a deleted collection again, as allowed)` : "";
+    const excuses = excused > 0 ? ` (${excused} lose a write in a known race)` : "";
     return `${status.padEnd(8)}${job.scope}, depth ${depth}: ${histories} histories${waivers}${excuses}, ${states} states, ${seconds} s`;
   };
   const result = await new Promise<Result>((resolve, reject) => {

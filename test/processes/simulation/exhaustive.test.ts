@@ -88,18 +88,39 @@ test.each(CANARIES)(
   },
 );
 
-test("only a change to the remains of a deleted list may replace an assigned one", async () => {
-  const excused = await run("--exhaustive --scope list --history A.push,B.delete,A.assign,B.push");
-  expect(excused.output).toContain("start a deleted collection again");
-  expect(excused.hasPassed).toBe(true);
+// Each defect loses a write in a history that is close to the known race.
+test.each([
+  {
+    race: "list --history A.push,B.delete,A.assign,B.push",
+    neighbour: "list --history A.delete,A.push,A.assign,B.push",
+    file: "session/document/diff.ts",
+    find: "view.own?.kind === shown",
+    replace: "(view.own?.kind === shown && view.items.length > 1)",
+  },
+  {
+    race: "object --history A.delete,B.setA,A.setA,B.setDeep",
+    neighbour: "object --history A.delete,A.setA,B.setDeep",
+    file: "session/document/overlaps.ts",
+    find: "const adjusted = clearsOfLateChanges(operations, entries, current);",
+    replace: `const adjusted = clearsOfLateChanges(operations, entries, current);
+      if (["/user", "/user/deep"].every((key) => operations.some((it) => it.key === key)))
+        adjusted.push({ kind: "clear", key: "/user/a" });`,
+  },
+])("the known loss in $race excuses no other", async ({ race, neighbour, ...edit }) => {
+  expect(await run(`--exhaustive --scope ${race}`)).toEqual({
+    hasPassed: true,
+    output: expect.stringContaining("lose a write in a known race"),
+  });
 
-  // With this defect, a push also starts a short list again that was created after the deletion.
-  const file = "packages/core/src/session/document/diff.ts";
-  const find = "view.own?.kind === shown";
-  const edits = [{ file, find, replace: `(${find} && view.items.length > 1)` }];
-  const line = "--exhaustive --scope list --history A.delete,A.push,A.assign,B.push";
+  const line = `--exhaustive --scope ${neighbour}`;
+  const defect = { name: "lost", edits: [{ ...edit, file: `packages/core/src/${edit.file}` }] };
   expect(await run(line)).toMatchObject({ hasPassed: true });
-  expect((await run(line, { name: "restart", edits })).output).toContain('Broken law "lost"');
+  expect((await run(line, defect)).output).toContain('Broken law "lost"');
+});
+
+test("an edit in an assigned list ends with that list", async () => {
+  const line = "--exhaustive --scope list --history A.delete,B.assign,A.push,B.annotate";
+  expect(await run(line)).toMatchObject({ hasPassed: true });
 });
 
 test.each([

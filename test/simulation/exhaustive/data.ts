@@ -61,7 +61,8 @@ const assignment = (...parts: Parameters<typeof edit>): Edit => ({
   isAssignment: true,
 });
 
-const IN_ELEMENT = /^cart\.\*\.(note|count)/;
+/** The paths that requests edit inside an element of the cart. */
+export const IN_ELEMENT = /^cart\.\*\.(note|count)/;
 const ANYTHING = /./;
 
 const createCart: Change = (value) => (value.cart = [{ id: "e1" }, { id: "e2" }, { id: "e3" }]);

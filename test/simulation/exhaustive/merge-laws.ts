@@ -12,7 +12,7 @@ const ROUNDS_MAX = 4;
 export class MergeLaws {
   /** How often a law was broken that the scope waives. */
   waivedCount = 0;
-  /** How often an assigned value was lost to the remains of a deleted one. */
+  /** How often a write was lost in one of the races of `known-losses.ts`. */
   excusedCount = 0;
   readonly #history: History;
   readonly #steps: Steps;

@@ -41,7 +41,7 @@ export interface Result {
   states: number;
   /** The histories in which a law was broken that the scope waives. */
   waived: number;
-  /** The histories in which an assigned value was lost to the remains of a deleted one. */
+  /** The histories in which a write was lost in one of the races of `known-losses.ts`. */
   excused: number;
   /** Whether any history had all steps of the job's, or all operations that the scope requires. */
   isReached: boolean;

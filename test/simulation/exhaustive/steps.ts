@@ -1,5 +1,5 @@
 /** Takes single steps on the real code, caches their results, and checks the law `storage`. */
-import type { Item } from "@session-mesh/core";
+import { dominates, type Item } from "@session-mesh/core";
 import {
   ABSENT,
   contrast,
@@ -30,6 +30,12 @@ export interface Merged {
 
 /** An operation of a history, with its delta, and its node's copy after it. */
 export interface Committed extends Request, Intent, Required<Sent>, Merged {}
+
+/** Whether a copy has merged an operation. */
+export function includes({ revisions }: Copy, { item }: Committed): boolean {
+  const commit = item.kind === "delta" ? item.commit : undefined;
+  return commit !== undefined && dominates(revisions, [commit.author, commit.rev]);
+}
 
 /** The steps that have led to a copy, last first. */
 interface Past {

@@ -1,8 +1,9 @@
 /** Compares what one copy shows with what the requests of its history wrote and removed. */
-import { dominates } from "@session-mesh/core";
+import { IN_ELEMENT } from "./data.js";
 import { type Copy, IDLE_MS, isDestroyed } from "./engine.js";
+import { isKnownLoss } from "./known-losses.js";
 import type { Scope } from "./scopes.js";
-import type { Committed } from "./steps.js";
+import { type Committed, includes } from "./steps.js";
 import { Violation } from "./violation.js";
 
 /** The operations so far, beginning with the creation, and the time. */
@@ -15,7 +16,7 @@ export interface History {
 /** Longer than the idle time, even if a touch is rounded up. */
 const SURELY_IDLE_MS = 1.1 * IDLE_MS;
 
-/** Calls `onExcused` for each assigned value that is lost to the remains of a deleted one. */
+/** Calls `onExcused` for each value that is lost in a race which the manual admits. */
 export function checkValue(history: History, copy: Copy, onExcused: () => void): void {
   const { scope, operations } = history;
   const { facts, text } = copy;
@@ -36,29 +37,23 @@ export function checkValue(history: History, copy: Copy, onExcused: () => void):
         throw new Violation("removed", `${text} has ${fact}.`);
     }
     for (const fact of operation.added) {
-      if (facts.includes(fact) || unseen.some((other) => mayRemove(scope, other, operation, fact)))
-        continue;
-      const isExcused =
-        scope.data.edits[operation.name]?.isAssignment &&
-        unseen.some((other) => other.number > operation.number && editsRemains(history, other));
-      if (!isExcused) throw new Violation("lost", `${text} lacks ${fact}.`);
+      if (facts.includes(fact)) continue;
+      const owner = ownerOf(history, operation, fact);
+      const removes = (other: Committed): boolean =>
+        mayRemove(scope, other, operation, fact) || mayRemove(scope, other, owner, fact);
+      if (unseen.some(removes)) continue;
+      if (!unseen.some((other) => isKnownLoss(scope, operations, owner, other, fact)))
+        throw new Violation("lost", `${text} lacks ${fact}.`);
       onExcused();
     }
   }
 }
 
-/**
- * Whether a request has read only what survived a concurrent deletion of an object or list. Its
- * change then starts that collection again (LIMITS.md, "Concurrent writes").
- */
-function editsRemains({ scope, operations }: History, { read }: Committed): boolean {
-  const seen = operations.filter((operation) => includes(read, operation));
-  const recreates = (deletion: Committed, other: Committed): boolean =>
-    includes(other.read, deletion) ||
-    (scope.data.edits[other.name]?.isAssignment === true && !includes(deletion.read, other));
-  return seen.some(
-    (deletion) => deletion.name === "delete" && !seen.some((other) => recreates(deletion, other)),
-  );
+/** The write whose fate a fact shares. An edit of an assigned list's element ends with that list. */
+function ownerOf({ scope, operations }: History, writer: Committed, fact: string): Committed {
+  const isAssignment = (other: Committed): boolean =>
+    scope.data.edits[other.name]?.isAssignment === true && includes(writer.read, other);
+  return (IN_ELEMENT.test(fact) && operations.findLast(isAssignment)) || writer;
 }
 
 /** Where sessions expire, the writes within the idle time must show once the nodes agree. */
@@ -86,11 +81,6 @@ function checkExpired({ operations, nowMs }: History, { facts, text, endMs }: Co
   const expired = operations.slice(0, afterPause).flatMap(({ added }) => added);
   const fact = facts.find((each) => expired.includes(each));
   if (fact) throw new Violation("expired", `${text} has ${fact}.`);
-}
-
-function includes({ revisions }: Copy, { item }: Committed): boolean {
-  const commit = item.kind === "delta" ? item.commit : undefined;
-  return commit !== undefined && dominates(revisions, [commit.author, commit.rev]);
 }
 
 /** A write to a group writes all that it has read of the group again (M15). */
