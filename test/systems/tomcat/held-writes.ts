@@ -75,7 +75,8 @@ export async function untilWaiting(jvm: ChildProcess, request: Promise<unknown>)
   const keep = (text: string): void => void (dump += text);
   void request.catch(() => {}).then(() => (isOver = true));
   jvm.stdout!.on("data", keep);
-  const waits = (thread: string): boolean => /QueuedMonitor\.take[^]*Sessions\.find/.test(thread);
+  const waits = (thread: string): boolean =>
+    /QueuedMonitor\.acquire[^]*SessionRepository\.find/.test(thread);
   await until("the request has arrived", () => {
     if (isOver || dump.split("\n\n").some(waits)) return true;
     if (dump === "" || dump.includes("JNI global refs")) {
