@@ -5,6 +5,7 @@ import type { StateItem } from "../messages.js";
 import { TestNode } from "../model/node.suite.js";
 import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
+import { BUFFERED_PARTS_BYTES_MAX } from "../session/table/session.js";
 import { NO_REPLY_REQUEST, PartBuffer } from "./replicated-sessions.js";
 
 const S = sessionId(1);
@@ -151,4 +152,29 @@ describe.each([
       }
     }
   });
+});
+
+test("a moved element stays if half of a copy above the buffer's size meets a third node", () => {
+  const [inserter, mover] = [new TableNode(11), new TableNode(22)];
+  inserter.write(S, (value) => (value["cart"] = [{ id: 1 }, { id: 2 }]));
+  forget(inserter);
+  mover.integrate(copyOf(inserter));
+  mover.write(S, (value) => cartIn(value).reverse());
+  const afterMove = copyOf(mover);
+  mover.write(S, (value) => cartIn(value).forEach((item) => (item["id"]! += 10)));
+  const parts = mover.table.toParts(S, 1);
+  for (const count of parts.keys()) {
+    const [half, third] = [new TableNode(33), new TableNode(44)];
+    for (const part of parts.slice(0, count + 1)) half.integrate({ ...part, isPart: true });
+    third.integrate(afterMove);
+    // Really filling the buffer would take seconds and gigabytes for each count.
+    for (const { table } of [half, third])
+      Object.defineProperty(table.get(S), "packedBytes", { value: BUFFERED_PARTS_BYTES_MAX });
+    third.integrate(copyOf(half));
+    half.integrate(afterMove);
+    for (const node of [half, third]) {
+      node.integrate(copyOf(mover));
+      expect(node.read(S)).toEqual(mover.read(S));
+    }
+  }
 });
