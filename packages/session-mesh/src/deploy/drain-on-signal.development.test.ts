@@ -1,5 +1,8 @@
-/** Which shutdowns get the short deadline of development. */
+/** Which responses a shutdown in development waits for. */
 import cluster from "node:cluster";
+import { once } from "node:events";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
 import { freePort, startNode, untilLinked, whenOver } from "../../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
@@ -8,52 +11,77 @@ interface Situation {
   readonly environment?: string;
   readonly isWatched?: boolean;
   readonly isWorker?: boolean;
+  readonly isServerHidden?: boolean;
   readonly peer?: "linked" | "down" | "remote";
   readonly options?: DrainOnSignalOptions;
+  readonly begin?: (response: ServerResponse) => unknown;
 }
 
 afterEach(() => void vi.unstubAllEnvs());
 
-/** Stops a node, and returns the time that its server got for running requests. */
-async function timeForRequestsMs(situation: Situation): Promise<number> {
+const beginStream = (response: ServerResponse) =>
+  response.setHeader("content-type", "text/event-stream").write(":\n\n");
+
+/** Stops a node during a response that takes `responseMs`. Returns whether all of it arrived. */
+async function isAnswered(situation: Situation, responseMs: number): Promise<boolean> {
   const { environment = "development", isWatched, isWorker, peer, options } = situation;
   const seed = `127.0.0.1:${await freePort()}`;
   const mesh = await startNode({ seeds: peer === "down" ? [seed] : [] });
   if (peer === "linked") await untilLinked(mesh, await startNode({ seeds: [mesh.address] }));
   if (peer === "remote") vi.spyOn(mesh, "hasRemotePeers", "get").mockReturnValue(true);
+  const server = createServer((_, response) => {
+    (situation.begin ?? beginStream)(response);
+    const timer = setTimeout(() => response.end(), responseMs);
+    response.on("close", () => clearTimeout(timer));
+    process.emit("SIGUSR2");
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
   if (isWorker) {
     Object.assign(cluster, { isWorker });
     whenOver(() => void Object.assign(cluster, { isWorker: false }));
   }
   vi.stubEnv("NODE_ENV", environment);
   vi.stubEnv("WATCH_REPORT_DEPENDENCIES", isWatched ? "1" : undefined);
-  let givenMs = NaN;
-  const server = { announce() {}, close: async (ms: number) => void (givenMs = ms) };
-  await new Promise((exit) => {
+  const exited = new Promise((exit) => {
+    const given = situation.isServerHidden ? undefined : server;
     whenOver(
-      drainOnSignal(mesh, server, { signals: ["SIGUSR2"], readinessDelayMs: 0, exit, ...options }),
+      drainOnSignal(mesh, given, { signals: ["SIGUSR2"], readinessDelayMs: 0, exit, ...options }),
     );
-    process.emit("SIGUSR2");
   });
-  return givenMs;
+  const { port } = server.address() as AddressInfo;
+  const body = fetch(`http://127.0.0.1:${port}`).then((response) => response.text());
+  const [{ status }] = await Promise.allSettled([body, exited]);
+  return status === "fulfilled";
 }
 
 test.each<[string, Situation]>([
   ["with NODE_ENV=development", {}],
   ["under node --watch", { environment: "", isWatched: true }],
-  ["whose local seed is down", { peer: "down" }],
-])("a lone node %s gives requests little time", async (_, situation) => {
-  expect(await timeForRequestsMs(situation)).toBeLessThan(1_500);
+  ["if its local seed is down", { peer: "down" }],
+  ["on a server that the framework hides", { isServerHidden: true }],
+  [
+    "that began with writeHead",
+    { begin: (it) => it.writeHead(200, { "Content-Type": "text/event-stream" }).write(":\n\n") },
+  ],
+])("a lone node ends an event stream %s", async (_, situation) => {
+  expect(await isAnswered(situation, 15_000)).toBe(false);
+});
+
+test.each<[string, Situation]>([
+  ["a slow request", { begin() {} }],
+  ["a download", { begin: (it) => it.setHeader("content-type", "text/csv").write("a,b\n") }],
+])("a lone node in development finishes %s", async (_, situation) => {
+  expect(await isAnswered(situation, 2_200)).toBe(true);
 });
 
 test.each<[string, Situation]>([
   ["without NODE_ENV", { environment: "" }],
   ["in production, even under node --watch", { environment: "production", isWatched: true }],
-  ["if the app has set it", { options: { deadlineMs: 25_000 } }],
+  ["if the app has set a deadline", { options: { deadlineMs: 25_000 } }],
   ["if it awaits a successor", { options: { awaitSuccessor: true } }],
   ["with a peer", { peer: "linked" }],
   ["with a seed on another machine", { peer: "remote" }],
   ["as a worker", { isWorker: true }],
-])("a node keeps the full deadline %s", async (_, situation) => {
-  expect(await timeForRequestsMs(situation)).toBeGreaterThan(2_000);
+])("a node waits for an event stream %s", async (_, situation) => {
+  expect(await isAnswered(situation, 1_000)).toBe(true);
 });

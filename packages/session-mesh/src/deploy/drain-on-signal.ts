@@ -41,6 +41,8 @@ export interface Door {
    * come back to save its session. The port stays open for that long, within the deadline.
    */
   mayHaveRequests?(clients: "connected" | "all"): boolean;
+  /** @internal Makes `close` end event streams instead of waiting for them. */
+  ignoreEventStreams?(): void;
   /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
@@ -52,10 +54,7 @@ export interface DrainOnSignalOptions {
    * a shortened `deadlineMs`.
    */
   readonly readinessDelayMs?: Millis;
-  /**
-   * How long the whole shutdown may take, including the delay. Default: 25_000, or 1_500 for a node
-   * without peers in development.
-   */
+  /** How long the whole shutdown may take, including the delay. @default 25_000 */
   readonly deadlineMs?: Millis;
   /**
    * Whether a node with the only copy of its sessions, and no storage, waits for a successor within
@@ -85,8 +84,6 @@ const READINESS_DELAY_MS: Millis = 7_000;
 /** The default delay where time is short: under a shortened deadline, or after a late successor. */
 const SHORT_DELAY_MS: Millis = 5_000;
 const DEADLINE_MS: Millis = 25_000;
-/** A file watcher waits for the old process, and an open event stream uses up any deadline. */
-const DEVELOPMENT_DEADLINE_MS: Millis = 1_500;
 const POLL_MS: Millis = 50;
 
 export function defaultReadinessDelayMs(deadlineMs: Millis = DEADLINE_MS): Millis {
@@ -146,9 +143,9 @@ export function drainOnSignal(
     const begin = (): Promise<number> => {
       const node = mesh as Mesh;
       const isWaitWanted = options.deadlineMs !== undefined || settled.awaitSuccessor;
-      const isBrief = !isWaitWanted && isAloneInDevelopment(node);
-      const deadlineMs = isBrief ? DEVELOPMENT_DEADLINE_MS : settled.deadlineMs;
-      return leave(node, { closer, others, say }, { ...settled, deadlineMs });
+      // A file watcher waits for the old process, and an open event stream uses up any deadline.
+      if (!isWaitWanted && isAloneInDevelopment(node)) closer.ignoreEventStreams?.();
+      return leave(node, { closer, others, say }, settled);
     };
     (starting && !mesh ? starting.then(begin) : begin()).then(exit, (error: unknown) => {
       say(logLine("SM_SHUTDOWN_FAILED", { reason: String(error) }));
