@@ -5,6 +5,7 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
 import { freePort, startNode, untilLinked, whenOver } from "../../../../test/kit/index.js";
+import type { Mesh } from "../node/mesh.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 
 interface Situation {
@@ -14,7 +15,8 @@ interface Situation {
   readonly isServerHidden?: boolean;
   readonly peer?: "linked" | "down" | "remote";
   readonly options?: DrainOnSignalOptions;
-  readonly begin?: (response: ServerResponse) => unknown;
+  readonly method?: string;
+  readonly begin?: (response: ServerResponse, mesh: Mesh) => unknown;
 }
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -30,7 +32,7 @@ async function isAnswered(situation: Situation, responseMs: number): Promise<boo
   if (peer === "linked") await untilLinked(mesh, await startNode({ seeds: [mesh.address] }));
   if (peer === "remote") vi.spyOn(mesh, "hasRemotePeers", "get").mockReturnValue(true);
   const server = createServer((_, response) => {
-    (situation.begin ?? beginStream)(response);
+    (situation.begin ?? beginStream)(response, mesh);
     const timer = setTimeout(() => response.end(), responseMs);
     response.on("close", () => clearTimeout(timer));
     process.emit("SIGUSR2");
@@ -49,7 +51,9 @@ async function isAnswered(situation: Situation, responseMs: number): Promise<boo
     );
   });
   const { port } = server.address() as AddressInfo;
-  const body = fetch(`http://127.0.0.1:${port}`).then((response) => response.text());
+  const body = fetch(`http://127.0.0.1:${port}`, { method: situation.method ?? "GET" }).then(
+    (response) => response.text(),
+  );
   const [{ status }] = await Promise.allSettled([body, exited]);
   return status === "fulfilled";
 }
@@ -69,6 +73,7 @@ test.each<[string, Situation]>([
 
 test.each<[string, Situation]>([
   ["a slow request", { begin() {} }],
+  ["a POST that streams its answer as events", { method: "POST" }],
   ["a download", { begin: (it) => it.setHeader("content-type", "text/csv").write("a,b\n") }],
 ])("a lone node in development finishes %s", async (_, situation) => {
   expect(await isAnswered(situation, 2_200)).toBe(true);
@@ -84,4 +89,15 @@ test.each<[string, Situation]>([
   ["as a worker", { isWorker: true }],
 ])("a node waits for an event stream %s", async (_, situation) => {
   expect(await isAnswered(situation, 1_000)).toBe(true);
+});
+
+test("a response that is cut off can save its session before the node closes", async () => {
+  const events: string[] = [];
+  const begin = (response: ServerResponse, mesh: Mesh): void => {
+    beginStream(response);
+    const close = vi.spyOn(mesh, "close");
+    response.on("close", () => events.push(close.mock.calls.length > 0 ? "too late" : "in time"));
+  };
+  await isAnswered({ begin }, 15_000);
+  expect(events).toEqual(["in time"]);
 });
