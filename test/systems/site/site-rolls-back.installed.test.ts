@@ -2,9 +2,12 @@
  * The guide's site is upgraded and rolled back by the manual's own lines. One machine has
  * mod_proxy_ajp, and the other mod_jk. The tests build on each other.
  */
+import { copyFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { Customers } from "./customers.js";
 import {
   blocks,
@@ -15,6 +18,7 @@ import {
   READY,
   setUpByGuide,
   untilPasses,
+  WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
 import { hasHistory } from "./previous-package.js";
@@ -51,11 +55,23 @@ async function rollTo(deb: string): Promise<void> {
   expect(status.match(/(?<= )\d+\.\d+\.\d+(?=\s)/g), status).toEqual(Array(4).fill(version));
 }
 
+async function deployWith(script: string, war: string): Promise<void> {
+  copyFileSync(join(site.folder, war), join(site.folder, "shop.war"));
+  await onBoth(`cp ${war} shop.war`);
+  await site.run(`sh ${script} shop.war`);
+  await onBoth(`cmp ${war} ${WEBAPPS}/shop.war`);
+}
+
 describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
     await onBoth(`sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${CONNECTOR}' /etc/tomcat10/server.xml
       a2enmod proxy_ajp jk; systemctl start tomcat10 apache2; dpkg -i previous.deb`);
+    for (const name of ["roll.sh", "deploy.sh"])
+      writeFileSync(
+        join(site.folder, `previous-${name}`),
+        await one.run(`cat ${INSTALLED}/${name}`),
+      );
     await setUpByGuide(one, two);
     for (const [index, server] of [one, two].entries()) {
       server.write("/etc/apache2/shop.conf", AJP_LINES[index]!);
@@ -82,7 +98,11 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
     for (const server of [one, two])
       expect(await server.run(`${script} '${READY}'`)).toMatch(/Session-Mesh-Roll: .*peers=1/);
+    // A job's machine can have the scripts of either release.
+    await deployWith("previous-deploy.sh", "shop-2.war");
+    expect(await site.run("sh previous-roll.sh systemctl restart tomcat10")).toHaveLength(2);
     await rollTo("previous.deb");
+    await deployWith(`${INSTALLED}/deploy.sh`, "shop-1.war");
     await shopping.leave();
     process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);
     expect(shopping.faults.slice(0, 10)).toEqual([]);
