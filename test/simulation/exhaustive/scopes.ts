@@ -8,9 +8,9 @@ import type { Law } from "./violation.js";
  * takes 10 to 40 times as long. The longest scopes come first, so that the threads end together.
  */
 export const SCOPES: Readonly<Record<string, readonly [gate: number, deep: number]>> = {
-  list: [2, 3],
-  "object+overlap": [2, 3],
-  kinds: [2, 3],
+  list: [2, 4],
+  "object+overlap": [2, 4],
+  kinds: [2, 4],
   "list+keys": [2, 3],
   "tiny+expiry": [2, 3],
   object: [2, 4],
