@@ -94,16 +94,22 @@ async function setUp(): Promise<void> {
   balancer = await startBalancer(site, scratch.path);
 }
 
-/** Waits until Apache routes to both Tomcats. Sticky users who start earlier all stay on one. */
+/**
+ * Waits until Apache routes to both Tomcats. Sticky users who start earlier all stay on one. Apache
+ * first evens out the sticky requests of earlier tests, which can take a thousand new visitors.
+ */
 async function untilBothGetVisitors(): Promise<void> {
   const routes = new Set<string>();
-  await until("new visitors get both routes", async () => {
-    const { headers, body } = await fetch(`${balancer.url}/shop/cart`);
-    await body?.cancel();
-    for (const route of headers.get("set-cookie")?.match(/mesh-route=\.\w+/g) ?? [])
-      routes.add(route);
+  const hasBoth = async (): Promise<boolean> => {
+    for (let visitors = 0; visitors < 20; visitors++) {
+      const { headers, body } = await fetch(`${balancer.url}/shop/cart`);
+      await body?.cancel();
+      for (const route of headers.get("set-cookie")?.match(/mesh-route=\.\w+/g) ?? [])
+        routes.add(route);
+    }
     return routes.size === 2;
-  });
+  };
+  await until("new visitors get both routes", hasBoth, 3 * MINUTES);
 }
 
 /** Does something while users shop, and returns their requests. */
