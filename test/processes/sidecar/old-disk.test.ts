@@ -1,12 +1,15 @@
 /** A sidecar starts from a snapshot of its disk, after one of its keys expired and was set again. */
 import { cpSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePort, runNode, tempFolder, until } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { BUILT, startSidecar } from "../../kit/sidecars/sidecars.js";
 
 const TIMEOUT = { timeout: 180_000 };
+/** For this long after it has dropped a key, a node writes to it under a new writer id. */
+const GONE_AFTER_MS = 15_000;
 
 async function run(...args: string[]): Promise<string> {
   const program = runNode([...BUILT, ...args], { stdio: ["ignore", "pipe", "pipe"] });
@@ -28,7 +31,7 @@ async function start(config: Record<string, unknown>) {
 }
 
 /** Returns node a, which has the key's second value, and the configuration of b on its old disk. */
-async function beforeTheRestore() {
+async function beforeTheRestore(pauseMs = GONE_AFTER_MS) {
   const folder = tempFolder();
   vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(folder, "control"));
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -42,7 +45,12 @@ async function beforeTheRestore() {
     secret: "5f1c7d0e9b3a48c6a2e47d19b08c3f65",
     idKey: "c83b1e7a60d94f25b7a1e04c9d3f8b52",
     ackDeadlineMs: 10_000,
-    limits: { clockMarginMs: 2_000, auditIntervalMs: 1_000, collectIntervalMs: 500 },
+    limits: {
+      clockMarginMs: 2_000,
+      auditIntervalMs: 1_000,
+      collectIntervalMs: 500,
+      goneAfterMs: GONE_AFTER_MS,
+    },
   });
   const a = await start(await configOf("a", "a"));
   const config = await configOf("b", "b", [a.mesh]);
@@ -55,6 +63,7 @@ async function beforeTheRestore() {
   for (const { metrics } of [a, b]) {
     await until("it is dropped", async () => /collected_total\{\S+\} 1/.test(await metrics()));
   }
+  await sleep(pauseMs);
   await a.client.call("SET", "key", "second", "EX", "600");
   await b.stop();
   return { a, folder, config: { ...config, storage: { dataDir: join(folder, "snapshot") } } };
@@ -78,6 +87,13 @@ test("the difference is reported, and the log line's command ends the key", TIME
   expect(await run(...command, "--user", "ada")).toMatch(/^78 .*SM_CLI_ID/);
   await b.client.call("SET", "key", "third");
   expect(await a.get()).toBe("third");
+});
+
+test("a key that was set again soon after its expiry does not differ", TIMEOUT, async () => {
+  const { a, config } = await beforeTheRestore(0);
+  const b = await start(config);
+  await until("b has the new value", async () => (await b.get()) === "second");
+  expect(await a.get()).toBe("second");
 });
 
 test("after refill, the machine starts without its old sessions", TIMEOUT, async () => {
