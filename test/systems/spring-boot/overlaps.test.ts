@@ -34,7 +34,8 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
       await user.post(`${quickApp.url}/usual/login`, form);
       if (quickPath !== "leave") await user.get(page(quickApp, "switch?org=0"));
       const rightsOn = async (app: App) => (await user.get(page(app, "show"))).text;
-      expect(await rightsOn(slowApp)).not.toBe("nobody");
+      // A request ends after its response. On the slow server, it could save the slow change early.
+      expect(await rightsOn(quickApp)).not.toBe("nobody");
 
       const slow = user.get(page(slowApp, slowPath), { headers: { Gate: "after-1" } });
       expect(await (await fetch(`${slowApp.url}/held?after-1`)).text()).toBe("true");
