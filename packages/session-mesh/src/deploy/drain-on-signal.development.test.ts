@@ -1,10 +1,14 @@
 /** Which responses a shutdown in development waits for. */
 import cluster from "node:cluster";
-import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { freePort, startNode, untilLinked, whenOver } from "../../../../test/kit/index.js";
+import {
+  freePort,
+  listenOnLoopback,
+  startNode,
+  untilLinked,
+  whenOver,
+} from "../../../../test/kit/index.js";
 import type { Mesh } from "../node/mesh.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 
@@ -37,7 +41,7 @@ async function isAnswered(situation: Situation, responseMs: number): Promise<boo
     response.on("close", () => clearTimeout(timer));
     process.emit("SIGUSR2");
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
+  const port = await listenOnLoopback(server);
   if (isWorker) {
     Object.assign(cluster, { isWorker });
     whenOver(() => void Object.assign(cluster, { isWorker: false }));
@@ -50,7 +54,6 @@ async function isAnswered(situation: Situation, responseMs: number): Promise<boo
       drainOnSignal(mesh, given, { signals: ["SIGUSR2"], readinessDelayMs: 0, exit, ...options }),
     );
   });
-  const { port } = server.address() as AddressInfo;
   const body = fetch(`http://127.0.0.1:${port}`, { method: situation.method ?? "GET" }).then(
     (response) => response.text(),
   );
