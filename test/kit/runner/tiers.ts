@@ -25,7 +25,6 @@ export const SLOW_UNITS: readonly string[] = [
   "packages/core/src/replication/pusher.test.ts",
   "packages/core/src/session/document/codec.test.ts",
   "packages/core/src/session/document/entries.ranges.property.test.ts",
-  "packages/session-mesh/src/deploy/drain-on-signal.development.test.ts",
   "packages/session-mesh/src/node/mesh.test.ts",
   "packages/session-mesh/src/request/request-session.steps.test.ts",
   "packages/session-mesh/src/request/version-cookies.text.test.ts",

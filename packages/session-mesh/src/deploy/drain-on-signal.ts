@@ -14,7 +14,6 @@
  * stays, it means that the sessions are on this node's disk, or that there were none. A second
  * signal exits at once.
  */
-import cluster from "node:cluster";
 import { type Millis, withoutSecrets } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
@@ -41,8 +40,6 @@ export interface Door {
    * come back to save its session. The port stays open for that long, within the deadline.
    */
   mayHaveRequests?(clients: "connected" | "all"): boolean;
-  /** @internal Makes `close` end event streams instead of waiting for them. */
-  ignoreEventStreams?(): void;
   /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
@@ -140,13 +137,7 @@ export function drainOnSignal(
     }
     isLeaving = true;
     others.hold();
-    const begin = (): Promise<number> => {
-      const node = mesh as Mesh;
-      const isWaitWanted = options.deadlineMs !== undefined || settled.awaitSuccessor;
-      // A file watcher waits for the old process, and an open event stream uses up any deadline.
-      if (!isWaitWanted && isAloneInDevelopment(node)) closer.ignoreEventStreams?.();
-      return leave(node, { closer, others, say }, settled);
-    };
+    const begin = (): Promise<number> => leave(mesh as Mesh, { closer, others, say }, settled);
     (starting && !mesh ? starting.then(begin) : begin()).then(exit, (error: unknown) => {
       say(logLine("SM_SHUTDOWN_FAILED", { reason: String(error) }));
       exit(1);
@@ -164,14 +155,6 @@ export function drainOnSignal(
     void closed.then(() => isLeaving || release());
   });
   return release;
-}
-
-/** A worker is never alone, because its primary may be starting another one to take over. */
-function isAloneInDevelopment(mesh: Mesh): boolean {
-  // `node --watch` sets the second variable.
-  const { NODE_ENV: environment, WATCH_REPORT_DEPENDENCIES: watched } = process.env;
-  const isDevelopment = watched ? environment !== "production" : environment === "development";
-  return isDevelopment && !cluster.isWorker && !mesh.hasRemotePeers && !hasLivePeers(mesh);
 }
 
 function isOptions(value: unknown): value is DrainOnSignalOptions {

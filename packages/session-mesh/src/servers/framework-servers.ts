@@ -30,10 +30,6 @@ export class FrameworkServers {
     for (const closer of this.#closers.values()) closer.announce();
   }
 
-  ignoreEventStreams(): void {
-    for (const closer of this.#closers.values()) closer.ignoreEventStreams();
-  }
-
   async close(deadlineMs: Millis): Promise<void> {
     this.announce();
     await Promise.all([...this.#closers.values()].map((closer) => closer.close(deadlineMs)));
