@@ -48,7 +48,11 @@ test("a stream that the deadline cuts off can save its session before the node c
   const events: string[] = [];
   const begin = (response: ServerResponse, mesh: Mesh): void => {
     const close = vi.spyOn(mesh, "close");
-    response.on("close", () => events.push(close.mock.calls.length > 0 ? "too late" : "in time"));
+    response.on("close", () => {
+      // Many streams, or a slow listener, keep the event loop busy. The adapters save after that.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+      setImmediate(() => events.push(close.mock.calls.length > 0 ? "too late" : "in time"));
+    });
   };
   const options = { deadlineMs: 2_000, readinessDelayMs: 0 };
   expect(await stopDuringStream(begin, options)).toBe("cut off");
