@@ -251,11 +251,20 @@ describe.skipIf(whyNot)("sidecars with Tomcats", { timeout: 240_000 }, () => {
     }
 
     for (const name of ["c", "b", "a"] as const) await cluster.program(name).stop("SIGTERM");
+    try {
+      // Responses are marked only until the missing peers are given up, which must not happen yet.
+      await cluster.start("a", { limits: { goneAfterMs: 600_000 } });
+      await expect.poll(async () => (await visit(onA)).some(isMarked), SOON).toBe(true);
+      expect(await staleCount("a")).toBeGreaterThan(0);
+      expect(await scrape("a")).toMatchObject({ 'session_mesh_problems{id="stale-reads"}': 0 });
+    } finally {
+      for (const name of ["b", "c"] as const) await cluster.start(name);
+    }
+    await expectNoProblem();
+
+    // The later tests need the short limit again.
+    await cluster.program("a").stop("SIGTERM");
     await cluster.start("a");
-    await expect.poll(async () => (await visit(onA)).some(isMarked), SOON).toBe(true);
-    expect(await staleCount("a")).toBeGreaterThan(0);
-    expect(await scrape("a")).toMatchObject({ 'session_mesh_problems{id="stale-reads"}': 0 });
-    for (const name of ["b", "c"] as const) await cluster.start(name);
     await expectNoProblem();
   });
 
