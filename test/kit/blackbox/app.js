@@ -9,7 +9,7 @@ process.on("disconnect", () => process.exit(1));
 
 const options = JSON.parse(process.argv[2] ?? "{}");
 const { project, place, detours = {}, dataDir, idleMs, readinessDelayMs } = options;
-const { isStore, isRolling, freshReads = true, claimedAcks } = options;
+const { isStore, isRolling, freshReads = true, claimedAcks, hidesStale } = options;
 const { resolve } = createRequire(`${project}/test/`);
 const load = (name) => import(pathToFileURL(resolve(name)).href);
 const { default: express } = await load("express");
@@ -67,7 +67,7 @@ async function expressSession() {
   const { default: session } = await load("express-session");
   const { MeshStore } = await load("session-mesh/express-session");
   const store = new MeshStore(mesh, { ttl: idleMs / 1_000, freshReads, counters: ["views"] });
-  return session({
+  const sessions = session({
     store,
     secret,
     rolling: isRolling,
@@ -75,6 +75,12 @@ async function expressSession() {
     resave: false,
     saveUninitialized: false,
   });
+  // On a busy machine, a running peer can miss the deadline of a read. Only `isStale` tells that.
+  const markStale = (req, res, next) => {
+    if (!hidesStale && store.isStale(req.session)) res.set("Session-Mesh-Stale", "1");
+    next();
+  };
+  return [sessions, markStale];
 }
 
 /** Returns how many other nodes have the write, and whether that is too few. */

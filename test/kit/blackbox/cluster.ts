@@ -30,6 +30,8 @@ export interface ClusterOptions {
   readonly mesh?: object;
   /** A planted defect: each write is reported with so many acknowledgements. */
   readonly claimedAcks?: number;
+  /** A planted defect: the app does not pass on `MeshStore`'s `isStale`. */
+  readonly hidesStale?: boolean;
   /** Sends the cookie with every response. */
   readonly isRolling?: boolean;
   /** The checkout whose build the processes run. */
@@ -173,7 +175,7 @@ export class Cluster {
   /** Starts a process; resolves when it accepts requests, ready or not, or has ended. */
   async start(node: number): Promise<AppServer> {
     const { idleMs, isStore = false, isRolling = false, project = THIS_PROJECT } = this.options;
-    const { hasStorage = false, freshReads, claimedAcks, mesh } = this.options;
+    const { hasStorage = false, freshReads, claimedAcks, hidesStale, mesh } = this.options;
     const place = { host: "127.0.0.1", port: this.#webPorts[node] as number };
     const child = this.#fork({
       project,
@@ -181,6 +183,7 @@ export class Cluster {
       idleMs,
       freshReads,
       claimedAcks,
+      hidesStale,
       reportsJoining: true,
       isStore,
       isRolling,

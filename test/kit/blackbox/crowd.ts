@@ -52,7 +52,7 @@ interface Question {
 
 export class Crowd {
   readonly visitors: Visitor[] = [];
-  readonly counts = { reads: 0, writes: 0, unanswered: 0 };
+  readonly counts = { reads: 0, writes: 0, unanswered: 0, stale: 0 };
   readonly #judge: Judge;
   readonly #options: CrowdOptions;
   readonly #lives: Promise<void>[] = [];
@@ -149,6 +149,7 @@ export class Crowd {
 
     const { page, isStale } = reply;
     this.counts[item === undefined ? "reads" : "writes"] += 1;
+    if (isStale) this.counts.stale += 1;
     // On a busy machine a node can suspect a running peer, and a logout then does not wait for it.
     const degraded = page.degraded === true || (path === "/logout" && (page.acks ?? 0) < peerCount);
     const confirmed = page.acks === undefined ? undefined : { acks: page.acks, degraded };

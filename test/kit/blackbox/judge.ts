@@ -17,7 +17,7 @@ const STALE_WHILE_HEALTHY = "a healthy cluster marks a response as stale";
 export interface JudgeOptions {
   readonly idleMs: number;
   readonly hasStorage?: boolean;
-  /** express-session with `MeshStore`, which has neither version cookies nor a stale mark. */
+  /** express-session with `MeshStore`, which has no version cookies and marks no response itself. */
   readonly isStore?: boolean;
   readonly log?: (line: string) => void;
 }

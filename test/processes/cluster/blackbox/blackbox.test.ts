@@ -158,6 +158,23 @@ test.concurrent("the judge finds the loss of a write whose acknowledgement was i
   expect(judge.violations.join("\n")).toContain("a write is lost");
 });
 
+test.concurrent.for([false, true])(
+  "the judge accepts an old read from a silent peer only if MeshStore calls it stale (hidden: %s)",
+  async (hidesStale, context) => {
+    const options = { nodes: 2, idleMs: LONG_IDLE_MS, isStore: true, hidesStale };
+    const { cluster, crowd, judge } = await start(context, options);
+    const [reader, writer] = cluster.servers as [AppServer, AppServer];
+    const [user] = crowd.invite(1) as [Visitor];
+    // The judge is not told of this, just as it does not know when a machine is too busy.
+    await cluster.network.cut([0], [1], { kind: "stall", isOneWay: false });
+    await crowd.ask(user, writer, "/login", user.nextItem());
+    judge.skipToCalm();
+    await crowd.ask(user, reader, "/");
+    expect(crowd.counts.stale).toBe(hidesStale ? 0 : 1);
+    expect(judge.violations.join().includes("an unmarked read is older")).toBe(hidesStale);
+  },
+);
+
 test.concurrent.for([
   { seed: 4, nodes: 3 },
   { seed: 3, nodes: 2, isStore: true },
