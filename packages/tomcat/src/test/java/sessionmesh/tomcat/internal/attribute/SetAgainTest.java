@@ -82,6 +82,35 @@ class SetAgainTest {
   }
 
   @Test
+  void settingAnEqualValueOverwritesAnEarlierWriteThatIsLoadedAfterTheCall() {
+    for (Object value : List.of("tea", cart("tea"))) {
+      for (Object earlier : Arrays.asList(null, "jam")) {
+        setElsewhere(value);
+        Copy copy = new Copy(mesh, false);
+        Copy.Call slow = copy.begin();
+        setElsewhere(earlier);
+        slow.session.put("cart", value);
+        copy.load();
+        slow.end();
+        assertEquals(value, saved());
+      }
+    }
+  }
+
+  @Test
+  void settingAnEqualValueBeforeAndAfterAnotherServersWriteOverwritesIt() {
+    setElsewhere("tea");
+    Copy copy = new Copy(mesh, false);
+    Copy.Call slow = copy.begin();
+    slow.session.put("cart", "tea");
+    setElsewhere("jam");
+    slow.session.put("cart", "tea");
+    copy.load();
+    slow.end();
+    assertEquals("tea", saved());
+  }
+
+  @Test
   void rewrappingAValueIsNoWriteEvenIfItSerializesDifferentlyAfterBeingRead() {
     // A HashMap writes its capacity, and does not restore it.
     Map<String, String> roomy = new HashMap<>(1024);
