@@ -24,39 +24,41 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
 
   const page = (app: App, path: string) => `${app.url}/usual/rights/${path}`;
 
+  /** Returns the user's rights after both requests. */
+  async function overlap(when: string, slowApp: App, slowPath: string, quickPath: string): Promise<string> {
+    const quickApp = slowApp === grouped ? ungrouped : grouped;
+    const user = new Browser();
+    const { token } = await user.json<{ token: string }>(`${quickApp.url}/usual/home`);
+    const form = new URLSearchParams({ username: "ada", password: "demo", _csrf: token });
+    await user.post(`${quickApp.url}/usual/login`, form);
+    if (quickPath !== "leave") await user.get(page(quickApp, "switch?org=0"));
+    const rightsOn = async (app: App) => (await user.get(page(app, "show"))).text;
+    // A request ends after its response. On the slow server, it could save the slow change early.
+    expect(await rightsOn(quickApp)).not.toBe("nobody");
+
+    const slow = user.get(page(slowApp, slowPath), { headers: { Gate: "after-1" } });
+    expect(await (await fetch(`${slowApp.url}/held?after-1`)).text()).toBe("true");
+    await user.get(page(quickApp, quickPath));
+    if (when === "after") await rightsOn(slowApp);
+    await fetch(`${slowApp.url}/open?after-1`);
+    expect((await slow).status).toBe(200);
+    expect(await rightsOn(slowApp)).toBe(await rightsOn(quickApp));
+    return rightsOn(slowApp);
+  }
+
   describe.for(["before", "after"])("if it ends %s its server has loaded the change", (when) => {
-    /** Returns the user's rights after both requests. */
-    async function overlap(slowApp: App, slowPath: string, quickPath: string): Promise<string> {
-      const quickApp = slowApp === grouped ? ungrouped : grouped;
-      const user = new Browser();
-      const { token } = await user.json<{ token: string }>(`${quickApp.url}/usual/home`);
-      const form = new URLSearchParams({ username: "ada", password: "demo", _csrf: token });
-      await user.post(`${quickApp.url}/usual/login`, form);
-      if (quickPath !== "leave") await user.get(page(quickApp, "switch?org=0"));
-      const rightsOn = async (app: App) => (await user.get(page(app, "show"))).text;
-      // A request ends after its response. On the slow server, it could save the slow change early.
-      expect(await rightsOn(quickApp)).not.toBe("nobody");
-
-      const slow = user.get(page(slowApp, slowPath), { headers: { Gate: "after-1" } });
-      expect(await (await fetch(`${slowApp.url}/held?after-1`)).text()).toBe("true");
-      await user.get(page(quickApp, quickPath));
-      if (when === "after") await rightsOn(slowApp);
-      await fetch(`${slowApp.url}/open?after-1`);
-      expect((await slow).status).toBe(200);
-      expect(await rightsOn(slowApp)).toBe(await rightsOn(quickApp));
-      return rightsOn(slowApp);
-    }
-
-    test("a slow request that saves the same login undoes no logout and no switch", async () => {
-      for (const app of [grouped, ungrouped]) {
-        expect(await overlap(app, "refresh", "leave")).toBe("nobody");
-        expect(await overlap(app, "refresh", "switch?org=1")).toBe("[admin] in 1");
-      }
+    test("with a group, saving the same login undoes no logout and no switch", async () => {
+      expect(await overlap(when, grouped, "refresh", "leave")).toBe("nobody");
+      expect(await overlap(when, grouped, "refresh", "switch?org=1")).toBe("[admin] in 1");
     });
 
-    test("a slow switch wins whole with a group, and mixes without one", async () => {
-      expect(await overlap(grouped, "switch?org=2", "switch?org=1")).toBe("[guest] in 2");
-      expect(await overlap(ungrouped, "switch?org=2", "switch?org=1")).toBe("[admin] in 2");
+    test("with a group, a slow switch wins whole", async () => {
+      expect(await overlap(when, grouped, "switch?org=2", "switch?org=1")).toBe("[guest] in 2");
     });
+  });
+
+  // The control: this limit shows that the requests above really overlap.
+  test("without a group, saving the same login undoes a logout that keeps the session", async () => {
+    expect(await overlap("after", ungrouped, "refresh", "leave")).not.toBe("nobody");
   });
 });

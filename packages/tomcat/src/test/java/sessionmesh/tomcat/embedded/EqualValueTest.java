@@ -1,17 +1,12 @@
 package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
-import sessionmesh.tomcat.MeshManager;
 
 /**
  * A long request sets {@code user} to a copy of the value that it has, and another Tomcat removes
@@ -26,60 +21,41 @@ class EqualValueTest {
   private Server one;
   private Server two;
 
-  private void start(Consumer<MeshManager> options) throws Exception {
-    one = site.start(options);
-    two = site.start(options);
-  }
-
-  private String userOnBoth() throws Exception {
-    return one.get(user, "user") + " " + two.get(user, "user");
-  }
-
-  @ParameterizedTest(name = "leases: {0}")
-  @ValueSource(booleans = {false, true})
-  void loginAfterALogoutOnAnotherTomcatIsKept(boolean hasLeases) throws Exception {
-    start(manager -> manager.setLeases(hasLeases));
-    // Tomcat gets no lease for its first requests.
-    for (int round = 0; round < 5; round++) {
-      one.use(user, logIn);
-      two.serve(
-          user,
-          (request, response) -> {
-            request.getSession();
-            one.use(user, logOut);
-            logIn.of(request.getSession());
-            return request.changeSessionId();
-          });
-      assertEquals("[ada] [ada]", userOnBoth());
-    }
-  }
-
-  @Test
-  void laterLogoutHoldsOnceTheSessionIsLeased() throws Exception {
-    start(manager -> {});
-    untilEquals("null null", this::logOutAfterAnEqualLogin);
-  }
-
-  @Test
-  void laterLogoutHoldsWithoutLeasesIfTheUserIsInAGroup() throws Exception {
-    start(
-        manager -> {
-          manager.setLeases(false);
-          manager.setTogether("user,role");
-        });
-    assertEquals("null null", logOutAfterAnEqualLogin());
-  }
-
-  private String logOutAfterAnEqualLogin() throws Exception {
+  private void start(String together) throws Exception {
+    one = site.start(manager -> manager.setTogether(together));
+    two = site.start(manager -> manager.setTogether(together));
     one.use(user, logIn);
+  }
+
+  private void assertUser(String expected) throws Exception {
+    for (Server each : List.of(one, two)) assertEquals(expected, each.get(user, "user"));
+  }
+
+  @Test
+  void loginAfterALogoutOnAnotherTomcatIsKept() throws Exception {
+    start("");
+    two.serve(
+        user,
+        (request, response) -> {
+          request.getSession();
+          one.use(user, logOut);
+          logIn.of(request.getSession());
+          return request.changeSessionId();
+        });
+    assertUser("[ada]");
+  }
+
+  @Test
+  void laterLogoutHoldsIfTheUserIsInAGroup() throws Exception {
+    start("user,role");
     two.use(
         user,
         session -> {
           logIn.of(session);
           one.use(user, logOut);
-          // Another request makes this Tomcat load the logout.
-          two.get(user, "theme");
+          // These requests make both Tomcats load the logout.
+          assertUser("null");
         });
-    return userOnBoth();
+    assertUser("null");
   }
 }

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import sessionmesh.tomcat.internal.value.Digest;
 
 /**
- * The stored value of an attribute at a call of {@code setAttribute}. A save uses it to recognize a
- * call that changed nothing, even after another Tomcat has overwritten that value.
+ * The stored value of an attribute in a group, at a call of {@code setAttribute}. A save uses it to
+ * recognize a call that changed nothing, even if the equal object serializes to other bytes.
  */
 final class ReplacedValue {
   final byte[] bytes;

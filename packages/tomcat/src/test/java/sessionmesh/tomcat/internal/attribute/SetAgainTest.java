@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Frameworks set each object again that a request has read. */
 class SetAgainTest {
+  private static final AttributeGroups GROUP = AttributeGroups.parse("cart,total");
+
   private final Map<String, byte[]> mesh = new HashMap<>();
 
   @ParameterizedTest(name = "explicitAttributes: {0}")
@@ -64,11 +66,11 @@ class SetAgainTest {
   }
 
   @Test
-  void settingAnEqualValueDoesNotUndoALaterWriteOnAnotherServer() {
+  void settingAnEqualValueInAGroupDoesNotUndoALaterWriteOnAnotherServer() {
     for (Object value : List.of("tea", cart("tea"))) {
       for (Object later : Arrays.asList(null, "jam")) {
         setElsewhere(value);
-        Copy copy = new Copy(mesh, false);
+        Copy copy = new Copy(mesh, false, GROUP);
         Copy.Call slow = copy.begin();
         slow.session.put("cart", value);
         setElsewhere(later);
@@ -99,24 +101,25 @@ class SetAgainTest {
 
   @Test
   void settingAnEqualValueBeforeAndAfterAnotherServersWriteOverwritesIt() {
-    setElsewhere("tea");
+    setElsewhere(cart("tea"));
     Copy copy = new Copy(mesh, false);
     Copy.Call slow = copy.begin();
-    slow.session.put("cart", "tea");
-    setElsewhere("jam");
-    slow.session.put("cart", "tea");
+    List<String> cart = cart("tea");
+    slow.session.put("cart", cart);
+    setElsewhere(null);
     copy.load();
+    slow.session.put("cart", cart);
     slow.end();
-    assertEquals("tea", saved());
+    assertEquals(cart, saved());
   }
 
   @Test
-  void rewrappingAValueIsNoWriteEvenIfItSerializesDifferentlyAfterBeingRead() {
+  void rewrappingAValueInAGroupIsNoWriteEvenIfItSerializesDifferentlyAfterBeingRead() {
     // A HashMap writes its capacity, and does not restore it.
     Map<String, String> roomy = new HashMap<>(1024);
     roomy.put("item", "tea");
     setElsewhere(new ArrayList<>(List.of(roomy)));
-    Copy.Call slow = new Copy(mesh, false).begin();
+    Copy.Call slow = new Copy(mesh, false, GROUP).begin();
     for (int pass = 0; pass < 2; pass++) {
       slow.session.put("cart", new ArrayList<>((List<?>) slow.session.get("cart")));
     }
@@ -125,10 +128,11 @@ class SetAgainTest {
     assertEquals(null, saved());
   }
 
-  @Test
-  void equalObjectIsSavedOnceItIsChangedAndAgainWhenItIsChangedBack() {
+  @ParameterizedTest(name = "together: {0}")
+  @ValueSource(strings = {"", "cart,total"})
+  void equalObjectIsSavedOnceItIsChangedAndAgainWhenItIsChangedBack(String together) {
     setElsewhere(cart("tea"));
-    Copy copy = new Copy(mesh, false);
+    Copy copy = new Copy(mesh, false, AttributeGroups.parse(together));
     Copy.Call slow = copy.begin();
     List<String> cart = cart("tea");
     slow.session.put("cart", cart);
@@ -144,10 +148,11 @@ class SetAgainTest {
     assertEquals(cart("tea"), saved());
   }
 
-  @Test
-  void settingTheOldValueWhileANewOneIsBeingSavedRestoresTheOldValue() {
+  @ParameterizedTest(name = "together: {0}")
+  @ValueSource(strings = {"", "cart,total"})
+  void settingTheOldValueWhileANewOneIsBeingSavedRestoresTheOldValue(String together) {
     setElsewhere("tea");
-    Copy copy = new Copy(mesh, false);
+    Copy copy = new Copy(mesh, false, AttributeGroups.parse(together));
     Copy.Call first = copy.begin();
     Copy.Call second = copy.begin();
     first.session.put("cart", "jam");
