@@ -25,7 +25,12 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
   const page = (app: App, path: string) => `${app.url}/usual/rights/${path}`;
 
   /** Returns the user's rights after both requests. */
-  async function overlap(when: string, slowApp: App, slowPath: string, quickPath: string): Promise<string> {
+  async function overlap(
+    when: string,
+    slowApp: App,
+    slowPath: string,
+    quickPath: string,
+  ): Promise<string> {
     const quickApp = slowApp === grouped ? ungrouped : grouped;
     const user = new Browser();
     const { token } = await user.json<{ token: string }>(`${quickApp.url}/usual/home`);
