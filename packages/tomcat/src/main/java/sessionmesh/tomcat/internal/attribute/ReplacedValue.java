@@ -5,7 +5,7 @@ import sessionmesh.tomcat.internal.value.Digest;
 
 /**
  * The stored value of an attribute in a group, at a call of {@code setAttribute}. A save uses it to
- * recognize a call that changed nothing, even if the equal object serializes to other bytes.
+ * recognize a call that changed nothing.
  */
 final class ReplacedValue {
   final byte[] bytes;
