@@ -39,16 +39,15 @@ describe("the name of a version cookie", () => {
     expect(slots.issue(ID, jarOf(overlapping[1]), making("e"))?.value).toBe("b e");
   });
 
-  test("is not reused for a minute after two responses had the same value", () => {
-    let nowMs = 0;
-    const slots = new ProcessCookieSlots("sid", { nowMs: () => nowMs });
-    const first = slots.issue(ID, NOTHING, making("a"));
-    expect(slots.issue(ID, NOTHING, making("a"))).toEqual(first);
-    const second = slots.issue(ID, jarOf(first), making("b"));
-    expect(jarOf(first, second).size).toBe(2);
-    expect(slots.issue(ID, jarOf(first, second), making("c"))?.name).toBe(second?.name);
-    nowMs = 60_001;
-    expect(slots.issue(ID, jarOf(first), making("d"))).toEqual({ name: first?.name, value: "a d" });
+  // The price is a race: see "Late responses" in docs/reference/LIMITS.md.
+  test("is not used up by pages that send a read beside each write", () => {
+    const slots = new ProcessCookieSlots("sid");
+    let jar = NOTHING;
+    for (let page = 0; page < 50; page += 1) {
+      const respond = () => slots.issue(ID, jar, () => `revision ${page}`);
+      jar = new Map([...jar, ...jarOf(respond(), respond())]);
+      expect([...jar.values()]).toEqual([`revision ${page}`]);
+    }
   });
 
   test("is free again a minute later, and then keeps what the client still brings", () => {
@@ -100,9 +99,11 @@ describe("the name of a version cookie", () => {
 });
 
 test("P5: the client keeps the newest revisions in whatever order responses arrive", () => {
-  /** Each step: a request goes, the response of a write or a read goes out, or one arrives. */
-  const kinds = fc.constantFrom("send", "send", "write", "read", "arrive");
-  const steps = fc.array(fc.tuple(kinds, fc.nat()), { minLength: 20, maxLength: 80 });
+  /** Each step: a request goes, a response goes out, or one that is under way arrives. */
+  const steps = fc.array(fc.tuple(fc.constantFrom("send", "answer", "arrive"), fc.nat()), {
+    minLength: 20,
+    maxLength: 80,
+  });
   fc.assert(
     fc.property(steps, (script) => {
       const slots = new ProcessCookieSlots("sid");
@@ -113,9 +114,9 @@ test("P5: the client keeps the newest revisions in whatever order responses arri
       let count = 0;
       for (const [step, pick] of script) {
         if (step === "send") requests.push(new Map(jar));
-        else if ((step === "write" || step === "read") && requests.length > 0) {
+        else if (step === "answer" && requests.length > 0) {
           const [came] = requests.splice(pick % requests.length, 1);
-          if (step === "write") count += 1;
+          count += 1;
           const cookie = slots.issue(ID, came as Map<string, string>, making(`w${count}`));
           if (cookie) underWay.push(cookie);
         } else if (step === "arrive" && underWay.length > 0) {
