@@ -1,20 +1,11 @@
 package sessionmesh.kit;
 
-import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.concurrent.ThreadLocalRandom;
-
 /** Two sidecars for one test alone, with a network between them that it can cut. */
 public final class Pair {
-  /** Below the ports that the system hands out, so that nothing takes one before its sidecar. */
-  private static int lastPort = ThreadLocalRandom.current().nextInt(7_000, 9_000);
-
   public final Sidecar near;
   public final Sidecar far;
-  private final int nearPort = freePort();
-  private final int farPort = freePort();
+  private final int nearPort = Ports.next();
+  private final int farPort = Ports.next();
   private final Link toNear = Link.to(nearPort);
   private final Link toFar = Link.to(farPort);
 
@@ -27,19 +18,9 @@ public final class Pair {
 
   private static Sidecar start(int port, Link own, Link other, String... flags) throws Exception {
     String places =
-        "--listen.port %d --redis.listen 127.0.0.1:%d ".formatted(port, freePort())
+        "--listen.port %d --redis.listen 127.0.0.1:%d ".formatted(port, Ports.next())
             + "--advertise 127.0.0.1:%d --seeds 127.0.0.1:%d ".formatted(own.port(), other.port());
     return Sidecar.start((places + String.join(" ", flags)).split(" "));
-  }
-
-  private static synchronized int freePort() throws IOException {
-    while (true) {
-      try (ServerSocket probe = new ServerSocket(++lastPort, 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (BindException taken) {
-        continue;
-      }
-    }
   }
 
   /** Returns when both know of it. */
