@@ -12,15 +12,7 @@ interface ExpectedFailure {
   readonly reason: string;
 }
 
-const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
-  {
-    seed: 551_107_434,
-    run: "apps",
-    checker: "an unmarked read is older than its cookies",
-    label: "product fault",
-    reason: "A late response replaces a newer version cookie (LIMITS.md, Late responses).",
-  },
-];
+const EXPECTED_FAILURES: readonly ExpectedFailure[] = [];
 
 /** Whether a seed failed in the way that the list expects. */
 export function isExpectedFailure(

@@ -9,7 +9,12 @@
  * {@link Session} is `req.session` itself. Its property names belong to the application, so its
  * state is in private fields, and the steps that adapters call are static methods.
  */
-import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
+import {
+  type Difference,
+  joinVectors,
+  type Unshared,
+  type VersionVector,
+} from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
 import { checkCookieLife } from "./long-cookies.js";
 import { errorText } from "../messages/mesh-error.js";
@@ -474,9 +479,12 @@ export class Session {
    */
   #withVersionCookies(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
     const verdict: HeadVerdict = { send: true, setCookies };
-    const unshared = unsharedOf(this.#baseline);
+    const { context, id } = this.#baseline;
+    const revisions = this.#versionCookies.isOutdated
+      ? joinVectors(this.#baseline.revisions, revisionsOf(context, id))
+      : this.#baseline.revisions;
+    const unshared = unsharedOf(this.#baseline, revisions);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
-    const { context, id, revisions } = this.#baseline;
     const use = this.#host.avoidsVersionCookies ? "avoided" : "set";
     const shown = { unshared, revisions, lost: this.#lost };
     const { cookies, afterWait } = this.#versionCookies.handOver(id, shown, use);
@@ -484,13 +492,14 @@ export class Session {
     const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
     const add = (versionCookie: VersionCookie): void => {
       const isSecure = this.#host.isSecure();
-      setCookies.push(this.#cookie.companionHeader(versionCookie, { isSecure, lifeMs }));
+      const options = { isSecure, lifeMs: versionCookie.value === "" ? 0 : lifeMs };
+      setCookies.push(this.#cookie.companionHeader(versionCookie, options));
     };
     cookies.forEach(add);
     if (!afterWait) return verdict;
     return (use === "avoided" ? this.#share() : awaitAcks(context, unshared.seq, { acks: "all" }))
       .then((outcome) => {
-        afterWait(outcome, unsharedOf(this.#baseline)).forEach(add);
+        afterWait(outcome, unsharedOf(this.#baseline, revisions)).forEach(add);
         return verdict;
       })
       .catch((error: unknown) => this.#refuse(error));

@@ -8,15 +8,22 @@ import {
   ProcessCookieSlots,
 } from "./version-cookies.js";
 
+type SlotCookie = NonNullable<ReturnType<ProcessCookieSlots["issue"]>>;
+
 const ID = "an id";
 const NOTHING: ReadonlyMap<string, string> = new Map();
 
-/**
- * A version cookie that holds everything its predecessor in the cookie held, as the adapter makes
- * them.
- */
-const making = (item: string) => (replaced: string | undefined) =>
-  [...new Set([...(replaced?.split(" ") ?? []), item])].join(" ");
+/** A version cookie that holds everything that the replaced ones held, as the adapter's do. */
+const making =
+  (item: string) =>
+  (...replaced: string[]) =>
+    [...new Set([...replaced.flatMap((value) => value.split(" ")), item])].join(" ");
+
+/** A browser takes a cookie, and removes the ones that it replaces. */
+function take(jar: Map<string, string>, cookie: SlotCookie | undefined): void {
+  if (cookie) jar.set(cookie.name, cookie.value);
+  for (const name of cookie?.replaces ?? []) jar.delete(name);
+}
 
 const jarOf = (...cookies: readonly (VersionCookie | undefined)[]): Map<string, string> =>
   new Map(cookies.flatMap((cookie) => (cookie ? [[cookie.name, cookie.value] as const] : [])));
@@ -39,15 +46,46 @@ describe("the name of a version cookie", () => {
     expect(slots.issue(ID, jarOf(overlapping[1]), making("e"))?.value).toBe("b e");
   });
 
-  // The price is a race: see "Late responses" in docs/reference/LIMITS.md.
+  test("is replaced by a new one after two responses had the same value", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const first = slots.issue(ID, NOTHING, making("a"));
+    expect(slots.issue(ID, NOTHING, making("a"))).toEqual(first);
+    const second = slots.issue(ID, jarOf(first), making("b"));
+    expect(second).toMatchObject({ value: "a b", replaces: [first?.name] });
+    // The copy of the first cookie has arrived late.
+    const third = slots.issue(ID, jarOf(first, second), making("c"));
+    expect(third).toEqual({ name: second?.name, value: "a b c", replaces: [first?.name] });
+  });
+
   test("is not used up by pages that send a read beside each write", () => {
     const slots = new ProcessCookieSlots("sid");
-    let jar = NOTHING;
-    for (let page = 0; page < 50; page += 1) {
-      const respond = () => slots.issue(ID, jar, () => `revision ${page}`);
-      jar = new Map([...jar, ...jarOf(respond(), respond())]);
+    const jar = new Map<string, string>();
+    for (let page = 0; page < 3_000; page += 1) {
+      const responses = [1, 2].map(() => slots.issue(ID, jar, () => `revision ${page}`));
+      for (const cookie of responses) take(jar, cookie);
       expect([...jar.values()]).toEqual([`revision ${page}`]);
+      expect(isVersionCookieName(responses[0]?.name as string, "sid")).toBe(true);
     }
+  });
+
+  test("is replaced only once for a client that keeps removed cookies", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const jar = new Map<string, string>();
+    for (let page = 0; page < 50; page += 1) {
+      const responses = [1, 2].map(() => slots.issue(ID, jar, () => `revision ${page}`));
+      for (const { name, value, replaces = [] } of responses as SlotCookie[]) {
+        jar.set(name, value);
+        for (const each of replaces) jar.set(each, "");
+      }
+    }
+    expect([...jar.values()]).toEqual(["", "revision 49"]);
+  });
+
+  test("is never copied from a request that has made one up", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const first = slots.issue(ID, NOTHING, making("a"));
+    const came = jarOf(first, { name: `${first?.name}, Domain`, value: "x" });
+    expect(slots.issue(ID, came, making("b"))).toEqual({ name: first?.name, value: "a b" });
   });
 
   test("is free again a minute later, and then keeps what the client still brings", () => {
@@ -99,34 +137,32 @@ describe("the name of a version cookie", () => {
 });
 
 test("P5: the client keeps the newest revisions in whatever order responses arrive", () => {
-  /** Each step: a request goes, a response goes out, or one that is under way arrives. */
-  const steps = fc.array(fc.tuple(fc.constantFrom("send", "answer", "arrive"), fc.nat()), {
-    minLength: 20,
-    maxLength: 80,
-  });
+  /** Each step: a request goes, the response of a write or a read goes out, or one arrives. */
+  const kinds = fc.constantFrom("send", "send", "write", "read", "arrive", "arrive");
+  const steps = fc.array(fc.tuple(kinds, fc.nat()), { minLength: 100, maxLength: 300 });
   fc.assert(
     fc.property(steps, (script) => {
       const slots = new ProcessCookieSlots("sid");
       const jar = new Map<string, string>();
       const requests: Map<string, string>[] = [];
-      const underWay: VersionCookie[] = [];
-      const arrived: string[] = [];
+      const underWay: SlotCookie[] = [];
       let count = 0;
+      let newest = 0;
       for (const [step, pick] of script) {
         if (step === "send") requests.push(new Map(jar));
-        else if (step === "answer" && requests.length > 0) {
-          const [came] = requests.splice(pick % requests.length, 1);
-          count += 1;
-          const cookie = slots.issue(ID, came as Map<string, string>, making(`w${count}`));
+        else if ((step === "write" || step === "read") && requests.length > 0) {
+          const [came] = requests.splice(pick % requests.length, 1) as [Map<string, string>];
+          if (step === "write") count += 1;
+          const isKnown = [...came.values()].includes(String(count));
+          const cookie = isKnown ? undefined : slots.issue(ID, came, () => String(count));
           if (cookie) underWay.push(cookie);
         } else if (step === "arrive" && underWay.length > 0) {
-          const [cookie] = underWay.splice(pick % underWay.length, 1) as [VersionCookie];
-          jar.set(cookie.name, cookie.value);
-          arrived.push(cookie.value.split(" ").at(-1) as string);
+          const [cookie] = underWay.splice(pick % underWay.length, 1) as [SlotCookie];
+          take(jar, cookie);
+          newest = Math.max(newest, Number(cookie.value));
         }
-        const known = new Set([...jar.values()].flatMap((value) => value.split(" ")));
-        expect(arrived.filter((item) => !known.has(item))).toEqual([]);
-        expect(jar.size).toBeLessThanOrEqual(4);
+        expect(Math.max(0, ...[...jar.values()].map(Number))).toBe(newest);
+        expect(new Set([...jar.keys()].map((name) => name.slice(0, -2))).size).toBeLessThan(5);
       }
     }),
     { numRuns: 500 },

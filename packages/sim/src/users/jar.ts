@@ -84,7 +84,8 @@ export class Jar {
       if (!known || known.rev <= rev) this.#shared.set(writer, { rev, members, atMs: nowMs });
     }
     for (const { name, value } of response.cookies) {
-      this.#cookies.set(name, { value, untilMs: nowMs + lifeMs });
+      if (value === "") this.#cookies.delete(name);
+      else this.#cookies.set(name, { value, untilMs: nowMs + lifeMs });
       this.expiresAtMs = Math.min(this.expiresAtMs, nowMs + lifeMs);
     }
   }
@@ -93,7 +94,7 @@ export class Jar {
   cookies(nowMs: Millis): Map<string, string> {
     const cookies = new Map<string, string>();
     for (let i = this.#versionCookiesMax; i < VERSION_COOKIES_MAX; i++)
-      cookies.set(`earlier-${i}`, "");
+      cookies.set(`earlier-${i}`, "earlier");
     for (const [name, { value, untilMs }] of this.#cookies) {
       if (untilMs > nowMs) cookies.set(name, value);
     }

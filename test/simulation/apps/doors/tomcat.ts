@@ -120,9 +120,10 @@ export function tomcatApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
     const saved = await send(["MESH.SAVE", key, idleMs, mode, ...versionCookies, ...change]);
     const [result, name, value, count, degraded, further] = saved as Saved;
     const texts = name === "" ? [] : [name, value, ...further];
-    const issued = texts.flatMap((text, at) =>
-      at % 2 === 0 ? [{ name: text, value: texts[at + 1] ?? "", lifeMs: COOKIE_LIFE_MS }] : [],
-    );
+    const issued = texts.flatMap((text, at) => {
+      const next = texts[at + 1] ?? "";
+      return at % 2 === 0 ? [{ name: text, value: next, lifeMs: next ? COOKIE_LIFE_MS : 0 }] : [];
+    });
     const confirmed = { acks: count, degraded: degraded === 1 };
     return {
       ...shown,

@@ -274,12 +274,40 @@ class FirstByteTest {
     assertFalse(hasVersionCookie(head));
   }
 
+  @Test
+  void largeAjpResponseRemovesAVersionCookieOnlyBesideItsSuccessor() throws Exception {
+    startCutOff(Protocol.AJP);
+    int full = fullLength(Protocol.AJP);
+    assertEquals(List.of("60", "0"), agesAfterARepeatedCookie(7_600));
+    assertEquals(List.of("60"), agesAfterARepeatedCookie(full - 10));
+    assertEquals(List.of(), agesAfterARepeatedCookie(full + 10));
+  }
+
+  /** The lifetimes of the version cookies that a write sets, after a read repeated the last one. */
+  private List<String> agesAfterARepeatedCookie(int headerLength) throws Exception {
+    Browser user = arrive(Visitor.KNOWN);
+    Browser otherTab = user.copy();
+    server.set(user, "y", 1);
+    server.get(otherTab, "y");
+    Protocol.Head head = askWithHeaderOf(Protocol.AJP, user, headerLength);
+    assertEquals("200 40000", head.status() + " " + head.body().read());
+    return head.cookies().stream()
+        .filter(each -> each.startsWith("mesh-token-"))
+        .map(each -> each.replaceAll(".*Max-Age=(\\d+).*", "$1"))
+        .toList();
+  }
+
   /** The length of the page's own header that leaves just enough room for the version cookie. */
   private int fullLength(Protocol protocol) throws Exception {
     return 7_600 + HEADER_BYTES_MAX - askWithHeaderOf(protocol, 7_600).bytes();
   }
 
   private Protocol.Head askWithHeaderOf(Protocol protocol, int length) throws Exception {
+    return askWithHeaderOf(protocol, arrive(Visitor.KNOWN), length);
+  }
+
+  private Protocol.Head askWithHeaderOf(Protocol protocol, Browser user, int length)
+      throws Exception {
     Server.Code code =
         (request, response) -> {
           new Changes().change(request);
@@ -288,7 +316,7 @@ class FirstByteTest {
           response.setHeader("Content-Language", "de");
           return "x".repeat(40_000);
         };
-    return protocol.ask(connector, arrive(Visitor.KNOWN), Server.query(code));
+    return protocol.ask(connector, user, Server.query(code));
   }
 
   private static boolean hasVersionCookie(Protocol.Head head) {

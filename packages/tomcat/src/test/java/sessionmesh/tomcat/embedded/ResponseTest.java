@@ -68,6 +68,27 @@ class ResponseTest {
   }
 
   @Test
+  void aLateReadDoesNotReplaceTheVersionCookieOfTheNextWrite() throws Exception {
+    Pair pair = new Pair();
+    Server near = site.start(manager -> manager.setPort(pair.near.port));
+    Server far = site.start(manager -> manager.setPort(pair.far.port));
+    near.set(user, "x", "old");
+    assertEquals("old", far.get(user, "x"));
+    pair.cut();
+    Browser otherTab = user.copy();
+    near.set(user, "x", "first");
+    String lateCookie = near.serve(otherTab, Server.reading("x")).header("Set-Cookie");
+    assertTrue(lateCookie.startsWith("mesh-token-"), lateCookie);
+    near.set(user, "x", "second");
+    Map<String, String> newest = Map.copyOf(user.cookies);
+    assertEquals(2, newest.size(), newest.toString());
+    user.takeCookie(lateCookie);
+    assertTrue(user.cookies.entrySet().containsAll(newest.entrySet()), user.cookies.toString());
+    near.set(user, "x", "third");
+    assertEquals(2, user.cookies.size(), user.cookies.toString());
+  }
+
+  @Test
   void aVersionCookieWithoutAValueIsIgnored() throws Exception {
     Server server = site.start();
     server.set(user, "x", 1);

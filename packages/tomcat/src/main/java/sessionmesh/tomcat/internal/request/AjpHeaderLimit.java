@@ -32,13 +32,15 @@ final class AjpHeaderLimit {
             <= ((AbstractAjpProtocol<?>) protocol).getPacketSize();
   }
 
-  static void addIfItFits(Request request, String name, String value) {
-    if (fits(request, name, value))
-      request.getResponse().getCoyoteResponse().addHeader(name, value);
+  /** Returns whether the header was added. */
+  static boolean addIfItFits(Request request, String name, String value) {
+    boolean fits = fits(request, name, value);
+    if (fits) request.getResponse().getCoyoteResponse().addHeader(name, value);
     else if (!HAS_WARNED.getAndSet(true)) {
       LogFactory.getLog("sessionmesh.tomcat.internal.request.HeaderRoom")
           .warn(Problem.SM_TOMCAT_HEADERS_FULL.message());
     }
+    return fits;
   }
 
   private static int bytesOf(Response response) {
