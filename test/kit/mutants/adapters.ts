@@ -138,16 +138,16 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "a write overwrites a version cookie of which a copy may still be under way",
     file: "packages/core/src/reads/cookie-slots.ts",
-    find: "last?.isRepeated ? nameAfter(latest) : latest",
+    find: "isRenamed ? nameAfter(latest) : latest",
     replace: "latest",
     tests: ["packages/session-mesh/src/request/version-cookies.slots.test.ts"],
   },
   {
-    name: "a long poll's version cookie names only what the poll has read",
-    file: "packages/core/src/reads/version-cookies.ts",
-    find: "this.#slots.nowMs() - this.#cameAtMs >= IN_TRANSIT_MS_MAX",
-    replace: "this.#slots.nowMs() - this.#cameAtMs >= IN_TRANSIT_MS_MAX * 100",
-    tests: ["test/quick/session-mesh/version-cookies/late-responses.test.ts"],
+    name: "renamed version cookies pile up in a client that does not remove them",
+    file: "packages/core/src/reads/cookie-slots.ts",
+    find: "leftoverCountOf(came) < LEFTOVERS_MAX",
+    replace: "leftoverCountOf(came) < LEFTOVERS_MAX * 100",
+    tests: ["packages/session-mesh/src/request/version-cookies.slots.test.ts"],
   },
   {
     name: "MeshStore calls back before a write is acknowledged",

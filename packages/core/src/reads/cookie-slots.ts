@@ -21,7 +21,7 @@ export const VERSION_COOKIES_MAX = 28;
 const SHARED_NAMES_MAX = 40;
 
 /** The longest time that a response is assumed to need to reach the client. */
-export const IN_TRANSIT_MS_MAX: Millis = 60_000;
+const IN_TRANSIT_MS_MAX: Millis = 60_000;
 
 /**
  * The maximum number of sessions whose cookies are tracked. Further sessions get no cookie name.
@@ -40,7 +40,14 @@ const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
 /** The last two characters of a name count how often its slot has been renamed, in base 36. */
 const COUNTER_LENGTH = 2;
 
-/** Builds a cookie's value, keeping what is needed of the `replaced` ones. Undefined if too large. */
+/**
+ * A slot is not renamed once the request has this many leftovers: cookies beyond one for each slot.
+ * A browser has one only after a late response. But they would pile up in a script that ignores
+ * `Max-Age=0`, and behind Tomcat's jar of 0.17, which cannot remove a cookie.
+ */
+const LEFTOVERS_MAX = 3;
+
+/** Builds a value that keeps what is needed of the `replaced` ones. Undefined if too large. */
 export type MakeValue = (...replaced: string[]) => string | undefined;
 
 /** The cookie that was last sent in one slot. */
@@ -92,12 +99,11 @@ export interface SlotOptions {
  *
  * A read that overlaps write 5 sends the same cookie again, and that copy can arrive after write 6.
  * So write 6 renames the slot, and removes the old name. The late copy then only brings back a
- * needless cookie, which the slot's next response removes.
+ * *leftover*, which the slot's next response removes.
  */
 export class CookieSlots {
   /** The cookie that marks a client which has seen revisions that its cookies do not list. */
   readonly more: VersionCookie;
-  readonly nowMs: () => Millis;
   readonly #sessionCookie: string;
   readonly #seed: number;
   /**
@@ -106,6 +112,7 @@ export class CookieSlots {
    */
   readonly #sessions = new Map<string, (IssuedCookie | undefined)[]>();
   readonly #sessionsMax: number;
+  readonly #nowMs: () => Millis;
   /** When the oldest entry of `#sessions` expires. Sweeping earlier would find nothing. */
   #sweepAtMs: Millis = 0;
 
@@ -113,7 +120,7 @@ export class CookieSlots {
     this.more = { name: sessionCookie + OVERFLOW_SUFFIX, value: "1" };
     this.#sessionCookie = sessionCookie;
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
-    this.nowMs = options.nowMs;
+    this.#nowMs = options.nowMs;
     this.#seed = options.seed;
   }
 
@@ -145,7 +152,7 @@ export class CookieSlots {
     make: MakeValue,
   ): SlotCookie | undefined {
     const { id } = names;
-    const nowMs = this.nowMs();
+    const nowMs = this.#nowMs();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     const known = this.#sessions.get(id);
     if (!known && this.#sessions.size >= this.#sessionsMax) return undefined;
@@ -188,9 +195,9 @@ export class CookieSlots {
       if (latest === undefined || (last && came.get(latest) !== last.value)) continue;
       const value = make(...brought.map((name) => came.get(name) as string));
       if (value === undefined) continue;
-      if (!canRemoveCookies(came)) return { index, cookie: { name: latest, value } };
-      const name = last?.isRepeated ? nameAfter(latest) : latest;
-      const replaces = brought.filter((each) => each !== name);
+      const isRenamed = last?.isRepeated && leftoverCountOf(came) < LEFTOVERS_MAX;
+      const name = isRenamed ? nameAfter(latest) : latest;
+      const replaces = brought.filter((each) => each !== name).slice(0, LEFTOVERS_MAX);
       return { index, cookie: replaces.length > 0 ? { name, value, replaces } : { name, value } };
     }
     const value = make();
@@ -206,13 +213,10 @@ export class CookieSlots {
 
   /** The names that the request brought of the slot that `name` belongs to, oldest first. */
   #namesInSlot(came: ReadonlyMap<string, string>, name: string): string[] {
-    const stem = name.slice(0, -COUNTER_LENGTH);
-    const names: string[] = [];
-    for (const [each, value] of came) {
-      const isInSlot = each.startsWith(stem) && isVersionCookieName(each, this.#sessionCookie);
-      if (isInSlot && value !== "") names.push(each);
-    }
-    return names.sort();
+    const stem = stemOf(name);
+    return [...came.keys()]
+      .filter((each) => each.startsWith(stem) && isVersionCookieName(each, this.#sessionCookie))
+      .sort();
   }
 
   /** Drops the sessions whose responses can no longer be in transit. */
@@ -225,29 +229,29 @@ export class CookieSlots {
   }
 
   /**
-   * The first cookie name of a slot, specific to this process and session. Released versions accept only
-   * the slot digits 0 to 3, so higher slots change the hash instead.
+   * The first cookie name of a slot, specific to this process and session. Released versions accept
+   * only the slot digits 0 to 3, so higher slots change the hash instead.
    */
   #firstNameOf(id: string, slot: number): string {
     let hash = this.#seed + Math.floor(slot / SLOTS);
     for (let i = 0; i < id.length; i += 1) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
-    const stem = (hash >>> 2).toString(36).padStart(6, "0").slice(0, -COUNTER_LENGTH);
+    const stem = stemOf((hash >>> 2).toString(36).padStart(6, "0"));
     return `${this.#sessionCookie}-${slot % SLOTS}${stem}${"0".repeat(COUNTER_LENGTH)}`;
   }
+}
+
+/** The part that all names of one slot have in common. */
+function stemOf(name: string): string {
+  return name.slice(0, -COUNTER_LENGTH);
 }
 
 /** The next name of the same slot. The counter starts again after 1,296 names. */
 function nameAfter(name: string): string {
   const counter = Number.parseInt(name.slice(-COUNTER_LENGTH), 36) + 1;
   const digits = counter.toString(36).padStart(COUNTER_LENGTH, "0").slice(-COUNTER_LENGTH);
-  return name.slice(0, -COUNTER_LENGTH) + digits;
+  return stemOf(name) + digits;
 }
 
-/**
- * Whether the request shows no sign that removed cookies pile up. Some scripts keep a removed cookie
- * with an empty value, and Tomcat's jar of 0.17 sets it that way. Their slots keep their names.
- */
-function canRemoveCookies(came: ReadonlyMap<string, string>): boolean {
-  for (const value of came.values()) if (value === "") return false;
-  return came.size <= SHARED_NAMES_MAX;
+function leftoverCountOf(came: ReadonlyMap<string, string>): number {
+  return came.size - new Set([...came.keys()].map(stemOf)).size;
 }

@@ -9,12 +9,7 @@
  * {@link Session} is `req.session` itself. Its property names belong to the application, so its
  * state is in private fields, and the steps that adapters call are static methods.
  */
-import {
-  type Difference,
-  joinVectors,
-  type Unshared,
-  type VersionVector,
-} from "@session-mesh/core";
+import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
 import { checkCookieLife } from "./long-cookies.js";
 import { errorText } from "../messages/mesh-error.js";
@@ -479,12 +474,9 @@ export class Session {
    */
   #withVersionCookies(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
     const verdict: HeadVerdict = { send: true, setCookies };
-    const { context, id } = this.#baseline;
-    const revisions = this.#versionCookies.isOutdated
-      ? joinVectors(this.#baseline.revisions, revisionsOf(context, id))
-      : this.#baseline.revisions;
-    const unshared = unsharedOf(this.#baseline, revisions);
+    const unshared = unsharedOf(this.#baseline);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
+    const { context, id, revisions } = this.#baseline;
     const use = this.#host.avoidsVersionCookies ? "avoided" : "set";
     const shown = { unshared, revisions, lost: this.#lost };
     const { cookies, afterWait } = this.#versionCookies.handOver(id, shown, use);
@@ -492,14 +484,13 @@ export class Session {
     const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
     const add = (versionCookie: VersionCookie): void => {
       const isSecure = this.#host.isSecure();
-      const options = { isSecure, lifeMs: versionCookie.value === "" ? 0 : lifeMs };
-      setCookies.push(this.#cookie.companionHeader(versionCookie, options));
+      setCookies.push(this.#cookie.companionHeader(versionCookie, { isSecure, lifeMs }));
     };
     cookies.forEach(add);
     if (!afterWait) return verdict;
     return (use === "avoided" ? this.#share() : awaitAcks(context, unshared.seq, { acks: "all" }))
       .then((outcome) => {
-        afterWait(outcome, unsharedOf(this.#baseline, revisions)).forEach(add);
+        afterWait(outcome, unsharedOf(this.#baseline)).forEach(add);
         return verdict;
       })
       .catch((error: unknown) => this.#refuse(error));

@@ -68,17 +68,32 @@ describe("the name of a version cookie", () => {
     }
   });
 
-  test("is replaced only once for a client that keeps removed cookies", () => {
-    const slots = new ProcessCookieSlots("sid");
+  test.each([
+    ["keeps a removed cookie", (jar: Map<string, string>, name: string) => jar.set(name, "0")],
+    ["ignores removals", () => undefined],
+  ])("is replaced only three times for a client that %s", (_, remove) => {
+    const processes = [1, 2, 3, 4, 5].map(() => new ProcessCookieSlots("sid"));
     const jar = new Map<string, string>();
-    for (let page = 0; page < 50; page += 1) {
+    for (let page = 0; page < 100; page += 1) {
+      const slots = processes[page % processes.length] as ProcessCookieSlots;
       const responses = [1, 2].map(() => slots.issue(ID, jar, () => `revision ${page}`));
       for (const { name, value, replaces = [] } of responses as SlotCookie[]) {
         jar.set(name, value);
-        for (const each of replaces) jar.set(each, "");
+        for (const each of replaces) remove(jar, each);
       }
     }
-    expect([...jar.values()]).toEqual(["", "revision 49"]);
+    expect(jar.size).toBe(processes.length + 3);
+    expect([...jar.values()]).toContain("revision 99");
+  });
+
+  test("stays while the client has many leftovers, of which a response removes three", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const first = slots.issue(ID, NOTHING, making("a")) as SlotCookie;
+    slots.issue(ID, NOTHING, making("a"));
+    const leftovers = [1, 2, 3, 4, 5].map((n) => `${first.name.slice(0, -1)}${n}`);
+    const came = jarOf(first, ...leftovers.map((name) => ({ name, value: "a" })));
+    const second = slots.issue(ID, came, making("b"));
+    expect(second).toEqual({ name: first.name, value: "a b", replaces: leftovers.slice(0, 3) });
   });
 
   test("is never copied from a request that has made one up", () => {
@@ -140,6 +155,9 @@ test("P5: the client keeps the newest revisions in whatever order responses arri
   /** Each step: a request goes, the response of a write or a read goes out, or one arrives. */
   const kinds = fc.constantFrom("send", "send", "write", "read", "arrive", "arrive");
   const steps = fc.array(fc.tuple(kinds, fc.nat()), { minLength: 100, maxLength: 300 });
+  const slotCountOf = (jar: Map<string, string>) =>
+    new Set([...jar.keys()].map((name) => name.slice(0, -2))).size;
+  const runs = { whole: 0, cutShort: 0 };
   fc.assert(
     fc.property(steps, (script) => {
       const slots = new ProcessCookieSlots("sid");
@@ -152,6 +170,8 @@ test("P5: the client keeps the newest revisions in whatever order responses arri
         if (step === "send") requests.push(new Map(jar));
         else if ((step === "write" || step === "read") && requests.length > 0) {
           const [came] = requests.splice(pick % requests.length, 1) as [Map<string, string>];
+          // Three leftovers end the promise: see "Late responses" in docs/reference/LIMITS.md.
+          if (came.size - slotCountOf(came) >= 3) return void (runs.cutShort += 1);
           if (step === "write") count += 1;
           const isKnown = [...came.values()].includes(String(count));
           const cookie = isKnown ? undefined : slots.issue(ID, came, () => String(count));
@@ -162,9 +182,12 @@ test("P5: the client keeps the newest revisions in whatever order responses arri
           newest = Math.max(newest, Number(cookie.value));
         }
         expect(Math.max(0, ...[...jar.values()].map(Number))).toBe(newest);
-        expect(new Set([...jar.keys()].map((name) => name.slice(0, -2))).size).toBeLessThan(5);
+        expect(slotCountOf(jar)).toBeLessThanOrEqual(4);
       }
+      runs.whole += 1;
     }),
-    { numRuns: 500 },
+    // Shrinking such a long script takes minutes.
+    { numRuns: 500, endOnFailure: true },
   );
+  expect(runs.cutShort).toBeLessThan(runs.whole / 2);
 });

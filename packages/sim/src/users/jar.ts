@@ -94,7 +94,7 @@ export class Jar {
   cookies(nowMs: Millis): Map<string, string> {
     const cookies = new Map<string, string>();
     for (let i = this.#versionCookiesMax; i < VERSION_COOKIES_MAX; i++)
-      cookies.set(`earlier-${i}`, "earlier");
+      cookies.set(`${i}-earlier`, "");
     for (const [name, { value, untilMs }] of this.#cookies) {
       if (untilMs > nowMs) cookies.set(name, value);
     }
