@@ -145,8 +145,8 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "renamed version cookies pile up in a client that does not remove them",
     file: "packages/core/src/reads/cookie-slots.ts",
-    find: "leftoverCountOf(came) < LEFTOVERS_MAX",
-    replace: "leftoverCountOf(came) < LEFTOVERS_MAX * 100",
+    find: "slotCountOf(came) < LEFTOVERS_MAX",
+    replace: "slotCountOf(came) < LEFTOVERS_MAX * 100",
     tests: ["packages/session-mesh/src/request/version-cookies.slots.test.ts"],
   },
   {

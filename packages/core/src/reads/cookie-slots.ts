@@ -8,7 +8,7 @@ import type { Millis } from "../ids.js";
 const SLOTS = 4;
 
 /**
- * A client gets no further cookie name once it has this many version cookies, counting those in
+ * A client gets no further slot once it has version cookies in this many, counting those in
  * transit. They take up to 2 KB. A user has one from each process that served them in the last
  * minute, and a rolling restart can start twenty processes in that time.
  */
@@ -64,7 +64,13 @@ interface SlotRange {
   readonly to: number;
 }
 
-/** A cookie to set. An empty value means that the client should remove the cookie. */
+/**
+ * The value of a cookie that the client should remove. It is not empty, because a script that keeps
+ * an empty cookie may send it without `=`, and it would not be counted as a leftover.
+ */
+export const REMOVED_COOKIE_VALUE = "0";
+
+/** A cookie to set. The value `"0"` means that the client should remove the cookie. */
 export interface VersionCookie {
   readonly name: string;
   readonly value: string;
@@ -195,7 +201,7 @@ export class CookieSlots {
       if (latest === undefined || (last && came.get(latest) !== last.value)) continue;
       const value = make(...brought.map((name) => came.get(name) as string));
       if (value === undefined) continue;
-      const isRenamed = last?.isRepeated && leftoverCountOf(came) < LEFTOVERS_MAX;
+      const isRenamed = last?.isRepeated && came.size - slotCountOf(came) < LEFTOVERS_MAX;
       const name = isRenamed ? nameAfter(latest) : latest;
       const replaces = brought.filter((each) => each !== name).slice(0, LEFTOVERS_MAX);
       return { index, cookie: replaces.length > 0 ? { name, value, replaces } : { name, value } };
@@ -207,7 +213,8 @@ export class CookieSlots {
       if (last?.value === value) return { index, cookie: { name: last.name, value } };
     }
     const coming = inTransit.filter((last) => last && !this.#namesInSlot(came, last.name).length);
-    if (free === undefined || came.size + coming.length >= VERSION_COOKIES_MAX) return undefined;
+    const isFull = slotCountOf(came) + coming.length >= VERSION_COOKIES_MAX;
+    if (free === undefined || isFull) return undefined;
     return { index: free, cookie: { name: this.#firstNameOf(id, free), value } };
   }
 
@@ -252,6 +259,6 @@ function nameAfter(name: string): string {
   return stemOf(name) + digits;
 }
 
-function leftoverCountOf(came: ReadonlyMap<string, string>): number {
-  return came.size - new Set([...came.keys()].map(stemOf)).size;
+function slotCountOf(came: ReadonlyMap<string, string>): number {
+  return new Set([...came.keys()].map(stemOf)).size;
 }

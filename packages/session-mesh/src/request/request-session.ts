@@ -63,6 +63,7 @@ import {
 import {
   VERSION_COOKIE_LIFE_MS,
   type VersionCookie,
+  REMOVED_COOKIE_VALUE,
   SignedVersionCookies,
 } from "./version-cookies.js";
 
@@ -484,7 +485,9 @@ export class Session {
     const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
     const add = (versionCookie: VersionCookie): void => {
       const isSecure = this.#host.isSecure();
-      setCookies.push(this.#cookie.companionHeader(versionCookie, { isSecure, lifeMs }));
+      const isRemoved = versionCookie.value === REMOVED_COOKIE_VALUE;
+      const options = { isSecure, lifeMs: isRemoved ? 0 : lifeMs };
+      setCookies.push(this.#cookie.companionHeader(versionCookie, options));
     };
     cookies.forEach(add);
     if (!afterWait) return verdict;

@@ -193,14 +193,12 @@ export class SessionCookie {
 
   /**
    * The Set-Cookie header of an HttpOnly cookie that has this cookie's scope and lives for
-   * `lifeMs`. An empty value removes the cookie.
+   * `lifeMs`.
    */
   companionHeader(
     { name, value }: { readonly name: string; readonly value: string },
     { isSecure, lifeMs }: { readonly isSecure: boolean; readonly lifeMs: number },
   ): string {
-    // A script that keeps an empty cookie may send it without `=`, and it would go uncounted.
-    if (value === "") return this.companionHeader({ name, value: "0" }, { isSecure, lifeMs: 0 });
     let known = companions.get(this.#attributes);
     if (known?.isSecure !== isSecure || known.lifeMs !== lifeMs) {
       const maxAge = Math.ceil(lifeMs / MILLIS_PER_SECOND);

@@ -129,10 +129,17 @@ describe("the name of a version cookie", () => {
     ).toBe(false);
   });
 
-  test("is not allocated when the client already has eight", () => {
+  test("is allocated when only leftovers bring the client to its limit", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const names = Array.from({ length: VERSION_COOKIES_MAX - 1 }, (_, n) => `sid-0${10 + n}aa01`);
+    const others = new Map([...names, "sid-010aa00"].map((name) => [name, "x"]));
+    expect(slots.issue(ID, others, making("a"))).toBeDefined();
+  });
+
+  test("is not allocated when the client is at its limit", () => {
     const slots = new ProcessCookieSlots("sid");
     const others = new Map(
-      Array.from({ length: VERSION_COOKIES_MAX }, (_, index) => [`sid-0aaaaa${index}`, "x"]),
+      Array.from({ length: VERSION_COOKIES_MAX }, (_, index) => [`sid-0${10 + index}aaaa`, "x"]),
     );
     expect(slots.issue(ID, others, making("a"))).toBeUndefined();
   });

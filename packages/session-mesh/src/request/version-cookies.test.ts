@@ -188,7 +188,7 @@ describe("incoming version cookies", () => {
     const from = slots();
     const many = Array.from(
       { length: 1_000 },
-      (_, i) => `sid-0${i.toString(36).padStart(6, "0")}=x`,
+      (_, i) => `sid-0${i.toString(36).padStart(4, "0")}00=x`,
     );
     expect(versionCookiesOf(many.join("; "), from).seenBeyond(ID, [])).toEqual([]);
     expect(versionCookiesOf(many.join("; "), from).issue(ID, showing([OWN, 1])).isWhole).toBe(

@@ -5,6 +5,7 @@
 import {
   joinVectors,
   type Millis,
+  REMOVED_COOKIE_VALUE,
   VERSION_COOKIES_MAX,
   type CookieCodec,
   type VersionCookie,
@@ -84,7 +85,7 @@ export class Jar {
       if (!known || known.rev <= rev) this.#shared.set(writer, { rev, members, atMs: nowMs });
     }
     for (const { name, value } of response.cookies) {
-      if (value === "") this.#cookies.delete(name);
+      if (value === REMOVED_COOKIE_VALUE) this.#cookies.delete(name);
       else this.#cookies.set(name, { value, untilMs: nowMs + lifeMs });
       this.expiresAtMs = Math.min(this.expiresAtMs, nowMs + lifeMs);
     }

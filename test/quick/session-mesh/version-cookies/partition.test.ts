@@ -86,7 +86,7 @@ test("P5: a response sets an overflow cookie when there is no room for another v
   // The cookies of processes that have been replaced since.
   for (const name of [...browser.cookies.keys()].slice(1)) browser.cookies.delete(name);
   for (let i = 0; i < VERSION_COOKIES_MAX; i += 1)
-    browser.cookies.set(`sm.sid-0aaaa${10 + i}`, "x");
+    browser.cookies.set(`sm.sid-0${10 + i}aaaa`, "x");
   await cluster.cut(b.mesh);
   expect((await browser.get(`${a.origin}/set/behind`)).setCookies.join()).toContain(
     "sm.sid-more=1;",

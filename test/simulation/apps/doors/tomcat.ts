@@ -122,7 +122,8 @@ export function tomcatApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
     const texts = name === "" ? [] : [name, value, ...further];
     const issued = texts.flatMap((text, at) => {
       const next = texts[at + 1] ?? "";
-      return at % 2 === 0 ? [{ name: text, value: next, lifeMs: next ? COOKIE_LIFE_MS : 0 }] : [];
+      const lifeMs = next === "0" ? 0 : COOKIE_LIFE_MS;
+      return at % 2 === 0 ? [{ name: text, value: next, lifeMs }] : [];
     });
     const confirmed = { acks: count, degraded: degraded === 1 };
     return {

@@ -389,7 +389,7 @@ function outages(started: () => MeshSite): void {
     const { site, sidecars } = started();
     const user = new Browser();
     await user.get(site[0], "/set?name=x&value=1");
-    for (let at = 10; at < 26; at++) user.cookies.set(`mesh-token-00000${at}`, "expired");
+    for (let at = 10; at < 26; at++) user.cookies.set(`mesh-token-0${at}0000`, "expired");
     user.cookies.set("mesh-token-more", "1");
     const page = await whilePaused(sidecars.slice(1), () => user.get(site[0], "/get?name=x"));
     expect([page.text, page.headers.get("session-mesh-stale")]).toEqual(["1", "1"]);

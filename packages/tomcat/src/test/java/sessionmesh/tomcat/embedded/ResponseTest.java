@@ -30,6 +30,7 @@ import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.kit.Task;
+import sessionmesh.tomcat.internal.request.Exchange;
 
 /** What a response says about its session: the status, the cookies and the stale mark. */
 @ExtendWith(Cleanup.class)
@@ -86,6 +87,24 @@ class ResponseTest {
     assertTrue(user.cookies.entrySet().containsAll(newest.entrySet()), user.cookies.toString());
     near.set(user, "x", "third");
     assertEquals(2, user.cookies.size(), user.cookies.toString());
+  }
+
+  /** The sidecar reuses a name after a minute, which an asynchronous request can outlast. */
+  @Test
+  void theLaterOfTwoSavesDecidesWhetherAVersionCookieIsRemoved() throws Exception {
+    Server server = site.start();
+    user.takeCookie("mesh-token-b=old");
+    Server.Code code =
+        (request, response) -> {
+          Exchange exchange = Exchange.currentOrCreate();
+          exchange.setVersionCookies(
+              server.context(""), Map.of("mesh-token-a", "0", "mesh-token-b", "new"));
+          exchange.setVersionCookies(
+              server.context(""), Map.of("mesh-token-a", "new", "mesh-token-b", "0"));
+          return null;
+        };
+    server.serve(user, code);
+    assertEquals(Map.of("mesh-token-a", "new"), user.cookies);
   }
 
   @Test
