@@ -259,6 +259,9 @@ function nameAfter(name: string): string {
   return stemOf(name) + digits;
 }
 
+/** In how many slots the request has a cookie. All its other cookies are leftovers. */
 function slotCountOf(came: ReadonlyMap<string, string>): number {
-  return new Set([...came.keys()].map(stemOf)).size;
+  const stems = new Set<string>();
+  for (const [name, value] of came) if (value !== REMOVED_COOKIE_VALUE) stems.add(stemOf(name));
+  return stems.size;
 }

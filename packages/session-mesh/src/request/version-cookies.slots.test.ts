@@ -86,6 +86,22 @@ describe("the name of a version cookie", () => {
     expect([...jar.values()]).toContain("revision 99");
   });
 
+  test("is replaced only three times for a client in which only removed cookies stay", () => {
+    const slots = new ProcessCookieSlots("sid");
+    const jar = new Map<string, string>();
+    for (let login = 0; login < 30; login += 1) {
+      for (let page = 0; page < 2; page += 1) {
+        const responses = [1, 2].map(() => slots.issue(`id ${login}`, jar, () => `page ${page}`));
+        for (const { name, value, replaces = [] } of responses as SlotCookie[]) {
+          jar.set(name, value);
+          for (const each of replaces) jar.set(each, "0");
+        }
+      }
+      for (const [name, value] of jar) if (value !== "0") jar.delete(name);
+    }
+    expect(jar.size).toBe(3);
+  });
+
   test("stays while the client has many leftovers, of which a response removes three", () => {
     const slots = new ProcessCookieSlots("sid");
     const first = slots.issue(ID, NOTHING, making("a")) as SlotCookie;
