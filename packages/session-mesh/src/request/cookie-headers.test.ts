@@ -12,7 +12,11 @@ function expected(header: string) {
   const all = Object.entries(parseCookie(header));
   return {
     session: all.find(([name]) => name === NAME)?.[1],
-    versionCookies: new Map(all.filter(([name]) => isVersionCookieName(name, NAME))),
+    versionCookies: new Map(
+      all
+        .filter(([name]) => isVersionCookieName(name, NAME))
+        .map(([name, value]) => [name, value?.replaceAll('"', "")]),
+    ),
   };
 }
 

@@ -39,7 +39,8 @@ export function requestCookies(header: string | undefined, name: string): Reques
         if (sessions.length < SESSIONS_MAX) sessions.push(decoded(header.slice(equals + 1, end)));
       } else if (isVersionCookieName(each, name) && !versionCookies?.has(each)) {
         versionCookies ??= new Map();
-        versionCookies.set(each, decoded(header.slice(equals + 1, end)));
+        // Java's CookieManager puts a value in quotes if its cookie has `Max-Age`.
+        versionCookies.set(each, decoded(header.slice(equals + 1, end)).replaceAll('"', ""));
       }
     }
     at = header.indexOf(name, end);

@@ -138,3 +138,18 @@ test("P5: overlapping writes on both sides of a cut set 40 version cookies at mo
   expect([...names].filter((name) => /^sm\.sid-\d/.test(name))).toHaveLength(40);
   expect(names).toContain("sm.sid-more");
 });
+
+test("P5: a client that quotes its version cookies, as Java's does, needs only one", async () => {
+  const { cluster, a, b } = await startApps({ routes, session });
+  const browser = new Browser();
+  await browser.get(`${a.origin}/set/before`);
+  await cluster.settle();
+  await cluster.cut(b.mesh);
+  for (let n = 0; n < 50; n += 1) {
+    const cookie = browser.cookieHeader.replaceAll(/(sm\.sid-\w+)=([^;]*)/g, '$1="$2"');
+    const response = await fetch(`${a.origin}/n/${n}`, { headers: { cookie } });
+    await response.text();
+    browser.keep(response.headers.getSetCookie());
+  }
+  expect([...browser.cookies.keys()]).toEqual(["sm.sid", expect.stringMatching(/^sm\.sid-\d/)]);
+});
