@@ -31,5 +31,6 @@ export { findLocalNodes } from "./command/node-client.js";
 export { askCluster } from "./command/status.js";
 export { createMeshAfter, type Original } from "./node/create-mesh.js";
 export { mendVariables } from "./settings/env-files.js";
+export { decodeText, hasUtf16Mark } from "./settings/saved-text.js";
 export { booleanOf, variableOf, Variables } from "./settings/variables.js";
 export { VERSION } from "./runtime/version.js";

@@ -5,7 +5,7 @@
  * secret is accepted in each spelling. `idKey` can have only one, and is taken as it is written.
  */
 import { readFileSync } from "node:fs";
-import { falseSecrets, isComment, logLine, SECRETS_MAX } from "session-mesh/internal";
+import { falseSecrets, hasUtf16Mark, isComment, logLine, SECRETS_MAX } from "session-mesh/internal";
 import type { Config } from "./config.js";
 import { configError } from "./config-error.js";
 import { bare, decodeText } from "./written-text.js";
@@ -108,10 +108,9 @@ function readLines(key: string, file: string): string[] {
   }
   const linesOf = (text: string): string[] => text.split(/\r?\n/).filter(Boolean);
   const written = linesOf(bytes.toString());
-  const isUtf16 = /^(fffe|feff)/.test(bytes.toString("hex", 0, 2));
   // A UTF-16 file without a line end has always been read as UTF-8, and nodes may run with those
   // keys.
   const isInUse = written.length === 1 && (key === "idKey" || key === "secret");
-  if (!isUtf16 || (isInUse && key === "idKey")) return written;
+  if (!hasUtf16Mark(bytes) || (isInUse && key === "idKey")) return written;
   return [...(isInUse ? written : []), ...linesOf(decodeText(bytes))];
 }

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import type { DialTls, ListenTls } from "session-mesh";
 import type { TlsFiles } from "../config/config.js";
 import { configError } from "../config/config-error.js";
+import { decodeText } from "../config/written-text.js";
 
 /** Reads the files. Throws a ConfigError that names the key of one that cannot be read. */
 export function readTls(files: TlsFiles): { listen: ListenTls; dial: DialTls } {
@@ -20,7 +21,7 @@ export function readTls(files: TlsFiles): { listen: ListenTls; dial: DialTls } {
 
 function read(key: keyof TlsFiles, file: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return decodeText(readFileSync(file));
   } catch (error) {
     throw configError("SM_CONFIG_TLS_FILE", { key, reason: (error as Error).message });
   }

@@ -8,6 +8,21 @@ import { mendVariables } from "./env-files.js";
 
 const NAME = "SESSION_MESH_SECRET";
 
+/** Starts Node with these env files, and mends the variables that it has read. */
+function started(contents: readonly (string | Buffer)[], own: NodeJS.ProcessEnv = {}) {
+  const folder = mkdtempSync(join(tmpdir(), "env-file-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const flags = contents.map((content, at) => {
+    const file = join(folder, `${at}.env`);
+    writeFileSync(file, content);
+    return `--env-file=${file}`;
+  });
+  const execArgv = [...flags, "-p", "JSON.stringify(process.env)"];
+  const printed = execFileSync(process.execPath, execArgv, { env: own, encoding: "utf8" });
+  const env = JSON.parse(printed) as NodeJS.ProcessEnv;
+  return { env, lines: mendVariables({ env, execArgv }) };
+}
+
 test.each([
   [`A=1\n   \n${NAME}=abc\n`, "abc", /^$/],
   [`A=1\r\n\t\r\n# The secret\r\nexport ${NAME}=abc\r\n`, "abc", /^$/],
@@ -18,15 +33,30 @@ test.each([
   [`${NAME}=abc#def\n`, "abc", /cut SESSION_MESH_SECRET short/],
   [`A="1\n${NAME}=abc\nB="2"\n`, undefined, /sets SESSION_MESH_SECRET, but/],
 ])("the file %j gives %s and the log %s", (text, value, log) => {
-  const folder = mkdtempSync(join(tmpdir(), "env-file-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "mesh.env");
-  writeFileSync(file, text);
-  const execArgv = [`--env-file=${file}`, "-p", "JSON.stringify(process.env)"];
-  const printed = execFileSync(process.execPath, execArgv, { env: {}, encoding: "utf8" });
-  const env = JSON.parse(printed) as NodeJS.ProcessEnv;
-  expect(mendVariables({ env, execArgv }).join()).toMatch(log);
+  const { env, lines } = started([text]);
+  expect(lines.join()).toMatch(log);
   expect(env[NAME]).toBe(value);
+});
+
+const WINDOWS = `# Ü\r\n  \r\n${NAME}="abc#é"\r\nOTHER=1\r\n`;
+const wide = (text: string): Buffer => Buffer.from(text, "utf16le");
+
+test.each([
+  ["UTF-16", wide(`\uFEFF${WINDOWS}`)],
+  ["big-endian UTF-16", wide(`\uFEFF${WINDOWS}`).swap16()],
+  ["UTF-16 without a byte order mark", wide(WINDOWS)],
+  ["big-endian UTF-16 without a byte order mark", wide(WINDOWS).swap16()],
+  ["UTF-8 with lines in UTF-16 appended", Buffer.concat([Buffer.from("A=é\n"), wide(WINDOWS)])],
+])("reads our variables from a file in %s, and warns of the others", (_, bytes) => {
+  const { env, lines } = started([bytes]);
+  expect(lines).toEqual([expect.stringMatching(/SM_ENV_FILE_UTF16/)]);
+  expect([env[NAME], env["OTHER"]]).toEqual(["abc#é", undefined]);
+});
+
+test("a later file in UTF-16 overrides an earlier one, and the environment overrides both", () => {
+  const files = ["first", "second"].map((value) => wide(`\uFEFF${NAME}=${value}\r\n`));
+  expect(started(files).env[NAME]).toBe("second");
+  expect(started(files, { [NAME]: "own" }).env[NAME]).toBe("own");
 });
 
 test("reports a damaged line that was to override an earlier one", () => {

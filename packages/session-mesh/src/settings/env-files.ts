@@ -1,6 +1,8 @@
 /** Undoes or reports what `node --env-file` does to our variables in a file that was saved by hand. */
 import { readFileSync, statSync } from "node:fs";
+import { parseEnv } from "node:util";
 import { logLine } from "../messages/log-lines.js";
+import { decodeText } from "./saved-text.js";
 
 /** Node 20 makes a byte order mark, or lines of blanks and comments, a part of the next name. */
 const DAMAGED_NAME = /(?:^|\n)\s*(?:export\s+)?(SESSION_MESH_\w+)\s*$/;
@@ -11,13 +13,20 @@ const ASSIGNMENT = /^\s*(?:export\s+)?(SESSION_MESH_\w+)[ \t]*=(.*)$/gm;
 const BEFORE_HASH = /^(?!\s*["'`])([^#]*)(?<!\s)#/;
 
 /**
- * Sets the variables whose names were damaged, and returns a line for each other damage. A value that
- * was cut or padded stays so, because other nodes and stored sessions may depend on it.
+ * Sets the variables that are in UTF-16 or whose names were damaged, and returns a line for each other
+ * damage. A value that was cut or padded stays so, because other nodes and stored sessions may depend
+ * on it.
  */
 export function mendVariables({
   env,
   execArgv,
 }: Pick<NodeJS.Process, "env" | "execArgv">): string[] {
+  const files = filesIn(execArgv).map(read);
+  const unread = files.filter(({ isUtf16 }) => isUtf16);
+  // The app may have looked at its own variables already, so it is too late to set those.
+  for (const [name, value] of unread.toReversed().flatMap(({ text }) => entriesIn(text))) {
+    if (DAMAGED_NAME.test(name)) env[name] ??= value;
+  }
   const damagedValues = new Map<string, string | undefined>();
   for (const [damaged, value] of Object.entries(env)) {
     const name = DAMAGED_NAME.exec(damaged)?.[1];
@@ -25,8 +34,8 @@ export function mendVariables({
     env[name] ??= value;
     if (env[name] !== value) damagedValues.set(name, value);
   }
-  return filesIn(execArgv).flatMap((file) =>
-    [...textOf(file).matchAll(ASSIGNMENT)].flatMap(([, variable = "", written = ""]) => {
+  const damages = files.flatMap(({ file, text }) =>
+    [...text.matchAll(ASSIGNMENT)].flatMap(([, variable = "", written = ""]) => {
       const value = env[variable];
       // A damaged line cannot override an earlier one.
       const lost = damagedValues.get(variable);
@@ -38,6 +47,14 @@ export function mendVariables({
       return isCut ? logLine("SM_VARIABLE_CUT", { variable, file }) : [];
     }),
   );
+  return [...unread.map(({ file }) => logLine("SM_ENV_FILE_UTF16", { file })), ...damages];
+}
+
+const entriesIn = (text: string) => Object.entries(parseEnv(text) as Record<string, string>);
+
+function read(file: string): { file: string; text: string; isUtf16: boolean } {
+  const bytes = bytesOf(file);
+  return { file, text: decodeText(bytes), isUtf16: bytes.includes(0) };
 }
 
 function filesIn(execArgv: readonly string[]): string[] {
@@ -48,10 +65,10 @@ function filesIn(execArgv: readonly string[]): string[] {
 }
 
 /** Empty for a file that is gone, and for a pipe, which Node has used up. */
-function textOf(file: string): string {
+function bytesOf(file: string): Buffer {
   try {
-    return statSync(file).isFile() ? readFileSync(file, "utf8") : "";
+    return statSync(file).isFile() ? readFileSync(file) : Buffer.alloc(0);
   } catch {
-    return "";
+    return Buffer.alloc(0);
   }
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type NetworkInterfaceInfo, tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -94,12 +94,26 @@ test("variables override the code's options, and empty ones do not", () => {
   });
 });
 
-test("reads secrets from a file, without its comments", () => {
+function fileWith(content: string, encoding: BufferEncoding): string {
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "secret");
-  writeFileSync(file, `# The secret of the shop\r\n${SECRET}\r\n${SECRET}!\n`);
+  writeFileSync(file, content, encoding);
+  return file;
+}
+
+test.each(["utf8", "utf16le"] as const)("reads secrets in %s, without comments", (encoding) => {
+  const file = fileWith(`\uFEFF# The secret of the shop\r\n${SECRET}\r\n${SECRET}!\n`, encoding);
   expect(read({ SECRET_FILE: file }).secrets).toEqual([SECRET, `${SECRET}!`]);
+  const ID_KEY_FILE = fileWith(`\uFEFF${SECRET}\r\n`, encoding);
+  expect(read({ SECRET, ID_KEY_FILE }).idKey).toBe(SECRET);
+});
+
+test("a file in UTF-16 that also works as UTF-8 keeps the keys with which nodes may run", () => {
+  const file = fileWith(`\uFEFF${SECRET}`, "utf16le");
+  const inUse = readFileSync(file, "utf8");
+  const { secrets, idKey } = read({ SECRET_FILE: file, ID_KEY_FILE: file });
+  expect([secrets, idKey]).toEqual([[inUse, SECRET], inUse]);
 });
 
 test.each([

@@ -357,7 +357,7 @@ function firstProblem(values: readonly unknown[], check: Validator): string | un
   return undefined;
 }
 
-const SECRET_LENGTH_MIN = 16;
+export const SECRET_LENGTH_MIN = 16;
 
 /** Checks one secret or key. */
 const key: Validator = (value) => {

@@ -3,7 +3,10 @@ import { readFileSync } from "node:fs";
 import { withoutSecrets } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { meshError } from "../messages/mesh-error.js";
+import { SECRETS_MAX } from "../transports/handshake.js";
 import { isComment } from "./false-secrets.js";
+import { SECRET_LENGTH_MIN } from "./options.js";
+import { decodeText, hasUtf16Mark } from "./saved-text.js";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -72,6 +75,25 @@ function isServiceLink(name: string, value: string): boolean {
   );
 }
 
+/**
+ * The lines of a file of secrets. Some files in UTF-16 also give usable keys when they are read as
+ * UTF-8. Nodes may run with those keys, so they come first, and stay the only `idKey`.
+ */
+function secretsIn(bytes: Buffer, key: "secret" | "idKey"): string[] {
+  const linesOf = (text: string): string[] =>
+    text
+      .split("\n")
+      .filter((line) => line.trim() !== "" && !isComment(line))
+      .map(bare);
+  const written = linesOf(bytes.toString());
+  if (!hasUtf16Mark(bytes)) return written;
+  const meant = linesOf(decodeText(bytes));
+  const isUsable = (line: string): boolean => line.length >= SECRET_LENGTH_MIN;
+  if (!written.every(isUsable)) return meant;
+  if (key === "idKey") return written.length === 1 ? written : meant;
+  return [...written, ...meant.filter(isUsable)].slice(0, Math.max(written.length, SECRETS_MAX));
+}
+
 /** Reads variables by the keys of the sidecar's configuration. */
 export class Variables {
   /** At most one for each variable that was read. */
@@ -127,9 +149,14 @@ export class Variables {
   }
 
   file(key: string): string | undefined {
+    const bytes = this.#bytes(key);
+    return bytes && decodeText(bytes);
+  }
+
+  #bytes(key: string): Buffer | undefined {
     const path = this.text(key);
     try {
-      return path && readFileSync(path, "utf8");
+      return path === undefined ? undefined : readFileSync(path);
     } catch (error) {
       // The message leaves out the path, because it may be the secret itself.
       const { code } = error as NodeJS.ErrnoException;
@@ -140,14 +167,14 @@ export class Variables {
   /** From the variable, or from the lines of a file. Only `secret` can be a list. */
   secrets(key: "secret" | "idKey"): string[] | undefined {
     const text = this.text(key);
-    const file = this.file(`${key}File`);
+    const file = this.#bytes(`${key}File`);
     if (file === undefined) return key === "secret" || !text ? this.list(key) : [text];
     if (text !== undefined) throw invalid(`${key}File`, `cannot be set with ${variableOf(key)}`);
-    const lines = file.split("\n").filter((line) => line.trim() !== "" && !isComment(line));
+    const lines = secretsIn(file, key);
     if (lines.length === 0) throw invalid(`${key}File`, "names an empty file");
     if (key === "idKey" && lines.length > 1)
       throw invalid("idKeyFile", "names a file with more than one line");
-    return lines.map(bare);
+    return lines;
   }
 
   /** Whether a node is configured here. An operator's shell may have the admin token without one. */
