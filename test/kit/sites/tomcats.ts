@@ -80,6 +80,12 @@ export const JAVA_21: Java = {
   flags: ["-XX:ActiveProcessorCount=2"],
 };
 
+/** From Java 24 on, the jar uses its sockets on virtual threads, where an interrupt closes them. */
+export const JAVA_25: Java = {
+  command: process.env.JAVA25 ?? join(homedir(), ".cache/session-mesh/java25/bin/java"),
+  flags: [],
+};
+
 interface HowToStart {
   readonly java: readonly string[];
   readonly context?: string;

@@ -81,7 +81,7 @@ export async function startDeltaSite(factory: TomcatFactory, options = {}): Prom
 export async function startTomcat(
   factory: TomcatFactory,
   sharing: Sharing,
-  { hasDebianApps = false, isVirtual = false } = {},
+  { hasDebianApps = false, isVirtual = false, virtualJava = JAVA_21 } = {},
 ): Promise<Tomcat> {
   const base = factory.newBase();
   const port = await freePort();
@@ -108,7 +108,7 @@ export async function startTomcat(
   for (const [path, text] of Object.entries({ ...files, ...sharing.files })) {
     writeBase(base, { [path]: text.replaceAll("@PROBE@", probe) });
   }
-  return factory.startCatalina(base, port, isVirtual ? JAVA_21 : undefined);
+  return factory.startCatalina(base, port, isVirtual ? virtualJava : undefined);
 }
 
 /** The descriptors that the packages install, pointed at the unpacked files. */

@@ -16,6 +16,8 @@
     <async-supported>true</async-supported>
   </servlet>
   <servlet-mapping><servlet-name>stress</servlet-name><url-pattern>/stress/*</url-pattern></servlet-mapping>
+  <servlet><servlet-name>cancelled</servlet-name><servlet-class>probe.Cancelled</servlet-class></servlet>
+  <servlet-mapping><servlet-name>cancelled</servlet-name><url-pattern>/cancelled/*</url-pattern></servlet-mapping>
   <security-constraint>
     <web-resource-collection>
       <web-resource-name>secret</web-resource-name>

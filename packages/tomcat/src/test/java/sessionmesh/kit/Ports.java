@@ -11,7 +11,7 @@ import java.util.List;
  * Ports that stay free until a test starts its server. They are below those that the system hands
  * out. Maven runs several JVMs at once, so each reserves a block by listening on its first port.
  */
-final class Ports {
+public final class Ports {
   private static final int BLOCK = 100;
 
   /** Keeps the sockets from being collected, which would close them. */
@@ -21,7 +21,7 @@ final class Ports {
 
   private Ports() {}
 
-  static synchronized int next() throws IOException {
+  public static synchronized int next() throws IOException {
     while (true) {
       int port = candidate++;
       boolean startsBlock = port % BLOCK == 0;

@@ -21,7 +21,8 @@ public final class CarrierThreadLimiter {
 
   /**
    * The platform threads that make the calls. The pool needs no limit: each of its threads serves
-   * one pinned virtual thread, and the scheduler's {@code maxPoolSize} bounds those.
+   * one pinned virtual thread, which the scheduler's {@code maxPoolSize} bounds, or one interrupted
+   * call that already had a connection to the sidecar.
    */
   private static final Executor POOL =
       HelperExecutor.newPool("session-mesh caller", Integer.MAX_VALUE);
@@ -33,7 +34,12 @@ public final class CarrierThreadLimiter {
    * pinned.
    */
   public static <T> T callBlocking(Supplier<T> blocking) {
-    return canBePinned() ? new Call<>(blocking).await() : blocking.get();
+    return canBePinned() ? callOnPlatformThread(blocking) : blocking.get();
+  }
+
+  /** Makes a blocking call on a thread that an interrupt of the caller does not reach. */
+  static <T> T callOnPlatformThread(Supplier<T> blocking) {
+    return new Call<>(blocking).await();
   }
 
   private static final class Call<T> implements Runnable {

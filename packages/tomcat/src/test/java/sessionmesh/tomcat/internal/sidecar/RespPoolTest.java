@@ -1,7 +1,9 @@
 package sessionmesh.tomcat.internal.sidecar;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +13,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Ports;
 import sessionmesh.tomcat.MeshUnavailableException;
 
 class RespPoolTest {
@@ -23,6 +28,29 @@ class RespPoolTest {
   @Test
   void callToAnUnresponsiveSidecarFailsAfterTheTimeout() {
     assertThrows(MeshUnavailableException.class, () -> callLateSidecar(false));
+  }
+
+  @Test
+  void interruptedThreadWaitsForAStartingSidecarAndStaysInterrupted() throws Exception {
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next());
+    RespPool pool = new RespPool(address, "", new Timeouts(Patience.MS, Patience.MS, Patience.MS));
+    AtomicInteger attempts = new AtomicInteger();
+    try (ServerSocket server = new ServerSocket()) {
+      FutureTask<Long> sidecar = new FutureTask<>(() -> answer(server, 0));
+      Runnable startAtThirdAttempt =
+          () -> {
+            if (attempts.incrementAndGet() != 3) return;
+            assertDoesNotThrow(() -> server.bind(address));
+            new Thread(sidecar).start();
+          };
+      Thread.currentThread().interrupt();
+      assertEquals(1L, pool.send(Collections.emptyList(), false, startAtThirdAttempt));
+      assertTrue(Thread.currentThread().isInterrupted());
+    } finally {
+      Thread.interrupted();
+      pool.close();
+    }
   }
 
   private static Object callLateSidecar(boolean restarts) throws IOException, InterruptedException {
@@ -44,9 +72,14 @@ class RespPoolTest {
   private static long answerLate(ServerSocket server, boolean restarts)
       throws IOException, InterruptedException {
     if (restarts) server.accept().close();
+    return answer(server, 2_000);
+  }
+
+  private static long answer(ServerSocket server, long delayMs)
+      throws IOException, InterruptedException {
     try (Socket socket = server.accept()) {
       socket.getInputStream().read();
-      Thread.sleep(2_000);
+      Thread.sleep(delayMs);
       socket.getOutputStream().write(":1\r\n".getBytes(StandardCharsets.US_ASCII));
       // Until the client closes.
       return socket.getInputStream().skip(Long.MAX_VALUE);
