@@ -38,7 +38,8 @@ class EntitiesTest {
   private static final String UNREADABLE = "SM_TOMCAT_READ_BACK";
   private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 
-  private final Site site = new Site();
+  private final Site site =
+      new Site(manager -> manager.setAllow("sessionmesh.tomcat.embedded java.lang.invoke"));
   private final Browser user = new Browser();
   private final Logs logs = new Logs();
 
@@ -47,6 +48,9 @@ class EntitiesTest {
 
   @Retention(RetentionPolicy.RUNTIME)
   @interface EmbeddedId {}
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Id {}
 
   static class Base {
     Long id;
@@ -86,7 +90,72 @@ class EntitiesTest {
 
   static class Order extends Audited<String> implements Serializable {}
 
+  /** What Kotlin compiles from {@code @Id val id} and {@code @get:Id val number}. */
+  static class Numbered {
+    @Id private final long id;
+    private final long number;
+
+    Numbered() {
+      this(0);
+    }
+
+    Numbered(long id) {
+      this.id = id;
+      number = id;
+    }
+
+    @Id
+    long getNumber() {
+      return number;
+    }
+
+    @Override
+    public String toString() {
+      return "#" + id;
+    }
+  }
+
+  static class Invoice extends Numbered implements Serializable {
+    Invoice() {
+      super(42);
+    }
+  }
+
+  /** Its parts lead back to it. A cycle that is entered at one of these parts cannot be read. */
+  static class View implements Serializable {
+    final Runnable onClick = (Runnable & Serializable) this::toString;
+    final List<Object> rows = Stream.<Object>of(this).toList();
+  }
+
+  /** Like the collections of Kotlin and Guava, it is written as another object. */
+  static class Wrapper implements Serializable {
+    private static final class Written implements Serializable {
+      final Child child;
+
+      Written(Child child) {
+        this.child = child;
+      }
+
+      private Object readResolve() {
+        return new Wrapper();
+      }
+    }
+
+    private Object writeReplace() {
+      return new Written(new Child(this));
+    }
+  }
+
+  static class Child implements Serializable {
+    final Wrapper parent;
+
+    Child(Wrapper parent) {
+      this.parent = parent;
+    }
+  }
+
   static class Paged {
+    final String id = "paged";
     int pageSize = 20;
   }
 
@@ -176,6 +245,13 @@ class EntitiesTest {
   }
 
   @Test
+  void inheritedKeyIsLoggedEvenIfItIsFinalOrAnnotatedOnItsGetter() throws Exception {
+    site.start().set(user, "invoice", new Invoice());
+    assertLoggedOnce(LOST, "$Numbered.id", "$Numbered.number");
+    assertEquals("#0", site.start().get(user, "invoice"));
+  }
+
+  @Test
   void activationListenerIsCheckedForLostFieldsAfterPassivation() throws Exception {
     site.start().set(user, "view", new Packing());
     assertLoggedOnce(LOST, "\"view\"", "$Order");
@@ -195,6 +271,9 @@ class EntitiesTest {
     String hashCode = "$Member.hashCode throws java.lang.NullPointerException";
     return Stream.of(
         Arguments.of(List.of(new Box()), "$Box has no valid constructor"),
+        Arguments.of(new View().onClick, "$View.onClick"),
+        Arguments.of(new View().rows, "$View.rows"),
+        Arguments.of(new Wrapper(), "$Child.parent"),
         Arguments.of(Member.in(EntitiesTest::hashSetOf), "because name is null"),
         Arguments.of(Member.in(each -> hashSetOf(List.of(each))), hashCode),
         Arguments.of(Member.in(each -> new Hashtable<>(Map.of(each, 1))), hashCode),
@@ -221,6 +300,7 @@ class EntitiesTest {
         List.of(
             new SelfWriting().withId(),
             new Bean(),
+            new View(),
             Customer.class,
             Member.in(List::of),
             hashSetOf(new NeedsRequest()));
