@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import sessionmesh.tomcat.internal.value.LostFields;
+import sessionmesh.tomcat.internal.value.SizeLimit;
 
 /**
  * Tests whether one live value can be serialized, and discards the bytes. It deserializes nothing
  * and calls no listener. It reports no exception messages, because they may contain user data.
  */
 public final class SerializationProbe {
-  /** A sidecar's default for {@code sessionBytesMax}. */
-  public static final int BYTES_MAX = 8 << 20;
+  public static final int BYTES_MAX = SizeLimit.DEFAULT_BYTES;
 
   /** Bounds the heap that a probe uses: the stream keeps about 20 bytes for each object. */
   private static final int OBJECTS_MAX = 500_000;

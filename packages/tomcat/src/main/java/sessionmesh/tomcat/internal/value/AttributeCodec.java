@@ -47,6 +47,7 @@ import sessionmesh.tomcat.internal.report.Warnings;
  */
 public final class AttributeCodec {
   private static final int ATTEMPTS_MAX = 8;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
   private static final List<Class<?>> IMMUTABLE_TYPES =
       Arrays.asList(
           String.class,
@@ -84,6 +85,7 @@ public final class AttributeCodec {
   private final ClassLoader loader;
   private final ClassChangePolicy changePolicy;
   private Warnings warnings = new Warnings();
+  private SizeLimit sizeLimit = new SizeLimit(() -> UNLIMITED);
 
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
@@ -117,6 +119,17 @@ public final class AttributeCodec {
   public AttributeCodec withWarnings(Warnings shared) {
     warnings = shared;
     return this;
+  }
+
+  /** Makes a new codec stop each {@link #snapshot} at the sidecar's limit. */
+  public AttributeCodec withSizeLimit(SizeLimit limit) {
+    sizeLimit = limit;
+    return this;
+  }
+
+  /** Asks the sidecar whether its limit is above the one at which a value was stopped. */
+  public boolean hasHigherLimit(SizeLimit.ExceededException stop) {
+    return sizeLimit.refresh() > stop.bytesMax;
   }
 
   /** A codec for the principals of an application, or of a single sign-on. */
@@ -163,12 +176,20 @@ public final class AttributeCodec {
     return serialize(value);
   }
 
+  /** Like {@link #encode}, for an {@link #isImmutable immutable} value and within the limit. */
+  public byte[] snapshotImmutable(Object value, Digest before) throws IOException {
+    int bytesMax = bytesMaxAfter(before);
+    if (value instanceof String && ((String) value).length() > bytesMax)
+      throw new SizeLimit.ExceededException(bytesMax);
+    return encode(value);
+  }
+
   /**
    * Serializes a value that no thread is changing, and warns if a failover would lose the value or
    * some of its fields.
    */
   public byte[] encodeAndCheck(String name, Object value) throws IOException {
-    AllowedOutput written = write(value, UnaryOperator.identity());
+    AllowedOutput written = write(value, UnaryOperator.identity(), UNLIMITED);
     byte[] bytes = written.bytes.toByteArray();
     warnOfLostFields(name, written);
     try {
@@ -204,6 +225,7 @@ public final class AttributeCodec {
    * @param isShared whether other requests use the value, in which case two consecutive passes must
    *     also produce the same bytes
    * @throws BusyException if the value keeps changing
+   * @throws SizeLimit.ExceededException if the value is too large
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     return snapshot(null, value, before, isShared, null);
@@ -223,7 +245,8 @@ public final class AttributeCodec {
     byte[] previous = null;
     for (int tries = 0; tries < ATTEMPTS_MAX; tries++) {
       try {
-        AllowedOutput written = write(value, guard == null ? UnaryOperator.identity() : guard);
+        AllowedOutput written =
+            write(value, guard == null ? UnaryOperator.identity() : guard, bytesMaxAfter(before));
         byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
         boolean isStable = !isShared || Arrays.equals(bytes, previous);
@@ -257,7 +280,7 @@ public final class AttributeCodec {
    */
   public boolean encodesAs(Object value, Digest before, UnaryOperator<Object> guard)
       throws IOException {
-    return isSame(before, write(value, guard).bytes.toByteArray());
+    return isSame(before, write(value, guard, UNLIMITED).bytes.toByteArray());
   }
 
   /** The value cannot be encoded now, but may be later. */
@@ -354,11 +377,20 @@ public final class AttributeCodec {
   }
 
   private byte[] serialize(Object value) throws IOException {
-    return write(value, null).bytes.toByteArray();
+    return write(value, null, UNLIMITED).bytes.toByteArray();
   }
 
-  private AllowedOutput write(Object value, UnaryOperator<Object> guard) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+  /**
+   * A stored value may exceed this sidecar's limit, if that is lower than another's. It must still
+   * be recognized as unchanged, or a request that reads it would remove it from the mesh.
+   */
+  private int bytesMaxAfter(Digest before) {
+    return Math.max(sizeLimit.bytes(), before == null ? 0 : before.length);
+  }
+
+  private AllowedOutput write(Object value, UnaryOperator<Object> guard, int bytesMax)
+      throws IOException {
+    SizeLimit.Buffer bytes = new SizeLimit.Buffer(bytesMax);
     bytes.write('j');
     ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
@@ -368,6 +400,7 @@ public final class AttributeCodec {
       throw new StreamLimits.ExceededException(StreamLimits.STACK_OVERFLOW_REASON);
     } finally {
       ContextClassLoaders.swap(previousLoader);
+      bytes.throwIfExceeded();
     }
   }
 

@@ -1,0 +1,141 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.servlet.http.HttpSessionActivationListener;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.MeshManager;
+
+/** Values above the sidecar's size limit. */
+@ExtendWith(Cleanup.class)
+class OversizedValuesTest {
+  private static final int LIMIT_MIB = 16;
+
+  private final Site site = new Site(manager -> manager.setUnserializable("skip"));
+  private final Browser user = new Browser();
+  private final Logs logs = new Logs();
+
+  static class Report implements Serializable {
+    /** The most mebibytes that one serialization has written. */
+    final transient AtomicInteger writtenMib = new AtomicInteger();
+
+    volatile int mib;
+
+    Report(int mib) {
+      this.mib = mib;
+    }
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      for (int count = 1; count <= mib; count++) {
+        try {
+          out.write(new byte[1 << 20]);
+        } catch (IOException | RuntimeException error) {
+          onError(error);
+          return;
+        }
+        if (writtenMib != null) writtenMib.accumulateAndGet(count, Math::max);
+      }
+    }
+
+    void onError(Exception error) {
+      throw new UncheckedIOException(new IOException(error));
+    }
+
+    @Override
+    public String toString() {
+      return mib + " MiB";
+    }
+  }
+
+  static class SilentReport extends Report {
+    SilentReport(int mib) {
+      super(mib);
+    }
+
+    @Override
+    void onError(Exception error) {}
+  }
+
+  static class ListeningReport extends Report implements HttpSessionActivationListener {
+    ListeningReport(int mib) {
+      super(mib);
+    }
+  }
+
+  static Stream<Report> reports() {
+    return Stream.of(new Report(40), new SilentReport(40), new ListeningReport(40));
+  }
+
+  @ParameterizedTest
+  @MethodSource("reports")
+  void valueIsSerializedOnlyUpToTheLimitAndIsSharedOnceItHasShrunk(Report report) throws Exception {
+    Server one = site.start();
+    Server two = site.start();
+    one.set(user, "x", "old");
+    one.set(user, "x", report);
+    assertEquals(List.of("40 MiB", "null"), List.of(one.get(user, "x"), two.get(user, "x")));
+    assertTrue(report.writtenMib.get() <= LIMIT_MIB, report.writtenMib.toString());
+    assertEquals(1, logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED").size());
+
+    for (int mib : List.of(1, 40, 2)) {
+      one.use(user, session -> ((Report) session.getAttribute("x")).mib = mib);
+      assertEquals(mib == 40 ? "null" : mib + " MiB", two.get(user, "x"));
+    }
+  }
+
+  @Test
+  void requestFailsAndKeepsTheOldValueIfValuesMayNotStayLocal() throws Exception {
+    Server one = site.start(manager -> manager.setUnserializable("fail"));
+    one.set(user, "x", "old");
+    Report report = new Report(40);
+    assertEquals(500, one.set(user, "x", report).status());
+    assertTrue(report.writtenMib.get() <= LIMIT_MIB, report.writtenMib.toString());
+    assertEquals(500, one.set(user, "x", "x".repeat(20 << 20)).status());
+    assertEquals("old", one.get(user, "x"));
+  }
+
+  @Test
+  void valueAboveTheDefaultLimitIsSharedIfTheSidecarAcceptsIt() throws Exception {
+    Sidecar sidecar = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
+    sidecar.awaitPeers(0);
+    Consumer<MeshManager> options = manager -> manager.setPort(sidecar.port);
+    Server one = site.start(options);
+    Server two = site.start(options);
+    one.set(user, "x", new Report(9));
+    assertEquals("9 MiB", two.get(user, "x"));
+    two.use(user, session -> ((Report) session.getAttribute("x")).mib = 10);
+    assertEquals("10 MiB", one.get(user, "x"));
+    assertEquals(List.of(), logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED"));
+  }
+
+  @Test
+  void readingASharedValueAboveThisSidecarsLimitDoesNotRemoveIt() throws Exception {
+    Sidecar generous = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
+    Sidecar strict =
+        Sidecar.start(
+            "--seeds", "127.0.0.1:" + generous.meshPort, "--redis.bulkBytesMax", "2000000");
+    generous.awaitPeers(1);
+    strict.awaitPeers(1);
+    Server one = site.start(manager -> manager.setPort(generous.port));
+    Server two = site.start(manager -> manager.setPort(strict.port));
+    one.set(user, "x", new Report(9));
+    assertEquals(List.of("9 MiB", "9 MiB"), List.of(two.get(user, "x"), one.get(user, "x")));
+  }
+}
