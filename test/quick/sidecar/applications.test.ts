@@ -310,6 +310,17 @@ test("names of attributes stay text in status and in the metrics", async () => {
   });
 });
 
+test("the metrics count a hand-over's waits and timeouts, and status finds no problem", async () => {
+  const [a, b] = await twoMachines();
+  for (const each of [a, b]) await each.report("/shop", "serving");
+  await b.redis.call("MESH.FACTS", "/shop", "handOverWaits", "7", "handOverTimeouts", "2");
+  expect(Object.fromEntries(await samples(b.origin))).toMatchObject({
+    'application_hand_over_waits{application="/shop"}': 7,
+    'application_hand_over_timeouts{application="/shop"}': 2,
+  });
+  expect(await b.status()).toMatch(/^0 No problem found/);
+});
+
 test("status names overlaps for an hour, also after a restart, and keeps its exit code", async () => {
   const [a, b] = await twoMachines();
   const tell = (...overlapped: string[]) => {

@@ -1,9 +1,10 @@
 /** Spring Security on two servers, with a slow request that overlaps a change of rights. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "session-mesh/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { PROPERTIES } from "../../kit/sites/spring-boot/servers.js";
-import { type App, MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
+import { type App, MINUTES, missing, READY, Site } from "../../kit/sites/spring-boot/site.js";
 
 describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot) => {
   let [builder, site, grouped, ungrouped] = [] as unknown as [Builder, Site, App, App];
@@ -14,6 +15,9 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
     const group = { "session-mesh.together": "org,SPRING_SECURITY_CONTEXT" };
     [grouped, ungrouped] = await site.startBoth(jar, (at) => ({
       ...PROPERTIES,
+      // For the last test, which holds a request through a stop.
+      "session-mesh.hand-over-ms": MINUTES,
+      "session-mesh.notice-ms": MINUTES,
       ...(at === 0 && group),
     }));
   }, 15 * MINUTES);
@@ -24,6 +28,14 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
 
   const page = (app: App, path: string) => `${app.url}/usual/rights/${path}`;
 
+  async function logIn(app: App): Promise<Browser> {
+    const user = new Browser();
+    const { token } = await user.json<{ token: string }>(`${app.url}/usual/home`);
+    const form = new URLSearchParams({ username: "ada", password: "demo", _csrf: token });
+    await user.post(`${app.url}/usual/login`, form);
+    return user;
+  }
+
   /** Returns the user's rights after both requests. */
   async function overlap(
     when: string,
@@ -32,10 +44,7 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
     quickPath: string,
   ): Promise<string> {
     const quickApp = slowApp === grouped ? ungrouped : grouped;
-    const user = new Browser();
-    const { token } = await user.json<{ token: string }>(`${quickApp.url}/usual/home`);
-    const form = new URLSearchParams({ username: "ada", password: "demo", _csrf: token });
-    await user.post(`${quickApp.url}/usual/login`, form);
+    const user = await logIn(quickApp);
     if (quickPath !== "leave") await user.get(page(quickApp, "switch?org=0"));
     const rightsOn = async (app: App) => (await user.get(page(app, "show"))).text;
     // A request ends after its response. On the slow server, it could save the slow change early.
@@ -65,5 +74,22 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
   // The control: this limit shows that the requests above really overlap.
   test("without a group, saving the same login undoes a logout that keeps the session", async () => {
     expect(await overlap("after", ungrouped, "refresh", "leave")).not.toBe("nobody");
+  });
+
+  test("during a stop, that logout waits for the slow request, and holds", async () => {
+    const user = await logIn(ungrouped);
+    const slow = user.get(page(ungrouped, "refresh"), { headers: { Gate: "after-1" } });
+    expect(await (await fetch(`${ungrouped.url}/held?after-1`)).text()).toBe("true");
+    await fetch(ungrouped.url + READY);
+    void ungrouped.program.stop("SIGTERM");
+    const readiness = async () => (await fetch(ungrouped.url + READY)).text();
+    await expect.poll(readiness, { timeout: MINUTES }).toContain("Tomcat is stopping");
+    const logout = user.get(page(grouped, "leave"));
+    expect(await Promise.race([logout, sleep(1_500, "waits")])).toBe("waits");
+    await fetch(`${ungrouped.url}/open?after-1`);
+    expect([(await slow).status, (await logout).status]).toEqual([200, 200]);
+    for (const app of [grouped, ungrouped]) {
+      expect((await user.get(page(app, "show"))).text).toBe("nobody");
+    }
   });
 });

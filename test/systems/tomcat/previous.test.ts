@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
 import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { ask } from "../../kit/sidecars/raw-client.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
@@ -24,6 +25,8 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
   const cleanUps: (() => unknown)[] = [];
   let [oldJar, newJar] = [] as unknown as [Tomcat, Tomcat];
   let refusedByOld: ReadonlyMap<string, number>;
+  let startLeaving: (sidecar: "old" | "new") => Promise<Tomcat>;
+  let hasMark: (user: Browser) => Promise<boolean>;
 
   beforeAll(async () => {
     const { path, remove } = scratchDirectory();
@@ -55,6 +58,10 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
       before.start(door.port, { manager }),
       today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
     ]);
+    const leaving = { manager: { ...manager, noticeMs: START_DEADLINE_MS } };
+    startLeaving = (sidecar) => today.start(sidecar === "old" ? oldPort : door.port, leaving);
+    hasMark = async ({ id }) =>
+      (await ask({ port: oldPort }, "HEXISTS", `tomcat:/:${id}`, "mesh:hand-over")).includes("1");
   }, START_DEADLINE_MS);
   afterAll(async () => {
     for (const cleanUp of cleanUps.reverse()) await cleanUp();
@@ -131,6 +138,27 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     await expect.poll(overlap, { timeout: 30_000 }).toContain("SM_TOMCAT_OVERLAP");
     expect([...refusedByOld.keys()]).not.toContain("mesh.report");
   });
+
+  test.for(["old", "new"] as const)(
+    "the old jar ignores the mark of a Tomcat killed beside the %s sidecar, and the new jar removes it",
+    { timeout: START_DEADLINE_MS },
+    async (sidecar) => {
+      const [leaving, user] = [await startLeaving(sidecar), new Browser()];
+      await user.get(leaving, "add?name=l&value=a");
+      await fetch(`${leaving.url}/META-INF/session-mesh/ready`);
+      user.get(leaving, `slow?name=x&value=1&ms=${START_DEADLINE_MS}`).catch(() => {});
+      void leaving.stop();
+      await expect.poll(() => hasMark(user), { timeout: 20_000 }).toBe(true);
+      await leaving.kill();
+
+      await user.get(oldJar, "add?name=l&value=b");
+      await user.get(oldJar, "regenerate");
+      expect((await user.get(oldJar, "info")).text).toContain(" {l=[a, b]}");
+      expect(await hasMark(user)).toBe(true);
+      expect((await user.get(newJar, "get?name=l")).text).toBe("[a, b]");
+      expect(await hasMark(user)).toBe(false);
+    },
+  );
 
   test("a login crosses the releases, and the old jar's logout reaches the new one's listeners", async () => {
     const user = new Browser();

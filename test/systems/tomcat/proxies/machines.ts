@@ -134,7 +134,8 @@ export async function prepareMachines<const T extends readonly Release[]>(
   releases: T,
   options: Options = {},
 ): Promise<{ -readonly [K in keyof T]: Machine }> {
-  const sidecars = await (options.isAlone ? startSidecars : startPatientSidecars)(releases.length);
+  const start = options.isAlone ? startSidecars : startPatientSidecars;
+  const sidecars = await start(releases.length, { admin: { port: 0 } });
   whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
   const machines = releases.map(async (release, index) => {
     const factory = new TomcatFactory(release);

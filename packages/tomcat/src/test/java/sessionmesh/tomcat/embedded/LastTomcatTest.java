@@ -61,7 +61,7 @@ class LastTomcatTest {
     Task<?> command = deploy(server, "/shop", true);
     ReplaceTest.replace(server, "/shop");
     command.interrupt();
-    Files.delete(fileOf(server));
+    endDeploy(server);
     assertEquals(List.of(REPLACING, "503 not ready: the application is starting"), checks(server));
   }
 
@@ -101,7 +101,7 @@ class LastTomcatTest {
   }
 
   /** Writes the command's orders, and keeps them alive until it is interrupted. */
-  private static Task<?> deploy(Server server, String context, boolean isLast) throws Exception {
+  static Task<?> deploy(Server server, String context, boolean isLast) throws Exception {
     Path file = fileOf(server);
     Files.createDirectories(file.getParent());
     Files.write(file, List.of("context=" + context, "before=", "isNew=false", "isLast=" + isLast));
@@ -112,6 +112,10 @@ class LastTomcatTest {
             Thread.sleep(200);
           }
         });
+  }
+
+  static void endDeploy(Server server) throws Exception {
+    Files.delete(fileOf(server));
   }
 
   private static Path fileOf(Server server) {

@@ -285,6 +285,13 @@ public final class Server {
         .count();
   }
 
+  /** How many requests of all Tomcats wait for a new version of their application. */
+  static long heldCount() {
+    return Thread.getAllStackTraces().values().stream()
+        .filter(stack -> isIn(stack, "RequestHolder") && isIn(stack, "Deadline"))
+        .count();
+  }
+
   private static boolean isIn(StackTraceElement[] stack, String type) {
     return Arrays.stream(stack).anyMatch(each -> each.getClassName().endsWith("." + type));
   }

@@ -171,7 +171,8 @@ public final class HelperExecutor {
     pool = newPool(name, THREADS_MAX);
   }
 
-  static ThreadPoolExecutor newPool(String name, int threadsMax) {
+  /** Creates a pool of daemon threads that keep no reference to an application. */
+  public static ThreadPoolExecutor newPool(String name, int threadsMax) {
     return new ThreadPoolExecutor(
         0,
         threadsMax,

@@ -1,0 +1,233 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static sessionmesh.kit.Patience.until;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.catalina.connector.Connector;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Gate;
+import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.kit.Task;
+import sessionmesh.tomcat.MeshManager;
+import sessionmesh.tomcat.MeshSingleSignOn;
+
+/** P7: a click that a deploy has moved waits for the user's running requests. */
+@ExtendWith(Cleanup.class)
+class HandOverTest {
+  private static final Consumer<MeshManager> PATIENT =
+      manager -> {
+        manager.setNoticeMs(Patience.FOREVER_MS);
+        manager.setHandOverMs(Patience.FOREVER_MS);
+      };
+
+  private final Site site = new Site(PATIENT);
+
+  private static void assertClickFollows(Gate slow, Server staying, Browser user) throws Exception {
+    Task<Browser.Page> click = Carts.waitingClick(staying, user, Carts.adding("click"));
+    slow.open();
+    assertEquals("[slow, click]", click.result().toString());
+    assertEquals(0, staying.manager().getHandOverTimeouts());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void clickWaitsForARequestThatBeganBeforeOrDuringTheStop(boolean isBefore) throws Exception {
+    Logs logs = new Logs();
+    Server leaving = site.start();
+    Server staying = site.start();
+    Browser user = Carts.shopperOn(leaving);
+    // This Tomcat has a copy and a lease, which the mark must outdate.
+    staying.get(user, "cart");
+    if (!isBefore) Carts.leave(leaving);
+    Gate slow = Carts.hold(leaving, user);
+    if (isBefore) Carts.leave(leaving);
+    assertClickFollows(slow, staying, user);
+    assertEquals("[slow, click]", staying.get(user, "cart"));
+    assertEquals(List.of(1L, 0L), Carts.countsOf(staying));
+    assertEquals(List.of(), logs.with("SM_TOMCAT_OVERLAP"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Protocol.class)
+  void clickWaitsOverEveryProtocol(Protocol protocol) throws Exception {
+    Server leaving = site.prepare(manager -> {});
+    Server staying = site.prepare(manager -> {});
+    Connector from = protocol.addTo(leaving);
+    Connector to = protocol.addTo(staying);
+    for (Server each : List.of(leaving, staying)) {
+      each.add("");
+      each.start();
+    }
+    Browser user = Carts.shopperOn(leaving);
+    Gate gate = new Gate();
+    Task<?> slow = Task.call(() -> protocol.ask(from, user, Server.query(Carts.addingUntil(gate))));
+    gate.awaitArrival();
+    Carts.leave(leaving);
+    Task<?> click = Task.call(() -> protocol.ask(to, user, Server.query(Carts.adding("click"))));
+    until("the click waits", () -> staying.manager().getHandOverWaits() == 1);
+    gate.open();
+    slow.result();
+    click.result();
+    assertEquals("[slow, click]", staying.get(user, "cart"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "/other"})
+  void clickWaitsWhileItsOwnOrAnotherApplicationIsReloaded(String reloaded) throws Exception {
+    Server leaving = site.start();
+    leaving.add("/other");
+    Server staying = site.start();
+    Browser user = Carts.shopperOn(leaving);
+    Gate slow = Carts.hold(leaving, user);
+    leaving.check();
+    Task.run(leaving.context(reloaded)::reload);
+    Carts.awaitNotReady(leaving);
+    assertClickFollows(slow, staying, user);
+  }
+
+  @Test
+  void markIsRemovedIfItsRequestOutlastsAnotherApplicationsDeploy() throws Exception {
+    Server leaving = site.start(manager -> manager.setNoticeMs(0));
+    leaving.add("/other");
+    Server staying = site.start();
+    Browser user = Carts.shopperOn(leaving);
+    Gate slow = Carts.hold(leaving, user);
+    ReplaceTest.replace(leaving, "/other").open();
+    Patience.untilEquals("ready", leaving::check);
+    assertClickFollows(slow, staying, user);
+  }
+
+  @Test
+  void clickWaitsWhileTomcatDeployTestsAParallelVersion() throws Exception {
+    Server leaving = site.prepare(manager -> {});
+    leaving.add("##001");
+    leaving.start();
+    Server staying = site.start();
+    Browser user = Carts.shopperOn(leaving);
+    Gate slow = Carts.hold(leaving, user);
+    leaving.add("##002");
+    Task<?> command = LastTomcatTest.deploy(leaving, "##002", false);
+    Carts.awaitNotReady(leaving);
+    assertClickFollows(slow, staying, user);
+
+    command.interrupt();
+    LastTomcatTest.endDeploy(leaving);
+    Carts.hold(leaving, user);
+    assertEquals("[slow, click]", staying.get(user, "cart"));
+  }
+
+  @Test
+  void clickWaitsForTheLastOfSeveralRequests() throws Exception {
+    Server leaving = site.start();
+    Server staying = site.start();
+    Browser user = Carts.shopperOn(leaving);
+    Carts.leave(leaving);
+    Gate slow = Carts.hold(leaving, user);
+    assertEquals("[slow]", leaving.get(user, "cart"));
+    assertClickFollows(slow, staying, user);
+  }
+
+  @Test
+  void clickWaitsOnEitherOfTwoOtherMachines() throws Exception {
+    Sidecar first = Sidecar.start();
+    List<Sidecar> sidecars = new ArrayList<>(List.of(first));
+    while (sidecars.size() < 3)
+      sidecars.add(Sidecar.start("--seeds", "127.0.0.1:" + first.meshPort));
+    List<Server> servers = new ArrayList<>();
+    for (Sidecar each : sidecars) {
+      each.awaitPeers(2);
+      servers.add(site.start(manager -> manager.setPort(each.port)));
+    }
+    Carts.leave(servers.get(0));
+    for (Server staying : servers.subList(1, 3)) {
+      Browser user = Carts.shopperOn(staying);
+      Gate slow = Carts.hold(servers.get(0), user);
+      // The mark waits for a late peer no longer than any other write.
+      Sidecar sidecar = sidecars.get(servers.indexOf(staying));
+      until("it is marked", () -> sidecar.ask("HGET", site.keyOf(user), "mesh:hand-over") != null);
+      assertClickFollows(slow, staying, user);
+    }
+  }
+
+  @Test
+  void twoLeavingTomcatsServeASessionInTurn() throws Exception {
+    Server one = site.start();
+    Server two = site.start();
+    Browser user = Carts.shopperOn(one);
+    Carts.leave(one);
+    Carts.leave(two);
+    Gate first = Carts.hold(one, user);
+    Gate second = new Gate();
+    Carts.waitingClick(two, user, Carts.addingUntil(second));
+    first.open();
+    second.awaitArrival();
+    Task<Browser.Page> third = Carts.waitingClick(one, user, Carts.adding("click"));
+    second.open();
+    assertEquals("[slow, slow, click]", third.result().toString());
+  }
+
+  @Test
+  void waitingClickKeepsItsSingleSignOn() throws Exception {
+    Server leaving = startWithSignOn();
+    Server staying = startWithSignOn();
+    Browser user = leaving.logIn("ada");
+    leaving.set(user, "cart", new ArrayList<String>());
+    Gate slow = Carts.hold(leaving, user);
+    Carts.leave(leaving);
+    Task<Browser.Page> click =
+        Carts.waitingClick(
+            staying, user, (request, response) -> request.getRemoteUser() + Carts.cartOf(request));
+    // The other application's session is not held.
+    Server.Code name = (request, response) -> request.getRemoteUser();
+    assertEquals("ada", staying.serve(user, "/shop/secure", name).toString());
+    slow.open();
+    assertEquals("ada[slow]", click.result().toString());
+  }
+
+  private Server startWithSignOn() throws Exception {
+    Server server = site.prepare(manager -> {});
+    server.tomcat.getHost().getPipeline().addValve(new MeshSingleSignOn());
+    server.add("");
+    server.add("/shop").setSessionCookieName("SHOP");
+    return server.start();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waitingClickGoesOnWithItsCopyAndKeepsTheLoginsCookie(boolean invalidates) throws Exception {
+    Server leaving = site.start();
+    Server staying = site.start();
+    // The watcher could end the waiter's copy just before the waiter goes on.
+    new Watcher(staying);
+    Browser user = Carts.shopperOn(leaving);
+    Carts.leave(leaving);
+    Gate gate = new Gate();
+    Server.Code logIn =
+        (request, response) -> {
+          gate.pass();
+          if (invalidates) request.getSession().invalidate();
+          else request.changeSessionId();
+          request.getSession().setAttribute("user", "ada");
+          return "ok";
+        };
+    Task<Browser.Page> login = leaving.begin(user, "/", gate, logIn);
+    Server.Code show = (request, response) -> request.getSession().getAttribute("user") + "";
+    Task<Browser.Page> click = Carts.waitingClick(staying, user, show);
+    gate.open();
+    login.result();
+    assertEquals("null", click.result().toString());
+    assertEquals("ada", staying.get(user, "user"));
+    assertEquals(List.of(1L, 0L), Carts.countsOf(staying));
+  }
+}

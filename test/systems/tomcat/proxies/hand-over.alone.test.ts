@@ -1,0 +1,130 @@
+/** P7 on a busy sticky site whose users click beside their own slow pages, with shipped settings. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { Browser, until } from "../../../kit/index.js";
+import { blocksOf } from "../../../kit/manual.js";
+import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
+import { ROOT } from "../../../kit/sources.js";
+import { type Machine, MINUTES, prepareMachines, READY } from "./machines.js";
+import { missingProxy, startHaproxy } from "./proxies.js";
+
+const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java` 21";
+const missing = missingProxy ?? noJava ?? missingFor("10") ?? missingFor("11");
+if (missing) process.stderr.write(`The hand-over on a busy site is not tested: ${missing}\n`);
+
+const [BACKEND = ""] = blocksOf(
+  readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8"),
+  "haproxy",
+).filter((block) => block.includes("backend shop"));
+
+const USERS = 60;
+const SLOW_PAGE_MS = 3_000;
+
+/** P7 does not cover two requests that the balancer splits before the first has its session. */
+const CLICK_AFTER_MS = 1_200;
+
+class Shopper {
+  readonly #browser = new Browser();
+  readonly #site: string;
+  readonly #added: string[] = [];
+  failed = 0;
+  /** How often a click ran on another Tomcat than the slow page beside it. */
+  moves = 0;
+
+  constructor(site: string) {
+    this.#site = site;
+  }
+
+  /** Resolves to the Tomcat that answered. */
+  async ask(page: string): Promise<string | null> {
+    const { status, headers } = await this.#browser.post(`${this.#site}/shop/${page}`);
+    if (status !== 200) this.failed++;
+    return headers.get("tomcat");
+  }
+
+  async clickBesideASlowPage(): Promise<void> {
+    const slow = this.#add(SLOW_PAGE_MS);
+    await sleep(CLICK_AFTER_MS);
+    if (new Set(await Promise.all([slow, this.#add(0)])).size > 1) this.moves++;
+  }
+
+  #add(workMs: number): Promise<string | null> {
+    const item = String(this.#added.length);
+    this.#added.push(item);
+    return this.ask(`add?item=${item}&after=${workMs}`);
+  }
+
+  async lost(): Promise<number> {
+    const shown = (await this.#browser.get(`${this.#site}/shop/show`)).text.split(" ");
+    return this.#added.filter((item) => !shown.includes(item)).length;
+  }
+}
+
+const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
+
+/** Lets new users shop while `deploy` runs. */
+async function shopDuring(site: string, deploy: () => Promise<void>) {
+  const users = Array.from({ length: USERS }, () => new Shopper(site));
+  for (const user of users) await user.ask("new");
+  const end = new AbortController();
+  const shop = async (user: Shopper, index: number): Promise<void> => {
+    await sleep((index * SLOW_PAGE_MS) / USERS);
+    while (!end.signal.aborted) await user.clickBesideASlowPage();
+  };
+  await Promise.all([deploy().finally(() => end.abort()), ...users.map(shop)]);
+  return {
+    failed: sum(users.map((user) => user.failed)),
+    moves: sum(users.map((user) => user.moves)),
+    lost: sum(await Promise.all(users.map((user) => user.lost()))),
+  };
+}
+
+async function untilBalanced(site: string): Promise<void> {
+  const visit = () => new Shopper(site).ask("show");
+  const isBalanced = async () => new Set([await visit(), await visit()].filter(Boolean)).size === 2;
+  await until("both Tomcats get visitors", isBalanced, MINUTES);
+}
+
+async function replaceWar(machine: Machine): Promise<void> {
+  machine.copyWar(2, "shop", "carts");
+  for (const status of [503, 200]) {
+    const hasStatus = async () => (await machine.statusOf(READY)) === status;
+    await until(`the readiness route answers ${status}`, hasStatus, MINUTES);
+  }
+}
+
+test.skipIf(missing)(
+  "a restart and a new WAR lose no overlapping change, and a restart without the hand-over does",
+  { timeout: 10 * MINUTES },
+  async () => {
+    const [one, two] = await prepareMachines(["10", "11"], { isAlone: true });
+    two.install({ isAlone: true, connector: 'useVirtualThreads="true"' });
+    for (const each of [one, two]) each.copyWar(1, "shop", "carts");
+    await Promise.all([one.start(), two.start(JAVA_21)]);
+    const site = await startHaproxy(
+      BACKEND.replace("10.0.0.5:80", `127.0.0.1:${one.ports.http}`).replace(
+        "10.0.0.6:80",
+        `127.0.0.1:${two.ports.http}`,
+      ),
+    );
+    const expectNoLoss = async (deploy: () => Promise<void>): Promise<void> => {
+      await untilBalanced(site);
+      const { moves, ...faults } = await shopDuring(site, deploy);
+      expect(faults).toEqual({ failed: 0, lost: 0 });
+      expect(moves).toBeGreaterThan(0);
+    };
+
+    await expectNoLoss(() => replaceWar(two));
+    await expectNoLoss(() => one.stop());
+    const metrics = await (await fetch(`${two.sidecar.admin}/metrics`)).text();
+    expect(metrics).toMatch(/application_hand_over_waits\{application="\/shop"\} [1-9]/);
+    expect(metrics).toContain('application_hand_over_timeouts{application="/shop"} 0');
+
+    one.install({ isAlone: true, manager: 'handOverMs="0"' });
+    await one.start();
+    await untilBalanced(site);
+    expect((await shopDuring(site, () => one.stop())).lost).toBeGreaterThan(0);
+  },
+);
