@@ -1,8 +1,6 @@
 package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sessionmesh.kit.Patience.until;
@@ -220,7 +218,7 @@ class HandOverLimitsTest {
           frozen.pass();
         });
     Task.run(() -> Readiness.drain(leaving.context(""))).result();
-    assertFalse(sent.get() > 24, sent + " marks were sent at once");
+    assertTrue(sent.get() <= 24, sent + " marks were sent at once");
   }
 
   @Test
@@ -236,7 +234,7 @@ class HandOverLimitsTest {
     far.pause();
     Server.Code read =
         (request, response) -> {
-          assertNotNull(near.ask("HGET", site.keyOf(user), MARK));
+          assertEquals(1L, near.ask("HEXISTS", site.keyOf(user), MARK));
           assertEquals(1, leaving.manager().getOutages());
           far.resume();
           return Carts.cartOf(request);
