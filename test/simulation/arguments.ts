@@ -1,7 +1,7 @@
 /** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
 import type { Override, SwarmOptions } from "@session-mesh/sim";
-import { parseScope, SCOPES, stepName, WAIT } from "./exhaustive/scopes.js";
+import { depthOf, parseScope, SCOPES, stepName, WAIT } from "./exhaustive/scopes.js";
 import type { Job } from "./exhaustive/search.js";
 
 /** The parsed arguments. */
@@ -18,6 +18,7 @@ export type Command =
       readonly shrinkSeconds: number;
       /** Leave out the runs of core. */
       readonly isApps: boolean;
+      readonly listsAllowed: boolean;
     }
   | {
       readonly kind: "seed";
@@ -49,7 +50,8 @@ export const USAGE = `npm run sim -- [what]
   --seeds N           runs N seeds (100), with all cores; exits 1 when a promise breaks
     --from S          the first of them (1)
     --minutes M       goes on for M minutes, however many seeds that are
-    --report FILE     writes the results as JSON
+    --allowed         lists the exceptions that the checks accepted
+    --report FILE     writes the results as JSON, with the counts of each fault and path
     --shrink SECONDS  how long to look for a smaller run that still fails (20)
   --seed S            runs one seed and shows its trace, a line for each thing that happens
   --scenario NAME     plays the scenarios whose names hold NAME, with their traces
@@ -77,8 +79,6 @@ const YEAR_DAYS_MIN = 90;
 const NODES_MAX = 100;
 
 const EXHAUSTIVE_OPTIONS = ["deep", "depth", "scope", "history"] as const;
-/** For a scope that CI does not run, without and with `--deep`. */
-const OTHER_DEPTHS = [3, 4] as const;
 
 /** Sizes that can be measured: fewer are all seeds, more need more memory than there is. */
 const SIZE_MIN = 5;
@@ -129,6 +129,7 @@ export function parseCommand(words: readonly string[]): Command {
   return {
     kind: "seeds",
     isApps,
+    listsAllowed: values.allowed === true,
     report,
     canary,
     override,
@@ -160,6 +161,7 @@ const OPTIONS = {
   history: { type: "string" },
   year: { type: "boolean" },
   days: { type: "string" },
+  allowed: { type: "boolean" },
   apps: { type: "boolean" },
   help: { type: "boolean" },
 } as const;
@@ -191,8 +193,7 @@ function jobsOf(values: Values): Job[] {
   return (values.scope?.split(",") ?? Object.keys(SCOPES)).map((name) => {
     const scope = parseScope(name);
     if (typeof scope === "string") throw new UsageError(scope);
-    if (!history)
-      return { scope: name, depth: depth ?? (SCOPES[name] ?? OTHER_DEPTHS)[values.deep ? 1 : 0] };
+    if (!history) return { scope: name, depth: depth ?? depthOf(name, values.deep === true) };
     const steps = scope.operations.flatMap((operation) =>
       Array.from({ length: scope.nodeCount }, (_, node) => stepName(node, operation)),
     );

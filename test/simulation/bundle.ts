@@ -36,6 +36,9 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** CommonJS packages in the bundle require Node's own modules. */
 const REQUIRE = `const require = process.getBuiltinModule("module").createRequire(import.meta.url);`;
 
+/** Yjs warns if a process loads it twice, but a bundle shares no document with its caller. */
+const OWN_YJS = `delete globalThis["__ $YJS$ __"];`;
+
 /** Bundles core, sim and the scenarios from their sources. */
 export async function bundleSimulation(options: BundleOptions = {}): Promise<Bundle> {
   const { canary, entry = "test/simulation/entry.ts", isForBrowser = false } = options;
@@ -54,7 +57,7 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
     plugins: [patches?.plugin, options.plugin].filter((plugin) => plugin !== undefined),
     ...(isForBrowser
       ? { platform: "browser", format: "iife", globalName: "simulation" }
-      : { platform: "node", format: "esm", banner: { js: REQUIRE } }),
+      : { platform: "node", format: "esm", banner: { js: REQUIRE + OWN_YJS } }),
   });
   // A defect in a file that nothing loads would prove nothing.
   const missed = patches?.missed() ?? [];

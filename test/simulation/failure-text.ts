@@ -4,6 +4,8 @@ import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
 import { suiteAddress } from "../../apps/visualizer/src/sources/suite-address.js";
 import { descriptionOf } from "./checker-descriptions.js";
 
+type Failed = Pick<SeedResult, "seed" | "failure">;
+
 /** How a run was made, beside its seed. */
 export interface RunSettings {
   readonly override?: Override<SwarmOptions> | undefined;
@@ -26,14 +28,14 @@ export function replayCommand(seed: number, { override, canary, isApps }: RunSet
 const WATCHED_MS = 3_000;
 
 /** How to see a failing run: by its address or, where a defect was built in, from a recording. */
-function watchText({ seed, failure }: SeedResult, { override, canary }: RunSettings): string {
+function watchText({ seed, failure }: Failed, { override, canary }: RunSettings): string {
   if (canary !== undefined) return "add --record FILE, and open the file in npm run visualizer";
   const atMs = (failure?.atMs ?? 0) - WATCHED_MS;
   return `npm run visualizer, then open /${suiteAddress({ seed, override, atMs })}`;
 }
 
 /** The report of a failed run. */
-export function failureText(report: SeedResult, terms: RunSettings): string {
+export function failureText(report: Failed, terms: RunSettings): string {
   const { seed, failure } = report;
   if (!failure) return "";
   const { node, session } = failureSite(failure);

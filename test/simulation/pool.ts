@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
+import { noEvidence, type Override, type Report, type SwarmOptions } from "@session-mesh/sim";
 import type { Bundle } from "./bundle.js";
 
 export interface Task {
@@ -130,5 +130,5 @@ function broken(seed: number, detail: string): Report {
   const failure = { checker: RUNS, detail, atMs: 0 };
   const nothing = { virtualMs: 0, convergenceMs: undefined, hash: "", happenings: 0, nodes: 0 };
   const counts = { faults: {}, network: {}, workload: {}, ledger: {}, checks: {}, events: {} };
-  return { seed, failure, ...nothing, ...counts } as unknown as Report;
+  return { seed, failure, ...nothing, ...counts, evidence: noEvidence() } as unknown as Report;
 }

@@ -1,4 +1,4 @@
-/** Runs the apps of many seeds or of one, and prints failures and the harms that were allowed. */
+/** Runs the apps of many seeds, or shows those of one. */
 import type { SeedResult } from "@session-mesh/sim";
 import type { Command } from "./arguments.js";
 import { APPS_ENTRY, bundleSimulation } from "./bundle.js";
@@ -10,39 +10,34 @@ import { canaryNamed } from "./run-canaries.js";
 /** After this many failures no more seeds are started. */
 const FAILURES_MAX = 5;
 
+/** As `--report` writes it. */
 export interface AppsTally {
   seeds: number;
-  readonly failures: SeedResult[];
+  readonly failures: Omit<SeedResult, "evidence">[];
   /** What was checked, and each harm by the circumstance that allowed it. */
   readonly counts: Record<string, number>;
 }
 
-export async function tallyApps(tasks: Iterable<Task>, canaryName?: string): Promise<AppsTally> {
+export async function tallyApps(
+  tasks: Iterable<Task>,
+  canaryName?: string,
+  onResult?: (result: SeedResult) => void,
+): Promise<AppsTally> {
   const canary = canaryName === undefined ? undefined : canaryNamed(canaryName);
   using bundle = await bundleSimulation({ canary, entry: APPS_ENTRY });
   await using pool = new Pool(bundle);
   const tally: AppsTally = { seeds: 0, failures: [], counts: {} };
   await pool.runAll(tasks, (result) => {
     tally.seeds += 1;
-    if (result.failure && !isExpectedFailure(result, "apps")) tally.failures.push(result);
+    onResult?.(result);
+    const { evidence: _, ...reported } = result;
+    if (result.failure && !isExpectedFailure(result, "apps")) tally.failures.push(reported);
     for (const [name, count] of Object.entries(result.checks)) {
       tally.counts[name] = (tally.counts[name] ?? 0) + count;
     }
     return tally.failures.length < (canary ? 1 : FAILURES_MAX);
   });
   return tally;
-}
-
-export function appsText(
-  { seeds, failures, counts }: AppsTally,
-  command: Command & { kind: "seeds" },
-): string {
-  const rows = Object.entries(counts).sort(([a], [b]) => a.localeCompare(b));
-  return [
-    ...failures.map((result) => failureText(result, { ...command, isApps: true })),
-    `apps of ${seeds} seeds from ${command.from} on: ${failures.length} failed`,
-    ...rows.map(([name, count]) => `  ${String(count).padStart(7)}  ${name}`),
-  ].join("\n");
 }
 
 /** Shows the trace of one seed. Returns whether it kept its promises. */

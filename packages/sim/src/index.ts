@@ -40,7 +40,9 @@ export {
   type DoorPromises,
   UserView,
 } from "./checks/user-view.js";
-export { EXCUSES, Excuses } from "./checks/excuses.js";
+export { type Circumstance, CIRCUMSTANCES } from "./checks/circumstances.js";
+export { addEvidence, FAULT_KINDS, noEvidence, type Subject } from "./trace/evidence.js";
+export { type Excuse, EXCUSES, Excuses } from "./checks/excuses.js";
 export { FaultSchedule, SETTLED_MS } from "./model/fault-schedule.js";
 export { FAULTS, Nemesis, type NemesisOptions } from "./faults/nemesis.js";
 export { CODES, NEXT_MESSAGE, nextVersion, type NextVersionOptions } from "./next/next-version.js";

@@ -8,7 +8,7 @@ import { tallyApps } from "../../simulation/run-apps.js";
 
 const SEEDS = Array.from({ length: 120 }, (_, i) => ({ seed: i + 1 }));
 
-/** The counts of `npm run sim -- --apps --seeds 120`. Explain a rise in the commit that records it. */
+/** From the `--report` of `--apps --seeds 120`. Explain a rise in the commit that records it. */
 const RECORDED = JSON.parse(
   readFileSync(new URL("../../simulation/apps/harms.json", import.meta.url), "utf8"),
 ) as Record<string, number>;

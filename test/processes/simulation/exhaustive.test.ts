@@ -80,6 +80,7 @@ test.each(CANARIES)(
     const found = await run(`--exhaustive --scope ${scope} --depth 4`, defect);
     expect(found.output).toContain(`Broken law "${law}"`);
     expect(found.output).toContain("A writes the first values");
+    expect(found.output).not.toContain("Shown in each scope");
     expect(found.hasPassed).toBe(false);
 
     const replay = /Replay: npm run sim -- (.+)/.exec(found.output)![1]!;
@@ -109,13 +110,22 @@ test.each([
 ])("the known loss in $race excuses no other", async ({ race, neighbour, ...edit }) => {
   expect(await run(`--exhaustive --scope ${race}`)).toEqual({
     hasPassed: true,
-    output: expect.stringContaining("lose a write in a known race"),
+    output: expect.stringMatching(/lose\s+a\s+write\s+in\s+a\s+known\s+race/),
   });
 
   const line = `--exhaustive --scope ${neighbour}`;
   const defect = { name: "lost", edits: [{ ...edit, file: `packages/core/src/${edit.file}` }] };
   expect(await run(line)).toMatchObject({ hasPassed: true });
   expect((await run(line, defect)).output).toContain('Broken law "lost"');
+});
+
+test("the output names the scope in words, the depth, what --deep adds, and the known races", async () => {
+  const { output } = await run("--exhaustive --scope flat+three");
+  const text = output.replace(/\s+/g, " ");
+  expect(text).toContain("plain attributes, on three nodes (flat+three): up to 2 operations");
+  expect(text).toContain("--deep tries up to 3 operations in 1 scope.");
+  expect(text).toMatch(/Two known races are allowed.*this search did not reach them/);
+  expect(text).not.toContain("a logout is final");
 });
 
 test("an edit in an assigned list ends with that list", async () => {

@@ -7,6 +7,7 @@ const ask = (line: string): unknown => parseCommand(line === "" ? [] : line.spli
 test("the simulator runs seeds 1 to 100 by default", () => {
   expect(ask("")).toMatchObject({ kind: "seeds", seeds: 100, from: 1, minutes: undefined });
   expect(ask("--seeds 5 --from 9")).toMatchObject({ seeds: 5, from: 9 });
+  expect(ask("--allowed")).toMatchObject({ seeds: 100, listsAllowed: true });
   expect(ask("--minutes 2")).toMatchObject({ seeds: Infinity, minutes: 2 });
   expect(ask("--seeds 5 --nodes 10")).toMatchObject({ override: { nodes: 10 } });
 });
@@ -31,6 +32,7 @@ test("--exhaustive takes its depths from the scopes, unless --depth names one", 
 });
 
 test.each([
+  ["--seed 1 --allowed", /--allowed means nothing beside --seed/],
   ["--deep", /--deep needs --exhaustive/],
   ["--exhaustive --seed 1", /--seed means nothing beside --exhaustive/],
   ["--exhaustive --deep --depth 3", /--deep means nothing beside --depth/],

@@ -215,7 +215,10 @@ export class Browsers {
   }
 
   #checkWholes(what: string, { wholes }: SentResponse): void {
-    if (wholes?.org !== undefined) this.wholeCount += 1;
+    if (wholes?.org !== undefined) {
+      this.wholeCount += 1;
+      this.#parts.simulator.checked("P2");
+    }
     const mixture = wholes && mixtureIn(wholes);
     if (mixture !== undefined) this.#parts.simulator.fail(MIXED, `${what} reads ${mixture}`);
   }

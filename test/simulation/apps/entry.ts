@@ -4,12 +4,14 @@
  */
 import type { Millis } from "@session-mesh/core";
 import {
+  addEvidence,
   Cluster,
   type Failure,
   FaultSchedule,
   Nemesis,
   Network,
   type NodeRun,
+  noEvidence,
   type Override,
   overridden,
   type SeedResult,
@@ -52,17 +54,19 @@ export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise
   ];
   const runs = returns === "only" ? all.slice(-1) : all;
   const checks: Record<string, number> = {};
+  const evidence = noEvidence();
   let hash = "";
   for (const { Run, options } of runs) {
     given.log?.(`seed ${seed} draws ${JSON.stringify(options)}`);
     const result = await play(Run, seed, options, given);
     hash += result.hash;
+    addEvidence(evidence, result.evidence);
     for (const [name, count] of Object.entries(result.checks)) {
       checks[name] = (checks[name] ?? 0) + count;
     }
-    if (result.failure) return { ...result, hash, checks };
+    if (result.failure) return { ...result, hash, checks, evidence };
   }
-  return { seed, failure: undefined, hash, checks };
+  return { seed, failure: undefined, hash, checks, evidence };
 }
 
 async function play(
@@ -82,7 +86,8 @@ async function play(
     const escaped = { checker: "no exception escapes", detail, atMs: simulator.nowMs };
     failure = error instanceof SimulationFailure ? error.failure : escaped;
   }
-  return { seed, failure, hash: simulator.trace.hash, checks: run.counts };
+  const { trace, evidence } = simulator;
+  return { seed, failure, hash: trace.hash, checks: run.counts, evidence };
 }
 
 class AppsRun {

@@ -105,6 +105,7 @@ export class KeysRun {
   readonly #simulator: Simulator;
   readonly #processes: VirtualProcesses;
   readonly #options: KeysOptions;
+  readonly #network: Network;
   readonly #cluster: Cluster;
   readonly #nemesis: Nemesis;
   readonly #random: Prng;
@@ -118,6 +119,7 @@ export class KeysRun {
     this.#simulator = simulator;
     this.#processes = processes;
     this.#options = options;
+    this.#network = network;
     this.#cluster = new Cluster(simulator, network, options);
     this.#nemesis = new Nemesis(simulator, { network, cluster: this.#cluster }, options.nemesis);
     this.#random = simulator.fork();
@@ -144,6 +146,7 @@ export class KeysRun {
     }
     await this.#runFor(HEALED_MS);
     for (const history of this.#histories) await this.#checkAtRest(history);
+    if (this.#network.counts.cuts > 0) this.#simulator.checked("P8");
     this.#checkRecords();
   }
 

@@ -47,6 +47,8 @@ export interface Edit {
 }
 
 export interface Data {
+  /** What the output calls it. */
+  readonly words: string;
   readonly create: Change;
   readonly edits: Readonly<Record<string, Edit>>;
 }
@@ -77,6 +79,7 @@ const setCount = edit("sets count to a text", (value, { text }) => (value.count 
 
 export const DATA: Readonly<Record<string, Data>> = {
   flat: {
+    words: "plain attributes",
     create: (value) => (value.x = "x0"),
     edits: {
       setX: edit("sets x", (value, { text }) => (value.x = text), /^x/),
@@ -85,6 +88,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   counter: {
+    words: "a counter",
     create: (value, tools) => tools.increment(value),
     edits: {
       increment: edit("increments count", (value, tools) => tools.increment(value), /^count$/),
@@ -94,6 +98,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   object: {
+    words: "a nested object",
     create: (value) => (value.user = { a: "a0", b: "b0" }),
     edits: {
       setA: edit("sets user.a", (value, { text }) => ((value.user ??= {}).a = text), /^user\.a/),
@@ -112,6 +117,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   list: {
+    words: "a list of objects",
     create: createCart,
     edits: {
       push,
@@ -138,10 +144,12 @@ export const DATA: Readonly<Record<string, Data>> = {
   },
   // Fewer edits reach deeper. With x, a generation is not empty once its list is gone.
   moves: {
+    words: "moves in a list",
     create: (value, tools) => createCart(Object.assign(value, { x: "x0" }), tools),
     edits: { push, move, delete: deleteCart },
   },
   element: {
+    words: "a counter in a list element",
     create: (value, tools) => {
       value.cart = [{ id: "e1" }, { id: "e2" }];
       tools.increment(value.cart[1]!, "cart", "1");
@@ -156,6 +164,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   texts: {
+    words: "a list of strings",
     create: (value) => (value.tags = ["e1"]),
     edits: {
       push: edit("appends a tag", (value, { text }) => (value.tags ??= []).push(text)),
@@ -166,6 +175,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   kinds: {
+    words: "a value that changes its type",
     create: (value) => (value.x = "x0"),
     edits: {
       text: setCount,
@@ -189,6 +199,7 @@ export const DATA: Readonly<Record<string, Data>> = {
   },
   // For groups, in which any write may supersede any other.
   mixed: {
+    words: "a list, an object and a string",
     create: (value) => Object.assign(value, { cart: [{ id: "e1" }], x: "x0" }),
     edits: {
       push: { ...push, supersedes: ANYTHING },
@@ -197,8 +208,8 @@ export const DATA: Readonly<Record<string, Data>> = {
       delete: { ...deleteCart, supersedes: ANYTHING },
     },
   },
-  // A Tomcat session or a Redis hash.
   hash: {
+    words: "a Tomcat session or Redis hash",
     create: (_, tools) => {
       tools.hset("x");
       tools.hincrby("n");
@@ -211,6 +222,7 @@ export const DATA: Readonly<Record<string, Data>> = {
     },
   },
   tiny: {
+    words: "a string and a counter",
     create: (value, tools) => tools.increment(Object.assign(value, { x: "x0" })),
     edits: {
       write: edit("adds an attribute and increments count", (value, tools) => {

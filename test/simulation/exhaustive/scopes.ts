@@ -41,6 +41,13 @@ export const SCOPES: Readonly<Record<string, readonly [gate: number, deep: numbe
   "tiny+destroy+three": [3, 4],
 };
 
+/** For a scope that CI does not run, without and with `--deep`. */
+const OTHER_DEPTHS = [3, 4] as const;
+
+export function depthOf(scope: string, isDeep: boolean): number {
+  return (SCOPES[scope] ?? OTHER_DEPTHS)[isDeep ? 1 : 0];
+}
+
 /** The operations that are no edits of data. */
 export const ACTIONS: Readonly<Record<string, string>> = {
   create: "writes the first values",
@@ -51,6 +58,8 @@ export const ACTIONS: Readonly<Record<string, string>> = {
 };
 
 interface Settings {
+  /** What the output calls the scope or feature. */
+  readonly words: string;
   readonly nodeCount: number;
   /** The time between two operations. */
   readonly stepMs: number;
@@ -81,28 +90,42 @@ export interface Scope extends Settings {
   readonly operations: readonly string[];
 }
 
-const FEATURES: Readonly<Record<string, Partial<Settings>>> = {
-  three: { nodeCount: 3 },
-  ties: { stepMs: 0 },
-  overlap: { hasOverlaps: true, requires: ["overlap"] },
-  old: { hasOldCopies: true },
-  parts: { hasParts: true },
-  group: { groups: [["cart", "x", "user"]] },
-  all: { groups: "all" },
-  destroy: { actions: ["destroy"], requires: ["destroy"] },
-  forget: { actions: ["forget"], requires: ["forget"] },
+const FEATURES: Readonly<Record<string, Partial<Settings> & Pick<Settings, "words">>> = {
+  three: { words: "on three nodes", nodeCount: 3 },
+  ties: { words: "with writes in the same millisecond", stepMs: 0 },
+  overlap: {
+    words: "with overlapping requests on one node",
+    hasOverlaps: true,
+    requires: ["overlap"],
+  },
+  old: { words: "with old copies that still arrive", hasOldCopies: true },
+  parts: { words: "with copies that arrive in parts", hasParts: true },
+  group: { words: "as a group that belongs together", groups: [["cart", "x", "user"]] },
+  all: { words: "with the whole session as one value", groups: "all" },
+  destroy: { words: "with logouts", actions: ["destroy"], requires: ["destroy"] },
+  forget: { words: "with deletions that are forgotten", actions: ["forget"], requires: ["forget"] },
   // Whether a late write survives depends on whether it meets the deletion (M3).
   late: {
+    words: "with writes that arrive after a deletion is forgotten",
     actions: ["forget"],
     requires: ["forget"],
     forgetsEarly: true,
     waives: ["order", "interrupted"],
   },
-  keys: { isKey: true, startsUnshared: true, requires: ["new"] },
-  del: { actions: ["del"], requires: ["del"] },
-  provisional: { startsUnshared: true, requires: ["provisional"] },
+  keys: {
+    words: "in a key that several nodes create",
+    isKey: true,
+    startsUnshared: true,
+    requires: ["new"],
+  },
+  del: { words: "with DEL", actions: ["del"], requires: ["del"] },
+  provisional: {
+    words: "with a provisional session",
+    startsUnshared: true,
+    requires: ["provisional"],
+  },
   // An expired copy is replaced or merged, depending on what its node has heard by then.
-  expiry: { waitsMax: 3, actions: ["touch"], waives: ["order"] },
+  expiry: { words: "with expiry", waitsMax: 3, actions: ["touch"], waives: ["order"] },
 };
 
 /** The scope of a name, or what is wrong with the name. */
@@ -124,6 +147,7 @@ export function parseScope(name: string): Scope | string {
     waitsMax: 0,
     groups: [],
     ...features.reduce((all, each) => ({ ...all, ...each }), {}),
+    words: [data, ...features].map(({ words }) => words).join(", "),
     data,
     actions,
     operations: [...Object.keys(data.edits), ...actions],

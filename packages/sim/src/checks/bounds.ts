@@ -41,6 +41,7 @@ export class Bounds {
   /** Checks the bounds that must hold at every moment. */
   moment(): void {
     for (const run of this.#cluster.runs()) {
+      this.#simulator.checked("health");
       const status = run.replica.status();
       const { limits } = run.config;
       const { sessions, logFill, members } = status;

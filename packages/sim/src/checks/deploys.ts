@@ -92,6 +92,7 @@ export class HandoverChecker {
     const revisions = run.replica.describe(session)?.revisions ?? [];
     const at = revisions.findIndex((each, i) => i % 2 === 0 && each === writer);
     if (at < 0) return;
+    this.#simulator.checked("P7");
     const own = [writer, revisions[at + 1] as number] as const;
     const held = peer.replica.describe(session)?.revisions;
     const isThere = held

@@ -17,6 +17,7 @@ export function checkDisks(simulator: Timeline, cluster: ClusterPort): number {
     // A node may not have read all of its disk yet.
     const sessions = run.isReadingGradually ? held.keys() : [...held.keys(), ...stored.keys()];
     for (const session of sessions) {
+      simulator.checked("P10");
       if (held.get(session)?.digest === stored.get(session)?.digest) continue;
       simulator.fail("P10 disks", `${run.machine} has stored all, but not its copy of ${session}`);
     }

@@ -187,16 +187,19 @@ export class DurabilityChecker {
     }: { record: SessionRecord; result: ReadResult; isOwed: (write: Write) => boolean },
   ): void {
     const { session } = record;
+    const hasHeard = record.destroyedOn.has(run) || record.destroyHolders.has(run);
+    if (hasHeard && !this.#mayBeAnother(run, record)) {
+      this.#simulator.checked("P3");
+      if (result.status === "found") this.#fail("P3", run, `${session} is alive again`);
+    }
     if (result.status === "found") {
-      const hasHeard = record.destroyedOn.has(run) || record.destroyHolders.has(run);
-      if (hasHeard && !this.#mayBeAnother(run, record))
-        this.#fail("P3", run, `${session} is alive again`);
       const owed = record.writes.filter(isOwed);
       const former = formerWrites(record, owed, result, this.#lifetimes.slackMs(record.times));
       const held = new Set(owed.filter((write) => !former.has(write)));
       this.#lifetimes.found(run, record, { held: [...held], ...result });
       const { writes, incrementsTried } = record;
       const account = { writes, isOwed: (write: Write) => held.has(write), incrementsTried };
+      if (held.size > 0) this.#simulator.checked("P1");
       const breach = breachOf(result.value as FilledValue, account);
       if (breach) {
         const detail = `on ${run.machine}: ${session} ${breach.detail}`;
@@ -262,6 +265,7 @@ export class DurabilityChecker {
     const record = this.#ledger.record(session);
     if (!record) return;
     const held = record.writes.filter(({ holders }) => holders.has(run));
+    if (reason === "room" && held.length > 0) this.#simulator.checked("P14");
     this.#lifetimes.expired(run, record, held);
     record.times.isCollected = true;
     record.collectedAtMs.set(run, this.#simulator.nowMs);

@@ -110,6 +110,7 @@ export class ExistenceChecker {
       .runs()
       .find((each) => this.#holdsAlive(each, run, record, written));
     if (!holder || this.#ledger.mayBeLoggedOut(record)) return;
+    this.#simulator.checked("P9");
     const detail = `${record.session} lives on ${holder.machine}`;
     if (missed.isAbsent) {
       if (

@@ -99,6 +99,7 @@ export class Lifetimes {
     { session, times }: SessionRecord,
     { held, idleMs, expiresAtMs }: { held: readonly Write[]; idleMs: Millis; expiresAtMs: Millis },
   ): void {
+    this.#simulator.checked("P4");
     const touchedAtMs = Math.max(...held.map((write) => write.markedMs));
     const absoluteMinMs = times.createdAtMsMin + times.absoluteMs;
     const earlyMs = Math.min(touchedAtMs + idleMs, absoluteMinMs) - expiresAtMs;

@@ -59,6 +59,8 @@ export class MergeChecker {
     if (!history.isModelled) return undefined;
     const view = this.view(run, session, revisions);
     this.#modelCount += 1;
+    // A vector has two entries for each writer.
+    if (revisions.length > 2) this.#simulator.checked("P2");
     const [is, due] = [unordered(value), view ? textOf(view) : "{}"];
     if (is !== due) {
       const detail = `on ${run.machine}: ${session} at ${revisions.join()} ${differing(is, due)}`;

@@ -110,6 +110,7 @@ export class NewerVersions {
   }
 
   #checkSession(runs: readonly NodeRun[], session: SessionId, writes: readonly Write[]): void {
+    this.#simulator.checked("P11");
     const traces = writes.flatMap(({ trace }) => (trace.kind === "unknown" ? [trace] : []));
     const highest = Math.max(...traces.map(({ number }) => number));
     for (const run of runs) {

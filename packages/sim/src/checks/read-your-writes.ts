@@ -61,6 +61,7 @@ export class ReadYourWritesChecker {
 
   /** A user is shown a session. */
   read(jar: Jar, visited: Visited): void {
+    if (visited.seen.length > 0) this.#simulator.checked("P5");
     const missing = beyond(visited.seen, visited.held);
     if (missing.length === 0) this.counts.whole += 1;
     else if (visited.isMarked) this.counts.markedStale += 1;

@@ -7,10 +7,13 @@
  */
 import { type Millis, VERSION_COOKIE_LIFE_MS } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
+import type { Subject } from "../trace/evidence.js";
+import type { Circumstance } from "./circumstances.js";
 
 /** The time of a run, simulated or real, and where a broken promise is reported. */
 interface Timeline {
   readonly nowMs: Millis;
+  checked?(subject: Subject): void;
   fail(harm: string, detail: string): void;
 }
 
@@ -85,7 +88,7 @@ interface History {
 }
 
 /** A name, and whether that circumstance applies. */
-type Circumstances = Readonly<Record<string, () => boolean>>;
+type Circumstances = Readonly<Partial<Record<Circumstance, () => boolean>>>;
 
 /** How long a write that did not wait for all nodes may take to reach them. */
 const SPREAD_MS: Millis = 1_000;
@@ -138,6 +141,7 @@ export class UserView {
     for (const exchange of this.#unanswered) {
       if (exchange.server.endedAtMs === Infinity) this.#harm("a request hangs", exchange, {});
     }
+    this.#simulator.checked?.("health");
   }
 
   #remember(known: History | undefined, exchange: Exchange, { id, marks }: AppResponse): void {
@@ -154,6 +158,7 @@ export class UserView {
     if (response.isStale) this.#count("stale responses");
     const logouts = this.#logoutsOf(history);
     const isShown = response.marks.includes(history.login.mark);
+    if (this.#isIdle(history, read)) this.#simulator.checked?.("P4");
     if (isShown) this.#checkExpiry(history.exchanges, read);
     else if (response.id !== undefined && this.#isCalm(read)) this.#checkLastUse(history, read);
     if (response.isStale) this.#checkStaleMark(read, logouts);
@@ -163,6 +168,7 @@ export class UserView {
       this.#harm("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
+    if (!this.#isCalm(read)) this.#simulator.checked?.("P9");
     if (response.id === undefined && this.#mayBeRevoked(history.login)) {
       const allowed = { "a revoke just before a login without `userAttribute`": () => true };
       return this.#harm("a live session gets a new id", read, allowed);
@@ -174,8 +180,12 @@ export class UserView {
 
   #checkWrites(history: History, read: Exchange, { marks }: AppResponse): void {
     this.#count("reads compared with all writes");
-    for (const write of history.exchanges.filter(isWritten)) {
-      if (write.answeredAtMs + SPREAD_MS > read.sentAtMs || marks.includes(write.mark)) continue;
+    const owed = history.exchanges.filter(
+      (each) => isWritten(each) && each.answeredAtMs + SPREAD_MS <= read.sentAtMs,
+    );
+    if (owed.length > 0) this.#simulator.checked?.("P1");
+    for (const write of owed) {
+      if (marks.includes(write.mark)) continue;
       this.#harm(
         "a write is lost",
         read,
@@ -196,6 +206,7 @@ export class UserView {
     });
     if (!logout) return;
     this.#count("reads after a logout");
+    this.#simulator.checked?.(logout.action === "revoke" ? "P13" : "P3");
     const { marksStale, keepsId } = this.#terms;
     const isIdKept = keepsId && id !== undefined && !reloaded && logout.action !== "revoke";
     if (!last.marks.includes(login.mark) && !(isIdKept && this.#isCalm(read))) return;
@@ -224,8 +235,10 @@ export class UserView {
   #checkOlder(history: History, read: Exchange, { marks }: AppResponse): void {
     const { exchanges, seenAtMs } = history;
     this.#count("unmarked reads compared with what the user has seen");
-    for (const [mark, atMs] of seenAtMs) {
-      if (atMs >= read.sentAtMs || marks.includes(mark)) continue;
+    const seen = [...seenAtMs].filter(([, atMs]) => atMs < read.sentAtMs);
+    if (seen.length > 0) this.#simulator.checked?.("P5");
+    for (const [mark, atMs] of seen) {
+      if (marks.includes(mark)) continue;
       const write = exchanges.find((each) => each.mark === mark) as Exchange;
       this.#harm(
         "an unmarked read is older than its cookies",
@@ -329,10 +342,14 @@ export class UserView {
   }
 
   /** Without faults, an id that has expired is not kept for an empty session either. */
-  #checkLastUse({ exchanges }: History, read: Exchange): void {
+  #checkLastUse(history: History, read: Exchange): void {
+    if (this.#isIdle(history, read)) this.#harm("a session is read after its idle time", read, {});
+  }
+
+  /** Whether a request came after the session's idle time. */
+  #isIdle({ exchanges }: History, read: Exchange): boolean {
     const lastUseMs = Math.max(...exchanges.filter((each) => each !== read).map(endOf));
-    if (this.#isExpiredBy(read, lastUseMs))
-      this.#harm("a session is read after its idle time", read, {});
+    return this.#isExpiredBy(read, lastUseMs);
   }
 
   #isExpiredBy({ sentAtMs }: Exchange, lastUseMs: Millis): boolean {
@@ -463,7 +480,7 @@ export class UserView {
   }
 
   #harm(harm: string, read: Exchange, allowed: Circumstances, cause?: Exchange): void {
-    const circumstance = Object.keys(allowed).find((name) => allowed[name]?.());
+    const circumstance = Object.entries(allowed).find(([, applies]) => applies())?.[0];
     if (circumstance !== undefined) {
       const name = `${harm}: ${circumstance}`;
       if (!this.#harmed.has(`${name} ${read.id}`)) this.#count(name);

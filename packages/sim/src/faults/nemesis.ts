@@ -3,6 +3,7 @@
  */
 import type { Millis, Prng } from "@session-mesh/core";
 import type { Ledger } from "../model/ledger.js";
+import type { FaultKind } from "../trace/evidence.js";
 import type { Cluster } from "../world/cluster.js";
 import type { Network } from "../world/network.js";
 import type { Simulator } from "../world/simulator.js";
@@ -14,14 +15,16 @@ import { LINK_FAULTS } from "./link-faults.js";
 import { NETWORK_FAULTS } from "./network-faults.js";
 import { NODE_FAULTS } from "./node-faults.js";
 
-export const FAULTS: readonly Fault[] = [
-  ...NETWORK_FAULTS,
-  ...LINK_FAULTS,
-  ...NODE_FAULTS,
-  ...DEPLOY_FAULTS,
-  ...CLOCK_FAULTS,
-  ...DISK_FAULTS,
-];
+const FAULTS_BY_KIND: Readonly<Partial<Record<FaultKind, readonly Fault[]>>> = {
+  "partitions and slow networks": NETWORK_FAULTS,
+  "broken connections": LINK_FAULTS,
+  "crashes and other node failures": NODE_FAULTS,
+  deploys: DEPLOY_FAULTS,
+  "wrong clocks": CLOCK_FAULTS,
+  "disk faults": DISK_FAULTS,
+};
+
+export const FAULTS: readonly Fault[] = Object.values(FAULTS_BY_KIND).flat();
 
 /** Which faults are injected, and how often. */
 export interface NemesisOptions extends FaultBounds {
@@ -129,6 +132,9 @@ export class Nemesis {
 
   #count(name: string): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+    for (const [kind, faults] of Object.entries(FAULTS_BY_KIND)) {
+      if (faults.some((fault) => fault.name === name)) this.#simulator.injected(kind as FaultKind);
+    }
   }
 
   #createContext(): FaultContext {

@@ -3,9 +3,10 @@ import type { Millis } from "@session-mesh/core";
 import type { NetworkCounts } from "../world/network.js";
 import type { Failure } from "../world/simulator.js";
 import type { WorkloadCounts } from "../users/workload-counts.js";
+import type { Evidence } from "./evidence.js";
 
 /** What every kind of run reports. */
-export type SeedResult = Pick<Report, "seed" | "failure" | "hash" | "checks">;
+export type SeedResult = Pick<Report, "seed" | "failure" | "hash" | "checks" | "evidence">;
 
 /** The report of one seed. */
 export interface Report {
@@ -31,6 +32,7 @@ export interface Report {
   };
   /** How much each checker looked at, and what it excused. */
   readonly checks: Readonly<Record<string, number>>;
+  readonly evidence: Evidence;
   /** How often the replicas emitted each event, also by outcome. */
   readonly events: Readonly<Record<string, number>>;
 }

@@ -102,6 +102,7 @@ export class Accounts {
     // A stand-in has no user until it meets its original.
     if (!login || !run.replica.describe(session)?.fields.has("user")) return;
     const cutoffMs = this.#indexOf(run).revocations.index.cutoffOf(nameOf(login.account)) ?? -1;
+    if (cutoffMs >= 0) this.#simulator.checked("P13");
     if (login.sinceMs > cutoffMs) return;
     this.#fail(run, `${session} of ${login.account} is readable after its cutoff`);
   }
@@ -121,6 +122,7 @@ export class Accounts {
     const { index } = this.#indexOf(run).revocations;
     for (const { account, atMs, holders } of this.#acked) {
       const isOwed = [...holders].some((holder) => holder.isAlive);
+      if (isOwed) this.#simulator.checked("P13");
       if (isOwed && (index.cutoffOf(nameOf(account)) ?? -1) < atMs) {
         this.#fail(run, `the cutoff ${atMs} of ${account} is not known`);
       }

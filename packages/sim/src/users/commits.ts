@@ -259,6 +259,7 @@ export class Commits {
     // A revoke stores one cutoff at most, whatever the node says.
     const count = held - Math.min(cutoffCount, counts.revokes);
     if (result.status === "full") {
+      this.#parts.simulator.checked("P14");
       const isReached = count >= sessionsMax || sessions.bytes >= sessionsBytesMax;
       if (!isReached) this.#fail("P14", run, `refused at ${JSON.stringify(sessions)}`);
     } else if (held > sessionsMax) {

@@ -15,6 +15,7 @@ import type {
   ReplicaConfig,
   Ticket,
 } from "@session-mesh/core";
+import type { Subject } from "../trace/evidence.js";
 import type { Comparison } from "../trace/happening.js";
 
 /** The clock, randomness and failure of a run. */
@@ -25,6 +26,8 @@ export interface Timeline {
   fork(): Prng;
   /** Runs a step later. */
   after(delayMs: Millis, run: () => void): void;
+  /** Counts a check of a promise. */
+  checked(subject: Subject): void;
   /** Ends the run: a promise was broken. */
   fail(checker: string, detail: string, values?: Comparison): never;
 }

@@ -1,6 +1,7 @@
 /** Virtual time: one queue, one clock, one seed. Nothing waits; time jumps from event to event. */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { EventQueue } from "./event-queue.js";
+import { type Evidence, type FaultKind, noEvidence, type Subject } from "../trace/evidence.js";
 import type { Comparison, Happening, Recorder } from "../trace/happening.js";
 import { Trace, type TraceLog } from "../trace/trace.js";
 
@@ -29,6 +30,7 @@ export class Halted extends Error {}
 export class Simulator {
   readonly seed: number;
   readonly trace: Trace;
+  readonly evidence: Evidence = noEvidence();
   /** Receives every event, for a recording. */
   recorder: Recorder | undefined;
   /** Advancing time beyond this moment throws {@link Halted}. */
@@ -88,6 +90,18 @@ export class Simulator {
 
   runFor(durationMs: Millis): void {
     this.runUntil(this.#nowMs + durationMs);
+  }
+
+  /** Counts a check of a promise. */
+  checked(subject: Subject): void {
+    const { checks } = this.evidence;
+    checks[subject] = (checks[subject] ?? 0) + 1;
+  }
+
+  /** Counts a fault that has happened. */
+  injected(kind: FaultKind): void {
+    const { faults } = this.evidence;
+    faults[kind] = (faults[kind] ?? 0) + 1;
   }
 
   /** Ends the run: a promise was broken. */

@@ -11,10 +11,12 @@ const EVENTS_PER_RUN = 2;
 const HEALED_MS: Millis = 8_000;
 
 export class ReturnsRun {
+  readonly #simulator: Simulator;
   readonly #site: Site;
   readonly #nodes: number;
 
   constructor(simulator: Simulator, processes: VirtualProcesses, options: AppsOptions) {
+    this.#simulator = simulator;
     this.#site = new Site(simulator, processes, options);
     this.#nodes = options.nodes;
   }
@@ -35,6 +37,7 @@ export class ReturnsRun {
       const [one = "", ...rest] = random.shuffle(cluster.names);
       site.note(`${name} (${one})`);
       site.count(name);
+      this.#simulator.injected("long absences");
       await event(site, one, rest);
       await site.runFor(HEALED_MS);
       await site.check();
