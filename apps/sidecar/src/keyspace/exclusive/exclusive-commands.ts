@@ -78,7 +78,8 @@ export class ExclusiveCommands {
   readonly #handlers = new Map<string, ForwardedHandler>();
   readonly #patterns: readonly Buffer[];
   readonly #isLocal: (id: KeyId) => boolean;
-  readonly #claimed = new RecentMap<KeyId, true>(CLAIMED_MAX);
+  /** With the hash that decides the owner, because clients poll for a lock many times. */
+  readonly #claimed = new RecentMap<KeyId, SessionId>(CLAIMED_MAX);
 
   constructor(
     mesh: Mesh,
@@ -121,7 +122,7 @@ export class ExclusiveCommands {
 
   /** Whether a command with this effect has to run through `syncedWith`. */
   mayRelease(id: KeyId, effect: Effect): boolean {
-    return effect === "deletes" && this.#claimed.get(id) === true && !this.#isListed(id);
+    return effect === "deletes" && this.#claimed.get(id) !== undefined && !this.#isListed(id);
   }
 
   #isListed(id: KeyId): boolean {
@@ -133,8 +134,9 @@ export class ExclusiveCommands {
   run<R>(command: ExclusiveCommand<R>): Outcome<R> {
     const { decisions } = this.#mesh.records;
     const { id, effect, runIfTooLarge } = command;
-    if (effect === "claims" && id.length <= CLAIMED_NAME_BYTES_MAX) this.#claimed.set(id, true);
-    const key = this.#keyOf(id);
+    const isKept = effect === "claims" && id.length <= CLAIMED_NAME_BYTES_MAX;
+    const key = (isKept && this.#claimed.get(id)) || this.#keyOf(id);
+    if (isKept) this.#claimed.set(id, key);
     const finish = decisions.begin(key);
     if (finish) return finishing(command, finish);
     const sealed = this.#sealed.seal([Buffer.from(command.protocol), ...command.parts()]);

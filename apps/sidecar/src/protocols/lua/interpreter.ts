@@ -16,6 +16,9 @@ import type { Script } from "./script-cache.js";
 const WAIT_MS: Millis = 1;
 const START_DEADLINE_MS: Millis = 30_000;
 
+/** Most scripts end within this time, and are spared the system calls that measure a script. */
+const UNMEASURED_MS: Millis = 2;
+
 /** Including its commands and all waiting, a script may take this many times its deadline. */
 const DEADLINES_MAX = 12;
 
@@ -49,6 +52,7 @@ interface Thread {
 /** The time that a script has left. */
 interface Budget {
   processorMs: Millis;
+  readonly measuredFromMs: Millis;
   readonly endMs: Millis;
 }
 
@@ -73,8 +77,12 @@ export class Interpreter {
     try {
       const thread = yield* this.started();
       const { mailbox } = thread;
-      const endMs = performance.now() + DEADLINES_MAX * this.#deadlineMs;
-      const budget = { processorMs: this.#deadlineMs, endMs };
+      const nowMs = performance.now();
+      const budget = {
+        processorMs: this.#deadlineMs,
+        measuredFromMs: nowMs + UNMEASURED_MS,
+        endMs: nowMs + DEADLINES_MAX * this.#deadlineMs,
+      };
       const { keys = [], args = [] } = input ?? {};
       const strings = [...keys, ...args, body, input ? "run" : "compile"];
       let length = writeInput(mailbox.space, keys.length, strings);
@@ -134,10 +142,12 @@ export class Interpreter {
    */
   *#awaitReport(thread: Thread, budget: Budget): Steps<Kind | Reply> {
     while (!this.#isKilled) {
-      const before = process.cpuUsage();
+      const before = performance.now() >= budget.measuredFromMs && process.cpuUsage();
       const report = thread.mailbox.awaitReport(WAIT_MS);
-      const { user, system } = process.cpuUsage(before);
-      budget.processorMs -= (user + system) / 1_000;
+      if (before) {
+        const { user, system } = process.cpuUsage(before);
+        budget.processorMs -= (user + system) / 1_000;
+      }
       if (report === "done") return report;
       const crash = crashOf(thread, report);
       if (crash !== undefined) return outOfMemory(crash.split(".")[0] as string);
