@@ -33,6 +33,7 @@ catalog:
   "@types/node": 20.19.43
   "@types/passport": 1.0.17
   "@types/passport-local": 1.0.38
+  "@types/picomatch": 4.0.3
   "@types/ws": 8.18.1
   autocannon: 9.0.0
   axe-core: 4.14.1
@@ -63,6 +64,7 @@ catalog:
   ioredis-6: npm:ioredis@6.2.0
   js-yaml: 4.3.3
   jsonc-parser: 3.3.1
+  knip: 6.57.0
   koa: 3.3.0
   koa-better-flash: 0.0.4
   koa-compress: 5.2.2
@@ -77,6 +79,7 @@ catalog:
   oxlint: 1.94.0
   passport: 0.7.0
   passport-local: 1.0.0
+  picomatch: 4.0.7
   playwright-core: 1.65.1
   preact: 11.3.0
   prom-client: 15.1.3
@@ -110,6 +113,7 @@ catalog:
 publicHoistPattern:
   - "@types/*"
   - fast-check
+  - knip
   - oxfmt
   - oxlint
   - tsx

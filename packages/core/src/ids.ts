@@ -102,6 +102,7 @@ export interface Stamp {
 /** The lowest value of a hybrid logical clock. */
 export const HLC_ZERO: Hlc = 0 as Hlc;
 
+// oxlint-disable-next-line no-restricted-globals -- reason: a fixed date, not the clock
 const EPOCH_MS = Date.UTC(2020, 0, 1);
 const COUNTERS_PER_MS = 2048;
 

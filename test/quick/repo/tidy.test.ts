@@ -14,7 +14,7 @@ import { ROOT, sources } from "../../kit/sources.js";
 // The examples follow the conventions of their frameworks.
 const code = sources(".ts", ".tsx").filter(({ path }) => !path.startsWith("examples/"));
 
-/** Files that something other than an import starts: package exports and binaries. */
+/** The files whose exports other packages or programs use. */
 const ENTRIES = new Set([
   ...Object.values(ENTRY_POINTS).map((module) => `packages/session-mesh/src/${module}.ts`),
   "packages/core/src/index.ts",
@@ -39,9 +39,6 @@ const ENTRIES = new Set([
 const isPublic = (path: string): boolean => ENTRIES.has(path);
 
 describe("architecture", () => {
-  test("invariant 1: core and sim are handed their clock, randomness, network and disk", () => {
-    expect(rules.pureCore(code)).toEqual([]);
-  });
   test("invariant 2: a module of core imports only those below it", () => {
     expect(rules.coreLayers(code)).toEqual([]);
   });
@@ -61,33 +58,13 @@ describe("architecture", () => {
     expect(check("launcher.ts", "./views/top-bar.js")).toHaveLength(1);
     expect(check("views/run-page/bad.tsx", "../live-page/members.js")).toHaveLength(1);
   });
-  test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
-    expect(rules.ownedModules(code)).toEqual([]);
-  });
-  test("invariant 4: sim and session-mesh do not know each other", () => {
-    expect(rules.simApart(code)).toEqual([]);
-  });
-  test("invariant 5: an adapter imports only types from its framework", () => {
-    const manifest = readFileSync(join(ROOT, "packages/session-mesh/package.json"), "utf8");
-    const own = Object.keys(JSON.parse(manifest).dependencies);
-    expect(rules.frameworkTypesOnly(code, own)).toEqual([]);
-    const path = "packages/session-mesh/src/adapters/koa.ts";
-    for (const text of ['import Koa from "koa";', 'import { Server } from "@hapi/hapi";']) {
-      expect(rules.frameworkTypesOnly([{ path, text }], own)).toHaveLength(1);
-    }
-  });
-  test("a folder of the sidecar imports only those below it, and only core decides what is stale", () => {
+  test("a folder of the sidecar imports only those below it", () => {
     expect(rules.sidecarLayers(code)).toEqual([]);
     const path = "apps/sidecar/src/keyspace/blobs/bad.ts";
-    const text =
-      'import { x } from "../../protocols/resp/server.js";\nawait records.pull(session);';
-    expect(rules.sidecarLayers([{ path, text }])).toHaveLength(2);
+    const text = 'import { x } from "../../protocols/resp/server.js";';
+    expect(rules.sidecarLayers([{ path, text }])).toHaveLength(1);
     const memcached = "apps/sidecar/src/protocols/memcached/bad.ts";
-    expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(2);
-  });
-  test("invariant 8: no file is unimported, no export unused", () => {
-    expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);
-    expect(rules.noDeadExports(code, isPublic)).toEqual([]);
+    expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(1);
   });
 });
 
@@ -115,13 +92,15 @@ describe("style", () => {
   test("tests use the kit and keep no copies of it", () => {
     expect(kitCopies(code)).toEqual([]);
   });
-  test("files, functions and lines keep their budgets", () => {
-    expect(rules.budgets(code)).toEqual([]);
+  test("no line is too wide", () => {
+    expect(rules.wideLines(code)).toEqual([]);
   });
-  test("the source has no leftover markers", () => {
-    expect(
-      rules.leftovers(code.filter(({ path }) => !path.startsWith("test/quick/repo/tidy"))),
-    ).toEqual([]);
+  test("the source has no enum", () => {
+    expect(rules.enums(code)).toEqual([]);
+    expect(rules.enums([{ path: "bad.ts", text: "export enum Bad {}" }])).toHaveLength(1);
+  });
+  test("each suppression of the linter has a reason", () => {
+    expect(rules.bareSuppressions(code)).toEqual([]);
   });
   test("no shell script has a negated check that cannot fail", () => {
     const scripts = sources("").filter(({ path }) => !path.startsWith("test/quick/repo/tidy"));
@@ -247,36 +226,18 @@ describe("the repository's rules", () => {
   ])("report %i negation that `sh -e` ignores in %j", (count, text) => {
     expect(ignoredNegations([at("test/bad.sh", text)])).toHaveLength(count);
   });
-  test("report a clock in core", () => {
-    const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");
-    expect(rules.pureCore([bad])).toHaveLength(1);
-    expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
-  });
   test("report an import from a higher module", () => {
     const text = 'import { x } from "../table/table.js";\n';
     expect(rules.coreLayers([at("packages/core/src/session/document/bad.ts", text)])).toHaveLength(
       1,
     );
   });
-  test("report yjs outside the session", () => {
-    const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');
-    expect(rules.ownedModules([bad])).toHaveLength(1);
-  });
-  test("report a long function and a wide line", () => {
-    const long = `/** It. */\nfunction f(): void {\n${"  f();\n".repeat(80)}}\n`;
-    expect(rules.budgets([at("packages/core/src/bad.ts", long)])).toHaveLength(1);
-    expect(rules.budgets([at("packages/core/src/bad.ts", `${"x".repeat(111)}\n`)])).toHaveLength(1);
-  });
-  test("report an unimported file, an unused and an undocumented export", () => {
-    const bad = at("packages/core/src/bad.ts", "export const unused = 1;\n");
-    expect(rules.noDeadFiles([bad], new Set())).toHaveLength(1);
-    expect(rules.noDeadExports([bad], () => false)).toHaveLength(1);
-    expect(rules.documented([bad], () => true)).toHaveLength(2);
-  });
-  test("report leftovers and catch-all names", () => {
-    const marker = ["FIX", "ME"].join("");
-    expect(rules.leftovers([at("packages/core/src/bad.ts", `// ${marker}\n`)])).toHaveLength(1);
+  test("report a wide line, a bare suppression, a catch-all name and an undocumented export", () => {
+    const path = "packages/core/src/bad.ts";
+    expect(rules.wideLines([at(path, `${"x".repeat(111)}\n`)])).toHaveLength(1);
+    const suppression = ["// oxlint", "disable-next-line no-console"].join("-");
+    expect(rules.bareSuppressions([at(path, suppression)])).toHaveLength(1);
     expect(rules.fileNames([at("packages/core/src/utils.ts", "")])).toHaveLength(1);
-    expect(rules.fileNames([at("packages/core/src/BadName.ts", "")])).toHaveLength(1);
+    expect(rules.documented([at(path, "export const bare = 1;\n")], () => true)).toHaveLength(2);
   });
 });

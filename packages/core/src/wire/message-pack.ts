@@ -1,4 +1,5 @@
 /** MessagePack: msgpackr as it is set up here, and a check before decoding. */
+// oxlint-disable-next-line no-restricted-imports -- reason: this module owns msgpackr
 import { Packr, Unpackr } from "msgpackr";
 import type { Bytes } from "../ids.js";
 

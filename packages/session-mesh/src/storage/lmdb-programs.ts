@@ -4,6 +4,7 @@
  * Both start from a text, because an app's bundle has none of our files, and its bundler may rewrite
  * any function. After a change here or in journal-file.ts, `npm run disk-programs` writes that text.
  */
+// oxlint-disable-next-line no-restricted-imports -- reason: this module owns lmdb
 import type * as Lmdb from "lmdb";
 import type * as Fs from "node:fs";
 import type * as Threads from "node:worker_threads";

@@ -131,7 +131,7 @@ class Place {
 }
 
 /** Whether `a` is later than `b`. */
-export function isLater(a: FactStamp, b: FactStamp): boolean {
+function isLater(a: FactStamp, b: FactStamp): boolean {
   return a.hlc > b.hlc || (a.hlc === b.hlc && a.writer > b.writer);
 }
 

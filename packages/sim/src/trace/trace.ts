@@ -57,6 +57,6 @@ export class Trace {
 }
 
 /** Formats a virtual time. */
-export function stamp(atMs: Millis): string {
+function stamp(atMs: Millis): string {
   return `${(atMs / 1_000).toFixed(3).padStart(9)} s`;
 }

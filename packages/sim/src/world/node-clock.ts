@@ -6,6 +6,7 @@ import type { Millis } from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";
 
 /** Where the wall clocks of every run begin: 2026-01-01. */
+// oxlint-disable-next-line no-restricted-globals -- reason: a fixed date, not the clock
 const EPOCH_MS: Millis = Date.UTC(2026, 0, 1);
 
 /** How far a wall clock is ahead, and how fast both run. */

@@ -2,7 +2,8 @@
 import { atomic } from "session-mesh";
 import type { MeshStoreOptions } from "session-mesh/express-session";
 
-export type Live = Record<string, any>; // reason: handlers change sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: handlers change sessions as applications do
+export type Live = Record<string, any>;
 export type Handler = (session: Live, req: Live) => unknown;
 
 /** The session before, a request, and the other request if it differs. */

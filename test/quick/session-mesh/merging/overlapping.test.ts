@@ -16,7 +16,8 @@ import {
   whenOver,
 } from "../../../kit/index.js";
 
-type Live = Record<string, any>; // reason: handlers change sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: handlers change sessions as applications do
+type Live = Record<string, any>;
 type Handler = (session: Live) => unknown;
 type Options = Pick<MeshStoreOptions, "together">;
 type Door = (mesh: Mesh, options: Options) => RequestHandler;

@@ -8,6 +8,7 @@ import { serve } from "../express-session/store.suite.js";
 
 type Mesh = Awaited<ReturnType<typeof startNode>>;
 
+// oxlint-disable-next-line no-explicit-any -- reason: it changes sessions as applications do
 function visit(data: Record<string, any>, url: string | undefined): string {
   if (url === "/add") (data["cart"] ??= []).push({ sku: "A" });
   return JSON.stringify(data["cart"]);

@@ -8,7 +8,8 @@ import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
 import { Browser, listen, SECRET, startCluster } from "../../../kit/index.js";
 
-type Live = Record<string, any>; // reason: handlers change sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: handlers change sessions as applications do
+type Live = Record<string, any>;
 type Handler = (session: Live) => unknown;
 type Together = NonNullable<MeshStoreOptions["together"]>;
 type Door = (mesh: Mesh, together: Together) => RequestHandler;

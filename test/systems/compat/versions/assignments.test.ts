@@ -8,7 +8,8 @@ import { PATIENT, scratchDirectory, untilLinked, whenOver } from "../../../kit/i
 import { buildRelease, PREVIOUS, type Release } from "./build-release.js";
 
 type Version = Pick<Release, "createMesh" | "MeshStore" | "createLmdbStorage">;
-type Live = SessionData & Record<string, any>; // reason: requests change sessions as apps do
+// oxlint-disable-next-line no-explicit-any -- reason: requests change sessions as apps do
+type Live = SessionData & Record<string, any>;
 
 const CURRENT: Version = { ...current, MeshStore, createLmdbStorage };
 const released = await buildRelease(PREVIOUS);

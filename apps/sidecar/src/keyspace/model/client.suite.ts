@@ -26,7 +26,7 @@ export function run(context: CommandContext, args: Arguments): Outcome {
   return "kind" in found ? found : found.run(bytes, context);
 }
 
-export async function replyOf(outcome: Outcome): Promise<unknown> {
+async function replyOf(outcome: Outcome): Promise<unknown> {
   const reply = await outcome;
   return plain(reply.kind === "deferred" ? await reply.reply : reply);
 }

@@ -7,7 +7,8 @@ import { atomic, UnsupportedValueError } from "./values.js";
 
 const LIMITS = { bytesMax: 10_000 };
 
-type Live = Record<string, any>; // reason: examples change sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
+type Live = Record<string, any>;
 
 class Session {
   document: SessionDocument = SessionDocument.create();

@@ -16,7 +16,8 @@ import * as Y from "yjs";
 
 const LIMITS = { bytesMax: 100_000 };
 
-type Live = Record<string, any>; // reason: examples change sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
+type Live = Record<string, any>;
 
 /** Two nodes, of which the second's clock is later. */
 class Node {

@@ -74,7 +74,7 @@ function put(request: Request, dice: Dice, tree: Tree): void {
 }
 
 /** The plain value of a tree. */
-export function plain(tree: Tree): unknown {
+function plain(tree: Tree): unknown {
   switch (tree.k) {
     case "scalar":
       return tree.value;

@@ -13,7 +13,8 @@ import { SessionDocument } from "../document/document.js";
 import { atomic, rangesPayload } from "../document/values.js";
 import type { Snapshot } from "../document/view.js";
 
-type Live = Record<string, any>; // reason: changes sessions as applications do
+// oxlint-disable-next-line no-explicit-any -- reason: changes sessions as applications do
+type Live = Record<string, any>;
 
 const LIMITS = { bytesMax: 1e6, rules: { groups: [], isExempt: () => false } };
 

@@ -20,7 +20,7 @@ const NO_END = integer(-1);
 type Flag = "NX" | "XX" | "GT" | "LT";
 
 /** The conditions, or the error for them. */
-export function parseFlags(args: readonly Buffer[]): ReadonlySet<Flag> | Reply {
+function parseFlags(args: readonly Buffer[]): ReadonlySet<Flag> | Reply {
   const flags = new Set<Flag>();
   for (const argument of args) {
     const given = argument.toString("latin1");
