@@ -5,13 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import javax.servlet.ServletException;
+import javax.servlet.http.HttpServlet;
+import org.apache.catalina.Host;
+import org.apache.catalina.Wrapper;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.startup.FailedContext;
+import org.apache.catalina.startup.HostConfig;
+import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Pair;
@@ -93,6 +104,86 @@ class RollTest {
     assertThrows(IllegalStateException.class, () -> staff.addChild(placeholder));
     assertEquals(1, values(server, "", "failed").size());
     assertNotEquals(values(server, "", "serving"), values(server, "", "failed"));
+  }
+
+  /** Fails to start while the system property that has its name is set. */
+  public static final class Fragile extends HttpServlet {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public void init() throws ServletException {
+      if (Boolean.getBoolean(getServletName())) throw new ServletException("no database");
+    }
+  }
+
+  private static Server withServlets(Server server, boolean isInstance, String... names) {
+    StandardContext context = server.application("/shop");
+    for (String name : names) {
+      Wrapper servlet = Tomcat.addServlet(context, name, Fragile.class.getName());
+      if (isInstance) servlet.setServlet(new Fragile());
+      servlet.setLoadOnStartup(1);
+      servlet.addMapping("/" + name);
+    }
+    server.add(context);
+    return server;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rollHeaderListsEachStartupServletButTheRouteStaysReady(boolean isInstance) throws Exception {
+    Cleanup.whenOver(() -> System.clearProperty("roll.main"));
+    Server good = withServlets(site.start(), isInstance, "roll.main");
+    System.setProperty("roll.main", "true");
+    Server bad = withServlets(site.start(), isInstance, "roll.main", "roll.other");
+    List<String> main = values(good, "?app=/shop", "loaded");
+    assertEquals(List.of(), values(good, "", "unloaded"));
+    assertEquals(main, values(bad, "?app=/shop", "unloaded"));
+    assertEquals(1, values(bad, "", "loaded").size());
+    assertEquals(200, new Browser().get(bad.url(Server.READY + "?app=/shop")).status());
+
+    // Tomcat tries again at each request.
+    System.clearProperty("roll.main");
+    new Browser().get(bad.url("/shop/roll.main"));
+    assertEquals(List.of(), values(bad, "", "unloaded"));
+  }
+
+  /** A deployer that never looks for changes, and knows every application or none. */
+  private static HostConfig deployer(boolean isKnown) {
+    return new HostConfig() {
+      @Override
+      public boolean isDeployed(String name) {
+        return isKnown;
+      }
+
+      @Override
+      protected void check() {}
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "webapps, true,  true,  10, 1",
+    "webapps, false, true,  10, 0",
+    "webapps, true,  false, 10, 0",
+    "webapps, true,  true,  0,  0",
+    "outside, true,  true,  10, 0"
+  })
+  void rollHeaderListsAnApplicationAsStartingOnlyIfTomcatWillDeployItsNewWar(
+      String folder, boolean autoDeploy, boolean isKnown, int delay, int expected)
+      throws Exception {
+    Server server = site.start();
+    Host host = server.tomcat.getHost();
+    host.setAutoDeploy(autoDeploy);
+    host.addLifecycleListener(deployer(isKnown));
+    server.tomcat.getEngine().setBackgroundProcessorDelay(delay);
+    Path directory = Files.createDirectories(server.base.resolve(folder).resolve("shop"));
+    StandardContext context = server.application("/shop");
+    context.setDocBase(directory.toString());
+    server.add(context);
+    assertEquals(List.of(), values(server, "", "starting"));
+    Files.writeString(directory.resolveSibling("shop.war"), "new");
+    assertEquals(expected, values(server, "", "starting").size());
+    assertEquals(1, values(server, "?app=/shop", "serving").size());
   }
 
   @Test

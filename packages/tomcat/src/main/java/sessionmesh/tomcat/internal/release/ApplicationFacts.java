@@ -16,10 +16,13 @@ import org.apache.coyote.http11.AbstractHttp11Protocol;
 import sessionmesh.tomcat.internal.container.Application;
 
 /**
- * Collects an application's directories, connectors and start time for the sidecar, as alternating
+ * Collects an application's directories, connectors and last start for the sidecar, as alternating
  * names and values for the command MESH.FACTS.
  */
 final class ApplicationFacts {
+  /** The sidecar accepts 64 facts in all. */
+  private static final int FAILED_SERVLETS_MAX = 8;
+
   private ApplicationFacts() {}
 
   static List<Object> of(Context context) {
@@ -48,6 +51,10 @@ final class ApplicationFacts {
       String url = urlOf(each);
       if (url != null) Collections.addAll(facts, "connector", url);
     }
+    StartupServlets.of(context).entrySet().stream()
+        .filter(servlet -> !servlet.getValue())
+        .limit(FAILED_SERVLETS_MAX)
+        .forEach(servlet -> Collections.addAll(facts, "failedServlet", servlet.getKey()));
     return facts;
   }
 

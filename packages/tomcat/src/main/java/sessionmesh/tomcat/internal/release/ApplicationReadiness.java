@@ -10,12 +10,10 @@ import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.catalina.Container;
 import org.apache.catalina.Context;
 import org.apache.catalina.Host;
 import org.apache.catalina.connector.Request;
-import org.apache.catalina.startup.HostConfig;
 
 /**
  * Answers the part of a health check that names applications, as in {@code ?app=/shop}, and tells
@@ -189,10 +187,7 @@ public final class ApplicationReadiness {
     LoadedFiles origin = StartResultListener.loadedFilesOf(context);
     if (origin != null) words.add("pausable");
     if (origin != null && !origin.warStamp.equals(warStamp)) words.add("other-files");
-    boolean isWatched =
-        Stream.of(host.findLifecycleListeners())
-            .anyMatch(each -> each instanceof HostConfig && ((HostConfig) each).isDeployed(name));
-    if (!isWatched) words.add("unwatched");
+    if (!WatchedWar.isManaged((Host) host, name)) words.add("unwatched");
     return words.toString();
   }
 

@@ -27,6 +27,9 @@ public final class StartResultListener implements LifecycleListener {
   /** The files of the last start, or null until Tomcat has unpacked the WAR. */
   volatile LoadedFiles loadedFiles;
 
+  /** Null until a start has succeeded, and if Tomcat would watch no WAR. */
+  private volatile WatchedWar watchedWar;
+
   /** An application's state, and the id of the start that led to it. */
   static final class Status {
     final ApplicationState state;
@@ -89,6 +92,7 @@ public final class StartResultListener implements LifecycleListener {
       case Lifecycle.BEFORE_START_EVENT:
         hasSucceeded = false;
         loadedFiles = null;
+        watchedWar = null;
         startId = ThreadLocalRandom.current().nextInt();
         deployFileOf(context).pauseIfRequested(context.getName(), "start");
         beganAtNanos = System.nanoTime();
@@ -98,6 +102,7 @@ public final class StartResultListener implements LifecycleListener {
         break;
       case Lifecycle.AFTER_START_EVENT:
         startDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
+        watchedWar = WatchedWar.of(context, loadedFiles);
         hasSucceeded = true;
         break;
       case Lifecycle.CONFIGURE_STOP_EVENT:
@@ -121,6 +126,13 @@ public final class StartResultListener implements LifecycleListener {
 
   private static DeployFile deployFileOf(Context context) {
     return new DeployFile(((Host) context.getParent()).getAppBaseFile());
+  }
+
+  /** Whether Tomcat has yet to notice that the application's WAR has changed. */
+  static boolean awaitsDeploy(Context context) {
+    StartResultListener listener = of(context);
+    WatchedWar war = listener == null ? null : listener.watchedWar;
+    return war != null && war.awaitsDeploy();
   }
 
   /** Returns the files of the application's last start, or null if they are not known. */
