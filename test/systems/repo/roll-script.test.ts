@@ -31,7 +31,13 @@ async function hostThat(manner: string): Promise<string> {
 }
 
 /** Returns the exit code, the calls of `ssh` and the pauses, and the message. Hosts are a, b and c. */
-async function roll(site: string, variables: object = {}, words = ["restart", "it"], tools = {}) {
+async function roll(
+  site: string,
+  variables: object = {},
+  words = ["restart", "it"],
+  tools = {},
+  shell = "sh",
+) {
   const hosts = await Promise.all(site.split(" ").map(hostThat));
   const folder = tempFolder();
   const PATH = writeTools(folder, {
@@ -43,7 +49,7 @@ async function roll(site: string, variables: object = {}, words = ["restart", "i
   });
   writeFileSync(join(folder, ".curlrc"), "fail");
   const env = { PATH, HOME: folder, hosts: hosts.join(" "), ...variables };
-  const program = new Program("sh", [join(ROOT, "deploy/roll.sh"), ...words], { env });
+  const program = new Program(shell, [join(ROOT, "deploy/roll.sh"), ...words], { env });
   const text = `${await program.exited} ${program.output}`.replaceAll("\n", " ").trim();
   return hosts.reduce((all, host, index) => all.replaceAll(host, "abc"[index]!), text);
 }
@@ -56,8 +62,15 @@ test.each([
   ["200 200", BOTH],
   ["204 200", BOTH],
   ["503>502>503>200 200", BOTH],
+  // Apache's ErrorDocument is a URL.
+  ["200>302>302>200 200", BOTH],
 ])("with hosts that answer %s, it runs the command on each", async (site, expected) => {
   expect(await roll(site)).toBe(expected);
+});
+
+test.each(["mksh", "bash"])("runs and refuses under %s as under sh", async (shell) => {
+  expect(await roll("200 200", {}, undefined, {}, shell)).toBe(BOTH);
+  expect(await roll("200 503", {}, undefined, {}, shell)).toMatch(/^1 Stopped, because only a/);
 });
 
 test.each(["200", "503>200"])("with one host that answers %s, it warns, and runs", async (site) => {
@@ -87,10 +100,22 @@ test.each([
 
 test.each([
   ["200>503 200", /^1 a: restart it; Stopped, because a does not serve after.*503\. Raise wait/],
+  ["200>302 200", /^1 a: restart it; Stopped, because a does not serve after.*302/],
   ["200>404 200", /^1 a: restart it; Stopped, because \S+ answers 404/],
   ["200>200>503 200", /^1 a: restart it; pause 6; Stopped, because only b serves/],
 ])("with hosts that answer %s, it leaves the second alone", async (site, expected) => {
   expect(await roll(site)).toMatch(expected);
+});
+
+test("does not wait out the time for an application that Tomcat reports as failed", async () => {
+  let count = 0;
+  const server = createServer((_, response) => {
+    count++;
+    response.writeHead(503, { "session-mesh-roll": "failed=1" }).end();
+  });
+  const variables = { hosts: new URL(await listen(server)).host, page: "/ready?app=/shop" };
+  expect(await roll("off", variables)).toMatch(/^1 .*has failed to start on \S+ Read Tomcat's log/);
+  expect(count).toBeLessThan(20);
 });
 
 test("stops at a command that fails", async () => {
@@ -249,6 +274,7 @@ describe("with Tomcats that tell their state", () => {
   const OUT = "checks=stopped peers=1 serving=1";
   const FAILED = "checks=regular peers=1 failed=1";
   const STARTING = "checks=regular peers=1 starting=1";
+  const COPIED = `${WELL} starting=1`;
 
   /**
    * Each host is its facts before the command, and after "|" those after it. ">" separates the facts
@@ -300,6 +326,9 @@ describe("with Tomcats that tell their state", () => {
     ["an application that the command repairs", [`${FAILED}|${WELL}`, WELL]],
     ["an application that has failed everywhere", [FAILED, FAILED]],
     ["an application that the command removes", [`${WELL} serving=2|${WELL}`, WELL]],
+    ["a servlet that has always failed", [`${WELL} unloaded=2`, `${WELL} unloaded=2`]],
+    ["that servlet, in an upgrade from 0.18", [`${WELL}|${WELL} unloaded=2`, WELL]],
+    ["a copied WAR that starts", [`${WELL}|${COPIED}>${COPIED}>${WELL}`, WELL]],
     ["an application that starts slowly", [`${WELL}|${STARTING}>${STARTING}>${WELL}`, WELL]],
   ])("strict passes %s in silence", async (_, site) => {
     expect(await rollOver(site, "yes")).toBe(site.length === 2 ? "0 [a b]" : "0 [a b c]");
@@ -308,6 +337,7 @@ describe("with Tomcats that tell their state", () => {
   test.each([
     ["at once", FAILED],
     ["after a slow start", `${STARTING}>${STARTING}>${STARTING}>${FAILED}`],
+    ["when Tomcat tries a copied WAR", `${`${COPIED}>`.repeat(10)}${FAILED}`],
     ["during the pause", `${WELL}>${FAILED}`],
     ["and so does the page", `${FAILED} 503`],
   ])("it stops even without strict if an application fails %s", async (_, after) => {
@@ -321,6 +351,11 @@ describe("with Tomcats that tell their state", () => {
     ["during the pause", `${WELL}>${FAILED}`],
   ])("it fails if an application on the last host fails %s", async (_, after) => {
     expect(await rollOver([WELL, `${WELL}|${after}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+  });
+
+  test("it stops if a servlet fails, even beside one that has always failed", async () => {
+    const site = [`${WELL} loaded=2 unloaded=3|${WELL} unloaded=2 unloaded=3`, WELL];
+    expect(await rollOver(site, "")).toMatch(/^1 \[a\] Stopped, because a servlet that ran on a/);
   });
 
   test("it passes if the last host answers 404 only after its pause", async () => {
@@ -341,6 +376,7 @@ describe("with Tomcats that tell their state", () => {
     ["a maintenance of two hosts", [OUT, WELL, OUT], "", "stopped on: a c."],
     ["a host that the balancer does not take back", [`${WELL}|${OUT}`, WELL], "a", "only b"],
     ["an application that stays failed", [FAILED, WELL], "a", "has failed on a"],
+    ["a servlet that stays failed", [`${WELL} unloaded=2`, `${WELL} loaded=2`], "a", "failed on a"],
     ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
   ])("at %s, it stops with strict, and otherwise warns once", async (_, site, ran, cause) => {
     const finished = ran ? `on: ${ran}` : "on no host.";
