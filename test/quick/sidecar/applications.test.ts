@@ -68,6 +68,19 @@ test("status notes stopped health checks once per Tomcat, and the sidecar remind
   expect(await a.status()).not.toContain("health checks");
 });
 
+test("status names a servlet that has failed on another machine, until it has started", async () => {
+  const [a, b] = await twoMachines();
+  await Promise.all([a, b].map((it) => it.report("/shop", "serving")));
+  const tell = (...failedServlets: string[]) =>
+    b.inspector.applications?.hearFacts("/shop", { failedServlets } as unknown as TomcatFacts);
+  tell("dispatcher");
+  expect(await a.status()).toMatch(
+    /^0 \/shop has a servlet that has failed.* on b .*"dispatcher"/s,
+  );
+  tell();
+  expect(await a.status()).toMatch(/^0 No problem found/);
+});
+
 test("status fails exactly if a Tomcat cannot read what another writes", async () => {
   const [a, b] = await twoMachines();
   const digestsOf = (keys: string) => keys.replace(/\w/g, (key) => key.repeat(8));
