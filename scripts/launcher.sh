@@ -19,6 +19,8 @@ node=$home/runtime/node
 young=--max-semi-space-size=8
 heap_limit() { NODE_OPTIONS='' "$node" "$@" --print 'String(v8.getHeapStatistics().heap_size_limit)'; }
 case "$1 $NODE_OPTIONS" in
+  # Without --, Node takes an --env-file in the rolled command for its own.
+  "roll "*) exec "$node" -- "$home/dist/main.js" "$@" ;;
   *semi[-_]space[-_]size*) ;;
   "serve "*)
     if [ "$(heap_limit "$young")" -lt "$(heap_limit)" ]; then

@@ -36,6 +36,8 @@ const MODELS: Readonly<Record<string, string>> = {
   export: "import",
   "tomcat uninstall": "tomcat install",
   "tomcat deploy": "tomcat check",
+  deploy: "tomcat deploy",
+  roll: "deploy",
 };
 
 function markdownOf(command: Command): string {
@@ -76,6 +78,9 @@ ${sections.join("\n")}
 .TP
 /etc/session\-mesh.json
 ${roff("The configuration that `init` or `join` wrote.")}
+.TP
+/etc/session\-mesh/site.conf
+${roff("The hosts and the main application, for `deploy` and `roll`.")}
 .TP
 /usr/share/doc/session\-mesh
 The guides and the reference.

@@ -32,5 +32,6 @@ export { askCluster } from "./command/status.js";
 export { createMeshAfter, type Original } from "./node/create-mesh.js";
 export { mendVariables } from "./settings/env-files.js";
 export { decodeText, hasUtf16Mark } from "./settings/saved-text.js";
+export { secondsOf } from "./command/line/flags.js";
 export { booleanOf, variableOf, Variables } from "./settings/variables.js";
 export { VERSION } from "./runtime/version.js";

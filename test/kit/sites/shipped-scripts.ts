@@ -16,5 +16,17 @@ export function writeTools(folder: string, tools: Readonly<Record<string, string
   return `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`;
 }
 
+/**
+ * A script that runs the built `session-mesh` on a machine with this site file. It needs root, to
+ * give that one process another /etc.
+ */
+export function siteCommand(folder: string, siteFile: string): string {
+  mkdirSync(join(folder, "etc/session-mesh"), { recursive: true });
+  writeFileSync(join(folder, "etc/session-mesh/site.conf"), siteFile);
+  const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc`;
+  const main = join(ROOT, "apps/sidecar/dist/main.js");
+  return `exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
+}
+
 /** The arguments with which util-linux's `script` runs a command at a terminal. */
 export const atTerminal = (command: string): string[] => ["-qec", `exec ${command}`, "/dev/null"];

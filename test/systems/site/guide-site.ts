@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { expect } from "vitest";
 import { listen, Program, scratchDirectory, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
-import { inClone, writeTools } from "../../kit/sites/shipped-scripts.js";
+import { inClone, siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
 import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
 import { linesMissing } from "../../kit/shown-output.js";
 import { copyPackages, guide, type Result, type Site } from "../../kit/sites/machines.js";
@@ -29,7 +29,7 @@ export const PROXY_STEP = "6. Configure Apache and the load balancer";
 export const [PROXY_LINES = ""] = blocks("TOMCAT", PROXY_STEP, "apache");
 export const [NEW_CHECK = ""] = blocks("TOMCAT", PROXY_STEP, "haproxy");
 export const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
-const [VARIABLES = ""] = blocks("TOMCAT-RESTARTS", "Restart with `roll.sh`");
+const [SITE_FILE = ""] = blocks("TOMCAT", "7. Restart a Tomcat, and stay logged in", "ini");
 
 /** The command has printed the lines that the section shows, except for names and numbers. */
 export function expectShown(page: string, heading: string, output: string): void {
@@ -168,8 +168,9 @@ export class GuideSite {
   }
 
   /**
-   * Saves a script of the guides, for a machine with the guide's variables, from which `ssh` and
-   * `curl` reach the site. `outputs` fills with the output of each `ssh`.
+   * Saves a script of the guides, for a machine with the guide's site file, from which `ssh` and
+   * `curl` reach the site. `hosts` replaces those of the file and the script. `outputs` fills with
+   * the output of each `ssh`.
    */
   async save(script: string, hosts?: string): Promise<{ file: string; outputs: string[] }> {
     const outputs: string[] = [];
@@ -180,15 +181,18 @@ export class GuideSite {
       outputs.push(output);
       response.writeHead(code === 0 ? 200 : 500).end(output);
     });
+    const withHosts = (lines: string) =>
+      hosts ? lines.replace(/hosts="[^"]*"/, `hosts="${hosts}"`) : lines;
     const tools = writeTools(join(this.folder, "tools"), {
       ssh: `to=$1; shift; [ "$to" != -G ] || exit 0
         /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
+      "session-mesh": siteCommand(this.folder, withHosts(SITE_FILE)),
       scp: ": The machines have the files already.",
       curl: `exec ip netns exec ${this.network.hub.namespace} /usr/bin/curl "$@"`,
     });
-    const lines = [`cd '${this.folder}'`, `PATH=${tools}`, VARIABLES, hosts && `hosts="${hosts}"`];
+    const lines = [`cd '${this.folder}'`, `PATH=${tools}`];
     const file = join(this.folder, "script.sh");
-    writeFileSync(file, [...lines, inClone(script)].join("\n"));
+    writeFileSync(file, [...lines, inClone(withHosts(script))].join("\n"));
     return { file, outputs };
   }
 

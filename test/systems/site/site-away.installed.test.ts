@@ -169,7 +169,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     }
     await one.run("session-mesh status --wait 60");
     await unnoticed(async () => {
-      const outputs = await site.run(`${DEPLOY.replace(/"[^"]+"/, two.address).trim()} --force`);
+      const outputs = await site.run(`${DEPLOY.trim()} --hosts ${two.address} --force`);
       expect(outputs).toEqual([expect.not.stringContaining("stays ready")]);
     });
     await expectWell(one);

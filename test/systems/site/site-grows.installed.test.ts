@@ -121,7 +121,9 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await one.run(`systemctl stop staff
       session-mesh tomcat uninstall /srv/staff
       rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
-    users = new Users(await site.balanceBy(NEW_CHECK.replace(/httpchk.*\n/, `$&${ACCEPT_404}`)));
+    users = new Users(
+      await site.balanceBy(NEW_CHECK.replace(/.*http-check expect.*\n/, ACCEPT_404)),
+    );
     const outputs = await site.run(DISCONNECT);
     const faults = (await users.leave()).flatMap(({ fault }) => fault ?? []);
     // The users lose their carts, and so get 200 with another count.

@@ -18,7 +18,8 @@ import {
 } from "./guide-site.js";
 
 const INSTALL = "session-mesh tomcat install --restart";
-const ROLL = `sh ${INSTALLED}/roll.sh`;
+const ROLL = "session-mesh roll";
+const HOSTS = 'hosts="10.0.0.1 10.0.0.2"';
 const RESTART = `${ROLL} systemctl restart tomcat10`;
 
 const whyNot = await whyNoSite("/usr/bin/script", "/usr/sbin/nft");
@@ -107,25 +108,43 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       outputs: [],
       output: expect.stringContaining("has no peer"),
     });
-    expect(await site.try(`unset strict; ${ROLL} nft delete table inet cut`)).toMatchObject({
+    await one.run("cp shop-2.war shop.war");
+    await untilPasses(one, "session-mesh status | grep -q '^/shop .* unknown'");
+    expect((await one.try("session-mesh tomcat deploy shop.war")).output).toMatch(
+      /cannot reach the sidecar .*SM_RELEASE_LAST_MACHINE/s,
+    );
+    expect(await site.try(`${ROLL} --force nft delete table inet cut`)).toMatchObject({
       code: 0,
       output: expect.stringMatching(/^Warning: the sidecar has no peer.*\n$/),
     });
     await one.run("session-mesh status --wait 90");
   });
 
+  test("fails no request if the command copies a WAR into the running Tomcats", async () => {
+    await unnoticed(() => site.run(`${ROLL} cp shop-2.war ${WEBAPPS}/shop.war`));
+    await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
+  });
+
+  test("fails no request if Apache redirects to an error page while Tomcat is away", async () => {
+    await onBoth(`echo 'ErrorDocument 503 http://status.example.com/' >>/etc/apache2/shop.conf
+      systemctl reload apache2`);
+    await unnoticed(() => site.run(RESTART));
+    for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
+    await onBoth("systemctl reload apache2");
+  });
+
   test("stops a deploy after the host that got another job's WAR", async () => {
     copyFileSync(join(site.folder, "shop-1.war"), join(site.folder, "shop.war"));
     await onBoth("cp shop-2.war shop.war");
-    const { code, output, outputs } = await site.try(`sh ${INSTALLED}/deploy.sh shop.war`);
+    const { code, output, outputs } = await site.try("session-mesh deploy shop.war");
     expect(output).toContain("10.0.0.1 has deployed another shop.war");
     expect([code, outputs.length]).toEqual([1, 1]);
   });
 
-  test("keeps its second host if the command breaks the application, without page or strict", async () => {
+  test("keeps its second host if the command breaks the application, even with the script's defaults", async () => {
     const command = `systemctl stop tomcat10; cp shop-broken.war ${WEBAPPS}/shop.war; systemctl start tomcat10`;
     expect(
-      await unnoticed(() => site.try(`unset page strict; ${ROLL} '${command}'`)),
+      await unnoticed(() => site.try(`${HOSTS} sh ${INSTALLED}/roll.sh '${command}'`)),
     ).toMatchObject({
       code: 1,
       outputs: [""],

@@ -33,7 +33,7 @@ const NEW_KEY = "the-key-that-replaces-the-first";
 const NEW_SECRET = "0f1e2d3c4b5a69788796a5b4c3d2e1f0";
 
 const rollIn = (page: string, heading: string): string =>
-  /`(strict=yes sh \S+roll\.sh [^`]+)`/.exec(sectionOf(`docs/guides/${page}.md`, heading))![1]!;
+  /`(session-mesh roll [^`]+)`/.exec(sectionOf(`docs/guides/${page}.md`, heading))![1]!;
 const ROLL_KEY = rollIn("TOMCAT-MAINTENANCE", "Replace Tomcat's key");
 const ROLL_SECRET = rollIn("NETWORK", "Secrets");
 const [BACKUP = ""] = blocks("RECOVERY", "Backups");

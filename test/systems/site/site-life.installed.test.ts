@@ -32,7 +32,7 @@ const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The life of the guide's site is not tested: ${whyNot}\n`);
 if (!hasHistory) process.stderr.write("The site is not upgraded: the repository has no history\n");
 
-const RESTART = /-- (sh \S+roll\.sh .*)/.exec(blocks("TOMCAT-RESTARTS", "Verify").join(""))![1]!;
+const RESTART = /-- (session-mesh roll .*)/.exec(blocks("TOMCAT-RESTARTS", "Verify").join(""))![1]!;
 const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
@@ -43,12 +43,12 @@ let users: Users | undefined;
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
 /** Fills a cart, and lets `verify` watch a restart of both Tomcats as that user. */
-async function verifyRestart(url: string, page = "$page"): Promise<unknown> {
+async function verifyRestart(url: string, flag = ""): Promise<unknown> {
   const [browser, cookies] = [new Browser(), join(site.folder, "cookie.txt")];
   await browser.get(`${url}/shop/cart?add`);
   writeFileSync(cookies, browser.cookieHeader);
   const flags = ["--cookie-file", cookies, "--expect", "1", "--after", "1", "--json"];
-  const { file } = await site.save(`page="${page}" ${RESTART}`);
+  const { file } = await site.save(RESTART.replace(" roll ", ` roll ${flag} `));
   const verify = runNode([...BUILT, "verify", `${url}/shop/cart`, ...flags, "--", "sh", file]);
   await verify.exited;
   process.stderr.write(verify.stdout);
@@ -70,10 +70,12 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   }, MINUTES);
 
   test("loses a login at a restart before the set-up", async () => {
-    expect(await verifyRestart(await site.balanceBy(OLD_CHECK), "/shop/cart")).toMatchObject({
-      commandExitCode: 0,
-      incidents: expect.arrayContaining([expect.objectContaining({ kind: "lost" })]),
-    });
+    expect(await verifyRestart(await site.balanceBy(OLD_CHECK), "--page /shop/cart")).toMatchObject(
+      {
+        commandExitCode: 0,
+        incidents: expect.arrayContaining([expect.objectContaining({ kind: "lost" })]),
+      },
+    );
   });
 
   test("loses nothing after it, at the restarts that replace Tomcat's key", async () => {

@@ -25,6 +25,7 @@ import { hasHistory } from "./previous-package.js";
 
 const CONNECTOR =
   '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secretRequired="false"/>';
+const HOSTS = 'hosts="10.0.0.1 10.0.0.2"';
 const AJP_LINES = blocks("PROXIES", "AJP and mod_jk", "apache");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
@@ -47,8 +48,8 @@ async function arrive(): Promise<Customers> {
 }
 
 /** Afterwards both sidecars and both jars must have the version of this package. */
-async function rollTo(deb: string): Promise<void> {
-  await site.run(UPGRADE.replace(/\S+\.deb/, `./${deb}`));
+async function rollTo(deb: string, command: string): Promise<void> {
+  await site.run(command.replace(/\S+\.deb/, `./${deb}`));
   await expectWell(one);
   const version = (await one.run(`dpkg-deb --field ${deb} Version`)).trim();
   const status = await one.run("session-mesh status");
@@ -58,7 +59,7 @@ async function rollTo(deb: string): Promise<void> {
 async function deployWith(script: string, war: string): Promise<void> {
   copyFileSync(join(site.folder, war), join(site.folder, "shop.war"));
   await onBoth(`cp ${war} shop.war`);
-  await site.run(`sh ${script} shop.war`);
+  await site.run(`${HOSTS} sh ${script} shop.war`);
   await onBoth(`cmp ${war} ${WEBAPPS}/shop.war`);
 }
 
@@ -93,15 +94,17 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
 
   test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
     const shopping = await arrive();
-    await rollTo("session-mesh_*.deb");
+    await rollTo("session-mesh_*.deb", UPGRADE.replace(`${INSTALLED}/`, "previous-"));
     // Both modules must pass on the header of roll.sh, in each direction.
     const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
     for (const server of [one, two])
       expect(await server.run(`${script} '${READY}'`)).toMatch(/Session-Mesh-Roll: .*peers=1/);
     // A job's machine can have the scripts of either release.
     await deployWith("previous-deploy.sh", "shop-2.war");
-    expect(await site.run("sh previous-roll.sh systemctl restart tomcat10")).toHaveLength(2);
-    await rollTo("previous.deb");
+    expect(
+      await site.run(`${HOSTS} strict=yes sh previous-roll.sh systemctl restart tomcat10`),
+    ).toHaveLength(2);
+    await rollTo("previous.deb", UPGRADE.replace(/^.*roll\.sh/s, "session-mesh roll"));
     await deployWith(`${INSTALLED}/deploy.sh`, "shop-1.war");
     await shopping.leave();
     process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);

@@ -6,6 +6,7 @@ import { say } from "../host/changes.js";
 import { confirm } from "../machine/confirm.js";
 import { init, join } from "../machine/machine.js";
 import { refill } from "../machine/refill.js";
+import { deployToSite, rollSite } from "../site/site-commands.js";
 import { printApache } from "../tomcat/apache.js";
 import { grant } from "../tomcat/grant.js";
 import { installTomcat, uninstallTomcat } from "../tomcat/install/install.js";
@@ -40,6 +41,8 @@ export function sidecarHandlers(log: (line: string) => void): Sidecar["handlers"
     },
     grant: ({ user }) => grant(user),
     apache: (given) => printApache(given.tomcats, given),
+    deploy: deployToSite,
+    roll: rollSite,
     "tomcat check": (given) =>
       given.war === undefined ? surveyVerb(given) : checkVerb(given.war, given),
     "tomcat deploy": (given) => deployVerb(given.war, given),

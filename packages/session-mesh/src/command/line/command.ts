@@ -17,6 +17,8 @@ interface Argument {
   readonly isList?: boolean;
   /** It is another program's command line, so the usage shows `--` before it. */
   readonly isProgram?: boolean;
+  /** With `isProgram`: its first word ends our own flags, so it needs no `--`. */
+  readonly endsFlags?: boolean;
   readonly choices?: readonly string[];
 }
 
@@ -38,6 +40,8 @@ interface Row {
   readonly flags?: { readonly [Key in FlagKey]?: string | Meaning };
   /** Each key of the sidecar's configuration is a flag too. */
   readonly takesSettings?: boolean;
+  /** It also takes the flags of this command. Its handler gets those as typed, in `passedOn`. */
+  readonly passesFlagsTo?: string;
   /** An unexpected word may be the join token, so no message repeats it. */
   readonly readsToken?: boolean;
   readonly mistake?: Mistake;
@@ -51,6 +55,7 @@ export interface Flag extends Syntax, Meaning {
   /** As it is typed, with its dashes. */
   readonly name: string;
   readonly isSetting?: boolean;
+  readonly isPassedOn?: boolean;
   readonly isHidden?: boolean;
 }
 
@@ -98,7 +103,8 @@ type AlwaysSet = { default: unknown } | { isNegated: true };
 export type Given<Name extends CommandName> = (Table[Name] extends { arguments: infer All }
   ? GivenArguments<All>
   : unknown) &
-  (Table[Name] extends { flags: infer All } ? GivenFlags<All> : unknown) & {
+  (Table[Name] extends { flags: infer All } ? GivenFlags<All> : unknown) &
+  (Table[Name] extends { passesFlagsTo: string } ? { passedOn: string[] } : unknown) & {
     settings: [key: string, text: string][];
   };
 
@@ -108,15 +114,21 @@ export type Handlers<Names extends CommandName, Result> = {
 
 /** The table in the form that the parser, the help and the manual read. */
 export function allCommands(settings: readonly Setting[] = []): Command[] {
-  return Object.entries<Row>(TABLE).map(([name, row]) => ({
+  const rows: Readonly<Record<string, Row>> = TABLE;
+  return Object.entries(rows).map(([name, row]) => ({
     ...row,
     name: name as CommandName,
     arguments: Object.entries(row.arguments ?? {}).map(([key, each]) => ({ key, ...each })),
     flags: [
-      ...Object.entries(row.flags ?? {}).map(([key, meaning]) => flagOf(key as FlagKey, meaning)),
+      ...flagsOf(row),
+      ...flagsOf(rows[row.passesFlagsTo ?? ""]).map((flag) => ({ ...flag, isPassedOn: true })),
       ...(row.takesSettings ? settings.map(flagOfSetting) : []),
     ],
   }));
+}
+
+function flagsOf(row: Row | undefined): Flag[] {
+  return Object.entries(row?.flags ?? {}).map(([key, meaning]) => flagOf(key as FlagKey, meaning));
 }
 
 function flagOf(key: FlagKey, meaning: string | Meaning): Flag {

@@ -51,7 +51,7 @@ export function byTask(commands: readonly Command[]): [title: string, members: C
 
 export function usageOf({ name, arguments: all, flags }: Command): string {
   const words = all.map((each) => {
-    const word = `${each.isProgram ? "-- " : ""}${nameOf(each)}${each.isList ? "..." : ""}`;
+    const word = `${each.isProgram && !each.endsFlags ? "-- " : ""}${nameOf(each)}${each.isList ? "..." : ""}`;
     return each.isOptional ? `[${word}]` : word;
   });
   return ["session-mesh", name, ...(flags.length > 0 ? ["[FLAGS]"] : []), ...words].join(" ");

@@ -29,6 +29,12 @@ test.each<[string, object]>([
   ["serve --zone -a", { settings: [["zone", "-a"]] }],
   ["serve --zone=", { settings: [["zone", ""]] }],
   ["tomcat deploy a.war --path --force", { path: "--force" }],
+  [
+    "roll --wait 5m --force a --sudo -- b",
+    { wait: 300, force: true, command: ["a", "--sudo", "--", "b"] },
+  ],
+  ["roll --hosts=a -- b -h", { hosts: "a", command: ["b", "-h"] }],
+  ["deploy --wait 5m a.war --sudo --all", { sudo: true, passedOn: ["--wait", "5m", "--all"] }],
   ["grant help", { user: "help" }],
 ])("reads %s", (line, given) => {
   expect(read(line)).toMatchObject(given);
@@ -36,7 +42,10 @@ test.each<[string, object]>([
 
 test.each([
   ["stauts", "did you mean 'status'"],
-  ["deploy a.war", "did you mean 'tomcat deploy'"],
+  ["check a.war", "did you mean 'tomcat check'"],
+  ["roll --force", "COMMAND is missing"],
+  ["roll --forse true", "did you mean '--force'"],
+  ["deploy a.war --reboots", "unknown option"],
   ["tomcat chek", "did you mean 'check'"],
   ["status --jsno", "did you mean '--json'"],
   ["join --adress a", "did you mean '--address'"],

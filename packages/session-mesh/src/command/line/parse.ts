@@ -40,7 +40,18 @@ export function findCommand(commands: readonly Command[], args: readonly string[
     }
     rest.shift();
   }
-  return { candidates, command, words, rest, isHelp };
+  return { candidates, command, words, rest: command ? separated(command, rest) : rest, isHelp };
+}
+
+/** Puts `--` before a program that ends our flags, so that even its `--help` stays its own. */
+function separated(command: Command, args: readonly string[]): readonly string[] {
+  if (!command.arguments.some(({ endsFlags }) => endsFlags)) return args;
+  for (let at = 0; at < args.length && args[at] !== "--"; at++) {
+    if (!args[at]!.startsWith("-")) return [...args.slice(0, at), "--", ...args.slice(at)];
+    const { flag, attached } = split(command, args[at]!);
+    if (flag?.value !== undefined && attached === undefined) at++;
+  }
+  return args;
 }
 
 export function unknownCommand({
@@ -66,7 +77,8 @@ export function hasFlag(args: readonly string[], ...names: string[]): boolean {
 /** Returns what the command's handler is given, or throws a CommandError. */
 export function parse(command: Command, args: readonly string[]): Record<string, unknown> {
   const settings: [string, unknown][] = [];
-  const given: Record<string, unknown> = { settings };
+  const passedOn: string[] = [];
+  const given: Record<string, unknown> = { settings, ...(command.passesFlagsTo && { passedOn }) };
   for (const { key, isNegated, default: usual = isNegated } of command.flags) {
     if (usual !== undefined) given[key] = usual;
   }
@@ -82,7 +94,9 @@ export function parse(command: Command, args: readonly string[]): Record<string,
     } else {
       const { name, flag, attached } = split(command, arg);
       if (!flag) throw unknownFlag(command, name);
+      const before = [...rest];
       const value = takeValue(command, flag, attached, rest);
+      if (flag.isPassedOn) passedOn.push(arg, ...before.slice(0, before.length - rest.length));
       if (flag.isSetting) settings.push([flag.key, value]);
       else given[flag.key] = flag.isList ? [given[flag.key] ?? [], value].flat() : value;
     }

@@ -1,5 +1,36 @@
-/** The errors of `tomcat check` and `tomcat deploy`. */
+/** The errors of `deploy`, `roll`, `tomcat check` and `tomcat deploy`. */
 export const RELEASE_ERRORS = {
+  SM_SITE_HOSTS: {
+    problem: "No hosts are named.",
+    remedy:
+      "Pass `--hosts`, or write the lines below to {file}, with your own machines and main application.",
+  },
+  SM_SITE_APP: {
+    problem:
+      "The main application is not named, so a host on which it has failed would count as serving.",
+    remedy:
+      "Write a line such as `app=/shop` to {file}, pass `--app`, or name a `page` if the site has no Tomcat.",
+  },
+  SM_SITE_UNREADABLE: {
+    problem: "Cannot read {file} ({reason}).",
+    remedy: "Run this command as root, or describe the site with `--hosts` and the other flags.",
+  },
+  SM_SITE_NAME: {
+    problem: "{place} is not a setting of the site.",
+    remedy: "Write one NAME=VALUE on each line, with one of these names: {names}.",
+  },
+  SM_SITE_TWICE: {
+    problem: "{place} sets `{name}` again.",
+    remedy: "Keep one line, and separate several hosts with blanks.",
+  },
+  SM_SITE_VALUE: {
+    problem: "{place} has no valid value for `{name}`.",
+    remedy: "Give {expected}.",
+  },
+  SM_SITE_APP_AND_PAGE: {
+    problem: "Both `app` and `page` are set.",
+    remedy: "Keep `app` on a Tomcat site, and `page` on any other.",
+  },
   SM_RELEASE_NOT_RUNNING: {
     problem: "The Tomcat in {base} is not running.",
     remedy: "Start it, or name another with `--tomcat`.",
@@ -40,9 +71,9 @@ export const RELEASE_ERRORS = {
       "Install the current jar with `session-mesh tomcat install --restart`, and let this machine reach the readiness route.",
   },
   SM_RELEASE_LAST_MACHINE: {
-    problem: "Nothing was deployed, because no other Tomcat is ready to serve {app}.",
+    problem: "Nothing was deployed, because no other Tomcat is known to be ready to serve {app}.",
     remedy:
-      "Start it on another, let the deploy there end, or run `tomcat check` and then pass --force, which gives its users an untested release and can interrupt them.",
+      "Start it on another, reconnect the sidecars, let the deploy there end, or run `tomcat check` and then pass --force, which gives its users an untested release and can interrupt them.",
   },
   SM_RELEASE_BUSY: {
     problem: "Another deploy, survey or installation is running in {base}.",

@@ -1,0 +1,111 @@
+/** The description of a site for `deploy` and `roll`: the site file, and flags that override it. */
+import { existsSync, readFileSync } from "node:fs";
+import { booleanOf, errorMessage, secondsOf } from "session-mesh/internal";
+import { ConfigError, configError } from "../config/config-error.js";
+import { bare, decodeText } from "../config/written-text.js";
+
+const EXAMPLE = ['hosts="10.0.0.5 10.0.0.6"', "app=/shop"];
+const SECONDS_MAX = 86_400;
+
+interface Setting {
+  readonly expected: string;
+  /** Returns the value as the scripts take it, or undefined if it is invalid. */
+  read(text: string): string | undefined;
+}
+
+const matching = (pattern: RegExp) => (text: string) => pattern.exec(text)?.[0];
+
+type Name = "hosts" | "app" | "page" | "site" | "port" | "pause" | "wait" | "sudo";
+
+const SETTINGS: Readonly<Record<Name, Setting>> = {
+  hosts: { expected: "the machines as ssh names them, with blanks between them", read: readHosts },
+  app: { expected: "the application's path, such as /shop or /", read: readApp },
+  page: { expected: "a path such as /ready.php", read: matching(/^(\/|:\d+|https?:\/\/\S)\S*$/) },
+  site: {
+    expected: "a name such as shop.example.com, or https://shop.example.com",
+    read: matching(/^(https?:\/\/)?[\w.-]+(:\d+)?(?=\/?$)/),
+  },
+  port: {
+    expected: "a number from 1 to 65535",
+    read: (text) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? text : undefined),
+  },
+  pause: { expected: "a duration such as 12 or 1m", read: (text) => readSeconds(text, 0) },
+  wait: { expected: "a duration such as 300 or 5m", read: (text) => readSeconds(text, 1) },
+  sudo: { expected: "yes or no", read: (text) => booleanOf(text)?.toString() },
+};
+
+type Values = { [Key in Name]?: string };
+export type Site = Values & { readonly hosts: string };
+export type SiteFlags = { readonly [Key in Name]?: string | number | boolean | undefined };
+
+const NAMES = Object.keys(SETTINGS) as Name[];
+
+/** Throws a ConfigError if a setting is wrong, or no hosts are named. */
+export function loadSite(file: string, flags: SiteFlags): Site {
+  const given: Values = {};
+  for (const name of NAMES) {
+    if (flags[name] !== undefined) given[name] = read(name, String(flags[name]), `--${name}`);
+  }
+  const saved = readSiteFile(file, given.hosts !== undefined);
+  // Each of these two decides whether a host serves, so a flag for one replaces both.
+  const { app: _app, page: _page, ...others } = saved;
+  const site = { ...((given.app ?? given.page) ? others : saved), ...given };
+  if (site.app && site.page) throw configError("SM_SITE_APP_AND_PAGE", {});
+  if (site.hosts) return { ...site, hosts: site.hosts };
+  const lines = EXAMPLE.map((line) => `\n${line}`).join("");
+  throw new ConfigError([`${errorMessage("SM_SITE_HOSTS", { file })}\n${lines}`]);
+}
+
+function readSiteFile(file: string, isOptional: boolean): Values {
+  let text: string;
+  try {
+    text = decodeText(readFileSync(file));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    // Only root can look into the folder, so a job's account cannot tell whether the file exists.
+    if (code === "ENOENT" || (isOptional && !existsSync(file))) return {};
+    throw configError("SM_SITE_UNREADABLE", { file, reason: code ?? message });
+  }
+  const values: Values = {};
+  for (const [index, line] of text.split(/\r\n|\r|\n/).entries()) {
+    const entry = line.replace(/(^|\s)#.*/, "").trim();
+    if (entry === "") continue;
+    const place = `${file}:${index + 1}`;
+    const [, word = "", value = ""] = /^(?:export\s+)?(\w+)\s*[=:](.*)/.exec(entry) ?? [];
+    const name = NAMES.find((each) => each === word.toLowerCase());
+    if (!name) {
+      const named = word ? `\`${word}\` in ${place}` : place;
+      throw configError("SM_SITE_NAME", { place: named, names: NAMES.join(", ") });
+    }
+    const plain = bare(value.replace(/[“”„]/g, '"').replace(/[‘’]/g, "'")).trim();
+    if (plain === "") continue;
+    if (name in values) throw configError("SM_SITE_TWICE", { place, name });
+    values[name] = read(name, plain, place);
+  }
+  return values;
+}
+
+function read(name: Name, text: string, place: string): string {
+  const setting = SETTINGS[name];
+  const value = text.trim() === "" ? undefined : setting.read(text.trim());
+  if (value !== undefined) return value;
+  throw configError("SM_SITE_VALUE", { place, name, expected: setting.expected });
+}
+
+function readHosts(text: string): string | undefined {
+  // A host that is listed twice would count as its own stand-in.
+  const hosts = [...new Set(text.split(/[\s,]+/).filter(Boolean))];
+  // ssh would take a leading dash for an option.
+  const areValid = hosts.every((host) => /^[\w:][\w.:@%+\\-]*$/.test(host));
+  return hosts.length > 0 && areValid ? hosts.join(" ") : undefined;
+}
+
+function readApp(text: string): string | undefined {
+  if (text === "ROOT") return "/";
+  return /[\s"'?]|:\/\/|\.war$/i.test(text) ? undefined : text;
+}
+
+function readSeconds(text: string, min: number): string | undefined {
+  const seconds = Math.ceil(secondsOf(text));
+  return seconds >= min && seconds <= SECONDS_MAX ? String(seconds) : undefined;
+}
