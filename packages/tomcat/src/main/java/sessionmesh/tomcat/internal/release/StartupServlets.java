@@ -45,8 +45,9 @@ final class StartupServlets {
    * method tells whether that one has started.
    */
   private static boolean hasStarted(Wrapper wrapper) {
-    if (wrapper.getServlet() == null) return false;
     try {
+      // The method's type is in javax or in jakarta, and one jar serves both.
+      if (Wrapper.class.getMethod("getServlet").invoke(wrapper) == null) return false;
       Field isInitialized = StandardWrapper.class.getDeclaredField("instanceInitialized");
       isInitialized.setAccessible(true);
       return isInitialized.getBoolean(wrapper);
