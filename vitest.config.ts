@@ -4,16 +4,17 @@ import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config
 import { parseCLI } from "vitest/node";
 import { earlyReporter } from "./test/kit/runner/early-reporter.js";
 import { gapsReporter } from "./test/kit/runner/gaps-reporter.js";
-import { isInRun } from "./test/kit/runner/parts.js";
+import { otherRunsReporter } from "./test/kit/runner/other-runs-reporter.js";
 import { plainExports } from "./test/kit/runner/plain-exports.js";
 import { sources } from "./test/kit/sources.js";
-import { QUICK, tiersReporter } from "./test/kit/runner/tiers.js";
 import { timesReporter } from "./test/kit/runner/times-reporter.js";
+import { isInRun, QUICK } from "./test/runs.js";
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const run = process.env["SESSION_MESH_TESTS"] || undefined;
 const tests = sources(".test.ts");
-const leftOut = namesTests ? [] : tests.filter(({ path }) => !isInRun(run, path));
+const isWanted = namesTests ? () => true : isInRun(run);
+const leftOut = tests.filter(({ path }) => !isWanted(path));
 
 // Tests compare real paths, and put sockets into temporary folders. On macOS that folder lies behind
 // a link, and its path is too long for a socket.
@@ -70,7 +71,7 @@ export default defineConfig({
       gapsReporter,
       earlyReporter,
       timesReporter,
-      ...(namesTests || run ? [] : [tiersReporter]),
+      ...(namesTests || run ? [] : [otherRunsReporter]),
     ],
     slowTestThreshold: 30_000,
     silent: "passed-only",
@@ -83,6 +84,7 @@ export default defineConfig({
     hookTimeout: 180_000,
     // Most real-time tests wait for other processes, so two cores can run three of them.
     maxWorkers: Math.max(3, availableParallelism() - 1),
+    // test/runs.ts says which files run. These say how.
     projects: [
       // Core and the simulator keep no state between runs, so these files share their loaded modules.
       {
@@ -98,7 +100,7 @@ export default defineConfig({
       // Loading the library takes longer than most quick tests, so these files share it too.
       inRealTime({
         name: "quick",
-        include: [QUICK],
+        include: QUICK.map((folder) => `${folder}/*.test.ts`),
         exclude: [SEEDED, ALONE, ...MOCKING],
         isolate: false,
       }),

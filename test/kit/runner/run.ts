@@ -1,8 +1,8 @@
-/** `npm test [-- PATHS...]`: runs Vitest. A path may leave out the tier, as in test/tomcat/deploy. */
+/** `npm test [-- PATHS...]`: runs Vitest. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { ROOT, sources } from "../sources.js";
-import { filesNamedBy } from "./tiers.js";
+import { filesNamedBy } from "./named-files.js";
 
 const words = process.argv.slice(2);
 const tests = words.length > 0 ? sources(".test.ts").map(({ path }) => path) : [];

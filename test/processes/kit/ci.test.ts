@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../kit/index.js";
-import { RUNS } from "../../kit/runner/parts.js";
+import { RUNS } from "../../runs.js";
 import { ROOT } from "../../kit/sources.js";
 
 /** Fails if its environment's part, its name and its words contain FAILING. */
@@ -15,8 +15,8 @@ function run(line: string, FAILING = "nothing") {
   const cwd = tempFolder();
   for (const folder of ["bin", "test/kit", "apps/sidecar/dist/package"])
     mkdirSync(join(cwd, folder), { recursive: true });
-  for (const name of ["all", "names", "parts", "run"])
-    cpSync(join(ROOT, ".ci", name), join(cwd, ".ci", name));
+  for (const path of [".ci/all", ".ci/names", ".ci/run", "test/runs.ts"])
+    cpSync(join(ROOT, path), join(cwd, path));
   const programs = ["npm", "node", "mvn", "actionlint", "shellcheck", "sh"];
   for (const path of [".ci/install", ...programs.map((name) => `bin/${name}`)])
     writeFileSync(join(cwd, path), STAND_IN, { mode: 0o755 });

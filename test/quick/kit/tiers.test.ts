@@ -1,7 +1,7 @@
 /** Every test is in a tier, and the quick one runs for any user on any system. */
 import { expect, test } from "vitest";
 import { importsOf, sources, withoutComments } from "../../kit/sources.js";
-import { filesNamedBy } from "../../kit/runner/tiers.js";
+import { filesNamedBy } from "../../kit/runner/named-files.js";
 
 const code = sources(".ts", ".tsx", ".js");
 const tests = code.map(({ path }) => path).filter((path) => /\.test\.\w+$/.test(path));
