@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Marked } from "marked";
 import { gfmHeadingId } from "marked-gfm-heading-id";
@@ -58,10 +58,10 @@ const GUIDE_HEAD = `<!doctype html><html lang="en"><meta charset="utf-8">
 pre { overflow: auto }</style>`;
 
 /** Ships a guide, so that the page's links to it work without the internet. */
-function guide(name: string, title: string): Plugin {
-  const fileName = `${name.toLowerCase()}.html`;
+function guide(path: string, title: string): Plugin {
+  const fileName = `${basename(path).toLowerCase()}.html`;
   const render = (): string => {
-    const text = readFileSync(`${ROOT}docs/guides/${name}.md`, "utf8");
+    const text = readFileSync(`${ROOT}docs/${path}.md`, "utf8");
     // The other documents are not shipped, so links to them become their names.
     const alone = text.replaceAll(/\[([^\]]+)\]\((?!#|https?:)([^)]+)\)/g, "$1 (`$2`)");
     const body = new Marked(gfmHeadingId()).parse(alone, { async: false });
@@ -91,8 +91,10 @@ export default defineConfig({
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
   plugins: [
     canary && defect(canary),
-    guide("MONITORING", "Monitoring"),
-    guide("TOMCAT-APPLICATION", "Preparing an application"),
+    guide("guides/MONITORING", "Monitoring"),
+    guide("guides/TOMCAT-APPLICATION", "Preparing an application"),
+    guide("reference/PROMISES", "What session-mesh guarantees"),
+    guide("internals/CONVERGENCE", "Why replicas converge"),
   ],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },
   build: { target: "es2023", license: { fileName: "THIRD-PARTY-LICENSES.txt" } },

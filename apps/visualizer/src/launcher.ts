@@ -18,13 +18,13 @@ import { planOf, type Story } from "./stories/story.js";
 import { themeOfPage } from "./theme.js";
 
 export class Launcher {
-  readonly #show: (player: Player) => void;
+  readonly #show: (player: Player | undefined) => void;
   #player: Player | undefined;
   /** Tells a source that took a while to load whether the visitor has gone elsewhere. */
   #closeCount = 0;
 
-  /** `show` replaces the page's player. */
-  constructor(show: (player: Player) => void) {
+  /** `show` replaces the page's player. The lesson has none. */
+  constructor(show: (player: Player | undefined) => void) {
     this.#show = show;
   }
 
@@ -46,6 +46,12 @@ export class Launcher {
   /** The default scene, for a first visit. */
   visit(plan: Omit<Plan, "actions">, idea: Idea, atMs: Millis = VISIT_AT_MS): void {
     this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs), { idea });
+  }
+
+  /** Shows the step of the lesson that the page's address names. */
+  openLesson(): void {
+    this.close();
+    this.#show(undefined);
   }
 
   openStory(story: Story): void {

@@ -2,6 +2,7 @@
 import { render } from "preact";
 import { App } from "./app.js";
 import { type Idea, IDEAS } from "./first-visit.js";
+import { lessonIn } from "./lesson/address.js";
 import { addressOfRoom, roomIn } from "./room/room-address.js";
 import { planIn } from "./simulation/run-address.js";
 import { liveAddress } from "./sources/live-address.js";
@@ -35,7 +36,7 @@ function openAddress(): void {
   launcher.close();
   const query = new URLSearchParams(window.location.search);
   const story = STORIES.find(({ id }) => id === query.get("story"));
-  const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea")) ?? "crash";
+  const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea"));
   const { plan, atMs, build } = planIn(window.location);
   const suiteRun = suiteRunIn(window.location.search);
   const room = roomIn(window.location);
@@ -46,7 +47,13 @@ function openAddress(): void {
     window.history.replaceState(null, "", addressOfRoom(room));
     void launcher.enter(room);
   } else if (cluster) launcher.watch(cluster);
-  else if (isMade) launcher.simulate(plan, atMs, { madeWith: build, ...(story && { story }) });
+  else if (isMade)
+    launcher.simulate(plan, atMs, {
+      madeWith: build,
+      ...(story && { story }),
+      ...(idea && { idea }),
+    });
+  else if (lessonIn(window.location.search)) launcher.openLesson();
   else if (suiteRun) {
     render(
       <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
@@ -54,5 +61,5 @@ function openAddress(): void {
     );
     void launcher.rerun(suiteRun);
   } else if (story) launcher.openStory(story);
-  else launcher.visit(plan, idea, atMs);
+  else launcher.visit(plan, idea ?? "crash", atMs);
 }

@@ -96,7 +96,8 @@ export class Player {
   /** A link to the moment shown. */
   get address(): string | undefined {
     const address = this.source.address(this.picture.nowMs);
-    return this.story ? address?.replace("?", `?story=${this.story.id}&`) : address;
+    const scene = this.story ? `story=${this.story.id}` : this.idea && `idea=${this.idea}`;
+    return scene ? address?.replace("?", `?${scene}&`) : address;
   }
 
   /** Whether a story has reached its end. It runs on if the visitor has interfered. */

@@ -113,10 +113,10 @@ async function twoTruths(): Promise<void> {
   await save(page, "two-truths");
 }
 
-async function story(): Promise<void> {
-  const page = await openSimulation("?story=logout", 720);
-  await page.locator(".sentence", { hasText: "a forgotten tab" }).waitFor();
-  await save(page, "story");
+async function lesson(): Promise<void> {
+  const page = await openSimulation("?lesson=conflict", 680);
+  await page.locator(".rule").waitFor();
+  await save(page, "lesson");
 }
 
 /** Three sidecars, of which one is killed. The page reads only the first. */
@@ -158,7 +158,7 @@ async function deploy(): Promise<void> {
 }
 
 const PICTURES = new Map(
-  Object.entries({ partition, "two-truths": twoTruths, story, live, deploy }),
+  Object.entries({ partition, "two-truths": twoTruths, lesson, live, deploy }),
 );
 
 try {

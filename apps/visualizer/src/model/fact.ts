@@ -5,7 +5,7 @@ import type { Happening } from "@session-mesh/sim";
 export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type StreamEvent = Happening | Forgetting | Unlisted | Compared;
+export type StreamEvent = Happening | Forgetting | Unlisted | Loading | Compared;
 
 /** A node has compared some sessions with its peers. Those not in `peers` did not answer. */
 export interface Compared {
@@ -26,6 +26,13 @@ export interface Compared {
 interface Unlisted {
   readonly type: "node-unlisted";
   readonly node: string;
+}
+
+/** A live node's status says whether it is still fetching the sessions. */
+interface Loading {
+  readonly type: "node-loading";
+  readonly node: string;
+  readonly isLoading: boolean;
 }
 
 /** Removes a node that is down and will not return. */

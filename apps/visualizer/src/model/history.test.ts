@@ -25,7 +25,14 @@ function twoBadDays(): { facts: Fact[]; partedAtMs: number[]; nowMs: number } {
 function plain({ nodes, links, sessions, ...rest }: Picture): unknown {
   return structuredClone({
     nodes: [...nodes.values()].map((node) => ({ ...node, seenBy: [...node.seenBy].sort() })),
-    links: links.map(({ a, b, isOpen, isCut, frames }) => ({ a, b, isOpen, isCut, frames })),
+    links: links.map(({ a, b, isOpen, isCut, frames, messages }) => ({
+      a,
+      b,
+      isOpen,
+      isCut,
+      frames,
+      messages,
+    })),
     sessions: [...sessions.values()].map(({ id, copies, isDiverged, writes, merges }) => ({
       id,
       isDiverged,

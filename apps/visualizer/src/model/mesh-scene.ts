@@ -5,6 +5,7 @@
 import type { EventBody, MemberState, Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import type { LinkPicture, NodePicture } from "./picture.js";
+import { causeOf, withConfirmation, withMessage } from "./session-messages.js";
 
 /** How long a frame's animation lasts. */
 export const FRAME_SHOWN_MS: Millis = 1_000;
@@ -24,12 +25,14 @@ interface NodeRecord extends NodePicture {
   version: string;
   known: NodePicture["known"];
   isAsked?: boolean;
+  isLoading?: boolean;
 }
 
 interface LinkRecord extends LinkPicture {
   isOpen: boolean;
   readonly isCut: [boolean, boolean];
   frames: LinkPicture["frames"][number][];
+  messages: LinkPicture["messages"];
   /** Connections open at each end. */
   readonly opened: [number, number];
 }
@@ -80,7 +83,10 @@ export class MeshScene {
         return;
       case "frame-sent":
         return this.#flow(fact);
+      case "node-loading":
+        return this.#load(fact.node, fact.isLoading);
       case "event":
+        this.#explain(fact);
         return this.#emit(fact.node, fact.event);
     }
   }
@@ -152,6 +158,9 @@ export class MeshScene {
         return this.#end(name);
       case "drain-started":
         return this.#turn(name, "draining");
+      case "join-started":
+      case "join-finished":
+        return this.#load(name, event.type === "join-started");
       case "link-opened":
       case "link-closed":
         return this.#count(name, this.nameOf(event.peer), event.type === "link-opened" ? 1 : -1);
@@ -161,6 +170,19 @@ export class MeshScene {
       case "member-changed":
         return this.#see(name, event);
     }
+  }
+
+  #explain({ atMs, node, event }: Extract<Fact, { type: "event" }>): void {
+    const cause = causeOf(event);
+    if (!cause) return;
+    const { peer, session, label } = cause;
+    const link = this.#link(this.nameOf(peer), node);
+    link.messages = withMessage(link.messages, { atMs, isFromA: link.b === node, session, label });
+  }
+
+  #load(name: string, isLoading: boolean): void {
+    this.#node(name).isLoading = isLoading;
+    this.#countUp();
   }
 
   /** Records one node's view of a member. */
@@ -182,6 +204,7 @@ export class MeshScene {
     this.#names.set(id, name);
     this.#know(name, "all");
     node.id = id;
+    node.isLoading = false;
     node.version = version ?? node.version;
     this.#turn(name, "running");
   }
@@ -243,9 +266,10 @@ export class MeshScene {
     link.isCut[link.a === from ? 0 : 1] = isCut;
   }
 
-  #flow({ atMs, from, to, bytes }: Extract<Fact, { type: "frame-sent" }>): void {
+  #flow({ atMs, from, to, bytes, code }: Extract<Fact, { type: "frame-sent" }>): void {
     const link = this.#link(from, to);
     link.frames.push({ atMs, isFromA: link.a === from, bytes });
+    link.messages = withConfirmation(link.messages, { atMs, isFromA: link.a === from, code });
     // Drop half at a time, so that a busy link does not shift its list for every frame.
     if (link.frames.length > FRAMES_MAX * 2) link.frames = link.frames.slice(-FRAMES_MAX);
   }
@@ -289,6 +313,7 @@ export class MeshScene {
       isOpen: false,
       isCut: [false, false],
       frames: [],
+      messages: [],
       opened: [0, 0],
     };
     return this.#add(link);

@@ -18,6 +18,13 @@ export interface NodePicture {
   readonly known: "all" | "changed" | "none";
   /** The page cannot read it, but it answered when a peer last asked for its copies. */
   readonly isAsked?: boolean;
+  /** It has started, and is still fetching the sessions. */
+  readonly isLoading?: boolean;
+}
+
+/** Whether a node is between two states, so that its copies say nothing about agreement. */
+export function isInTransit({ state, isLoading }: NodePicture): boolean {
+  return state === "draining" || (state !== "down" && isLoading === true);
 }
 
 /** Whether a member may hold copies of which the page hears nothing, as behind a cut. */
@@ -40,6 +47,17 @@ export interface LinkPicture {
     readonly isFromA: boolean;
     readonly bytes: number;
   }[];
+  /** The latest messages that concern sessions, oldest first. */
+  readonly messages: readonly MessagePicture[];
+}
+
+/** A message whose purpose is known. */
+export interface MessagePicture {
+  readonly atMs: Millis;
+  readonly isFromA: boolean;
+  readonly label: string;
+  /** Undefined for a request for missed changes, which names no session. */
+  readonly session: string | undefined;
 }
 
 /** What a node holds of a session: a fingerprint, or how it ended. */

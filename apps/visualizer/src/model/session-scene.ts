@@ -10,6 +10,7 @@ import {
   type Copy,
   fingerhashOf,
   isCopyKnown,
+  isInTransit,
   type NodePicture,
   type Picture,
   type SessionPicture,
@@ -268,12 +269,15 @@ function isLive(copy: Copy): boolean {
   return copy !== undefined && copy !== "destroyed";
 }
 
-/** A missing session and a tombstone look the same to a reader. An unknown copy differs from none. */
+/**
+ * A missing session and a tombstone look the same to a reader. A copy that is unknown, or on a node
+ * that starts or stops, differs from none.
+ */
 function differ({ copies, unequal }: SessionRecord, nodes: readonly NodePicture[]): boolean {
   let first: Copy;
   for (const node of nodes) {
     const copy = copies.get(node.name);
-    if (!isCopyKnown(node, copy)) continue;
+    if (!isCopyKnown(node, copy) || isInTransit(node)) continue;
     // A copy that was asked for is older than the others, so the result of that moment counts.
     if (node.known === "none" && unequal) {
       if (unequal.includes(node.name)) return true;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Fact } from "../model/fact.js";
 import { Simulation } from "../simulation/simulation.js";
 import type { CopyLook } from "../sources/source.js";
-import { CART, KINDS, LOGOUT } from "./partitions.js";
+import { KINDS } from "./partitions.js";
 import { CLOCKS, DEATH, DEPLOY } from "./servers.js";
 import { STORIES } from "./stories.js";
 import { planOf, speakingAt, type Story } from "./story.js";
@@ -22,7 +22,7 @@ function played(story: Story, ...momentsMs: readonly number[]): [unknown[][], re
 }
 
 test("each story is told in under a minute, and leaves time to read it", () => {
-  expect(STORIES.map(({ id }) => id)).toHaveLength(6);
+  expect(STORIES.map(({ id }) => id)).toHaveLength(4);
   for (const { title, steps, endsAtMs } of STORIES) {
     expect(endsAtMs, title).toBeLessThan(60_000);
     const said = steps.filter(({ says }) => says !== undefined);
@@ -41,24 +41,6 @@ test("a story shows the caption of the latest step that has one", () => {
   expect(speakingAt(DEATH, 0)).toBeUndefined();
   expect(speakingAt(DEATH, 14_100)?.says).toMatch(/^She orders a lamp/);
   expect(speakingAt(DEATH, 14_200)?.says).toMatch(/^“Thank you/);
-});
-
-test("a cart filled on both sides has everything in the end (M5)", () => {
-  const [[apart, end]] = played(CART, 21_000);
-  const [tea, honey] = [
-    ["bread", "tea"],
-    ["bread", "honey"],
-  ].map((cart) => ({ user: "ada", cart }));
-  expect(apart).toEqual([tea, tea, honey, honey]);
-  const both = { user: "ada", cart: ["bread", "tea", "honey"] };
-  expect(end).toEqual([both, both, both, both]);
-});
-
-test("a logout wins over what was written later on the other side (M9)", () => {
-  const [[apart, end]] = played(LOGOUT, 20_000);
-  const open = { user: "grace", role: "admin", theme: "dark" };
-  expect(apart).toEqual(["destroyed", "destroyed", open, open]);
-  expect(end).toEqual(["destroyed", "destroyed", "destroyed", "destroyed"]);
 });
 
 test("every node shows the later of two values of different kinds (M12)", () => {

@@ -43,9 +43,10 @@ const SIDECAR_LAYERS = `
 
 /** The folders and files of the visualizer, from the bottom up. */
 const VISUALIZER_LAYERS = `
-  build manual theme model sources simulation room stories first-visit player launcher
+  build manual theme model sources simulation room stories lesson first-visit player launcher
   views/parts views/panels/violation views/panels/mesh views/panels/matrix views/panels/timeline
-  views/panels/session views/shortcuts views/top-bar views/live-page views/run-page app main`;
+  views/panels/session views/shortcuts views/top-bar views/live-page views/run-page
+  views/lesson-page app main`;
 
 /** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
 function layers(files: readonly Source[], root: string, order: string): Findings {

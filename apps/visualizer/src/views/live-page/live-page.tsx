@@ -58,13 +58,13 @@ export function LivePage(properties: {
       </p>
       <main data-kind="live">
         {hasLanes && <Deploy player={player} log={live.deploys} notes={notes} />}
-        {hasLanes && <MeshPanel player={player} />}
+        {hasLanes && <MeshPanel player={player} session={selection.id} />}
         <Members live={live}>
           <SessionSearch player={player} open={open} />
         </Members>
         {player.isPast && <p class="note">The panels below show the past.</p>}
         {(hasDetails || hasFound) && <Session player={player} selection={selection} />}
-        {!hasLanes && <MeshPanel player={player} />}
+        {!hasLanes && <MeshPanel player={player} session={selection.id} />}
         <Matrix player={player} session={selection.id} open={open} />
         <Timeline player={player} hasPlots={hasDetails} />
       </main>

@@ -8,7 +8,7 @@ function mesh(count: number) {
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const links = names.flatMap((a, index) =>
     names.slice(index + 1).map((b): LinkPicture => {
-      return { a, b, isOpen: true, isCut: [false, false], frames: [] };
+      return { a, b, isOpen: true, isCut: [false, false], frames: [], messages: [] };
     }),
   );
   return { names, links, places: ringOf(names, SIZE) };

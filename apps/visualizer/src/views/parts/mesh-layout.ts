@@ -113,10 +113,6 @@ export function lineAround(
   return lengthOf(ends[0], before) > lengthOf(ends[1], after) ? ends : [ends[1], ends[0]];
 }
 
-function between(a: Point, b: Point, way: number): Point {
-  return { x: a.x + (b.x - a.x) * way, y: a.y + (b.y - a.y) * way };
-}
-
 function lengthOf(a: Point, b: Point): number {
   return Math.hypot(a.x - b.x, a.y - b.y);
 }
@@ -136,4 +132,9 @@ function distanceTo(point: Point, a: Point, b: Point): number {
   const along = ((point.x - a.x) * x + (point.y - a.y) * y) / (x * x + y * y || 1);
   const kept = Math.min(0.88, Math.max(0.12, along));
   return Math.hypot(point.x - a.x - kept * x, point.y - a.y - kept * y);
+}
+
+/** The point at a share of the way from `a` to `b`. */
+export function between(a: Point, b: Point, way: number): Point {
+  return { x: a.x + (b.x - a.x) * way, y: a.y + (b.y - a.y) * way };
 }

@@ -1,12 +1,14 @@
-/** The tabs of a simulation: three things to try, and the stories. Each starts a new cluster. */
+/** The tabs of a simulation: three things to try, the lesson, and the stories. Each starts a new cluster. */
 import { BUILD, isOfAnotherBuild } from "../../build.js";
 import { type Idea, IDEAS } from "../../first-visit.js";
 import type { Launcher } from "../../launcher.js";
+import { addressOfLesson, LESSON_TITLE } from "../../lesson/address.js";
 import type { Player } from "../../player.js";
 import { STORIES } from "../../stories/stories.js";
 
 interface Properties {
-  readonly player: Player;
+  /** Undefined in the lesson. */
+  readonly player: Player | undefined;
   readonly launcher: Launcher;
 }
 
@@ -17,19 +19,24 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
         <button
           key={idea}
           type="button"
-          aria-pressed={player.idea === idea}
-          onClick={() => {
-            setAddress(`?idea=${idea}`);
-            launcher.visit({ nodes: 4, seed: 1 }, idea);
-          }}
+          aria-pressed={player?.idea === idea}
+          onClick={() => openIdea(launcher, idea)}
         >
           {title}
         </button>
       ))}
+      <button
+        type="button"
+        class="lesson-tab"
+        aria-pressed={!player}
+        onClick={() => openLesson(launcher)}
+      >
+        {LESSON_TITLE}
+      </button>
       <select
         aria-label="Stories"
-        data-chosen={player.story !== undefined}
-        value={player.story?.id ?? ""}
+        data-chosen={player?.story !== undefined}
+        value={player?.story?.id ?? ""}
         onChange={({ currentTarget }) => {
           const story = STORIES.find(({ id }) => id === currentTarget.value);
           if (!story) return;
@@ -46,11 +53,20 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
           </option>
         ))}
       </select>
-      <p class="quiet">
-        This simulation runs the real replication code. Its network and times are simulated.
-      </p>
+      <p class="quiet">Real replication code, on a simulated network.</p>
     </nav>
   );
+}
+
+export function openIdea(launcher: Launcher, idea: Idea): void {
+  setAddress(`?idea=${idea}`);
+  launcher.visit({ nodes: 4, seed: 1 }, idea);
+}
+
+export function openLesson(launcher: Launcher): void {
+  setAddress(addressOfLesson());
+  launcher.openLesson();
+  window.scrollTo(0, 0);
 }
 
 /** A tab that is started again adds no step for Back. */
@@ -60,7 +76,7 @@ function setAddress(query: string): void {
 }
 
 /** A shared run may play differently in another build. */
-export function BuildNote({ player }: Pick<Properties, "player">): preact.JSX.Element | null {
+export function BuildNote({ player }: { readonly player: Player }): preact.JSX.Element | null {
   if (!isOfAnotherBuild(player.madeWith)) return null;
   return (
     <p class="quiet note" role="note">

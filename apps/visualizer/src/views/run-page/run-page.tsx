@@ -1,11 +1,11 @@
 /** The page of a simulation, a recording or a room. It shows one idea, or with the details all panels. */
 import { useRef } from "preact/hooks";
+import type { Launcher } from "../../launcher.js";
 import type { Player } from "../../player.js";
-import { CART } from "../../stories/partitions.js";
 import { type Chapter, chapterOf } from "../parts/chapter.js";
 import { CartNote } from "./cart-note.js";
 import { Headline } from "./headline.js";
-import { BuildNote } from "./ideas.js";
+import { BuildNote, openLesson } from "./ideas.js";
 import { Matrix } from "../panels/matrix/matrix.js";
 import { MeshPanel } from "../panels/mesh/mesh-panel.js";
 import { RequestControls, RequestSteps, useRequest } from "../panels/mesh/request-path.js";
@@ -18,10 +18,11 @@ import { Violation } from "../panels/violation/violation.js";
 
 interface Properties {
   readonly player: Player;
+  readonly launcher: Launcher;
   readonly selection: Selection;
 }
 
-export function RunPage({ player, selection }: Properties): preact.JSX.Element {
+export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
   const { picture, story, source } = player;
   const { session, nodes } = selection;
   const chapter = useRef<Chapter>("whole");
@@ -35,22 +36,27 @@ export function RunPage({ player, selection }: Properties): preact.JSX.Element {
   const isInviting =
     chapter.current === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
   const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
-  const showsMergedCart = story
-    ? story === CART
-    : source.kind === "simulated" && (player.idea === "cut" || chapter.current === "one");
+  const isFree = !story && source.kind === "simulated";
+  const showsMergedCart = isFree && (player.idea === "cut" || chapter.current === "one");
   return (
     <>
       <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
         {followsRequests && !story && session && request && (
           <RequestControls player={player} session={session} server={request.server} idea={idea} />
         )}
+        {isFree && chapter.current === "one" && (
+          <button type="button" class="primary why" onClick={() => openLesson(launcher)}>
+            See why they agree
+          </button>
+        )}
       </Headline>
       <main data-kind={source.kind} data-story={story?.id} data-plain={isPlain}>
         <BuildNote player={player} />
-        {showsMergedCart && <CartNote />}
+        {showsMergedCart && <CartNote isMerged={chapter.current === "one"} />}
         <Violation player={player} />
         <MeshPanel
           player={player}
+          session={selection.id}
           inviteAround={isInviting ? first : undefined}
           path={followsRequests ? { request } : undefined}
           isPlain={isPlain}

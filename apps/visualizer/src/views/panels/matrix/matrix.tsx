@@ -5,6 +5,7 @@ import { useMemo, useRef, useState } from "preact/hooks";
 import {
   heldSessions,
   isCopyKnown,
+  isInTransit,
   isUnheard,
   type Picture,
   type SessionPicture,
@@ -117,6 +118,10 @@ function summaryOf(picture: Picture): string {
   if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
   const unheard = [...nodes.values()].filter(isUnheard).map(({ name }) => name);
   if (unheard.length > 0) return `${all}; unknown on ${unheard.join(", ")}`;
+  if (running.some(isInTransit)) {
+    const settled = running.filter((node) => !isInTransit(node)).map(({ name }) => name);
+    return settled.length > 1 ? `${all}, equal on ${settled.length} nodes` : all;
+  }
   const open = held.filter(({ copies }) =>
     running.some((node) => !isCopyKnown(node, copies.get(node.name))),
   );

@@ -1,9 +1,10 @@
 /**
  * Draws the mesh on a canvas: links, what passes over them, cuts, and the line that the visitor draws.
  */
-import type { LinkPicture, Picture } from "../../../model/picture.js";
+import { isInTransit, type LinkPicture, type Picture } from "../../../model/picture.js";
 import type { Paper, Pen } from "../../parts/canvas.js";
-import type { Point } from "../../parts/mesh-layout.js";
+import { between, type Point } from "../../parts/mesh-layout.js";
+import { drawLabels } from "./message-labels.js";
 
 /** How long a frame's dot is on its way, in the source's time. */
 const FLIGHT_MS = 600;
@@ -12,6 +13,9 @@ const CUT_AT = 0.38;
 /** Limits the dots to keep a large mesh readable. They are divided among the links. */
 const DOTS_MAX = 200;
 
+/** Traffic is faint, so that the labelled messages stand out. */
+const TRAFFIC_OPACITY = 0.3;
+
 /** With more links than this, lines are drawn thinner. */
 const LINKS_BOLD_MAX = 50;
 
@@ -19,6 +23,8 @@ const LINKS_BOLD_MAX = 50;
 export interface MeshScene {
   readonly picture: Pick<Picture, "nowMs" | "nodes" | "links">;
   readonly places: ReadonlyMap<string, Point>;
+  /** The session whose messages are labelled. */
+  readonly session: string;
   readonly hovered: LinkPicture | undefined;
   /** The line that the visitor draws to cut. */
   readonly knife: readonly [Point, Point] | undefined;
@@ -42,9 +48,11 @@ export class MeshDrawing {
     if (size.width < 1 || size.height < 1) return;
     pen.drawImage(this.#linksOf(paper, scene), 0, 0, size.width, size.height);
     pen.fillStyle = colour("traffic");
-    if (!this.#reducedMotion.matches) {
-      for (const link of scene.picture.links) drawTraffic(pen, link, scene);
-    }
+    const isStill = this.#reducedMotion.matches;
+    pen.globalAlpha = TRAFFIC_OPACITY;
+    if (!isStill) for (const link of scene.picture.links) drawTraffic(pen, link, scene);
+    pen.globalAlpha = 1;
+    drawLabels(paper, { ...scene, isStill });
     pen.lineCap = "round";
     pen.strokeStyle = colour("accent");
     if (scene.hint && !scene.knife) drawDashed(pen, scene.hint, 2);
@@ -74,10 +82,13 @@ export class MeshDrawing {
 
 /** The state that decides how a link is drawn. */
 function lookOf(link: LinkPicture, { hovered, picture }: MeshScene) {
-  const isUp = (node: string): boolean => picture.nodes.get(node)?.state !== "down";
+  const isUp = (name: string): boolean => {
+    const node = picture.nodes.get(name);
+    return !node || (node.state !== "down" && !isInTransit(node));
+  };
   return {
     isHovered: link === hovered,
-    // Links of nodes that do not run are fainter.
+    // Links of nodes that start, stop or are away are faint and dashed.
     isUp: isUp(link.a) && isUp(link.b),
     isCut: link.isCut[0] || link.isCut[1],
   };
@@ -94,7 +105,11 @@ function drawLink(
   pen.lineWidth = isHovered ? 4 : scene.picture.links.length > LINKS_BOLD_MAX ? 0.6 : 2;
   pen.strokeStyle = isHovered ? colour("accent") : colour(isUp ? "line-strong" : "line");
   if (isCut) drawCut(pen, [a, b], colour("accent"));
-  else drawLine(pen, a, b);
+  else {
+    pen.setLineDash(isUp ? [] : [6, 6]);
+    drawLine(pen, a, b);
+    pen.setLineDash([]);
+  }
 }
 
 /** Draws the frames on a link. A burst is drawn as its first frame. */
@@ -147,8 +162,4 @@ function drawLine(pen: Pen, from: Point, to: Point): void {
   pen.moveTo(from.x, from.y);
   pen.lineTo(to.x, to.y);
   pen.stroke();
-}
-
-function between(a: Point, b: Point, way: number): Point {
-  return { x: a.x + (b.x - a.x) * way, y: a.y + (b.y - a.y) * way };
 }

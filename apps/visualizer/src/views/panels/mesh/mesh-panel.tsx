@@ -1,5 +1,5 @@
 /** The mesh and the controls for the whole cluster. */
-import { isUnheard } from "../../../model/picture.js";
+import { isInTransit, isUnheard } from "../../../model/picture.js";
 import type { Player } from "../../../player.js";
 import { colouredSides } from "../../parts/colours.js";
 import { isApart } from "../../parts/chapter.js";
@@ -9,11 +9,13 @@ import { Mesh, type Path } from "./mesh.js";
 const LEGEND_NAMES_MAX = 30;
 
 const KEY = (
-  <p class="key">Lines are connections, and the dots on them are messages. A broken line is cut.</p>
+  <p class="key">Labels are messages about the selected session. Faint dots are other traffic.</p>
 );
 
 interface Properties {
   readonly player: Player;
+  /** The session whose messages are labelled. */
+  readonly session: string;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround?: string | undefined;
   readonly path?: Path | undefined;
@@ -22,10 +24,11 @@ interface Properties {
 }
 
 /** The drawing, its legend and its controls. */
-export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): preact.JSX.Element {
+export function MeshPanel(properties: Properties): preact.JSX.Element {
+  const { player, session, inviteAround, path, isPlain } = properties;
   const { picture, source } = player;
   const running = [...picture.nodes.values()].filter(({ state }) => state !== "down").length;
-  const mesh = <Mesh player={player} inviteAround={inviteAround} path={path} />;
+  const mesh = <Mesh player={player} session={session} inviteAround={inviteAround} path={path} />;
   if (isPlain) {
     return (
       <section class="panel world" aria-label="The servers">
@@ -68,11 +71,22 @@ export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): 
 }
 
 function Legend({ player }: { readonly player: Player }): preact.JSX.Element {
-  const sides = colouredSides(player.picture, player.theme);
+  const inTransit = [...player.picture.nodes.values()].filter(isInTransit);
+  const isSettled = (name: string): boolean => !inTransit.some((node) => node.name === name);
+  const sides = colouredSides(player.picture, player.theme)
+    .map((side) => ({
+      ...side,
+      nodes: [...player.picture.nodes.keys()].filter(
+        (name) => side.nodes.includes(name) && isSettled(name),
+      ),
+    }))
+    .filter(({ nodes }) => nodes.length > 0);
   // A link stays open for some seconds after its network has failed.
   const isInDoubt = [...player.picture.nodes.values()].some(
     (node) =>
-      node.state !== "down" && (isUnheard(node) || [...node.seenBy.values()].includes("suspect")),
+      node.state !== "down" &&
+      (isUnheard(node) ||
+        [...node.seenBy.values()].some((seen) => seen === "suspect" || seen === "down")),
   );
   const whole = isInDoubt || sides[0]?.nodes.length === 1 ? "Nodes" : "Connected";
   return (
@@ -87,6 +101,11 @@ function Legend({ player }: { readonly player: Player }): preact.JSX.Element {
           </li>
         );
       })}
+      {inTransit.map(({ name, state }) => (
+        <li key={name} style={{ "--copy": "var(--line-strong)" }}>
+          {state === "draining" ? "Stopping" : "Starting"}: {name}
+        </li>
+      ))}
     </ul>
   );
 }

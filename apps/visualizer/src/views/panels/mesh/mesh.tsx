@@ -1,7 +1,12 @@
 /** The interactive mesh. A click or a drawn line cuts links, and each node is a button with a menu. */
 import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../../../model/failure-site.js";
-import type { LinkPicture, NodePicture, Picture } from "../../../model/picture.js";
+import {
+  isInTransit,
+  type LinkPicture,
+  type NodePicture,
+  type Picture,
+} from "../../../model/picture.js";
 import type { Player } from "../../../player.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
 import { colouredSides, nodeColours } from "../../parts/colours.js";
@@ -39,10 +44,12 @@ interface Properties {
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
   readonly path: Path | undefined;
+  /** The session whose messages are labelled. */
+  readonly session: string;
 }
 
 /** Nodes have the colour of their side. */
-export function Mesh({ player, inviteAround, path }: Properties): preact.JSX.Element {
+export function Mesh({ player, inviteAround, path, session }: Properties): preact.JSX.Element {
   const { picture } = player;
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   const [chosen, choose] = useState<string>();
@@ -63,6 +70,7 @@ export function Mesh({ player, inviteAround, path }: Properties): preact.JSX.Ele
     drawing.draw(paper, {
       picture: player.picture,
       places,
+      session,
       hovered: knife.hovered(),
       knife: knife.line(),
       hint,
@@ -131,11 +139,7 @@ function NodeButton(properties: {
   readonly choose: () => void;
 }): preact.JSX.Element {
   const { player, node, place, colour, isChosen, choose } = properties;
-  // Only a simulation knows that a silent node does not run.
-  const member = player.live?.health.members.find(({ name }) => name === node.name);
-  const absence = member?.state === "left" ? "shut down" : "out of reach";
-  const known = node.state === "down" && player.source.kind === "live" ? absence : node.state;
-  const state = node.state === "running" ? (unreachedBy(node, player) ?? "running") : known;
+  const state = stateOf(node, player);
   const isLong = node.name.length > DISC_NAME_MAX;
   const said = node.name === player.source.ownNode ? "this tab" : state;
   return (
@@ -144,6 +148,7 @@ function NodeButton(properties: {
       class="node"
       title={node.name}
       data-state={node.state}
+      data-transit={isInTransit(node)}
       data-holds={colour !== undefined}
       data-broken={node.name === brokenIn(player.picture)}
       aria-expanded={isChosen}
@@ -161,6 +166,18 @@ function NodeButton(properties: {
       </span>
     </button>
   );
+}
+
+function stateOf(node: NodePicture, player: Player): string {
+  if (node.state === "draining") return "stopping";
+  if (isInTransit(node)) return "starting";
+  if (node.state === "running") return unreachedBy(node, player) ?? "running";
+  // Only a simulation knows that a silent node does not run.
+  if (node.state !== "down" || player.source.kind !== "live") return node.state;
+  const member = player.live?.health.members.find(({ name }) => name === node.name);
+  // Its peers reach a new process before this page does.
+  if (member?.state === "running" && !member.status && !player.isPast) return "starting";
+  return member?.state === "left" || member?.state === "draining" ? "shut down" : "out of reach";
 }
 
 /** The running nodes that this node suspects or considers down, in words. */

@@ -13,7 +13,6 @@ interface Properties {
   readonly write: (value: JsonValue) => void;
 }
 
-/** An input that looks like text. */
 export function Field({ value, label, differs, tint, write }: Properties): preact.JSX.Element {
   // Incoming changes must not overwrite the visitor's typing.
   const [draft, setDraft] = useState<string>();
@@ -29,6 +28,7 @@ export function Field({ value, label, differs, tint, write }: Properties): preac
       class={tint ? "field tinted" : "field"}
       style={{ "--tint": tint }}
       aria-label={label}
+      title="Type a new value, and press Enter"
       data-differs={differs}
       placeholder="–"
       value={draft ?? shown}
