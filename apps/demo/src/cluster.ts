@@ -52,6 +52,8 @@ export class Cluster {
   readonly cuts: Cuts;
   /** Called when a process is paused or resumed. */
   onPause: (node: string, isPaused: boolean) => void = () => {};
+  /** Called when a process is told to stop, and when it has exited. */
+  onStop: (node: string, hasExited: boolean) => void = () => {};
   #degradedByGone = 0;
 
   constructor(options: ClusterOptions) {
@@ -145,7 +147,8 @@ export class Cluster {
   /** Sends SIGTERM, and resolves when the process has exited. */
   terminate(slot: Slot): Promise<Exit> {
     slot.doing = "draining";
-    return this.#end(slot, "SIGTERM");
+    this.onStop(slot.name, false);
+    return this.#end(slot, "SIGTERM").finally(() => this.onStop(slot.name, true));
   }
 
   /** `kill -9`. */

@@ -5,6 +5,7 @@ import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
 import { ControlServer } from "./control/control-server.js";
 import type { DemoOptions } from "./options.js";
+import { withoutAdvice } from "./outcome/planned-problems.js";
 import { finalStage } from "./outcome/progress.js";
 import { isEnoughApart, type Verdict, verdicts } from "./outcome/promises.js";
 import { type Report, reportOf } from "./outcome/report.js";
@@ -47,7 +48,8 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   const size = { ...options, hasJoins: true };
   const controlServer = new ControlServer(report);
   const admin = await controlServer.listen(options.isRevealing);
-  const log = (line: string): void => terminal.say(`  | ${line}`);
+  const log = (line: string): void =>
+    terminal.say(`  | ${withoutAdvice(line, controlServer.stage)}`);
   const cluster = new Cluster({ nodes, sabotage, balancer, admin, log });
   controlServer.show(cluster);
   const terminal = new Terminal({

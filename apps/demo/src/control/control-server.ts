@@ -2,8 +2,8 @@
  * The endpoints that the demo serves to the visualizer, on loopback:
  *
  *   /visualizer/   the page
- *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell,
- *                  and the progress of the storyline
+ *   /happenings    what the supervisor does, as it does it (SSE): cuts, pauses and stops, which no node
+ *                  can tell in time, and the progress of the storyline
  *   /actions       POST: applies one. Version 0.5 called it /deeds, which still works
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
@@ -17,6 +17,7 @@ import { PageFiles } from "session-mesh/admin";
 import type { AdminSettings } from "../app-process.js";
 import type { Cluster } from "../cluster.js";
 import { listenFrom } from "../free-port.js";
+import { plannedIn } from "../outcome/planned-problems.js";
 import { progressOf, type Stage } from "../outcome/progress.js";
 import type { Report } from "../outcome/report.js";
 import { type Action, ActionRefused, doAction } from "./actions.js";
@@ -66,6 +67,13 @@ export class ControlServer {
     });
     cluster.onPause = (node, isPaused) =>
       this.#emit({ type: isPaused ? "node-paused" : "node-resumed", node });
+    cluster.onStop = (node, hasExited) =>
+      this.#emit({ type: hasExited ? "node-ended" : "node-draining", node });
+  }
+
+  /** Where the storyline stands. Undefined with `--play`. */
+  get stage(): Stage | undefined {
+    return this.#stage;
   }
 
   /** The page's URL, with the admin addresses and keys. */
@@ -133,10 +141,14 @@ export class ControlServer {
     for (const { node, isPaused } of this.#cluster?.processes ?? []) {
       if (isPaused) this.#emit({ type: "node-paused", node }, [response]);
     }
+    for (const { name: node, doing } of this.#cluster?.slots ?? []) {
+      if (doing === "draining") this.#emit({ type: "node-draining", node }, [response]);
+    }
   }
 
   #emitProgress(): void {
-    if (this.#stage && this.isWatched) this.#emit(progressOf(this.#stage, this.#report()));
+    if (!this.#stage || !this.isWatched) return;
+    this.#emit({ ...progressOf(this.#stage, this.#report()), planned: plannedIn(this.#stage) });
   }
 
   #emit(happening: object, watchers: Iterable<ServerResponse> = this.#watchers): void {

@@ -6,6 +6,8 @@ export interface DemoProgress {
   readonly sentence: string;
   /** What the users have got so far. A harm must stay at zero. */
   readonly figures: readonly { title: string; count: number; isHarm?: boolean }[];
+  /** The ids of the problems that this step causes, and what to say in place of their remedies. */
+  readonly planned?: { readonly problems: readonly string[]; readonly remark: string };
   readonly end?: {
     readonly verdicts: readonly { promise: string; isKept: boolean; counted: string }[];
     /** Whether the servers keep running, as with `--keep`. */

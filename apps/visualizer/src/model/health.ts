@@ -102,6 +102,11 @@ export interface Member {
   readonly goneAtMs: Millis | undefined;
 }
 
+/** Whether the page knows that a node is stopping, while the node's status does not say so yet. */
+export function isAboutToDrain({ state, status }: Member): boolean {
+  return state === "draining" && status?.isDraining === false;
+}
+
 /** The cluster at present. */
 export interface Health {
   readonly members: readonly Member[];

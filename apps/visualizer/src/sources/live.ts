@@ -63,6 +63,8 @@ class Live implements Source {
   readonly #verdicts = new Verdicts();
   readonly #comparisons = new Comparisons();
   readonly #deploys = new DeployLog();
+  /** The nodes that the demo's supervisor has told to stop, until they have exited. */
+  readonly #stopping = new Set<string>();
   #health = healthOf([], 0);
   #demo: DemoProgress | undefined;
   #marks: readonly Mark[] = [];
@@ -227,6 +229,9 @@ class Live implements Source {
   }
 
   #assess(): void {
+    for (const node of this.#nodes.values()) {
+      if (this.#stopping.has(node.status?.node ?? "")) node.markLeaving();
+    }
     // A node behind a cut would be shown as down until its own answer comes.
     this.#isOpening &&= [...this.#nodes.values()].some(({ isAwaited }) => isAwaited);
     if (this.#isOpening) return;
@@ -281,9 +286,14 @@ class Live implements Source {
       const emit = ({ data }: { data: unknown }): void => {
         const told = data as Happening | DemoProgress;
         if (told.type === "demo-progress") this.#demo = told;
-        else this.#emit(told);
+        else if (told.type === "node-ended") this.#stopping.delete(told.node);
+        else if (told.type === "node-draining") {
+          this.#stopping.add(told.node);
+          this.#assess();
+        } else this.#emit(told);
       };
       await readEvents(new URL("happenings", url), { token: key, signal }, emit).catch(() => {});
+      this.#stopping.clear();
       // A demo that was interrupted is at no step.
       if (!this.#demo?.end) this.#demo = undefined;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));

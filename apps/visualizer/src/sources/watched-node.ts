@@ -80,6 +80,14 @@ export class WatchedNode {
     return this.#status?.writer;
   }
 
+  /** Records that it was told to stop. A node itself says so only when its last request has ended. */
+  markLeaving(): void {
+    const node = this.status?.node;
+    if (node === undefined || this.#isLeaving) return;
+    this.#isLeaving = true;
+    this.#listener.emit({ type: "node-draining", node });
+  }
+
   /** Resolves when it is given up, or is followed already under another address. */
   async follow({
     token,
@@ -94,6 +102,10 @@ export class WatchedNode {
       heardAtMs = performance.now();
       waitMs = RETRY_MS.min;
       if (!this.#receive(told)) doubled.abort();
+      // Over WebRTC, the status is not asked for again, so the end of the loading would be missed.
+      else if (told.kind === "status" && !via && this.#status && isLoading(this.#status)) {
+        this.#listener.emit({ type: "node-loading", node: this.#status.node, isLoading: true });
+      }
     };
     for (;;) {
       const problem = await readNode(this.admin, { token, via, signal }, receive).catch(
@@ -120,7 +132,12 @@ export class WatchedNode {
       const fresh = (await answer.json()) as NodeStatus;
       // An answer that an event has overtaken would bring a closed link back.
       const isCurrent = this.status === before && peerEventCount === this.#peerEventCount;
-      if (isCurrent) this.#take({ ...before, ...fresh, report });
+      if (!isCurrent) return;
+      this.#take({ ...before, ...fresh, report });
+      // A node that had no peer to fetch from emits no event when it is ready.
+      if (isLoading(before) && !isLoading(fresh)) {
+        this.#listener.emit({ type: "node-loading", node: before.node, isLoading: false });
+      }
     } catch (error) {
       if (this.status === before) this.#fail(error);
     } finally {
@@ -213,6 +230,11 @@ export class WatchedNode {
     this.#peerEventCount += 1;
     this.#listener.changed();
   }
+}
+
+/** Nodes of early versions do not report this. */
+function isLoading({ filling }: Partial<NodeStatus>): boolean {
+  return filling?.isFilled === false;
 }
 
 function unlinkedAt(member: NodeStatus["members"][number]) {

@@ -66,7 +66,12 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     whenOver(() => demo.child.kill("SIGTERM"));
     await page.goto(await demo.untilPrinted(/watch them: (\S+)/, START_MS));
     await page.locator(".demo [aria-current]").waitFor(SOON);
+    await page.getByRole("button", { name: "app-2, stopping" }).waitFor(AFTER_ALARMS);
+    expect(await page.locator(".legend li").allInnerTexts()).toContain("Stopping: app-2");
+    const alarm = page.locator(".alarms li", { hasText: "A network partition" });
+    expect(await alarm.innerText({ timeout: START_MS })).toMatch(/The demo has caused this/);
     const isKept = (await demo.exited) === 0;
+    expect(demo.stdout).not.toContain("session-mesh forget");
     await page.getByText("npm run demo -- --keep").waitFor(SOON);
     const text = await page.locator("#app").innerText();
     expect(text.match(/^(PASS|FAIL)/gm)).toEqual(demo.stdout.match(/^(PASS|FAIL)/gm));

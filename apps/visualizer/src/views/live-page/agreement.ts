@@ -4,6 +4,7 @@ import type { Health } from "../../model/health.js";
 import {
   heldSessions,
   isCopyKnown,
+  isInTransit,
   isUnheard,
   type NodePicture,
   type Picture,
@@ -18,7 +19,9 @@ const LASTING_MS: Millis = 3_000;
 export function agreementOf(picture: Picture, health: Pick<Health, "members">): LiveAnswer {
   const { nodes, nowMs, divergedSinceMs = nowMs } = picture;
   const unheard = [...nodes.values()].filter(isUnheard);
-  const heard = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
+  const read = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
+  // The copies on a node that starts or stops are not compared.
+  const heard = read.filter((node) => !isInTransit(node));
   // The picture keeps what the nodes said last.
   if (!isAnswered(health) || heard.every(({ known }) => known === "none")) {
     return { mood: "unknown", sentence: "The sessions are unknown." };

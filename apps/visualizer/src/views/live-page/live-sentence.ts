@@ -1,7 +1,13 @@
 /** The headline of a live cluster. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOf } from "../../model/alarms.js";
-import { cutsText, type Health, type Member, sidesText } from "../../model/health.js";
+import {
+  cutsText,
+  type Health,
+  isAboutToDrain,
+  type Member,
+  sidesText,
+} from "../../model/health.js";
 import type { Picture } from "../../model/picture.js";
 import { observedAt } from "../../sources/observed-node.js";
 import type { Batch } from "../../sources/source.js";
@@ -37,6 +43,10 @@ export function liveAnswer(
   const up = [...moment.nodes.values()].filter(({ state }) => state !== "down");
   // The verdict is up to a second older than the rest of the page.
   const isOutdated = !isPast && verdict.counts !== undefined && verdict.counts.length !== up.length;
+  const stopping = health.members.filter(isAboutToDrain).map(({ name }) => name);
+  if (verdict.isWell && !hasEnded && stopping.length > 0) {
+    return { mood: "notice", sentence: `Stopping: ${stopping.join(", ")}.` };
+  }
   const isChanging = isOutdated || health.connecting.size > 0;
   if (verdict.isWell && !hasEnded && isChanging) {
     const isDown = health.members.some(({ state }) => state === "down");

@@ -1,7 +1,7 @@
 /** The alarms and the member table of a live cluster. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOf } from "../../model/alarms.js";
-import type { Health, Member, Verdict } from "../../model/health.js";
+import { type Health, isAboutToDrain, type Member, type Verdict } from "../../model/health.js";
 import type { Batch } from "../../sources/source.js";
 import "../../style/live.css";
 import { durationText, secondsOf } from "../parts/time.js";
@@ -17,7 +17,7 @@ export function Members(properties: {
   readonly live: NonNullable<Batch["live"]>;
   readonly children: preact.ComponentChildren;
 }): preact.JSX.Element {
-  const { health, verdict } = properties.live;
+  const { health, verdict, demo } = properties.live;
   const { problems, table, source } = contentOf(health, verdict);
   const [headings = [], ...rows] = table;
   return (
@@ -25,10 +25,17 @@ export function Members(properties: {
       <ul class="alarms" aria-label="Alarms">
         {joinAlike(problems).map(({ id, text, remedy }, index) => (
           <li key={index}>
-            <strong>{withCode(text)}</strong> {withCode(remedy)}{" "}
-            <a href={`monitoring.html#${id}`} target="_blank" rel="noreferrer">
-              Guide: {id}
-            </a>
+            <strong>{withCode(text)}</strong>{" "}
+            {demo?.planned?.problems.includes(id) ? (
+              demo.planned.remark
+            ) : (
+              <>
+                {withCode(remedy)}{" "}
+                <a href={`monitoring.html#${id}`} target="_blank" rel="noreferrer">
+                  Guide: {id}
+                </a>
+              </>
+            )}
           </li>
         ))}
       </ul>
@@ -86,7 +93,11 @@ function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
   }
   // The node takes those behind a partition for dead.
   const problems = health.sides.length > 1 ? alarms : verdict.problems;
-  return { problems, table: verdict.table, source: `as ${verdict.node} saw them a moment ago` };
+  const stopping = health.members.filter(isAboutToDrain).map(({ name }) => name);
+  const table = verdict.table.map((row) =>
+    stopping.includes(row[0] ?? "") ? row.with(COLUMNS.indexOf("STATE"), "stopping") : row,
+  );
+  return { problems, table, source: `as ${verdict.node} saw them a moment ago` };
 }
 
 /** Messages put settings and commands in backticks. */
