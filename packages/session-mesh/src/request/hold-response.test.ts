@@ -9,10 +9,17 @@ import { afterEach, expect, test } from "vitest";
 import { listenOnLoopback, until } from "../../../../test/kit/index.js";
 import { holdResponse } from "./hold-response.js";
 import type { HeadVerdict } from "./request-session.js";
+import type { SessionFailure } from "./session-adapter.js";
 
 type Handler = (res: ServerResponse, req: IncomingMessage) => unknown;
 
 const SEND: HeadVerdict = { send: true, setCookies: ["sid=1; Path=/"] };
+const UNSURE: HeadVerdict = {
+  send: false,
+  answer: { status: 503, headers: { "Content-Type": "text/plain" }, body: "unsure" },
+};
+/** The paths whose head is decided without a wait. */
+const AT_ONCE: Record<string, HeadVerdict> = { "/open": SEND, "/refused": UNSURE };
 const closers: (() => void)[] = [];
 afterEach(() => {
   for (const close of closers.splice(0)) close();
@@ -27,14 +34,14 @@ function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
 /** A server whose `/held…` responses wait for `acknowledge`, and a client that reads raw bytes. */
 async function start(handler: Handler, options: { heldBytesMax?: number } = {}) {
   const gate = deferred<HeadVerdict>();
-  const tail = deferred<void>();
+  const tail = deferred<SessionFailure | void>();
   const asked = { head: 0, end: 0 };
   const server = createServer((req, res) => {
     if (req.url === "/plain") return res.end("plain");
     holdResponse(
       res,
       {
-        beforeHead: () => ((asked.head += 1), req.url === "/open" ? SEND : gate.promise),
+        beforeHead: () => ((asked.head += 1), AT_ONCE[req.url!] ?? gate.promise),
         beforeEnd: () => ((asked.end += 1), req.url === "/tail" ? tail.promise : undefined),
       },
       options,
@@ -49,6 +56,7 @@ async function start(handler: Handler, options: { heldBytesMax?: number } = {}) 
     port,
     acknowledge: (verdict: HeadVerdict = SEND) => gate.resolve(verdict),
     acknowledgeTail: () => tail.resolve(),
+    failTail: (status: number) => tail.resolve({ status } as SessionFailure),
     /** A whole request on another connection: whatever was under way has reached its socket. */
     settle: async () => {
       for (let turn = 0; turn < 3; turn += 1) await fetch(`http://127.0.0.1:${port}/plain`);
@@ -331,11 +339,6 @@ test("end() waits for the end gate when the headers were already sent", async ()
   await client.until(/last\r\n0\r\n\r\n$/);
 });
 
-const UNSURE: HeadVerdict = {
-  send: false,
-  answer: { status: 503, headers: { "Content-Type": "text/plain" }, body: "unsure" },
-};
-
 test("a substitute answer replaces status, headers and body, and frees writers", async () => {
   const ends: string[] = [];
   const app = await start(
@@ -393,3 +396,158 @@ test("a response is held and looks sent even if its runtime ignores `_header`", 
   app.acknowledge();
   expect(await client.until(/body/)).toMatch(/^HTTP\/1.1 201[^]*Set-Cookie: sid=1/);
 });
+
+test("flushHeaders sends the head without a body, through a middleware's writeHead", async () => {
+  let wrapped = 0;
+  const app = await start((res) => {
+    const { writeHead } = res;
+    res.writeHead = (status: number) => ((wrapped += 1), writeHead.call(res, status));
+    res.flushHeaders();
+    res.flushHeaders();
+  });
+  app.acknowledge();
+  expect(await app.send(get("/held")).until(/\r\n\r\n$/)).toContain("Set-Cookie: sid=1");
+  expect(wrapped).toBe(1);
+});
+
+test("a response that is refused at once drops the handler's calls, and calls back", async () => {
+  const seen: unknown[] = [];
+  const app = await start((res) => {
+    res.on("error", (error) => seen.push(error));
+    seen.push(res.write("secret", (error) => seen.push(error ?? "written")));
+    seen.push(res.end("secret", () => seen.push("ended")) === res);
+  });
+  expect(await app.send(get("/refused")).until(/unsure$/)).toMatch(/^HTTP\/1.1 503/);
+  await app.settle();
+  expect([seen, app.asked]).toEqual([[true, true, "written", "ended"], { head: 1, end: 0 }]);
+});
+
+test("a writer that waits for 'drain' goes on after a substitute answer", async () => {
+  const drained = deferred<void>();
+  const app = await start((res) => res.once("drain", drained.resolve).write("xx"), {
+    heldBytesMax: 1,
+  });
+  app.acknowledge(UNSURE);
+  await app.send(get("/held")).until(/unsure$/);
+  await drained.promise;
+});
+
+test("a second end of a held response fails at once, as in Node", async () => {
+  const codes: unknown[] = [];
+  const app = await start((res) => {
+    res.on("error", (error: NodeJS.ErrnoException) => codes.push(error.code));
+    res.end("first").end("second");
+  });
+  const client = app.send(get("/held"));
+  await until("the error has come", () => codes.length);
+  expect([codes, app.asked.end]).toEqual([["ERR_STREAM_WRITE_AFTER_END"], 0]);
+  app.acknowledge();
+  await client.until(/first$/);
+});
+
+test.each<[string, Handler]>([
+  ["is below the bound", (res) => res.writeHead(200).write("61".repeat(9), "hex")],
+  ["has ended", (res) => (res.write("a".repeat(10)), res.end())],
+])("a held response that %s needs no 'drain', and gets none", async (_name, handler) => {
+  const seen: unknown[] = [];
+  const app = await start(
+    (res, req) => {
+      res.on("drain", () => seen.push("drain"));
+      handler(res, req);
+      seen.push(res.writableNeedDrain);
+    },
+    { heldBytesMax: 10 },
+  );
+  app.acknowledge();
+  await app.send(get("/held")).until(/a{9}/);
+  expect(seen).toEqual([false]);
+});
+
+test("after the hold, a client that does not read keeps the writer waiting", async () => {
+  const responded = deferred<ServerResponse>();
+  const app = await start((res) => {
+    // More than the buffers of both sockets hold.
+    res.write(Buffer.alloc(64 * 2 ** 20));
+    responded.resolve(res);
+  });
+  app.send(get("/held")).socket.pause();
+  const res = await responded.promise;
+  let drains = 0;
+  res.on("drain", () => (drains += 1));
+  app.acknowledge();
+  await app.settle();
+  expect([drains, res.writableNeedDrain]).toEqual([0, true]);
+});
+
+test.each([
+  { own: 200, failure: 503, sent: /^HTTP\/1.1 503[^]*Content-Length: 0\r\n\r\n$/ },
+  { own: 200, failure: 413, sent: /^HTTP\/1.1 500[^]*Content-Length: 0\r\n\r\n$/ },
+  { own: 400, failure: 503, sent: /^HTTP\/1.1 400[^]*page/ },
+])("P1: a late failure with $failure turns an unsent $own into an error", async (row) => {
+  const app = await start((res) => res.writeHead(row.own).end("page"));
+  app.acknowledge();
+  app.failTail(row.failure);
+  await app.send(get("/tail")).until(row.sent);
+});
+
+test("P1: a late failure aborts a success that has partly left", async () => {
+  const app = await start((res) => res.write("first", () => res.end("last")));
+  app.acknowledge();
+  const client = app.send(get("/tail"));
+  await client.until(/first/);
+  app.failTail(503);
+  await until("the connection has closed", () => client.socket.closed);
+  expect(client.text()).toMatch(/first\r\n$/);
+});
+
+test("a close of the connection, as by Express, waits until the held response has left", async () => {
+  const app = await start((res, req) => (res.end("page"), req.socket.destroy()));
+  const client = app.send(get("/held"));
+  await until("the response is held", () => app.asked.head);
+  app.acknowledge();
+  await until("the connection has closed", () => client.socket.closed);
+  expect(client.text()).toMatch(/page$/);
+});
+
+test.each<[string, Handler]>([
+  ["an error of the socket", (_res, req) => req.socket.destroy(new Error("broken"))],
+  ["destroying the response", (res) => res.destroy()],
+])("%s closes the connection of a held response at once", async (_name, close) => {
+  const app = await start((res, req) => (res.end("page"), close(res, req)));
+  const client = app.send(get("/held"));
+  await until("the connection has closed", () => client.socket.closed);
+  expect(client.text()).toBe("");
+});
+
+test("a connection that is kept alive gets its own destroy back after the hold", async () => {
+  const methods = new Set<unknown>();
+  const app = await start((res, req) => (methods.add(req.socket.destroy), res.end("page")));
+  app.acknowledge();
+  const client = app.send(get("/held"));
+  await client.until(/page$/);
+  client.socket.write(get("/held"));
+  await client.until(/page[^]*page$/);
+  expect(methods.size).toBe(1);
+});
+
+test.each<[unknown[], string]>([
+  [[1_000], "Invalid status code"],
+  [[200, "a\nb"], "Invalid character"],
+  [[200, ["x-alone"]], "SM_WRITE_HEAD_PAIRS"],
+])("writeHead with %j throws to its caller, and saves nothing", async (args, message) => {
+  const responded = deferred<ServerResponse>();
+  const app = await start(responded.resolve);
+  app.send(get("/held"));
+  const res = await responded.promise;
+  expect(() => Reflect.apply(res.writeHead, res, args)).toThrow(message);
+  expect(app.asked.head).toBe(0);
+});
+
+test.each([[{ "": "x", "x-a": "new" }], [["", "x", "x-a", "new"]]])(
+  "writeHead with %j replaces an earlier header, and skips an empty name",
+  async (headers) => {
+    const app = await start((res) => res.setHeader("x-a", "old").writeHead(200, headers).end());
+    const answer = await fetch(`http://127.0.0.1:${app.port}/open`);
+    expect(answer.headers.get("x-a")).toBe("new");
+  },
+);

@@ -166,6 +166,16 @@ describe("P5: a write that one node lacks", () => {
     expect([session.n, session.isStale, isMarkedStale]).toEqual([1, false, false]);
   });
 
+  test("sets no version cookie if another request has logged the user out", async () => {
+    const { user, a } = await behind();
+    const other = user.copy();
+    await a.serve((session) => (session.n = 1));
+    const slow = await a.beginAs(other);
+    void (await a.begin()).session.destroy();
+    slow.session.n = 2;
+    expect(await slow.sendHead()).toEqual(NO_COOKIES);
+  });
+
   test("makes that node's response stale after the deadline, but not a new session", async () => {
     const { clock, a, c, isWaiting } = await behind();
     await a.serve((session) => (session.n = 1));
@@ -330,6 +340,13 @@ describe("M13: a request with an id that a login has just replaced", () => {
     request.session.n = 2;
     await request.end();
     expect([a.mesh.sessions.names(), request.failures]).toEqual([[], []]);
+  });
+
+  test("needs no cookie for what it writes", async () => {
+    const { request } = await late();
+    request.session.n = 1;
+    await request.sendHead();
+    expect(Session.needsCookie(request.session)).toBe(false);
   });
 
   test("does not clear the cookie of that login when it logs out", async () => {
@@ -628,6 +645,20 @@ describe("what a handler calls", () => {
     await new Promise((done) => request.session.save(done));
     expect(onCallFailed).toHaveBeenCalledOnce();
     expect((await request.sendHead()).status).toBe(500);
+  });
+
+  test("the deletion of a session's last attribute is stored", async () => {
+    const { a } = await loggedIn(1);
+    await a.serve((session) => delete session.user);
+    expect(await a.read()).toEqual({});
+  });
+
+  test("a library can replace a method with its wrapper, which is no attribute", async () => {
+    const { session } = await (await loggedIn(1)).a.begin();
+    const save = vi.fn();
+    Object.assign(session, { save });
+    expect([session.save, { ...session }]).toEqual([save, { user: "ada" }]);
+    expect(() => Object.assign(session, { touch: 1 })).toThrow("SM_RESERVED_ATTRIBUTE");
   });
 
   test("an attribute named isStale is stored like any other", async () => {

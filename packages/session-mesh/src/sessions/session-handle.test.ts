@@ -3,7 +3,7 @@
  */
 import { UnsupportedValueError } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { opened, startCluster, startNode } from "../../../../test/kit/index.js";
+import { opened, recordEvents, startCluster, startNode } from "../../../../test/kit/index.js";
 import type { Mesh } from "../node/mesh.js";
 import type { SessionHandle } from "./session-handle.js";
 import { createMemoryNetwork } from "../transports/memory.js";
@@ -438,4 +438,94 @@ describe("loading a session", () => {
     expect(request.expiresAtMs).toBeGreaterThan(before);
     expect(again(session).expiresAtMs).toBe(request.expiresAtMs);
   });
+});
+
+describe("a synchronous write", () => {
+  test("has acknowledgements to await only if it commits and asks for some", async () => {
+    const session = await stored();
+    expect(session.write({ acks: 1 })).toEqual({ status: "unchanged" });
+    session.value["n"] = 1;
+    expect(session.write()).toEqual({ status: "committed" });
+    session.value["n"] = 2;
+    expect(await session.write({ acks: 1 }).acknowledged).toMatchObject({ degraded: true });
+  });
+
+  test("P14: names the limit that refuses it", async () => {
+    for (let count = 0; count < 3; count += 1) await stored();
+    expect(mesh.sessions.create().write()).toEqual({ status: "full", limit: "sessionsMax" });
+  });
+
+  test("P2: neither shows nor undoes the write of another request", async () => {
+    const session = await stored({ theme: "light" });
+    const other = again(session);
+    other.value["theme"] = "dark";
+    other.write();
+    for (const n of [1, 2]) {
+      session.value["n"] = n;
+      session.write();
+    }
+    expect([session.value["theme"], valueOf(session)]).toEqual(["light", { theme: "dark", n: 2 }]);
+  });
+
+  test("with onlyIfChanged neither creates a session nor sets its idle time", async () => {
+    const options = { onlyIfChanged: true, idleMs: 1_000 };
+    for (const session of [mesh.sessions.create(), await stored()])
+      expect(session.write(options).status).toBe("unchanged");
+  });
+
+  test("emits limit-refused for a value that is too large, and for no other fault", async () => {
+    const events = recordEvents(mesh);
+    const session = await stored();
+    for (const value of [() => {}, "x".repeat(20_000)]) {
+      session.value["n"] = value;
+      expect(() => session.write()).toThrow(UnsupportedValueError);
+    }
+    const refusals = events.filter(({ type }) => type === "limit-refused");
+    expect(refusals).toMatchObject([{ limit: "sessionBytesMax" }]);
+  });
+
+  test("P4: restarts the idle time of an unchanged session only with touch", async () => {
+    const { nodes, clock } = await startCluster({ nodes: 1 });
+    const session = nodes[0].sessions.create({ idleMs: 10_000 });
+    session.write();
+    const { expiresAtMs } = session;
+    await clock.advance(5_000);
+    session.write();
+    expect(session.expiresAtMs).toBe(expiresAtMs);
+    session.write({ touch: true });
+    expect(session.expiresAtMs).toBeGreaterThan(expiresAtMs);
+  });
+});
+
+describe("a handle", () => {
+  test.each(["touch", "reload"] as const)("P3: learns of a logout through %s", async (call) => {
+    const session = await stored();
+    await again(session).destroy();
+    await session[call]();
+    expect(session.isDestroyed).toBe(true);
+  });
+
+  test("of a new session can still be stored after a touch", async () => {
+    const session = mesh.sessions.create();
+    session.touch();
+    expect((await session.commit()).status).toBe("committed");
+  });
+
+  test("P3: is loaded after a pause of the process only when the links have been read", async () => {
+    const session = await stored();
+    const linksRead = new Promise<void>((done) => setImmediate(done));
+    vi.spyOn(mesh.sessions.context.runtime, "catchUp").mockReturnValue(linksRead);
+    const loading = mesh.sessions.load(session.id);
+    await session.destroy();
+    expect((await loading).status).toBe("destroyed");
+  });
+
+  test.each([0, 129])(
+    "P9: is absent for an id of %i characters, also in a partition",
+    async (n) => {
+      const cluster = await startCluster({ nodes: 2 });
+      await cluster.cut(cluster.nodes[0]);
+      expect(await cluster.nodes[0].sessions.load("x".repeat(n))).toEqual({ status: "absent" });
+    },
+  );
 });
