@@ -39,7 +39,7 @@ export type { Problem, ProblemId } from "./messages/finding.js";
 export type { ListenOptions, MeshOptions } from "./settings/options.js";
 export type { Readiness } from "./health/readiness.js";
 export type { AckResult, CommitOutcome } from "./sessions/acks.js";
-export type { CommitOptions, DestroyOptions } from "./sessions/baseline.js";
+export type { CommitOptions, DestroyOptions } from "./sessions/write-session.js";
 export type { ExpiredSession, ExpiryListener } from "./sessions/expiry-listeners.js";
 export type { LoadResult, OpenResult, SessionHandle } from "./sessions/session-handle.js";
 export type {

@@ -74,7 +74,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a stale response has no Session-Mesh-Stale header",
-    file: "packages/session-mesh/src/request/hold-response.ts",
+    file: "packages/session-mesh/src/request/serve-session.ts",
     find: 'res.setHeader?.("Session-Mesh-Stale", "1");',
     replace: "",
     tests: ["test/quick/session-mesh/express/unknown-sessions.test.ts"],

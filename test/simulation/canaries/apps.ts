@@ -96,8 +96,8 @@ export const APP_CANARIES: readonly Canary[] = [
     OLDER,
     "adapter",
     {
-      file: `${LIBRARY}/request/request-session.ts`,
-      find: "seen: this.#versionCookies.seenBeyond(id, held)",
+      file: `${LIBRARY}/request/find-session.ts`,
+      find: "seen: versionCookies.seenBeyond(id, held)",
       replace: "seen: []",
     },
   ),
@@ -107,7 +107,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "a healthy cluster marks a response as stale",
     "adapter",
     {
-      file: `${LIBRARY}/request/request-session.ts`,
+      file: `${LIBRARY}/request/find-session.ts`,
       find: "return mustAsk ? ",
       replace: "return false ? ",
     },
@@ -118,7 +118,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     "adapter",
     {
-      file: `${LIBRARY}/sessions/baseline.ts`,
+      file: `${LIBRARY}/sessions/read-session.ts`,
       find: "isUnknown ? UNKNOWN : ",
       replace: "",
     },
@@ -195,7 +195,7 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("expired-served", "the library hands out a session that has expired", EXPIRED, "adapter", {
-    file: `${LIBRARY}/sessions/baseline.ts`,
+    file: `${LIBRARY}/sessions/read-session.ts`,
     find: 'copy.lifetime !== "live"',
     replace: "false",
   }),
@@ -205,7 +205,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     { door: "adapter", users: { revokeRate: 0.05 } },
     {
-      file: `${LIBRARY}/sessions/baseline.ts`,
+      file: `${LIBRARY}/sessions/read-session.ts`,
       find: "users?.isCutOff(name, value, copy.createdAtMs) === true",
       replace: "false",
     },
@@ -304,7 +304,7 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("no-grace", "a request with a replaced id gets a new cookie", OVERWRITTEN, "adapter", {
-    file: `${LIBRARY}/request/request-session.ts`,
+    file: `${LIBRARY}/request/find-session.ts`,
     find: 'isRetired ? "retired" : "new"',
     replace: '"new"',
   }),
@@ -314,8 +314,8 @@ export const APP_CANARIES: readonly Canary[] = [
     "a visitor is given no session",
     "adapter",
     {
-      file: `${LIBRARY}/request/request-session.ts`,
-      find: "atMs > 0 && ageMs < sessions.regenerateGraceMs",
+      file: `${LIBRARY}/request/find-session.ts`,
+      find: "atMs > 0 && ageMs < mesh.sessions.regenerateGraceMs",
       replace: "true",
     },
   ),

@@ -9,7 +9,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import { serveSession } from "../request/hold-response.js";
+import { serveSession } from "../request/serve-session.js";
 import type { Session } from "../request/request-session.js";
 import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";
 import { errorText } from "../messages/mesh-error.js";

@@ -5,7 +5,7 @@
  */
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import { serveSession } from "../request/hold-response.js";
+import { serveSession } from "../request/serve-session.js";
 import { FastifySession } from "./fastify-session.js";
 import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";
 

@@ -6,7 +6,7 @@
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
 import { logLine } from "../messages/log-lines.js";
 import type { MeshOrPromise } from "../node/require-mesh.js";
-import { serveSession } from "../request/hold-response.js";
+import { serveSession } from "../request/serve-session.js";
 import { koaSessionClass } from "./koa-session.js";
 import { replaceAttributes, type Session } from "../request/request-session.js";
 import { SessionAdapter, type SessionOptions } from "../request/session-adapter.js";

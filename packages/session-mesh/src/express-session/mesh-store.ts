@@ -13,7 +13,7 @@ import type { Mesh } from "../node/mesh.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import { logLine } from "../messages/log-lines.js";
 import { checkCookieLife } from "../request/long-cookies.js";
-import { open } from "../sessions/baseline.js";
+import { open } from "../sessions/read-session.js";
 import { type ExpiryListener, requireListener } from "../sessions/expiry-listeners.js";
 import { type LoadResult, type SessionHandle, withHandle } from "../sessions/session-handle.js";
 import { SUCCESSOR } from "../sessions/session-ids.js";

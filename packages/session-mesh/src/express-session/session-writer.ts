@@ -6,7 +6,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
 import type { AckResult } from "../sessions/acks.js";
-import type { Written } from "../sessions/baseline.js";
+import type { Written } from "../sessions/write-session.js";
 import type { OpenResult, SessionHandle } from "../sessions/session-handle.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { hasGeneration, RULES_OF_GENERATIONS } from "./generations.js";

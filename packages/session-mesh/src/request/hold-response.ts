@@ -1,106 +1,19 @@
 /**
- * Connects a session to a response of Node's servers, on which Express, Koa and Fastify run. The
- * first writeHead, write, flushHeaders or end calls `beforeHead`, and no byte leaves before it has
- * answered (P1). Informational responses (1xx) are not held.
+ * Holds a response of Node's servers until its session is saved. The first writeHead, write,
+ * flushHeaders or end calls `beforeHead`, and no byte leaves before it has answered (P1).
+ * Informational responses (1xx) are not held.
  *
  * To its handler, a held response looks sent: `headersSent` is true, setHeader throws,
  * `writableEnded` is true after end, and write signals back-pressure. Only `finished` and the
  * 'finish' event come late, because a closing server drops finished connections as idle.
  */
-import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
+import type { ServerResponse } from "node:http";
 import { errorText } from "../messages/mesh-error.js";
-import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
+import { addCookies, type ResponseFields } from "./cookie-headers.js";
 import { abortResponse, emptyAnswer } from "./empty-answer.js";
-import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
-import type { SessionAdapter, SessionFailure, SubstituteAnswer } from "./session-adapter.js";
+import type { HeadVerdict } from "./request-session.js";
+import type { SessionFailure, SubstituteAnswer } from "./session-adapter.js";
 import { gateResponse } from "./socket-gate.js";
-
-/** The parts of a {@link SessionHost} that each framework's adapter provides. */
-export interface FrameworkHost extends Pick<
-  SessionHost,
-  "publish" | "published" | "answerTo" | "isOneObject" | "keepsEnded" | "kind"
-> {
-  readonly req: IncomingMessage;
-  readonly res: ServerResponse;
-  /** Whether the framework takes the connection for secure, by its own trust in a proxy. */
-  isSecure(): boolean;
-}
-
-/**
- * Publishes the request's session, and holds its response until what the handler changed is
- * acknowledged (P1). Undefined when no peer had to be asked. Throws when the mesh is closed or failed.
- */
-export function serveSession(
-  adapter: Omit<SessionAdapter<never>, "answerTo">,
-  host: FrameworkHost,
-): undefined | Promise<void> {
-  if (adapter.starting) return adapter.starting.then(() => serveSession(adapter, host));
-  const { req, res } = host;
-  const socket = req.socket ?? res.socket;
-  let isGated = false;
-  const { session, loading } = Session.load(adapter, {
-    cookies: requestCookies(req.headers.cookie, adapter.settings.name),
-    isSecure: () =>
-      adapter.isSecure({
-        isSecure: isSecureOn(socket, host),
-        forwardedProto: req.headers["x-forwarded-proto"],
-      }),
-    publish: host.publish,
-    published: host.published,
-    isOneObject: host.isOneObject,
-    keepsEnded: host.keepsEnded,
-    kind: host.kind,
-    isHeadOpen: () => res.headersSent === false,
-    fields: () => new NodeFields(res),
-    markStale: () => markStale(res),
-    answerTo: host.answerTo,
-    onCallFailed: () => void (isGated ||= answerIfAborted(res)),
-  });
-  const gates = {
-    beforeHead: () => Session.beforeHead(session),
-    beforeEnd: () => Session.beforeEnd(session),
-  };
-  if (loading !== undefined) return loading.then(() => holdResponse(res, gates));
-  holdResponse(res, gates);
-  return undefined;
-}
-
-/** A failed `pipeline(req, …)` sets `req.socket` to null, but the frameworks need it to answer. */
-function isSecureOn(socket: Socket | null, host: FrameworkHost): boolean {
-  if (!socket) return false;
-  if ((socket as Partial<TLSSocket>).encrypted === true) return true;
-  if (host.req.socket) return host.isSecure();
-  host.req.socket = socket;
-  try {
-    return host.isSecure();
-  } finally {
-    Object.assign(host.req, { socket: null });
-  }
-}
-
-/** Express aborts a response on an error after `writeHead`. If nothing has left, this sends a 500. */
-function answerIfAborted(res: ServerResponse): boolean {
-  if (!res.headersSent || res.writableEnded) return false;
-  return gateResponse(res, {
-    waitFor: () => undefined,
-    substitute: (isAborted) => (isAborted ? emptyAnswer(res, 500) : undefined),
-  });
-}
-
-/** Replaces a success whose late changes were not saved, or aborts it if a part has left. */
-function refuseEnd(res: ServerResponse, { status }: SessionFailure): void {
-  if (res.statusCode >= 400 || res.destroyed) return;
-  const refusal = status === 503 ? 503 : 500;
-  const rules = { waitFor: () => undefined, substitute: () => emptyAnswer(res, refusal) };
-  if (!gateResponse(res, rules)) abortResponse(res, refusal);
-}
-
-/** On a WebSocket upgrade, the app may pass `{}` as the response. */
-function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
-  res.setHeader?.("Session-Mesh-Stale", "1");
-}
 
 /** `write` returns false once this many bytes are buffered. Further writes are kept, as in Node. */
 const HELD_BYTES_MAX = 65_536;
@@ -336,6 +249,14 @@ class ResponseHold {
   }
 }
 
+/** Replaces a success whose late changes were not saved, or aborts it if a part has left. */
+function refuseEnd(res: ServerResponse, { status }: SessionFailure): void {
+  if (res.statusCode >= 400 || res.destroyed) return;
+  const refusal = status === 503 ? 503 : 500;
+  const rules = { waitFor: () => undefined, substitute: () => emptyAnswer(res, refusal) };
+  if (!gateResponse(res, rules)) abortResponse(res, refusal);
+}
+
 /**
  * Express closes the connection on an error that follows the head. If the head is still held, a proxy
  * takes the server for dead, and runs the request again. So the close waits for the returned function.
@@ -568,7 +489,7 @@ function pairsOf(list: readonly unknown[]): readonly (readonly unknown[])[] {
 }
 
 /** The headers of a Node response, with the methods of fetch's `Headers`. */
-class NodeFields implements ResponseFields {
+export class NodeFields implements ResponseFields {
   readonly #res: ServerResponse;
 
   constructor(res: ServerResponse) {

@@ -1,7 +1,7 @@
 /**
  * The session of one HTTP request, in any framework.
  *
- *   load        the cookie ─▶ open ─▶ attributes on `req.session`
+ *   load        the cookie ─▶ findSession ─▶ attributes on `req.session`
  *   handler     `req.session.x = 1` sets a plain property; nothing else happens yet
  *   beforeHead  attributes ─▶ write ─▶ acknowledgements ─▶ Set-Cookie
  *   beforeEnd   commits what changed after the headers
@@ -9,7 +9,7 @@
  * {@link Session} is `req.session` itself. Its property names belong to the application, so its
  * state is in private fields, and the steps that adapters call are static methods.
  */
-import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
+import type { Difference, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
 import { checkCookieLife } from "./long-cookies.js";
 import { errorText } from "../messages/mesh-error.js";
@@ -20,36 +20,27 @@ import {
   type CommitOutcome,
   outcomeOf,
 } from "../sessions/acks.js";
+import { type Baseline, type Copy, type SessionValue, snapshotOf } from "../sessions/baseline.js";
+import { load, reset } from "../sessions/read-session.js";
 import {
-  type Baseline,
-  blank,
   changesSince,
   commit,
   type CommitOptions,
-  type Copy,
-  load,
-  open,
-  type Reading,
-  reset,
-  revisionsOf,
-  type Seen,
-  type SessionBirth,
-  type SessionValue,
-  snapshotOf,
   touch,
   unsharedOf,
   write,
-} from "../sessions/baseline.js";
+} from "../sessions/write-session.js";
 import {
   isForSharedCaches,
   type RequestCookies,
   type ResponseFields,
   type VerifiedId,
 } from "./cookie-headers.js";
+import { findSession, type FoundSession, newSession, type SessionStatus } from "./find-session.js";
 import { PendingWrites } from "./pending-writes.js";
 import {
+  type Adapter,
   failureOf,
-  type SessionAdapter,
   type SessionFailure,
   SessionWriteError,
   type SubstituteAnswer,
@@ -106,15 +97,6 @@ export type HeadVerdict =
   | { readonly send: true; readonly setCookies: readonly string[] }
   | { readonly send: false; readonly answer: SubstituteAnswer };
 
-/**
- * - `stored`: read from the mesh, or written by this request.
- * - `new`: not stored yet.
- * - `unknown`: like `new`, but under the cookie's id, which an unreachable node may hold (P9).
- * - `retired`: a concurrent request just regenerated the id (M13), or the request is outside the
- *   cookie's path. Writes are dropped, and no cookie is set.
- */
-type Status = "stored" | "new" | "unknown" | "retired";
-
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 const GONE: CommitOutcome = { status: "gone", acks: 0, degraded: false };
 const UNCHANGED: CommitOutcome = { ...GONE, status: "unchanged" };
@@ -138,8 +120,6 @@ const RESERVED: ReadonlySet<string> = new Set([
 /** What `MeshStore` keeps in its sessions for itself. */
 const OF_STORE: ReadonlySet<string> = new Set(["\0store", "\0mirrored"]);
 
-type Adapter = Omit<SessionAdapter<never>, "answerTo">;
-
 /** The session of one request. Its own enumerable properties are the attributes. */
 export class Session {
   readonly #adapter: Adapter;
@@ -148,7 +128,7 @@ export class Session {
 
   // `#begin` sets these for each id.
   #baseline!: Baseline;
-  #status: Status = "new";
+  #status: SessionStatus = "new";
   #cookie!: SessionCookie;
   #cookieRead!: CookieAttributes;
   /** The idle time that this request has read or set. The baseline follows other requests too. */
@@ -204,101 +184,26 @@ export class Session {
       slots,
     });
     const session = new (host.kind ?? Session)(adapter, host, versionCookies);
-    return { session, loading: session.#find() };
+    const found = findSession({ adapter, host, versionCookies });
+    if ("copy" in found) return { session, loading: session.#adopt(found) };
+    return { session, loading: found.then((late) => session.#adopt(late)) };
   }
 
-  #find(): void | Promise<void> {
-    const candidates: VerifiedId[] = [];
-    for (const value of this.#host.cookies.sessions) {
-      const verified = this.#adapter.ids.verify(value);
-      if (verified) candidates.push(verified);
-    }
-    if (candidates.length === 0)
-      return this.#beginNew(this.#host.isOutsidePath ? "retired" : "new");
-    const catchingUp = this.#adapter.mesh.records.catchUp();
-    return catchingUp ? catchingUp.then(() => this.#open(candidates)) : this.#open(candidates);
-  }
-
-  #open(candidates: readonly VerifiedId[]): void | Promise<void> {
-    // After `domain` or `path` was changed, a browser sends the old cookie too, and sends it first.
-    for (const candidate of candidates) {
-      const { context } = this.#adapter.mesh.sessions;
-      const { reading, mustAsk } = open(context, candidate.id, this.#seenOf(candidate));
-      const hasOtherPlace = () => candidates.length > 1 || this.#adapter.storePlaceOf(candidate);
-      if (reading.status !== "found" && hasOtherPlace()) continue;
-      return mustAsk ? this.#fetch([candidate]) : this.#adopt(candidate, reading);
-    }
-    const ofStore = candidates.flatMap((candidate) => this.#adapter.storePlaceOf(candidate) ?? []);
-    return this.#fetch([...candidates, ...ofStore]);
-  }
-
-  /** What the version cookies say about a session. */
-  #seenOf({ id }: VerifiedId): Seen | undefined {
-    if (this.#host.cookies.versionCookies.size === 0) return undefined;
-    const held = revisionsOf(this.#adapter.mesh.sessions.context, id);
-    return {
-      seen: this.#versionCookies.seenBeyond(id, held),
-      hasSeenMore: this.#versionCookies.hasSeenMore,
-    };
-  }
-
-  async #fetch(candidates: readonly VerifiedId[]): Promise<void> {
-    const { context } = this.#adapter.mesh.sessions;
-    const loading = candidates.map(async (candidate) => {
-      return {
-        candidate,
-        result: await load(context, candidate.id, this.#seenOf(candidate) ?? {}),
-      };
-    });
-    const loaded = await Promise.all(loading);
-    const withStatus = (status: Reading["status"]) =>
-      loaded.find(({ result }) => result.status === status);
-    const chosen = withStatus("found") ?? withStatus("unknown") ?? loaded[0];
-    if (chosen) this.#adopt(chosen.candidate, chosen.result);
-  }
-
-  #adopt(incoming: VerifiedId, result: Reading): void {
-    const { id } = incoming;
-    const { sessions } = this.#adapter.mesh;
+  #adopt({ copy, status, incoming, isIncomingUnseen = false, staleness }: FoundSession): void {
     this.#incoming = incoming;
-    if (result.staleness) {
-      this.#lost = result.staleness.lost;
-      const lacksSession = this.#versionCookies.hasSeenMore && result.status !== "found";
-      this.#adapter.mesh.noteStale(id, result.staleness.missing.length > 0 || lacksSession);
+    this.#isIncomingUnseen = isIncomingUnseen;
+    if (staleness) {
+      this.#lost = staleness.lost;
       this.#isStale = true;
-      this.#host.markStale();
     }
-    switch (result.status) {
-      case "found":
-        return this.#begin(result, "stored");
-      case "unknown":
-        this.#adapter.mesh.note("miss-incomplete", id);
-        return this.#begin(blank(sessions.context, id, this.#birth(true)), "unknown");
-      case "destroyed": {
-        // Do not clear the cookie, because a slow response could erase the cookie of a newer login.
-        const { regeneratedAtMs: atMs } = result;
-        const ageMs = this.#adapter.mesh.nowMs() - atMs;
-        const isRetired = atMs > 0 && ageMs < sessions.regenerateGraceMs;
-        return this.#beginNew(isRetired ? "retired" : "new");
-      }
-      default:
-        this.#isIncomingUnseen = true;
-        return this.#beginNew();
-    }
+    this.#begin(copy, status);
   }
 
-  #beginNew(status: Status = "new"): void {
-    const { sessions } = this.#adapter.mesh;
-    this.#begin(blank(sessions.context, this.#adapter.createId(), this.#birth(false)), status);
+  #beginNew(): void {
+    this.#begin(newSession(this.#adapter), "new");
   }
 
-  #birth(isStandIn: boolean): SessionBirth {
-    const { maxAge } = this.#adapter.settings.cookie;
-    const birth = { isStandIn, isUnseen: isStandIn };
-    return maxAge === null ? birth : { ...birth, idleMs: maxAge };
-  }
-
-  #begin({ baseline, value }: Copy, status: Status): void {
+  #begin({ baseline, value }: Copy, status: SessionStatus): void {
     this.#baseline = baseline;
     this.#status = status;
     this.#hasWritten = false;

@@ -283,6 +283,9 @@ export interface Connection {
   readonly forwardedProto: string | readonly string[] | null | undefined;
 }
 
+/** The adapter of any framework. */
+export type Adapter = Omit<SessionAdapter<never>, "answerTo">;
+
 /** One for each call of `meshSession`. `Incoming` is the framework's request type. */
 export class SessionAdapter<Incoming> {
   /** Requests wait for this while the mesh starts. */

@@ -4,25 +4,19 @@ import { errorText } from "../messages/mesh-error.js";
 import { inNumbers } from "../values/units.js";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type AckResult, awaitAcks, type CommitOutcome, NO_ACKS, outcomeOf } from "./acks.js";
+import { Baseline, type Copy, type SessionValue, snapshotOf } from "./baseline.js";
+import { load, type Reading, reset, UNKNOWN } from "./read-session.js";
 import {
-  Baseline,
   changesSince,
   commit,
   type CommitOptions,
-  type Copy,
   destroy,
   type DestroyOptions,
-  load,
-  type Reading,
-  reset,
-  type SessionValue,
-  snapshotOf,
   touch,
-  UNKNOWN,
   unsharedOf,
   write,
   type Written,
-} from "./baseline.js";
+} from "./write-session.js";
 
 /** The result of reading a session: the session, or the reason why there is none. */
 export type OpenResult<Value extends object = SessionValue> =

@@ -1,0 +1,130 @@
+/**
+ * Reads a session by its raw id, for `req.session` and for code outside a request. `open` answers
+ * from this node's copy, and `load` first asks the peers if that copy may not be enough.
+ */
+import type {
+  Answers,
+  Millis,
+  Opened,
+  ReadDepth,
+  Reader,
+  SessionId,
+  SessionLookup,
+  Staleness,
+  VersionVector,
+} from "@session-mesh/core";
+import { Baseline, type Copy, type SessionValue } from "./baseline.js";
+import { showDrafts } from "./drafts.js";
+import type { SessionContext } from "./session-context.js";
+import { RAW_ID_LENGTH_MAX } from "./session-ids.js";
+
+/** What a reader has seen of a session on other nodes. */
+export interface Seen {
+  /** The revisions that the user has seen. The read waits up to `tokenDeadlineMs` for them. */
+  readonly seen?: VersionVector;
+  /** The reader has seen further, unknown revisions, so every member must be asked. */
+  readonly hasSeenMore?: boolean;
+}
+
+/** A copy, or the reason why there is none. */
+export type Reading = (
+  | (Copy & { readonly status: "found" })
+  | { readonly status: "absent" | "unknown" | "expired" }
+  | { readonly status: "destroyed"; readonly regeneratedAtMs: Millis }
+) & { readonly staleness?: Staleness };
+
+export const UNKNOWN = { status: "unknown" } as const;
+const NOT_SEEN: Seen = {};
+export const VALUE: Reader = { depth: "value" };
+
+function readerOf({ seen, hasSeenMore }: Seen, bornAtMs?: Millis): Reader {
+  return { seen, hasSeenMore, bornAtMs, depth: "value" };
+}
+
+export function get({ runtime }: SessionContext, name: SessionId, depth: ReadDepth): SessionLookup {
+  return runtime.run((replica) => replica.get(name, depth));
+}
+
+/** Reads without asking the peers. If `mustAsk` is set, `load` can give a better answer. */
+export function open(
+  context: SessionContext,
+  id: string,
+  seen: Seen = NOT_SEEN,
+): { readonly reading: Reading; readonly mustAsk: boolean } {
+  if (!isRawId(id)) return { reading: { status: "absent" }, mustAsk: false };
+  const name = context.nameOf(id);
+  const opened = context.runtime.run((replica) => replica.open(name, readerOf(seen)));
+  return { reading: admit(context, id, name, opened), mustAsk: opened.mustAsk };
+}
+
+/** Reads once the peers have supplied what is missing here. */
+export async function load(context: SessionContext, id: string, seen: Seen): Promise<Reading> {
+  if (!isRawId(id)) return { status: "absent" };
+  const { runtime, ids } = context;
+  const catchingUp = runtime.catchUp();
+  if (catchingUp) await catchingUp;
+  const name = context.nameOf(id);
+  const here = runtime.run((replica) => {
+    // A node that is behind asks for most sessions, and would build their values twice.
+    const first = replica.isBehind && replica.open(name, { ...readerOf(seen), depth: "envelope" });
+    return first && first.mustAsk ? first : replica.open(name, readerOf(seen));
+  });
+  if (!here.mustAsk) return admit(context, id, name, here);
+  const reader = readerOf(seen, ids.bornAtMs(id));
+  const answers = await runtime.ask<Answers>("answers", (replica, ticket) =>
+    replica.ask(ticket, name, reader),
+  );
+  const opened = runtime.run((replica) => replica.open(name, reader, answers));
+  return admit(context, id, name, opened);
+}
+
+/** The revisions of this node's copy. */
+export function revisionsOf(context: SessionContext, id: string): VersionVector {
+  const copy = isRawId(id) ? get(context, context.nameOf(id), "envelope") : undefined;
+  return copy?.status === "held" ? copy.revisions : [];
+}
+
+export function admit(
+  context: SessionContext,
+  id: string,
+  name: SessionId,
+  opened: Opened,
+): Reading {
+  const { copy, isUnknown, staleness } = opened;
+  const reading = isUnknown ? UNKNOWN : readCopy(context, id, name, copy);
+  return staleness ? { ...reading, staleness } : reading;
+}
+
+/** Gives a live session its baseline, unless its user was logged out everywhere (P13). */
+function readCopy(
+  context: SessionContext,
+  id: string,
+  name: SessionId,
+  copy: SessionLookup,
+): Reading {
+  if (copy.status !== "held") return copy;
+  if (copy.lifetime !== "live") return { status: "expired" };
+  const { runtime, users } = context;
+  const snapshot = copy.snapshot();
+  const { value } = snapshot;
+  const drafts = showDrafts(value, snapshot.base);
+  if (users?.isCutOff(name, value, copy.createdAtMs) === true) {
+    runtime.run((replica) => replica.destroy(name));
+    return { status: "destroyed", regeneratedAtMs: 0 };
+  }
+  const baseline = new Baseline(context, id, name, snapshot, copy);
+  baseline.drafts = drafts;
+  return { status: "found", value, baseline };
+}
+
+/** Moves a baseline to a later reading. Returns the attributes if the session was found. */
+export function reset(baseline: Baseline, reading: Reading): SessionValue | undefined {
+  if (reading.status === "destroyed") baseline.isDestroyed = true;
+  if (reading.status !== "found") return undefined;
+  Object.assign(baseline, reading.baseline, { isDestroyed: baseline.isDestroyed });
+  return reading.value;
+}
+
+export function isRawId(id: unknown): id is string {
+  return typeof id === "string" && id.length > 0 && id.length <= RAW_ID_LENGTH_MAX;
+}

@@ -1,0 +1,200 @@
+/**
+ * Writes, touches and destroys a session, for `req.session` and for code outside a request.
+ *
+ *   write ─┬▶ commit: changesSince, then replica.commit
+ *          └▶ awaitAcks
+ */
+import {
+  baseAfter,
+  type CommitResult,
+  type Difference,
+  differenceOf,
+  keepBase,
+  type MergeRules,
+  type Millis,
+  readSnapshot,
+  type SessionId,
+  type Unshared,
+  UnsupportedValueError,
+} from "@session-mesh/core";
+import { type AckResult, awaitAcks, awaitLogout, awaitShared, type CommitOutcome } from "./acks.js";
+import { type Baseline, type SessionValue, snapshotOf } from "./baseline.js";
+import { groupsOf, showDrafts, withDrafts } from "./drafts.js";
+import { rebase } from "./rebase.js";
+import type { SessionContext } from "./session-context.js";
+import { ASSIGNMENTS_ONLY } from "./together.js";
+
+/** The options of `Sessions.destroy`. */
+export interface DestroyOptions {
+  /** The user continues under a new id. Requests with the old id get a grace period (M13). */
+  readonly regenerated?: boolean;
+  /** How long to wait for all unsuspected peers. Default: the `ackDeadlineMs` of the mesh. */
+  readonly deadlineMs?: Millis;
+}
+
+/** The options of `SessionHandle.commit`. */
+export interface CommitOptions {
+  /** How many peers to wait for. Default: the `acks` of the mesh. */
+  readonly acks?: number | "all" | undefined;
+  /** How long to wait for the peers. Default: the `ackDeadlineMs` of the mesh. */
+  readonly deadlineMs?: Millis;
+  /** A new idle time for this session. */
+  readonly idleMs?: Millis | undefined;
+  /** Restarts the session's idle time, even if nothing changed. */
+  readonly touch?: boolean;
+  /** If `value` is unchanged, neither create the session nor set `idleMs`. */
+  readonly onlyIfChanged?: boolean;
+  /** @internal `write` also waits for all reachable peers. Only `acks` decides what is degraded. */
+  readonly isShared?: boolean;
+  /** @internal What stays whole. With "fields", nothing does. */
+  readonly rules?: MergeRules | "fields";
+}
+
+/** The result of {@link SessionHandle.write}. */
+export interface Written extends Pick<CommitOutcome, "status" | "limit"> {
+  /** Resolves when the commit is acknowledged. Undefined if there is nothing to wait for. */
+  readonly acknowledged: Promise<AckResult> | undefined;
+}
+
+/** Commits at once and leaves `value` alone. This is how a response saves its session. */
+export function write(baseline: Baseline, value: SessionValue, options: CommitOptions): Written {
+  const { result } = commit(baseline, value, options, "advance");
+  if (result.status === "full") return { ...result, acknowledged: undefined };
+  const { context } = baseline;
+  const isAwaited =
+    result.status === "committed" &&
+    ((options.acks ?? context.acks) !== 0 || context.isStorageAwaited);
+  if (!isAwaited) return { status: result.status, acknowledged: undefined };
+  const acknowledged = awaitAcks(context, result.seq, options);
+  if (options.isShared !== true) return { status: result.status, acknowledged };
+  const both = Promise.all([acknowledged, awaitShared(context, result.seq)]);
+  return { status: result.status, acknowledged: both.then(([outcome]) => outcome) };
+}
+
+/** The replica's answer to a commit, and the attributes to continue with. */
+interface Committed {
+  readonly result: CommitResult;
+  readonly value: SessionValue;
+}
+
+/**
+ * Finds the difference unless it is `known`, hands it to the replica, and moves the baseline.
+ * Other requests may have written since the read: `rebase` brings their changes into the value, and
+ * `advance` leaves it alone.
+ */
+export function commit(
+  baseline: Baseline,
+  value: SessionValue,
+  options: CommitOptions,
+  mode: "rebase" | "advance",
+  known?: Difference,
+): Committed {
+  if (baseline.isDestroyed) return { result: { status: "gone" }, value };
+  const difference = known ?? changesSince(baseline, value, options.rules);
+  const { operations } = difference;
+  const { name, birth } = baseline;
+  const { runtime, users } = baseline.context;
+  const { idleMs } = options;
+  const isForced = options.onlyIfChanged !== true && (birth !== undefined || idleMs !== undefined);
+  if (operations.length === 0 && !isForced) {
+    if (options.touch === true) touch(baseline);
+    return { result: { status: baseline.isDestroyed ? "gone" : "unchanged" }, value };
+  }
+  baseline.context.onCommit?.(operations);
+  const { createdAtMs, fields } = baseline.lifetimes;
+  const drafts = draftsOf(baseline, options.rules);
+  const isRewritten = users?.isRewrittenBy(operations, options.rules) === true;
+  const change = {
+    operations,
+    base: baseline.base,
+    isShrinking: !difference.isGrowth,
+    idleMs,
+    fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs, fields, isRewritten }),
+    birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,
+  };
+  const { result, fresh } = runtime.run((replica) => {
+    // Stamps and applies the operations, queues them for the disk, and appends them to the change
+    // log. That is pushed to every linked peer in batches, and the peers acknowledge `result.seq`.
+    const result = replica.commit(name, change);
+    return {
+      result,
+      fresh: result.status === "committed" ? replica.get(name, "content") : undefined,
+    };
+  });
+  if (result.status === "gone") baseline.isDestroyed = true;
+  if (result.status === "committed") baseline.birth = undefined;
+  if (fresh?.status !== "held") return { result, value };
+
+  let snapshot = snapshotOf(baseline, withDrafts(value, drafts));
+  const base =
+    mode === "advance"
+      ? baseAfter(baseline.base, difference, fresh.root)
+      : keepBase(snapshot, operations, fresh.root);
+  baseline.drafts = drafts;
+  let shown = value;
+  if (!base) {
+    const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
+    const read = readSnapshot(fresh.root);
+    baseline.drafts = showDrafts(read.value, read.base);
+    snapshot = rebase({ snapshot: snapshotOf(baseline, value), handedOut }, read);
+    shown = snapshot.value;
+  }
+  baseline.base = base ?? snapshot.base;
+  baseline.lifetimes = fresh;
+  baseline.revisions = fresh.revisions;
+  baseline.user = users?.userIn(shown);
+  return { result, value: shown };
+}
+
+function draftsOf({ birth, drafts }: Baseline, rules: CommitOptions["rules"]): Baseline["drafts"] {
+  return birth?.isUnseen === true ? groupsOf(rules) : drafts;
+}
+
+/** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
+export function changesSince(
+  baseline: Baseline,
+  value: SessionValue,
+  rules: MergeRules | "fields" = ASSIGNMENTS_ONLY,
+): Difference {
+  const { context, base } = baseline;
+  try {
+    const stored = withDrafts(value, draftsOf(baseline, rules));
+    const bytesMax = context.limits.sessionBytesMax;
+    return differenceOf(base, stored, { bytesMax, rules: rules === "fields" ? undefined : rules });
+  } catch (error) {
+    const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
+    if (size !== undefined)
+      context.emit({ type: "limit-refused", limit: "sessionBytesMax", value: size });
+    throw error;
+  }
+}
+
+/** Restarts the idle time of a stored session. */
+export function touch(baseline: Baseline): void {
+  if (baseline.birth || baseline.isDestroyed) return;
+  baseline.context.runtime.run((replica) => {
+    const result = replica.touch(baseline.name);
+    if (result.status === "gone") baseline.isDestroyed = true;
+    const isRenewed = result.status === "committed" || "isRenewed" in result;
+    const state = isRenewed ? replica.get(baseline.name, "envelope") : undefined;
+    if (state?.status === "held") baseline.lifetimes = state;
+  });
+}
+
+export async function destroy(
+  context: SessionContext,
+  name: SessionId,
+  { regenerated = false, deadlineMs }: DestroyOptions,
+): Promise<AckResult> {
+  const seq = context.runtime.run((replica) => {
+    const result = replica.destroy(name, { regenerated });
+    // A repeated logout still waits until the peers have the first one.
+    return result.status === "committed" ? result.seq : replica.seq;
+  });
+  return awaitLogout(context, seq, deadlineMs);
+}
+
+/** The revisions that some member may lack. */
+export function unsharedOf({ context, name, revisions }: Baseline): Unshared {
+  return context.runtime.run((replica) => replica.unshared(name, revisions));
+}
