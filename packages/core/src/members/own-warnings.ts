@@ -18,7 +18,7 @@ export class OwnWarnings {
     this.#wallClock = wallClock;
   }
 
-  /** Whether this node has caught up on changes from before its start and during its last stall. */
+  /** Whether this node has the changes from before its start and from during its last stall. */
   get isUpToDate(): boolean {
     return this.#isUpToDate;
   }

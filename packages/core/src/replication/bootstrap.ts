@@ -1,5 +1,6 @@
 /**
- * The bootstrap: a starting node fetches the cluster's sessions. Afterwards it is called *filled*.
+ * The bootstrap: a starting node fetches the cluster's sessions. Released names call it *filling*
+ * or a *join*.
  */
 import { JOIN_GRACE_MS } from "../config.js";
 import type { Context } from "../context.js";
@@ -79,7 +80,7 @@ export class Bootstrap {
     if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;
     this.#bootstrappedAtMs = this.#context.elapsedMs();
     this.#pushReceiver.sendHeartbeats({ isFilled: true });
-    this.#antiEntropy.filled();
+    this.#antiEntropy.onBootstrapped();
   }
 
   /**
@@ -99,8 +100,8 @@ export class Bootstrap {
   }
 
   #bootstrappedPeers(): NodeId[] {
-    const filled = this.#membership.roster.trusted().filter(({ isFilled }) => isFilled);
-    return filled.map(({ info }) => info.node);
+    const peers = this.#membership.roster.trusted().filter(({ isBootstrapped }) => isBootstrapped);
+    return peers.map(({ info }) => info.node);
   }
 
   #progress(): number {

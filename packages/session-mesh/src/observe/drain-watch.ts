@@ -29,12 +29,12 @@ export class DrainWatch {
     const last = this.#last;
     const isSafe =
       last !== undefined && (last.confirmed || (last.peers === 0 && last.soleHeldCount === 0));
-    const isBehind = status.members.some(
+    const isAnyPeerLacking = status.members.some(
       ({ isLinked, state, isDraining, ackedSeq = 0 }) =>
         isLinked && state === "alive" && !isDraining && ackedSeq < status.seq,
     );
     return {
-      drained: isSafe && !isBehind,
+      drained: isSafe && !isAnyPeerLacking,
       draining: status.isDraining,
       peers: last?.peers,
       soleHeldCount: last?.soleHeldCount,

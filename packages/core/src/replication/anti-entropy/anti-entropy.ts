@@ -24,10 +24,10 @@ import type {
 import { NO_REPLY_REQUEST } from "../replicated-sessions.js";
 import type { Responder } from "./responder.js";
 import { type SyncDirection, SyncProofs } from "./sync-proofs.js";
-import { BootstrapReport } from "./join-report.js";
+import { BootstrapReport } from "./bootstrap-report.js";
 import { type AuditEvent, Round, type RepairParts } from "./round.js";
 
-/** How many peers a joining node fetches from at once. More would only queue up at the node. */
+/** How many peers a bootstrap fetches from at once. More would only queue up at the node. */
 const DONORS_MAX = 4;
 
 /** A finished anti-entropy round, started by either side. {@link SyncProofs} is already updated. */
@@ -78,7 +78,7 @@ export class AntiEntropy {
   }
 
   /** Whether this node is still fetching sessions, from its disk or from bootstrapped peers. */
-  get isIncomplete(): boolean {
+  get isFetchingSessions(): boolean {
     return this.isLoading || this.#donorCount > 0;
   }
 
@@ -95,12 +95,12 @@ export class AntiEntropy {
 
   #isDonor(peer: NodeId): boolean {
     const { roster } = this.#membership;
-    const isFilled = roster.isTrusted(peer) && roster.get(peer)?.isFilled === true;
-    return !this.#isBootstrapped && isFilled && this.#membership.links.isComparable(peer);
+    const canDonate = roster.isTrusted(peer) && roster.get(peer)?.isBootstrapped === true;
+    return !this.#isBootstrapped && canDonate && this.#membership.links.isComparable(peer);
   }
 
   /** Call when the bootstrap has ended. */
-  filled(): void {
+  onBootstrapped(): void {
     this.#isBootstrapped = true;
     this.startNext();
   }
@@ -158,12 +158,12 @@ export class AntiEntropy {
     const isResultDue = (): boolean => this.#results.length > 0;
     if (this.isLoading || isResultDue()) return;
     this.#updateBootstrap();
-    const isJoining = this.#donorCount > 0;
+    const hasDonors = this.#donorCount > 0;
     for (const [peer, thorough] of this.#due) {
-      if (this.#rounds.size >= (isJoining ? DONORS_MAX : 1) || isResultDue()) return;
-      if (this.#rounds.has(peer) || (isJoining && !this.#isDonor(peer))) continue;
+      if (this.#rounds.size >= (hasDonors ? DONORS_MAX : 1) || isResultDue()) return;
+      if (this.#rounds.has(peer) || (hasDonors && !this.#isDonor(peer))) continue;
       this.#due.delete(peer);
-      if (this.#membership.roster.isTrusted(peer)) this.#start(peer, thorough || isJoining);
+      if (this.#membership.roster.isTrusted(peer)) this.#start(peer, thorough || hasDonors);
     }
   }
 
@@ -188,7 +188,8 @@ export class AntiEntropy {
   // Messages
 
   onAudit(peer: NodeId, message: AuditMessage): void {
-    if (this.isIncomplete) this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
+    if (this.isFetchingSessions)
+      this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
     else if (this.#responder.onAudit(peer, message)) this.#recordInSync(peer);
   }
 

@@ -19,7 +19,7 @@ export const PAIRS_MAX = 131_072;
 
 export class RecentWriters {
   /** True during bootstrap, when this node relies on its peers to say what is fully replicated. */
-  isJoining = true;
+  isBootstrapping = true;
   readonly #context: Pick<Context, "elapsedMs">;
   /** When the last new revision of each author came to this node, in any session. */
   readonly #atMs = new Map<WriterId, Millis>();
@@ -68,7 +68,7 @@ export class RecentWriters {
   ): void {
     for (let i = 0; i < revisions.length; i += 2) {
       const author = revisions[i] as WriterId;
-      if (this.isJoining && unsharedWriters?.includes(author) === false) continue;
+      if (this.isBootstrapping && unsharedWriters?.includes(author) === false) continue;
       if ((revisions[i + 1] as number) > versionOf(held, author)) this.add(session, author);
     }
   }
