@@ -65,14 +65,14 @@ export const CONVERGENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "convergence: a part of a copy removes the elements that it lacks",
-    file: `${CORE}/session/table/session.ts`,
+    file: `${CORE}/session/table/held-session.ts`,
     find: "item.isPart || mayLackParts",
     replace: "mayLackParts",
     tests: PARTS,
   },
   {
     name: "convergence: half of a huge copy removes the elements that it lacks",
-    file: `${CORE}/session/table/session.ts`,
+    file: `${CORE}/session/table/held-session.ts`,
     find: "item.isPart || mayLackParts",
     replace: "item.isPart",
     tests: PARTS,

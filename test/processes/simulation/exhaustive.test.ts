@@ -28,7 +28,7 @@ async function run(line: string, defect?: Defect): Promise<{ hasPassed: boolean;
 
 const DOCUMENT = "session/document/document.ts";
 const ENTRIES = "session/document/entries.ts";
-const SESSION = "session/table/session.ts";
+const SESSION = "session/table/held-session.ts";
 
 const CANARIES: [law: Law, scope: string, file: string, find: string, replace: string][] = [
   [

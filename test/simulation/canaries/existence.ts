@@ -154,7 +154,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: CUTS,
     edits: [
       {
-        file: `${CORE}/session/table/session.ts`,
+        file: `${CORE}/session/table/held-session.ts`,
         find: "return since === undefined ? this.open().root",
         replace: "return since === undefined || since > 0 ? this.open().root",
       },

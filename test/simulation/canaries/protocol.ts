@@ -205,7 +205,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/table/session.ts`,
+        file: `${CORE}/session/table/held-session.ts`,
         find: "const isGap = !isNext || !dominates(revisions, commit.seen);",
         replace: "const isGap = !isNext && !dominates(revisions, commit.seen);",
       },

@@ -57,7 +57,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: FULL_WITH_CUTOFFS,
     edits: [
       {
-        file: `${CORE}/session/table/session.ts`,
+        file: `${CORE}/session/table/held-session.ts`,
         find: 'fields.has(CUTOFF) ? "cutoffs"',
         replace: 'fields.size > 0 ? "cutoffs"',
       },

@@ -10,7 +10,7 @@ import type { StateItem } from "../messages.js";
 import { SessionDigester } from "../session/table/digests.js";
 import { joinEnvelopes } from "../session/life/envelope.js";
 import { replaced } from "../session/life/named-fields.js";
-import { Session } from "../session/table/session.js";
+import { HeldSession } from "../session/table/held-session.js";
 import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/life/version-vector.js";
 import type { Change } from "./disk-queue.js";
 import { readJournal, type RecordWrite } from "./journal-format.js";
@@ -78,7 +78,7 @@ export class JournalReplay {
 
   #withChanges(base: StateItem, changes: readonly Change[]): StateItem {
     const empty = replaced(base.envelope, { revisions: EMPTY_VECTOR });
-    const session = new Session(base.session, empty, this.#digester);
+    const session = new HeldSession(base.session, empty, this.#digester);
     const { verdict } = session.applyState(base);
     if (verdict === "gap" || verdict === "rejected") return base;
     session.advance(base.envelope);
@@ -90,7 +90,7 @@ export class JournalReplay {
 }
 
 /** Returns false if the change builds on an earlier one that was lost to damage. */
-function apply(session: Session, { envelope, commit }: Change): boolean {
+function apply(session: HeldSession, { envelope, commit }: Change): boolean {
   // The change is for a later session with the same id. Either the stored session includes it
   // already, or the later session's first record was lost to damage.
   if (envelope.createdAtMs > session.createdAtMs) return true;

@@ -5,7 +5,7 @@ import type { StateItem } from "../messages.js";
 import { TestNode } from "../model/node.suite.js";
 import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
-import { BUFFERED_PARTS_BYTES_MAX } from "../session/table/session.js";
+import { BUFFERED_PARTS_BYTES_MAX } from "../session/table/held-session.js";
 import { NO_REPLY_REQUEST, PartBuffer } from "./replicated-sessions.js";
 
 const S = sessionId(1);

@@ -10,7 +10,7 @@ import type { View } from "../document/view.js";
 import { expiresAtMs, lifetimeAt } from "../life/expiry.js";
 import { CUTOFF, KEY_NAME } from "../life/field-names.js";
 import { hasGenerations } from "../life/generations.js";
-import { Session } from "./session.js";
+import { HeldSession } from "./held-session.js";
 import type { SessionSummary, SessionTable } from "./table.js";
 
 /**
@@ -89,7 +89,7 @@ export class ExpiryQueue {
     const item = this.#table.toItem(session);
     assert(item?.kind === "state", "a session in the table has no copy", session);
     // Use a temporary copy: unpacking the table's own would evict a live session from the cache.
-    const copy = new Session(session, item.envelope, this.#table.digester);
+    const copy = new HeldSession(session, item.envelope, this.#table.digester);
     copy.applyState(item);
     const expiredAtMs = expiresAtMs(copy);
     this.#remember(session, expiredAtMs);

@@ -271,7 +271,7 @@ export class RecordMap {
   }
 }
 
-/** An empty record. It keeps a session in the index while the data lives in a `Session` object. */
+/** An empty record. It keeps a session in the index while its data lives in a `HeldSession`. */
 export const PLACEHOLDER: Uint8Array = new Uint8Array(0);
 
 export function isPlaceholder({ fromInclusive, toExclusive }: RecordView): boolean {

@@ -5,7 +5,7 @@ import { expect, test, vi } from "vitest";
 import { TestRuntime } from "../../model/node.suite.js";
 import { sessionId, START_MS, TableNode } from "../model/table.suite.js";
 import { inspectTable } from "./inspection.js";
-import { Session } from "./session.js";
+import { HeldSession } from "./held-session.js";
 
 type Change = (value: Record<string, unknown>) => void;
 
@@ -67,7 +67,7 @@ test.each([
 ])("a table at %f of its limit measures at least %i sessions before any refusal", (fill, least) => {
   const { bytes, items } = writesOf(SHAPES["a large value"]!);
   const { node, table, logIn } = nodeWith(bytes / fill);
-  using measure = vi.spyOn(Session.prototype, "measure");
+  using measure = vi.spyOn(HeldSession.prototype, "measure");
   for (const item of items) {
     node.integrate(item);
     table.measureIfNeeded();
@@ -98,7 +98,7 @@ function nodeWithLargeSession(fill = 0.9) {
 
 test("a nearly full node measures a large session once for a burst of small changes", () => {
   const { clock, table, receive } = nodeWithLargeSession();
-  using measure = vi.spyOn(Session.prototype, "measure");
+  using measure = vi.spyOn(HeldSession.prototype, "measure");
   for (let i = 1; i <= 20; i++) receive((v) => (v["count"] = i));
   expect(measure).not.toHaveBeenCalled();
   expect(table.estimated.count).toBe(1);
@@ -125,7 +125,7 @@ test.each(["session", "replacement", "growth"] as const)(
   "a full node measures a large session once, while its changes alternate with a refused %s",
   (demand) => {
     const { capacity, receive } = nodeWithLargeSession(1.2);
-    using measure = vi.spyOn(Session.prototype, "measure");
+    using measure = vi.spyOn(HeldSession.prototype, "measure");
     for (let i = 1; i <= 20; i++) {
       receive((v) => (v["count"] = i));
       expect(capacity.refusal(demand)).toBe("sessionsBytesMax");

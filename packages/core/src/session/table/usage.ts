@@ -8,7 +8,7 @@
  */
 import type { Limits } from "../../config.js";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
-import { type Category, markerKindOf, type Session, type Writable } from "./session.js";
+import { type Category, markerKindOf, type HeldSession, type Writable } from "./held-session.js";
 
 /**
  * Above this share of `sessionsBytesMax`, session sizes must be nearly exact, because a sidecar
@@ -87,7 +87,7 @@ export class Usage {
   }
 
   /** Counts a session that is new or has changed. */
-  count(session: Session): void {
+  count(session: HeldSession): void {
     this.#tally(session, -1);
     storeCountedSize(session, this.#deferrals.get(session.id)?.bytesMax);
     this.#tally(session, 1);
@@ -97,14 +97,14 @@ export class Usage {
     else if (isListing && listed.size < MEASURE_QUEUE_MAX) listed.add(session.id);
   }
 
-  remove(session: Session): void {
+  remove(session: HeldSession): void {
     this.#tally(session, -1);
     this.#unlist(session);
     this.#deferrals.delete(session.id);
   }
 
   /** Defers the next measuring of a session that has just been measured, if it is large. */
-  defer({ id, packedBytes }: Session, elapsedMs: Millis): void {
+  defer({ id, packedBytes }: HeldSession, elapsedMs: Millis): void {
     if (packedBytes < DEFERRED_BYTES_MIN) return;
     const untilMs = elapsedMs + packedBytes / DEFERRED_BYTES_PER_MS;
     this.#deferrals.set(id, { untilMs, bytesMax: packedBytes * (1 + DEFERRED_GROWTH) });
@@ -113,7 +113,7 @@ export class Usage {
   /**
    * Makes deferred sessions due for measuring once their delay is over. `objectOf` looks one up.
    */
-  endDeferrals(elapsedMs: Millis, objectOf: (id: SessionId) => Session | undefined): void {
+  endDeferrals(elapsedMs: Millis, objectOf: (id: SessionId) => HeldSession | undefined): void {
     for (const [id, { untilMs }] of this.#deferrals) {
       if (untilMs > elapsedMs) continue;
       this.#deferrals.delete(id);
@@ -141,11 +141,11 @@ export class Usage {
     this.#nextPartition = (this.#nextPartition + 1) % PARTITION_COUNT;
   }
 
-  #unlist({ id }: Session): void {
+  #unlist({ id }: HeldSession): void {
     if (this.#measureQueue.size > 0) this.#measureQueue.delete(id);
   }
 
-  #tally({ countedBytes, countedAs }: Session, sign: 1 | -1): void {
+  #tally({ countedBytes, countedAs }: HeldSession, sign: 1 | -1): void {
     this.bytes += sign * countedBytes;
     if (!countedAs) return;
     this.#totals[countedAs].count += sign;
@@ -154,7 +154,7 @@ export class Usage {
 }
 
 /** Stores a session's current size and category on it, without changing the totals. */
-export function storeCountedSize(session: Session, deferredBytesMax: Bytes = 0): void {
+export function storeCountedSize(session: HeldSession, deferredBytesMax: Bytes = 0): void {
   const counted: Writable<"countedBytes" | "countedAs"> = session;
   const bytes = session.packedBytes;
   const category = categoryOf(session);
@@ -163,6 +163,6 @@ export function storeCountedSize(session: Session, deferredBytesMax: Bytes = 0):
   counted.countedAs = category === "estimated" && isDeferred ? "deferred" : category;
 }
 
-export function categoryOf(session: Session): Category | undefined {
+export function categoryOf(session: HeldSession): Category | undefined {
   return markerKindOf(session.named) ?? (session.isEstimated ? "estimated" : undefined);
 }

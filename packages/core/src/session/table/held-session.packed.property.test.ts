@@ -9,7 +9,7 @@ import { Mesh, stepsArbitrary } from "../model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "../model/requests.suite.js";
 import { NO_STAMP } from "../life/named-fields.js";
 import type { SessionDocument } from "../document/document.js";
-import { Session } from "./session.js";
+import { HeldSession } from "./held-session.js";
 
 const envelope = createEnvelope({ nowMs: 0, idleMs: 1, absoluteMs: 1, stamp: NO_STAMP });
 const digester = new SessionDigester([7, 9]);
@@ -19,8 +19,8 @@ function copyOf(document: SessionDocument): StateItem {
   return { kind: "state", session: sessionId(0), envelope, hlcMax, update: document.encode() };
 }
 
-function packed(copy: StateItem): Session {
-  const session = new Session(copy.session, envelope, digester);
+function packed(copy: StateItem): HeldSession {
+  const session = new HeldSession(copy.session, envelope, digester);
   session.applyState(copy);
   return session;
 }

@@ -92,7 +92,9 @@ const SURELY_WHOLE_BYTES_MAX: Bytes = BUFFERED_PARTS_BYTES_MAX / 2;
 const NO_WRITER = 0 as WriterId;
 
 /** Makes some of a session's read-only fields assignable, for the one class that maintains them. */
-export type Writable<Field extends keyof Session> = { -readonly [Name in Field]: Session[Name] };
+export type Writable<Field extends keyof HeldSession> = {
+  -readonly [Name in Field]: HeldSession[Name];
+};
 
 type OwnFields = Writable<
   keyof Envelope | "changedAtMs" | "heardAtMs" | "firstSeq" | "pushedSeq" | "isRecorded"
@@ -103,7 +105,7 @@ type OwnFields = Writable<
  * Its public fields are read-only, and each group has one owner, which assigns it through
  * `Writable`.
  */
-export class Session extends SessionDocument {
+export class HeldSession extends SessionDocument {
   readonly id: SessionId;
 
   // The metadata, which only this class assigns. Numeric fields start at 0: if one were undefined
@@ -128,8 +130,8 @@ export class Session extends SessionDocument {
   readonly isRecorded: boolean = false;
 
   // The position in the LRU list of unpacked sessions. Only `HotSessions` assigns these fields.
-  readonly older: Session | undefined;
-  readonly newer: Session | undefined;
+  readonly older: HeldSession | undefined;
+  readonly newer: HeldSession | undefined;
   /** When the session was last used according to the LRU list, on the monotonic clock. */
   readonly listedAtMs: Millis = 0;
   /** The session's estimated memory while it is in the LRU list, and otherwise 0. */
@@ -447,7 +449,7 @@ export class Session extends SessionDocument {
   /** Like `toState`, but a packed session stays exactly as it is. */
   peekState(): StateItem {
     if (this.isHot) return this.toState();
-    const clone = new Session(this.id, this.envelope, this.#digester);
+    const clone = new HeldSession(this.id, this.envelope, this.#digester);
     clone.stateVector = this.stateVector;
     clone.documentHlcMax = this.documentHlcMax;
     clone.#packed = this.#packed;
@@ -661,9 +663,9 @@ export class Session extends SessionDocument {
     return record;
   }
 
-  static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): Session {
+  static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): HeldSession {
     const content = unpackSession(record);
-    const session = new Session(id, content, digester);
+    const session = new HeldSession(id, content, digester);
     session.stateVector = content.stateVector;
     session.documentHlcMax = content.documentHlcMax;
     const own = session.#writable;

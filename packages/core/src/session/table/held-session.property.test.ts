@@ -9,7 +9,7 @@ import { SessionDigester } from "./digests.js";
 import { createEnvelope } from "../life/envelope.js";
 import { sessionId, TableNode } from "../model/table.suite.js";
 import { NO_STAMP } from "../life/named-fields.js";
-import { Session } from "./session.js";
+import { HeldSession } from "./held-session.js";
 
 const S = sessionId(1);
 const digester = new SessionDigester([7, 9]);
@@ -71,9 +71,9 @@ function viewOf(bytes: Uint8Array): RecordView {
 
 test("a record returns every field, and shows digest and times without unpacking", () => {
   const property = fc.property(envelope, notes, (given, noted) => {
-    const before = Object.assign(new Session(S, given, digester), noted);
+    const before = Object.assign(new HeldSession(S, given, digester), noted);
     const record = viewOf(before.toRecord() as Uint8Array);
-    const after = Session.fromRecord(S, record, digester);
+    const after = HeldSession.fromRecord(S, record, digester);
     expect(after.envelope).toEqual(given);
     expect(after).toMatchObject({ ...noted, digest: before.digest, hlcMax: before.hlcMax });
     after.markChanged(noted.changedAtMs);
@@ -90,7 +90,7 @@ test("a session is not packed into a record when a field would be altered", () =
   const born = createEnvelope({ nowMs: 1, idleMs: 1, absoluteMs: 1, stamp: NO_STAMP });
   const hasRecord = (value: unknown): boolean => {
     const named = new Map([["f", { join: "last" as const, value, stamp: NO_STAMP }]]);
-    return new Session(S, { ...born, named }, digester).toRecord() !== undefined;
+    return new HeldSession(S, { ...born, named }, digester).toRecord() !== undefined;
   };
   const odd = [Number.NaN, "\ud800", 5n, undefined, new Date(0), new Map(), [new Set()], { a: 1n }];
   expect([...odd, "plain"].filter(hasRecord)).toEqual(["plain"]);
