@@ -69,6 +69,8 @@ function parameters(door: RedisDoor): Map<string, string> {
     ["maxmemory-clients", String(settings.clientsBytesMax)],
     ["notify-keyspace-events", ""],
     ["proto-max-bulk-len", String(settings.bulkBytesMax)],
+    // Not in Redis. Tomcat's jar stops serializing a value at this size.
+    ["session-bytes-max", String(door.keyspace.mesh.limits.sessionBytesMax)],
     ["tcp-keepalive", "300"],
     ["timeout", "0"],
   ]);

@@ -25,7 +25,7 @@ import sessionmesh.tomcat.MeshManager;
 /** Values above the sidecar's size limit. */
 @ExtendWith(Cleanup.class)
 class OversizedValuesTest {
-  private static final int LIMIT_MIB = 16;
+  private static final int LIMIT_MIB = 8;
 
   private final Site site = new Site(manager -> manager.setUnserializable("skip"));
   private final Browser user = new Browser();
@@ -123,6 +123,18 @@ class OversizedValuesTest {
     two.use(user, session -> ((Report) session.getAttribute("x")).mib = 10);
     assertEquals("10 MiB", one.get(user, "x"));
     assertEquals(List.of(), logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED"));
+  }
+
+  @Test
+  void limitBelowTheDefaultAppliesAfterTheFirstRefusal() throws Exception {
+    Sidecar sidecar = Sidecar.start("--limits.sessionBytesMax", Integer.toString(2 << 20));
+    sidecar.awaitPeers(0);
+    Server one = site.start(manager -> manager.setPort(sidecar.port));
+    Report report = new Report(6);
+    one.set(user, "x", report);
+    report.writtenMib.set(0);
+    assertEquals("6 MiB", one.get(user, "x"));
+    assertTrue(report.writtenMib.get() <= 2, report.writtenMib.toString());
   }
 
   @Test
