@@ -1,6 +1,6 @@
 /**
  * The two races after a deletion in which a write is lost although no merge rule says so. Both are
- * under "Concurrent writes" in docs/reference/LIMITS.md. The search counts them.
+ * under "Concurrent writes" in docs/reference/KNOWN-LIMITS.md. The search counts them.
  */
 import type { Scope } from "./scopes.js";
 import { type Committed, includes } from "./steps.js";
