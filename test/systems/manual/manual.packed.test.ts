@@ -60,6 +60,7 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
     await searchAndOpenVisualizer(page, url);
     await expectAnswers(page);
     await expectWholeTables(page, url);
+    await expectReadableOnAPhone(page, url);
     await expectDownloads(page, url);
 
     await page.goto(`${url}docs/reference/GLOSSARY.html`);
@@ -171,6 +172,23 @@ async function expectWholeTables(page: Page, url: string): Promise<void> {
     );
     expect(Math.max(...hidden), `hidden pixels at ${width} px`).toBe(0);
   }
+}
+
+async function expectReadableOnAPhone(page: Page, url: string): Promise<void> {
+  await page.setViewportSize({ width: 360, height: 760 });
+  const diagrams = page.locator("main pre").filter({ hasText: /[═▶]/ });
+  for (const [path, parts] of [
+    ["guides/TOMCAT", diagrams],
+    ["guides/HOW-IT-WORKS", diagrams],
+    ["reference/SYSTEMS", page.locator("main table").first()],
+  ] as const) {
+    await page.goto(`${url}docs/${path}.html`);
+    const hidden = await parts.evaluateAll((all) =>
+      all.map((it) => it.scrollWidth - it.clientWidth),
+    );
+    expect(Math.max(...hidden), `hidden pixels in ${path}`).toBe(0);
+  }
+  await page.setViewportSize({ width: 1_400, height: 900 });
 }
 
 async function expectDownloads(page: Page, url: string): Promise<void> {
