@@ -71,13 +71,11 @@ test("status notes stopped health checks once per Tomcat, and the sidecar remind
 test("status names a servlet that has failed on another machine, until it has started", async () => {
   const [a, b] = await twoMachines();
   await Promise.all([a, b].map((it) => it.report("/shop", "serving")));
-  const tell = (...failedServlets: string[]) =>
-    b.inspector.applications?.hearFacts("/shop", { failedServlets } as unknown as TomcatFacts);
-  tell("dispatcher");
+  await b.redis.call("MESH.FACTS", "/shop", "failedServlet", "dispatcher");
   expect(await a.status()).toMatch(
     /^0 \/shop has a servlet that has failed.* on b .*"dispatcher"/s,
   );
-  tell();
+  await b.redis.call("MESH.FACTS", "/shop");
   expect(await a.status()).toMatch(/^0 No problem found/);
 });
 
