@@ -3,7 +3,6 @@ import type { Millis } from "@session-mesh/core";
 import type { LinkPicture, MessagePicture, Picture } from "../../../model/picture.js";
 import { CONFIRMED, messagesAbout } from "../../../model/session-messages.js";
 import type { Paper } from "../../parts/canvas.js";
-import { isCutLink } from "../../parts/chapter.js";
 import { between, type Point } from "../../parts/mesh-layout.js";
 
 /** A real exchange takes milliseconds. Its labels travel one after the other, to be readable. */
@@ -58,6 +57,8 @@ function labelOn(link: LinkPicture, { pen, size }: Paper, scene: Scene): Label |
   const shown = isStill ? latestOn(link, messages) : flyingAt(messages, picture.nowMs);
   if (!a || !b || !shown) return undefined;
   const { label: text, isFromA } = shown.message;
+  // The message arrived before the cut, but its label would seem to cross it.
+  if (link.isCut[isFromA ? 0 : 1]) return undefined;
   const [from, to] = isFromA ? [a, b] : [b, a];
   const width = pen.measureText(text).width + 30;
   const angle = Math.atan2(to.y - from.y, to.x - from.x);
@@ -69,7 +70,7 @@ function labelOn(link: LinkPicture, { pen, size }: Paper, scene: Scene): Label |
 }
 
 function latestOn(link: LinkPicture, messages: readonly MessagePicture[]) {
-  if (!link.isOpen || isCutLink(link)) return undefined;
+  if (!link.isOpen) return undefined;
   const message = messages.findLast(({ label }) => label !== CONFIRMED);
   return message && { message, way: STILL_AT };
 }
