@@ -46,10 +46,11 @@ const EXCUSED: Record<Allowance, string> = {
   BOTH_PASS: "migrate a1:login/A@before a2:login/A@after first first",
 };
 
-test("each allowance of the histories is a sentence of the manual", () => {
-  const pages = ["docs/reference/TOMCAT-MANAGER.md", "docs/reference/SPRING-BOOT-STARTER.md"];
-  const manual = pages.map((page) => readFileSync(join(ROOT, page), "utf8")).join("\n");
-  expect(Object.values(ALLOWANCES).filter((each) => !manual.includes(each))).toEqual([]);
+test("each allowance of the histories names a rule or a row of the manual", () => {
+  const manual = ["TOMCAT-MANAGER", "SPRING-BOOT-STARTER", "KNOWN-LIMITS"]
+    .map((page) => readFileSync(join(ROOT, `docs/reference/${page}.md`), "utf8"))
+    .join("\n");
+  expect(Object.values(ALLOWANCES).filter((name) => !manual.includes(`**${name}.** `))).toEqual([]);
 });
 
 const isSame = (one: Play, other: Play): boolean =>

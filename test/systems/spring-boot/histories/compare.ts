@@ -2,19 +2,15 @@
 import { LIMITED, parse } from "./history.js";
 import type { Overlap, Sight, Visit } from "./play.js";
 
-/** The differences that the manual admits, in its own words. */
+/** The differences that the manual admits, each by the bold name of its rule or row. */
 export const ALLOWANCES = {
-  UNSEEN: "A request may not see what an overlapping request changes on another Tomcat.",
-  SAME_ATTRIBUTE: "If two Tomcats change one attribute, the later value stays.",
-  FIRST_USE: "Spring creates a session bean and the CSRF token at their first read",
-  LATE_WRITE:
-    "A request that is running on another Tomcat keeps its copy, but what it has not saved by then is dropped.",
-  LATE_LOGOUT:
-    "A request that is running on another Tomcat learns of the logout when it saves, or within seconds.",
-  SIBLING:
-    "If that request changes the id too, as in a double-clicked login, it gets a session of its own, made from its copy.",
-  BOTH_PASS:
-    "Two logins at the same moment, or on two sides of a network partition, may both pass.",
+  UNSEEN: "Overlapping requests",
+  SAME_ATTRIBUTE: "Same attribute",
+  FIRST_USE: "First use",
+  LATE_WRITE: "Late writes",
+  LATE_LOGOUT: "Running requests",
+  SIBLING: "Double-clicked login",
+  BOTH_PASS: "Simultaneous logins",
 } as const;
 
 export type Allowance = keyof typeof ALLOWANCES;

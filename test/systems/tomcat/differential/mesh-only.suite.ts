@@ -318,7 +318,7 @@ function operation(started: () => MeshSite): void {
     const values = [...names.matchAll(/`(\w+)`/g)].map(([, name]) =>
       text(new Browser(), started().site[0], `/jmx?name=${name}&value=/`),
     );
-    expect((await Promise.all(values)).join(" ")).toMatch(/^\d+ \d+ \d+ \d+ \d+$/);
+    expect((await Promise.all(values)).join(" ")).toMatch(/^\d+( \d+){6}$/);
   });
 
   test("the command finds and logs out a JSESSIONID, with its single sign-on", async () => {
