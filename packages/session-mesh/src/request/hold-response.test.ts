@@ -1,7 +1,9 @@
 /**
  * Responses held on bare node:http: what a client gets, when, and what a handler sees meanwhile.
  */
+import { once } from "node:events";
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
+import http2 from "node:http2";
 import { connect, type Socket } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -405,9 +407,11 @@ test("flushHeaders sends the head without a body, through a middleware's writeHe
     res.flushHeaders();
     res.flushHeaders();
   });
-  app.acknowledge();
-  expect(await app.send(get("/held")).until(/\r\n\r\n$/)).toContain("Set-Cookie: sid=1");
+  const client = app.send(get("/held"));
+  await until("the response is held", () => app.asked.head);
   expect(wrapped).toBe(1);
+  app.acknowledge();
+  expect(await client.until(/\r\n\r\n$/)).toContain("Set-Cookie: sid=1");
 });
 
 test("a response that is refused at once drops the handler's calls, and calls back", async () => {
@@ -430,6 +434,15 @@ test("a writer that waits for 'drain' goes on after a substitute answer", async 
   app.acknowledge(UNSURE);
   await app.send(get("/held")).until(/unsure$/);
   await drained.promise;
+});
+
+test("P1: end with nothing but a callback is held too", async () => {
+  const app = await start((res) => res.end(() => {}));
+  const client = app.send(get("/held"));
+  await app.settle();
+  expect(client.text()).toBe("");
+  app.acknowledge();
+  await client.until(/Set-Cookie: sid=1/);
 });
 
 test("a second end of a held response fails at once, as in Node", async () => {
@@ -500,7 +513,20 @@ test("P1: a late failure aborts a success that has partly left", async () => {
   expect(client.text()).toMatch(/first\r\n$/);
 });
 
-test("a close of the connection, as by Express, waits until the held response has left", async () => {
+test("P1: over HTTP/2, a late failure resets the stream of a success", async () => {
+  const server = http2.createServer((_req, res) => {
+    holdResponse(res as never, {
+      beforeHead: () => SEND,
+      beforeEnd: async () => ({ status: 503 }) as SessionFailure,
+    });
+    res.writeHead(200).end("page");
+  });
+  const client = http2.connect(`http://127.0.0.1:${await listenOnLoopback(server)}`);
+  closers.push(() => (client.destroy(), server.close()));
+  await expect(once(client.request().resume(), "close")).rejects.toThrow("NGHTTP2_INTERNAL_ERROR");
+});
+
+test("a close of the connection, as by Express, waits until the response has left", async () => {
   const app = await start((res, req) => (res.end("page"), req.socket.destroy()));
   const client = app.send(get("/held"));
   await until("the response is held", () => app.asked.head);

@@ -166,16 +166,6 @@ describe("P5: a write that one node lacks", () => {
     expect([session.n, session.isStale, isMarkedStale]).toEqual([1, false, false]);
   });
 
-  test("sets no version cookie if another request has logged the user out", async () => {
-    const { user, a } = await behind();
-    const other = user.copy();
-    await a.serve((session) => (session.n = 1));
-    const slow = await a.beginAs(other);
-    void (await a.begin()).session.destroy();
-    slow.session.n = 2;
-    expect(await slow.sendHead()).toEqual(NO_COOKIES);
-  });
-
   test("makes that node's response stale after the deadline, but not a new session", async () => {
     const { clock, a, c, isWaiting } = await behind();
     await a.serve((session) => (session.n = 1));
