@@ -82,6 +82,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       expect(imported).not.toContain("secret");
       expect(await contentOf(connect(placeOf(second), "of the sidecar"))).toEqual(before);
       expect(await run("import", ...withPassword)).toMatch(/^1 .*holds 504 keys.*--force/);
+      writeFileSync(passwordFile, "\uFEFFof redis\r\n", "utf16le");
       expect(await run("import", ...withPassword, "--force")).toMatch(/^0 Copied 504 keys/);
 
       expect(await run("export", ...withPassword)).toMatch(/^1 .*SM_TRANSFER_NOT_EMPTY/);

@@ -6,6 +6,7 @@ import { errorMessage, Variables } from "session-mesh/internal";
 import type { Config } from "../config/config.js";
 import { configError } from "../config/config-error.js";
 import { loadConfig, settingsIn } from "../config/load.js";
+import { decodeText } from "../config/written-text.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable } from "../host/system.js";
 import { copyKeys, countKeys, type Ends, Tally } from "./copy-keys.js";
@@ -177,7 +178,7 @@ function placeOf(address: string): RedisOptions {
 function redisPassword({ passwordFile }: TransferOptions): string {
   if (passwordFile === undefined) return process.env["REDISCLI_AUTH"] ?? "";
   try {
-    return readFileSync(passwordFile, "utf8").replace(/^\uFEFF|[\r\n]+$/g, "");
+    return decodeText(readFileSync(passwordFile)).replace(/[\r\n]+$/, "");
   } catch (error) {
     throw configError("SM_TRANSFER_PASSWORD_FILE", { reason: (error as Error).message });
   }

@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { optionsOfProcess } from "../node/mesh-from-env.js";
 import type { MeshOptions } from "../settings/options.js";
+import { decodeText } from "../settings/saved-text.js";
 import { Variables } from "../settings/variables.js";
 import type { DoctorTarget } from "./doctor.js";
 import { usageError } from "./output.js";
@@ -34,11 +35,11 @@ export function findDoctorTarget(
 }
 
 async function readOptions(file: string): Promise<MeshOptions> {
-  const text = await readFile(file, "utf8").catch(({ message }: Error) => {
+  const bytes = await readFile(file).catch(({ message }: Error) => {
     throw usageError("SM_CONFIG_UNREADABLE", { reason: message });
   });
   try {
-    return JSON.parse(text);
+    return JSON.parse(decodeText(bytes));
   } catch {
     // The parser's message quotes the file, which may contain the secret.
     throw usageError("SM_CLI_CONFIG_NOT_JSON", { file });

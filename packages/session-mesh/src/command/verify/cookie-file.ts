@@ -1,5 +1,6 @@
 /** A logged-in user's cookies, as a `Cookie` header or as the file that `curl -c` writes. */
 import { readFile } from "node:fs/promises";
+import { decodeText } from "../../settings/saved-text.js";
 import { usageError } from "../output.js";
 import type { Cookie } from "./browser-cookies.js";
 
@@ -12,8 +13,7 @@ export async function readCookieFile(file: string, { hostname }: URL): Promise<C
   const bytes = await readFile(file).catch(({ code }: NodeJS.ErrnoException) => {
     throw refusal(`it cannot be read (${code})`);
   });
-  const cookies = bytes
-    .toString(bytes[0] === 0xff ? "utf16le" : "utf8")
+  const cookies = decodeText(bytes)
     .split("\n")
     .map((line) => line.trim().replace(/^#HttpOnly_/, ""))
     .filter((line) => !line.startsWith("#"))
