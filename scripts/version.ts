@@ -12,7 +12,7 @@ const BEFORE = [
 ];
 
 /** These speak of earlier releases. */
-const HISTORY = ["CHANGELOG.md", "docs/guides/UPGRADING-OLDER.md", "test"];
+const HISTORY = ["CHANGELOG.md", "test"];
 
 export function withVersion(text: string, from: string, to: string): string {
   const before = BEFORE.map(({ source }) => source).join("|");
