@@ -13,18 +13,13 @@ import {
   sentenceOf,
   usageOf,
 } from "../packages/session-mesh/src/command/line/help.js";
+import type { Regions } from "./manual-regions.js";
 
 const NOTES = Object.values(VALUE_NOTES).join(" ");
 
-/** Rewrites each command's usage and flags below its heading. A new command goes to the end. */
-export function withCommands(page: string): string {
-  let text = page;
-  for (const command of allCommands()) {
-    const block = new RegExp(`^## ${command.name}\n\n\`session-mesh .*\n\n(- \`.*\n)+`, "m");
-    const fresh = markdownOf(command);
-    text = block.test(text) ? text.replace(block, () => fresh) : `${text}\n${fresh}`;
-  }
-  return text;
+/** Each command's usage and flags, which stand below its name in CLI.md. */
+export function commandRegions(): Regions {
+  return Object.fromEntries(allCommands().map((command) => [command.name, markdownOf(command)]));
 }
 
 /** The page explains these once, so a command only names them. */
@@ -53,7 +48,7 @@ function markdownOf(command: Command): string {
   if (shared.length > 0) lines.unshift(`- \`${shared.join("`, `")}\`: as for \`${model?.name}\`\n`);
   if (common.length > 0) lines.push(`- \`${common.join("`, `")}\`\n`);
   const usage = `\`${usageOf(command)}\`: ${sentenceOf(command)}`;
-  return `## ${command.name}\n\n${usage}\n\n${lines.join("")}`;
+  return `${usage}\n\n${lines.join("").trimEnd()}`;
 }
 
 export function manPage(version: string): string {

@@ -1,19 +1,47 @@
+/** The generated regions of the manual agree with the code. `npm run manual` rewrites them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { DEFAULT_LIMITS } from "session-mesh";
 import { expect, test } from "vitest";
-import { withCommands } from "../../../scripts/manual.js";
+import { ERRORS } from "../../../packages/session-mesh/src/messages/errors.js";
+import { RETIRED_ERRORS } from "../../../packages/session-mesh/src/messages/errors/retired.js";
+import { commandRegions } from "../../../scripts/manual.js";
+import { type Regions, withRegions } from "../../../scripts/manual-regions.js";
+import {
+  errorTables,
+  limitTables,
+  logTables,
+  settingTables,
+} from "../../../scripts/manual-tables.js";
 import { ROOT } from "../../kit/sources.js";
 
-const FILE = join(ROOT, "docs/reference/CLI.md");
-const page = readFileSync(FILE, "utf8");
-
-test("CLI.md lists the commands and flags as `npm run manual` writes them", async () => {
-  await expect(withCommands(page)).toMatchFileSnapshot(FILE);
+test.each([
+  ["CLI.md", commandRegions],
+  ["ERRORS.md", errorTables],
+  ["LIMITS.md", limitTables],
+  ["METRICS-AND-LOGS.md", logTables],
+  ["SIDECAR-SETTINGS.md", settingTables],
+])("%s is as `npm run manual` writes it from the code", async (name, regionsOf) => {
+  const file = join(ROOT, "docs/reference", name);
+  await expect(withRegions(readFileSync(file, "utf8"), regionsOf())).toMatchFileSnapshot(file);
 });
 
-test("an outdated flag is rewritten, and the text below it is kept", () => {
-  const current = withCommands(page);
-  const outdated = current.replace("- `--stdin`", "- `--former`");
-  expect(outdated).not.toBe(current);
-  expect(withCommands(outdated)).toBe(current);
+test("the tables leave out no limit without a doc comment, and no new file of errors", () => {
+  const lacking = (names: object, tables: Regions): string[] =>
+    Object.keys(names).filter((name) => !Object.values(tables).join().includes(`\n| \`${name}\``));
+  expect(lacking(DEFAULT_LIMITS, limitTables())).toEqual([]);
+  expect(lacking(ERRORS, errorTables()).filter((id) => !(id in RETIRED_ERRORS))).toEqual([]);
+});
+
+const region = (text: string): string => `<!--generated-->\n\n${text}\n\n<!--/generated-->\n`;
+
+test("an outdated region is rewritten, a new one is appended, and other text is kept", () => {
+  const pageWith = (text: string): string => `## One\n\nAbove.\n\n${region(text)}\nBelow.\n`;
+  expect(withRegions(pageWith("old"), { One: "new", Two: "added" })).toBe(
+    `${pageWith("new")}\n## Two\n\n${region("added")}`,
+  );
+});
+
+test("a region that nothing generates any more is refused", () => {
+  expect(() => withRegions(`## Gone\n\n${region("old")}`, {})).toThrow('below "Gone"');
 });

@@ -1,7 +1,4 @@
-/**
- * The sidecar's guide and reference say what it does: every key with its default, every metric, every
- * bound.
- */
+/** The sidecar's guide and reference name only keys that exist, and every metric. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -34,15 +31,6 @@ function rows(heading: string): string[] {
 function spans(text: string): string[] {
   return [...text.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? "");
 }
-
-test("every key stands in the reference, with its default and what it means", () => {
-  const isListed = (name: string) => !name.startsWith("limits.");
-  const expected = CONFIG_KEYS.filter(({ name }) => isListed(name)).map(
-    ({ name, defaultValue, description }) =>
-      `| \`${name}\` | ${defaultValue === undefined ? "" : `\`${JSON.stringify(defaultValue)}\``} | ${description} |`,
-  );
-  expect(rows("Settings")).toEqual(expected);
-});
 
 test("every key has a description", () => {
   const silent = CONFIG_KEYS.filter(

@@ -1,9 +1,8 @@
 /**
  * Every key of the configuration: its shape, its default, and what it means.
  *
- * SIDECAR-SETTINGS.md and the flags and variables are made of this and checked against
- * it. zod, because its schemas can be walked (flags, variables, reference) and its issues name the
- * path; JSON, because every tool writes it.
+ * The flags, the variables and the tables of SIDECAR-SETTINGS.md are made from this. It uses zod,
+ * because its schemas can be walked and its issues name the path.
  */
 import { DEFAULT_LIMITS, type MeshOptions } from "session-mesh";
 import { limitProblem, optionProblem } from "session-mesh/internal";
@@ -384,7 +383,7 @@ export const configSchema: z.ZodType<Config> = object({
     .optional()
     .meta(
       notes(
-        "after how long a node that reaches no seed is ready alone; default: 10 s, in Kubernetes 45 s",
+        "after how long a node that reaches no seed is ready alone; default: 10 s, or 45 s if a DNS seed should list this node too, as in Kubernetes",
       ),
     ),
   requirePeers: checked(z.boolean, checkOf("requirePeers"))

@@ -1,6 +1,6 @@
 /**
  * The catalog of error messages, with a file for each area. It has the sidecar's too, because
- * `records.errorMessage` is public and knows them. A test compares it with docs/reference/ERRORS.md.
+ * `records.errorMessage` is public and knows them. `npm run manual` lists it in the manual.
  */
 import { messageOf, type MessageValues, VALUE_ERRORS } from "@session-mesh/core";
 import { COMMAND_ERRORS } from "./errors/command.js";

@@ -5,6 +5,11 @@ export const OPTION_ERRORS = {
     problem: "session-mesh needs Node 20.19 to 20.x, or 22 or later, and this is Node {version}.",
     remedy: "Install a newer Node.",
   },
+  /**
+   * See the options of [`createMesh`](docs/reference/API.md#options-of-createmesh),
+   * [`meshSession`](docs/reference/API.md#options-of-meshsession) and
+   * [`MeshStore`](docs/guides/EXPRESS-SESSION.md#options).
+   */
   SM_INVALID_OPTION: {
     code: "option",
     problem: "`{option}` {problem}.",

@@ -3,7 +3,7 @@ package sessionmesh.boot;
 import org.apache.commons.logging.LogFactory;
 import sessionmesh.tomcat.internal.report.LogText;
 
-/** Every error message of the starter. A test compares them with docs/reference/ERRORS.md. */
+/** Every error message of the starter. `npm run manual` lists them in the manual. */
 enum Problem {
   SM_BOOT_NO_KEY(
       "The application has no key for its sessions, because {file} does not give one.",
