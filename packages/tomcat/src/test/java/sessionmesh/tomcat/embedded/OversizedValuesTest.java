@@ -35,6 +35,8 @@ class OversizedValuesTest {
     /** The most mebibytes that one serialization has written. */
     final transient AtomicInteger writtenMib = new AtomicInteger();
 
+    final transient AtomicInteger stopCount = new AtomicInteger();
+
     volatile int mib;
 
     Report(int mib) {
@@ -47,6 +49,7 @@ class OversizedValuesTest {
         try {
           out.write(new byte[1 << 20]);
         } catch (IOException | RuntimeException error) {
+          if (stopCount != null) stopCount.incrementAndGet();
           onError(error);
           return;
         }
@@ -126,15 +129,50 @@ class OversizedValuesTest {
   }
 
   @Test
-  void limitBelowTheDefaultAppliesAfterTheFirstRefusal() throws Exception {
-    Sidecar sidecar = Sidecar.start("--limits.sessionBytesMax", Integer.toString(2 << 20));
+  void oversizedListenerFailsAFlushAndKeepsTheOldValue() throws Exception {
+    Server one = site.start(manager -> manager.setUnserializable("fail"));
+    one.set(user, "x", "old");
+    Server.Code page =
+        (request, response) -> {
+          request.getSession().setAttribute("x", new ListeningReport(9));
+          response.flushBuffer();
+          return "ok";
+        };
+    assertEquals(500, one.serve(user, page).status());
+    assertEquals("old", one.get(user, "x"));
+  }
+
+  @Test
+  void listenerWithinARaisedLimitIsNeverStoppedAndIsSavedAtAFlush() throws Exception {
+    Sidecar sidecar = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
     sidecar.awaitPeers(0);
     Server one = site.start(manager -> manager.setPort(sidecar.port));
-    Report report = new Report(6);
-    one.set(user, "x", report);
-    report.writtenMib.set(0);
-    assertEquals("6 MiB", one.get(user, "x"));
-    assertTrue(report.writtenMib.get() <= 2, report.writtenMib.toString());
+    Server two = site.start(manager -> manager.setPort(sidecar.port));
+    one.set(user, "x", "old");
+    Report report = new ListeningReport(9);
+    Server.Code page =
+        (request, response) -> {
+          request.getSession().setAttribute("x", report);
+          response.flushBuffer();
+          return two.get(user, "x");
+        };
+    assertEquals("9 MiB", one.serve(user, page).toString());
+    assertEquals(0, report.stopCount.get());
+  }
+
+  @Test
+  void valueAboveALoweredLimitIsStillSharedIfItShrinks() throws Exception {
+    Sidecar generous = Sidecar.start();
+    Sidecar strict =
+        Sidecar.start(
+            "--seeds", "127.0.0.1:" + generous.meshPort, "--limits.sessionBytesMax", "2000000");
+    generous.awaitPeers(1);
+    strict.awaitPeers(1);
+    Server one = site.start(manager -> manager.setPort(generous.port));
+    Server two = site.start(manager -> manager.setPort(strict.port));
+    one.set(user, "x", new Report(4));
+    two.set(user, "x", new Report(3));
+    assertEquals("3 MiB", one.get(user, "x"));
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ public final class AttributeCodec {
   private final ClassLoader loader;
   private final ClassChangePolicy changePolicy;
   private Warnings warnings = new Warnings();
-  private SizeLimit sizeLimit = new SizeLimit(() -> UNLIMITED);
+  private IntSupplier sidecarLimit = () -> UNLIMITED;
 
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
@@ -122,14 +123,9 @@ public final class AttributeCodec {
   }
 
   /** Makes a new codec stop each {@link #snapshot} at the sidecar's limit. */
-  public AttributeCodec withSizeLimit(SizeLimit limit) {
-    sizeLimit = limit;
+  public AttributeCodec withSizeLimit(IntSupplier limit) {
+    sidecarLimit = limit;
     return this;
-  }
-
-  /** Asks the sidecar whether its limit is above the one at which a value was stopped. */
-  public boolean hasHigherLimit(SizeLimit.ExceededException stop) {
-    return sizeLimit.refresh() > stop.bytesMax;
   }
 
   /** A codec for the principals of an application, or of a single sign-on. */
@@ -178,9 +174,9 @@ public final class AttributeCodec {
 
   /** Like {@link #encode}, for an {@link #isImmutable immutable} value and within the limit. */
   public byte[] snapshotImmutable(Object value, Digest before) throws IOException {
-    int bytesMax = bytesMaxAfter(before);
-    if (value instanceof String && ((String) value).length() > bytesMax)
-      throw new SizeLimit.ExceededException(bytesMax);
+    SizeLimit limit = new SizeLimit(sidecarLimit, lengthOf(before));
+    if (value instanceof String && limit.isExceededBy(((String) value).length()))
+      throw limit.exception();
     return encode(value);
   }
 
@@ -246,7 +242,7 @@ public final class AttributeCodec {
     for (int tries = 0; tries < ATTEMPTS_MAX; tries++) {
       try {
         AllowedOutput written =
-            write(value, guard == null ? UnaryOperator.identity() : guard, bytesMaxAfter(before));
+            write(value, guard == null ? UnaryOperator.identity() : guard, lengthOf(before));
         byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
         boolean isStable = !isShared || Arrays.equals(bytes, previous);
@@ -384,13 +380,13 @@ public final class AttributeCodec {
    * A stored value may exceed this sidecar's limit, if that is lower than another's. It must still
    * be recognized as unchanged, or a request that reads it would remove it from the mesh.
    */
-  private int bytesMaxAfter(Digest before) {
-    return Math.max(sizeLimit.bytes(), before == null ? 0 : before.length);
+  private static int lengthOf(Digest before) {
+    return before == null ? 0 : before.length;
   }
 
-  private AllowedOutput write(Object value, UnaryOperator<Object> guard, int bytesMax)
+  private AllowedOutput write(Object value, UnaryOperator<Object> guard, int bytesMin)
       throws IOException {
-    SizeLimit.Buffer bytes = new SizeLimit.Buffer(bytesMax);
+    SizeLimit.Buffer bytes = new SizeLimit.Buffer(new SizeLimit(sidecarLimit, bytesMin));
     bytes.write('j');
     ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {

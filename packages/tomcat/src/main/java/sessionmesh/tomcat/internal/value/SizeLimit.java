@@ -6,32 +6,37 @@ import java.util.concurrent.CancellationException;
 import java.util.function.IntSupplier;
 
 /**
- * The size of the largest value that the sidecar accepts. A save stops serializing a value there,
- * so that a value that cannot be shared costs no more than one that can. Thread-safe.
+ * The size at which a save stops serializing one value, so that a value that cannot be shared costs
+ * no more than one that can. It is never below the default, so the sidecar is asked only about a
+ * value above that. The sidecar itself judges all smaller values.
  */
 public final class SizeLimit {
   /** A sidecar's default for {@code sessionBytesMax}. */
   public static final int DEFAULT_BYTES = 8 << 20;
 
-  private final IntSupplier sidecarLimit;
+  private IntSupplier sidecarLimit;
+  private int bytesMax;
 
-  /** The default, until a large value gives a reason to ask the sidecar. */
-  private volatile int bytes = DEFAULT_BYTES;
-
-  public SizeLimit(IntSupplier sidecarLimit) {
+  /**
+   * Creates the limit for one serialization.
+   *
+   * @param bytesMin a size up to which the value is never stopped
+   */
+  SizeLimit(IntSupplier sidecarLimit, int bytesMin) {
     this.sidecarLimit = sidecarLimit;
+    bytesMax = Math.max(DEFAULT_BYTES, bytesMin);
   }
 
-  /** Returns the limit as it was last known. */
-  public int bytes() {
-    return bytes;
+  boolean isExceededBy(long length) {
+    if (length > bytesMax && sidecarLimit != null) {
+      bytesMax = Math.max(bytesMax, sidecarLimit.getAsInt());
+      sidecarLimit = null;
+    }
+    return length > bytesMax;
   }
 
-  /** Asks the sidecar, which may have restarted with another limit, and returns its answer. */
-  public int refresh() {
-    int current = sidecarLimit.getAsInt();
-    bytes = current;
-    return current;
+  ExceededException exception() {
+    return new ExceededException(bytesMax);
   }
 
   /** Thrown for a value whose serialization was stopped. */
@@ -40,7 +45,7 @@ public final class SizeLimit {
 
     public final int bytesMax;
 
-    public ExceededException(int bytesMax) {
+    private ExceededException(int bytesMax) {
       super(
           "a value has more than "
               + bytesMax
@@ -59,12 +64,12 @@ public final class SizeLimit {
    * exception, so the caller learns of the abort from {@link #throwIfExceeded}.
    */
   static final class Buffer extends ByteArrayOutputStream {
-    private final int bytesMax;
+    private final SizeLimit limit;
     private boolean isExceeded;
 
-    Buffer(int bytesMax) {
+    Buffer(SizeLimit limit) {
       super(256);
-      this.bytesMax = bytesMax;
+      this.limit = limit;
     }
 
     @Override
@@ -80,11 +85,11 @@ public final class SizeLimit {
     }
 
     void throwIfExceeded() throws ExceededException {
-      if (isExceeded) throw new ExceededException(bytesMax);
+      if (isExceeded) throw limit.exception();
     }
 
     private void checkRoomFor(int length) {
-      isExceeded |= length > bytesMax - count;
+      isExceeded |= limit.isExceededBy((long) count + length);
       // Unchecked, because an object stream would try to write an IOException to the stream.
       if (isExceeded) throw new CancellationException();
     }
