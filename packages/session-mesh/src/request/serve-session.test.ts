@@ -32,3 +32,16 @@ test("a save that fails after writeHead gives a 500 instead of a closed connecti
   });
   expect(status).toBe(500);
 });
+
+test("a request that arrives before its node has started waits for it", async () => {
+  const cluster = await startCluster({ nodes: 1 });
+  let start!: () => void;
+  const started = new Promise<void>((resolve) => (start = resolve));
+  const starting = started.then(() => cluster.nodes[0]);
+  const app = express().use(
+    (_req: unknown, _res: unknown, next: () => void) => (next(), start()),
+    meshSession(starting, { secret: SECRET }),
+    (req: express.Request, res: express.Response) => void res.json(dataOf(req)),
+  );
+  expect(await new Browser().json(await cluster.serve(app))).toEqual({});
+});
