@@ -356,7 +356,8 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       two.upload(await previousPackage());
       await two.run("dpkg -i /tmp/previous.deb");
       await untilPasses(two, "curl -fs localhost:9464/readyz");
-      expect(await runningVersions()).toEqual([PREVIOUS_VERSION, version].sort());
+      // Until the next release sets its version, both are the same.
+      expect(await runningVersions()).toEqual([...new Set([PREVIOUS_VERSION, version])].sort());
       await two.run("session-mesh tomcat install --restart");
       await untilPasses(two, "curl -fs localhost:8080/shop/cart");
       await untilBothGetVisitors();
