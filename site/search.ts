@@ -96,7 +96,7 @@ export const search: DefaultTheme.LocalSearchOptions = {
             : term.includes(" ")
               ? 2
               : 1,
-      boostDocument: (id) => (/\/internals\/|has-moved|#other-tasks/.test(id) ? 0.5 : 1),
+      boostDocument: (id) => (/\/internals\/|has-moved/.test(id) ? 0.5 : 1),
     },
   },
 };
