@@ -377,6 +377,19 @@ describe("with Tomcats that tell their state", () => {
     ["a host that the balancer does not take back", [`${WELL}|${OUT}`, WELL], "a", "only b"],
     ["an application that stays failed", [FAILED, WELL], "a", "has failed on a"],
     ["a servlet that stays failed", [`${WELL} unloaded=2`, `${WELL} loaded=2`], "a", "failed on a"],
+    [
+      "a renamed servlet that fails",
+      [`${WELL} loaded=2|${WELL} unloaded=3`, WELL],
+      "a",
+      "to start",
+    ],
+    [
+      "a servlet that had started late",
+      [`${WELL} late=2|${WELL} unloaded=2`, WELL],
+      "a",
+      "to start",
+    ],
+    ["a failed servlet elsewhere", [`${WELL} loaded=2`, `${WELL} unloaded=2`], "", "failed on b"],
     ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
   ])("at %s, it stops with strict, and otherwise warns once", async (_, site, ran, cause) => {
     const finished = ran ? `on: ${ran}` : "on no host.";

@@ -9,12 +9,12 @@ const READINESS_ROUTE = "/META-INF/session-mesh/ready";
 
 export function deployToSite(given: Given<"deploy">): Promise<void> {
   const { war, passedOn, hosts, pause, sudo } = given;
-  const site = loadSite(SITE_FILE, { hosts, pause, sudo });
+  const site = loadSite(SITE_FILE, { hosts: hosts?.join(" "), pause, sudo });
   return runScript("deploy.sh", [war, ...passedOn], variablesOf(site));
 }
 
 export function rollSite(given: Given<"roll">): Promise<void> {
-  const site = loadSite(SITE_FILE, given);
+  const site = loadSite(SITE_FILE, { ...given, hosts: given.hosts?.join(" ") });
   return runScript("roll.sh", given.command, {
     ...variablesOf(site),
     ...requestOf(site),

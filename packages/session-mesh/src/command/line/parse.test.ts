@@ -33,7 +33,7 @@ test.each<[string, object]>([
     "roll --wait 5m --force a --sudo -- b",
     { wait: 300, force: true, command: ["a", "--sudo", "--", "b"] },
   ],
-  ["roll --hosts=a -- b -h", { hosts: "a", command: ["b", "-h"] }],
+  ["roll --hosts=a --hosts c -- b -h", { hosts: ["a", "c"], command: ["b", "-h"] }],
   ["deploy --wait 5m a.war --sudo --all", { sudo: true, passedOn: ["--wait", "5m", "--all"] }],
   ["grant help", { user: "help" }],
 ])("reads %s", (line, given) => {

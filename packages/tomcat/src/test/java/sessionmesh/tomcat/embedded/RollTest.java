@@ -145,19 +145,45 @@ class RollTest {
     System.clearProperty("roll.main");
     new Browser().get(bad.url("/shop/roll.main"));
     assertEquals(List.of(), values(bad, "", "unloaded"));
+    assertEquals(main, values(bad, "", "late"));
   }
 
-  /** A deployer that never looks for changes, and knows every application or none. */
+  /** A deployer that never looks for changes, and knows no parallel version. */
   private static HostConfig deployer(boolean isKnown) {
     return new HostConfig() {
       @Override
       public boolean isDeployed(String name) {
-        return isKnown;
+        return isKnown && !name.contains("##");
       }
 
       @Override
       protected void check() {}
     };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shop##2.war,  false, 1",
+    "shop##no.war, false, 0",
+    "shop2##2.war, false, 0",
+    "shop.war,     true,  1"
+  })
+  void rollHeaderListsANewParallelVersionOrARepairAsStarting(
+      String war, boolean fails, int expected) throws Exception {
+    Server server = site.start();
+    Host host = server.tomcat.getHost();
+    host.setDeployIgnore(".*##no.*");
+    host.addLifecycleListener(deployer(true));
+    server.tomcat.getEngine().setBackgroundProcessorDelay(10);
+    Path directory = Files.createDirectories(server.base.resolve("webapps/shop"));
+    StandardContext context = server.application("/shop");
+    context.setDocBase(directory.toString());
+    if (fails) context.addApplicationListener("missing.Listener");
+    server.add(context);
+    assertEquals(fails ? 1 : 0, values(server, "", "failed").size());
+    assertEquals(List.of(), values(server, "", "starting"));
+    Files.writeString(directory.resolveSibling(war), "new");
+    assertEquals(expected, values(server, "", "starting").size());
   }
 
   @ParameterizedTest

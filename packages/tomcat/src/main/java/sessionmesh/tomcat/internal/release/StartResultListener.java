@@ -1,5 +1,7 @@
 package sessionmesh.tomcat.internal.release;
 
+import java.util.Collections;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.catalina.Context;
@@ -27,8 +29,11 @@ public final class StartResultListener implements LifecycleListener {
   /** The files of the last start, or null until Tomcat has unpacked the WAR. */
   volatile LoadedFiles loadedFiles;
 
-  /** Null until a start has succeeded, and if Tomcat would watch no WAR. */
+  /** Null until Tomcat has unpacked the WAR, and if Tomcat would watch no WAR. */
   private volatile WatchedWar watchedWar;
+
+  /** Whether each {@code load-on-startup} servlet had started when the last start ended. */
+  private volatile Map<String, Boolean> servletsAtStart = Collections.emptyMap();
 
   /** An application's state, and the id of the start that led to it. */
   static final class Status {
@@ -99,10 +104,12 @@ public final class StartResultListener implements LifecycleListener {
         break;
       case Lifecycle.CONFIGURE_START_EVENT:
         loadedFiles = LoadedFiles.of(context);
+        watchedWar = WatchedWar.of(context, loadedFiles);
         break;
       case Lifecycle.AFTER_START_EVENT:
         startDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
         watchedWar = WatchedWar.of(context, loadedFiles);
+        servletsAtStart = StartupServlets.of(context);
         hasSucceeded = true;
         break;
       case Lifecycle.CONFIGURE_STOP_EVENT:
@@ -133,6 +140,11 @@ public final class StartResultListener implements LifecycleListener {
     StartResultListener listener = of(context);
     WatchedWar war = listener == null ? null : listener.watchedWar;
     return war != null && war.awaitsDeploy();
+  }
+
+  static Map<String, Boolean> servletsAtStartOf(Context context) {
+    StartResultListener listener = of(context);
+    return listener == null ? Collections.emptyMap() : listener.servletsAtStart;
   }
 
   /** Returns the files of the application's last start, or null if they are not known. */

@@ -1,10 +1,12 @@
 package sessionmesh.tomcat.internal.release;
 
 import java.io.File;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.catalina.Context;
 import org.apache.catalina.Host;
 import org.apache.catalina.startup.HostConfig;
+import org.apache.catalina.util.ContextName;
 
 /**
  * The WAR whose change makes Tomcat redeploy an application. Tomcat looks for a change only every
@@ -24,8 +26,8 @@ final class WatchedWar {
   }
 
   /**
-   * Returns null if Tomcat would watch no WAR. Call it at the end of a start, which is when Tomcat
-   * notes the file's time.
+   * Returns null if Tomcat would watch no WAR. Call it again at the end of a start, which is when
+   * Tomcat notes the file's time.
    */
   static WatchedWar of(Context context, LoadedFiles loaded) {
     if (loaded == null) return null;
@@ -37,7 +39,7 @@ final class WatchedWar {
     return isIgnored ? null : new WatchedWar(context, file);
   }
 
-  /** Whether the file has changed, and Tomcat is going to deploy it. */
+  /** Whether the file has changed or a parallel version has come, and Tomcat will deploy that. */
   boolean awaitsDeploy() {
     Host host = (Host) context.getParent();
     return host != null
@@ -45,8 +47,20 @@ final class WatchedWar {
         && (host.getBackgroundProcessorDelay() > 0
             || host.getParent().getBackgroundProcessorDelay() > 0)
         && isManaged(host, context.getName())
-        && file.isFile()
-        && file.lastModified() != modifiedAtMs;
+        && ((file.isFile() && file.lastModified() != modifiedAtMs) || hasUntriedVersion(host));
+  }
+
+  private boolean hasUntriedVersion(Host host) {
+    File[] wars = host.getAppBaseFile().listFiles(each -> each.getName().endsWith(".war"));
+    Pattern ignored = host.getDeployIgnorePattern();
+    return Stream.of(wars == null ? new File[0] : wars)
+        .filter(
+            war -> war.isFile() && (ignored == null || !ignored.matcher(war.getName()).matches()))
+        .map(war -> new ContextName(war.getName(), true))
+        .filter(name -> name.getPath().equals(context.getPath()))
+        .filter(name -> name.getVersion().compareTo(context.getWebappVersion()) > 0)
+        .anyMatch(
+            name -> host.findChild(name.getName()) == null && !isManaged(host, name.getName()));
   }
 
   /** Whether the Host's deployer knows the application. It does not know those in server.xml. */
