@@ -40,7 +40,7 @@ export async function runSeeds(asked: SeedsCommand): Promise<boolean> {
   // An override or a canary is written for one kind of run.
   const hasApps = !hasCore || (!command.override && !canary);
   if (hasCore && hasApps && command.minutes !== undefined) command.minutes /= 2;
-  const verdict = new Verdict();
+  const verdict = new Verdict(asked.canary);
   const names = [...(hasCore ? [CORE] : []), ...(hasApps ? [APPS] : [])];
   const partOf = (name: string): Part => {
     const title = `Part ${names.indexOf(name) + 1} of ${names.length}, ${name}`;

@@ -68,6 +68,24 @@ test("the verdict fails if a required fault never occurred", () => {
   expect(verdictOf({}).text(1)).toMatch(/^FAILED/m);
 });
 
+test("the verdict does not pass if no promise was checked", () => {
+  for (const verdict of [verdictOf(), verdictOf({})]) {
+    expect(verdict.text()).toMatch(/^INCONCLUSIVE: no promise was checked/m);
+    expect(verdict.text()).not.toContain("Passed");
+  }
+});
+
+test("the verdict does not pass if the runs missed a canary", () => {
+  const verdict = new Verdict("no-audit");
+  const run = { seed: 1, hash: "", checks: {}, evidence: { faults: {}, checks: { P8: 1 } } };
+  verdict.add({ ...run, failure: undefined });
+  expect(verdict.text()).toMatch(/^INCONCLUSIVE: the defect no-audit was not found in 1 run\./m);
+  expect(verdict.text()).not.toContain("Passed");
+  verdict.add({ ...run, failure: { checker: "P8", detail: "", atMs: 0 } });
+  expect(verdict.text()).toMatch(/^FAILED/m);
+  expect(verdict.text()).not.toContain("INCONCLUSIVE");
+});
+
 test("only the checkers of no promise count against the last row", () => {
   const checkers = Object.keys(descriptions());
   expect(checkers.filter((checker) => !(subjectOf(checker) in TITLES))).toEqual([]);

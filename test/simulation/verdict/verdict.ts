@@ -17,8 +17,14 @@ export class Verdict {
   readonly #evidence = noEvidence();
   readonly #counts: Record<string, number> = {};
   readonly #failures: Subject[] = [];
+  readonly #canary: string | undefined;
   #runCount = 0;
   #expectedCount = 0;
+
+  /** `canary`: the name of the defect that is built into the runs. */
+  constructor(canary?: string) {
+    this.#canary = canary;
+  }
 
   /** `isExpected`: the run failed as `expected-failures.ts` says. */
   add({ evidence, checks, failure }: SeedResult, isExpected = false): void {
@@ -82,8 +88,14 @@ export class Verdict {
     if (missingCount > 0) {
       return `FAILED: no check failed in ${runs}, but ${missingCount} of the required faults and paths never occurred. They are listed above.`;
     }
+    if (this.#canary !== undefined) {
+      return `INCONCLUSIVE: the defect ${this.#canary} was not found in ${runs}. Run more seeds.`;
+    }
     const promises = (Object.keys(TITLES) as Subject[]).filter((each) => each !== "health");
     const keptCount = promises.filter((each) => this.#statusOf(each) === "PASS").length;
+    if (keptCount === 0) {
+      return `INCONCLUSIVE: no promise was checked in ${runs}. Run more seeds, with users and faults.`;
+    }
     const known = `, apart from ${this.#expectedCount} that expected-failures.ts lists`;
     return `Passed: ${keptCount} of ${promises.length} promises were checked and kept, in ${runs} without a failure${this.#expectedCount > 0 ? known : ""}.`;
   }
