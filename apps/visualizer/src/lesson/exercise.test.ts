@@ -34,6 +34,15 @@ test("no result is claimed while a message waits or a dropped one is not repaire
   expect(shownIn(played(...delivered, "d12"))).toEqual(["Any order"]);
 });
 
+test.each([
+  ["d12.d13.d21.d23.d31.d32", "3 orders"],
+  ["d12.d13.x21.d23.d31.d32.r", "2 orders"],
+  ["d12.x13.x21.d23.d31.d32.r", undefined],
+  ["d12.x13.x21.x23.x31.x32.r", undefined],
+])("only nodes that were delivered all messages count as an order: %s", (moves, orders) => {
+  expect(played(moves).findings[0]?.result?.match(/^\d orders?/)?.[0]).toBe(orders);
+});
+
 test("a delivery says which clock won, and a repeated one counts no second view", () => {
   expect(played("d21").says).toMatch(/^n1 replaces Rome with Oslo, because 00:05.0 is higher/);
   expect(played("d12").says).toMatch(/^n2 ignores Rome and keeps Oslo/);

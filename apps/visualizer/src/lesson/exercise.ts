@@ -102,7 +102,7 @@ class Attempt {
     const [at, fromMs] = [this.trio.log.length, this.trio.nowMs];
     const tookMs = this.trio.untilEqual().nowMs - fromMs;
     this.repair = { rows: repairsSince(this.trio, at).map(arrowOf), tookMs };
-    this.latest = `Within ${secondsText(tookMs)}, the nodes compared checksums, and exchanged whole copies where those differed.`;
+    this.latest = `Within ${secondsText(tookMs)}, the nodes found different checksums, and exchanged whole copies.`;
   }
 }
 
@@ -151,16 +151,16 @@ function standingOf(played: Attempt, copies: readonly Copy[]): string {
 function findingsOf(played: Attempt, copies: readonly Copy[]): Exercise["findings"] {
   const { repeats, repair, arrivals } = played;
   const isOver = played.count("waiting") === 0 && areEqual(copies);
-  const orders = new Set(
-    [...arrivals.values()].map((all) => all.map(({ entry }) => entry.id).join()),
-  );
+  // A node that missed a message owes its result to the repair, and says nothing about order.
+  const complete = [...arrivals.values()].filter((all) => all.length === NODES.length);
+  const orders = new Set(complete.map((all) => all.map(({ entry }) => entry.id).join()));
   const dropped = played.count("dropped");
   const messages = (count: number): string => (count === 1 ? "1 message" : `${count} messages`);
   const order = `${orders.size} orders gave one result: merging is *commutative*.`;
   const twice = `${messages(repeats.length)} came twice and changed nothing: merging is *idempotent*.`;
   const lost = `${messages(dropped)} never came: *anti-entropy* repaired that in ${secondsText(repair?.tookMs ?? 0)}.`;
   return [
-    { attempt: "Any order", result: isOver && dropped < played.letters.length ? order : undefined },
+    { attempt: "Any order", result: isOver && orders.size > 1 ? order : undefined },
     { attempt: "Twice", result: repeats.length > 0 && !repeats.includes(true) ? twice : undefined },
     { attempt: "Dropped", result: isOver && repair ? lost : undefined },
   ];

@@ -84,7 +84,7 @@ export function differentFields(run: Run): Slide {
 export function sameField(run: Run): Slide {
   const { winner, loser, figure } = conflictIn(run, "city");
   return {
-    says: `Of two entries for one field, the *higher clock* wins, and the higher writer id breaks a tie. ${ifEqual(run.merged, `Every node compares the same two clocks, so every node keeps ${winner.value} and discards ${loser.value}.`)}`,
+    says: `Of two entries for one field, the *higher clock* wins, and a tie goes to the higher *writer id*, a random number that each node draws when it starts. ${ifEqual(run.merged, `Every node compares the same two clocks, so every node keeps ${winner.value} and discards ${loser.value}.`)}`,
     figure,
   };
 }
@@ -97,7 +97,7 @@ export function wrongClock(): Slide {
   return {
     says: ifEqual(
       run.merged,
-      `Here n1's clock is ${secondsText(CLOCK_AHEAD_MS)} fast, so ${winner.value} wins everywhere${order}. That happens only between writes that have not seen each other, because a node always stamps a write higher than every entry it holds.`,
+      `Here n1's clock is ${secondsText(CLOCK_AHEAD_MS)} fast, so ${winner.value} wins everywhere${order}. That happens only between writes that have not seen each other, because a node stamps a write higher than the entries that it already holds.`,
     ),
     figure,
   };

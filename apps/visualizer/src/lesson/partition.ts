@@ -48,7 +48,7 @@ function push(trio: Trio): Slide {
   const sent = sentSince(trio, at, "push", "ack");
   const confirmed = sent.filter(({ message }) => message.type === "ack").map(({ from }) => from);
   return {
-    says: `Only that entry travels, in a message of ${sent[0]?.bytes} bytes, and not the whole session. ${ifEqual(copies, `${confirmed.join(" and ")} add it to their copies and confirm it.`)}`,
+    says: `n1 numbers each *change* that it makes, and sends only the new entry, in ${sent[0]?.bytes} bytes, and not the whole session. ${ifEqual(copies, `${confirmed.join(" and ")} add the entry to their copies and confirm the number.`)}`,
     figure: {
       kind: "exchange",
       rows: sent.map(arrowOf),

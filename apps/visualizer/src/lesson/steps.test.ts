@@ -37,6 +37,12 @@ test("the addresses of removed stories, and the summary's links, lead to steps",
   expect(lessonIn("?story=constructor")).toBeUndefined();
 });
 
+test.each(["writer id", "change"])("the first caption with the term %s introduces it", (term) => {
+  const word = new RegExp(`(?<!may )${term}`);
+  const first = [...SLIDES.values()].find(({ says }) => word.test(says));
+  expect(first?.says).toContain(`*${term}*`);
+});
+
 test("a write travels alone and is confirmed", () => {
   expect(messagesOf("push")).toEqual([
     "n1 > n2 my change 1, city: Paris",
