@@ -68,6 +68,13 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
     await page.locator('[data-step="conflict"]').waitFor();
   });
 
+  test("a link in the picture hands the focus to Next", async () => {
+    const page = await open("?lesson=summary");
+    await page.getByRole("link", { name: "See it again" }).first().press("Enter");
+    await page.locator('[data-step="order"]').waitFor();
+    expect(await page.evaluate("document.activeElement.textContent")).toBe("Next");
+  });
+
   test("a visitor repeats and drops messages by keyboard, and shares the result", async () => {
     const page = await open("?lesson=break", {
       permissions: ["clipboard-read", "clipboard-write"],
@@ -94,6 +101,15 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
     await page.getByText("Link copied").waitFor();
     await page.goto(await page.evaluate<string>("navigator.clipboard.readText()"));
     expect(await page.locator(".findings").innerText()).toBe(findings);
+  });
+
+  test("the exercise keeps its moves when the visitor steps away and back", async () => {
+    const page = await open("?lesson=break&moves=d12");
+    await page.getByRole("button", { name: "Next" }).click();
+    expect(page.url()).toMatch(/\?lesson=order$/);
+    await page.getByRole("button", { name: "Back" }).click();
+    expect(page.url()).toMatch(/\?lesson=break&moves=d12$/);
+    await page.getByText("n2 ignores Rome and keeps Oslo").waitFor();
   });
 
   test.each([

@@ -1,5 +1,5 @@
 /** The lesson "Why the copies agree": one step at a time, each with its own address. */
-import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { addressOfLesson, LESSON_TITLE, lessonIn } from "../../lesson/address.js";
 import type { Link } from "../../lesson/slide.js";
 import { type LessonStep, STEPS } from "../../lesson/steps.js";
@@ -20,10 +20,16 @@ export function LessonPage({ leave }: { readonly leave: () => void }): preact.JS
   );
   const step = STEPS[at] as LessonStep;
   const { says, figure, links } = useMemo(() => step.slide(address?.moves ?? ""), [address]);
+  const movesByStep = useRef(new Map<string, string>()).current;
+  const forward = useRef<HTMLButtonElement>(null);
   const go = (id: string | undefined): void => {
     if (id === undefined || id === step.id) return;
-    window.history.pushState(null, "", addressOfLesson({ step: id, moves: "" }));
-    setAddress({ step: id, moves: "" });
+    movesByStep.set(step.id, address?.moves ?? "");
+    const next = { step: id, moves: movesByStep.get(id) ?? "" };
+    window.history.pushState(null, "", addressOfLesson(next));
+    setAddress(next);
+    // The picture is about to be replaced, and the focus would be lost with it.
+    if (document.activeElement?.closest(".stage")) forward.current?.focus();
     window.scrollTo(0, 0);
   };
   const setMoves = (moves: readonly string[]): void => {
@@ -52,7 +58,12 @@ export function LessonPage({ leave }: { readonly leave: () => void }): preact.JS
           <button type="button" aria-disabled={!previous} onClick={() => go(previous)}>
             Back
           </button>
-          <button type="button" class="primary" onClick={() => (next ? go(next) : leave())}>
+          <button
+            type="button"
+            class="primary"
+            ref={forward}
+            onClick={() => (next ? go(next) : leave())}
+          >
             {next ? "Next" : "Cut a network yourself"}
           </button>
           {next && <span class="quiet wide">or use ← →</span>}
