@@ -1,7 +1,7 @@
 /** Runs a long-lived program on one of the machines, with its output in a log file. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import type { Reaper } from "./reaper.js";
 
 /** How a program is started. */
@@ -32,6 +32,8 @@ export class Daemon {
   readonly exited: Promise<Exit>;
   readonly #child: ChildProcess;
   readonly #logFile: string;
+  /** Earlier processes have written the log up to this byte. */
+  readonly #logOffset: number;
 
   constructor({ name, command, namespace, logFile, env, reaper }: DaemonOptions) {
     this.name = name;
@@ -39,6 +41,7 @@ export class Daemon {
     const inside = namespace === undefined ? [] : ["ip", "netns", "exec", namespace];
     const [program = "", ...args] = [...inside, ...command];
     const log = openSync(logFile, "a");
+    this.#logOffset = fstatSync(log).size;
     this.#child = spawn(program, args, {
       detached: true,
       stdio: ["ignore", log, log],
@@ -77,13 +80,14 @@ export class Daemon {
     return this.exited;
   }
 
+  /** All that it has printed. */
+  log(): string {
+    return readFileSync(this.#logFile).toString("utf8", this.#logOffset);
+  }
+
   /** The end of its log, for failure reports. */
   logTail(): string {
-    return readFileSync(this.#logFile, "utf8")
-      .trimEnd()
-      .split("\n")
-      .slice(-LOG_TAIL_LINES)
-      .join("\n");
+    return this.log().trimEnd().split("\n").slice(-LOG_TAIL_LINES).join("\n");
   }
 
   async #untilExit(): Promise<Exit> {

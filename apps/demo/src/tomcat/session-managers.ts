@@ -7,6 +7,9 @@ export const MANAGERS = ["mesh", "delta", "delta-sync", "filestore"] as const;
 /** One of {@link MANAGERS}. */
 export type ManagerName = (typeof MANAGERS)[number];
 
+/** A site can also have Tomcat's StandardManager, which shares nothing. */
+export type SiteManager = ManagerName | "standard";
+
 /** What a session manager adds to Tomcat's configuration. */
 export interface ManagerXml {
   /** In `server.xml`, within `<Engine>`. */
@@ -26,6 +29,11 @@ export const MANAGER_TITLES: Readonly<Record<ManagerName, string>> = {
 /** Channel options: 8 asynchronous; 6 = 2 acknowledged + 4 synchronised, as Tomcat numbers them. */
 const SEND_OPTIONS = { delta: 8, "delta-sync": 6 } as const;
 
+/** Since Tomcat 10, StandardManager keeps its sessions through a restart only with a `pathname`. */
+const SAVES_AT_A_STOP = `  <Manager pathname="SESSIONS.ser"/>\n`;
+
+const VALVE = `  <Valve className="org.apache.catalina.valves.PersistentValve"/>\n`;
+
 /** The Manager that `session-mesh tomcat install` adds. */
 export function meshXml({ ports }: Machine, secretFile: string): ManagerXml {
   return {
@@ -38,17 +46,18 @@ export function meshXml({ ports }: Machine, secretFile: string): ManagerXml {
 
 /** The configuration for one of Tomcat's own managers. */
 export function ownManagerXml(
-  name: Exclude<ManagerName, "mesh">,
+  name: Exclude<SiteManager, "mesh">,
   machine: Machine,
   { others, sharedFolder }: { others: readonly Machine[]; sharedFolder: string },
 ): ManagerXml {
-  if (name === "filestore") return { engine: "", context: fileStore(sharedFolder) };
+  if (name === "standard") return { engine: "", context: SAVES_AT_A_STOP };
+  if (name === "filestore") return { engine: "", context: VALVE + fileStore(sharedFolder) };
   return { engine: cluster(SEND_OPTIONS[name], machine, others), context: "" };
 }
 
-function fileStore(folder: string): string {
-  return `  <Valve className="org.apache.catalina.valves.PersistentValve"/>
-  <Manager className="org.apache.catalina.session.PersistentManager" saveOnRestart="false">
+/** A Manager that keeps its sessions in this folder. */
+export function fileStore(folder: string): string {
+  return `  <Manager className="org.apache.catalina.session.PersistentManager" saveOnRestart="false">
     <Store className="org.apache.catalina.session.FileStore" directory="${folder}"/>
   </Manager>
 `;

@@ -11,14 +11,14 @@ import type { Daemon } from "./daemon.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
 import type { Reaper } from "./reaper.js";
-import { type ManagerName, meshXml, ownManagerXml } from "./session-managers.js";
+import { meshXml, ownManagerXml, type SiteManager } from "./session-managers.js";
 import { Sidecar, tomcatJar } from "./sidecar.js";
 import { Tomcat } from "./tomcat.js";
 import { buildWebapps, type Webapps } from "./webapps.js";
 
 /** The settings of a site. */
 interface SiteOptions {
-  readonly manager: ManagerName;
+  readonly manager: SiteManager;
   /** In place of the demo's shop. They must answer `/readyz`. */
   readonly webapps?: Webapps;
   /** Deploy the same version of the shop again. */

@@ -1,7 +1,7 @@
 /**
  * Tomcat on one machine: a base folder of its own on Debian's Tomcat, and the process.
  */
-import { cp, mkdir, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "./daemon.js";
 import { TOMCAT_HOME } from "./debian.js";
@@ -66,6 +66,16 @@ export class Tomcat {
     await cp(war, `${root}.war`);
   }
 
+  /** Gives a running Tomcat a second version of the webapp. Resolves to the name of its file. */
+  async deployInParallel(war: string): Promise<string> {
+    const { folder } = this.#options;
+    const name = "ROOT##2.war";
+    // Tomcat must not find a partial file.
+    await cp(war, join(folder, name));
+    await rename(join(folder, name), join(folder, "webapps", name));
+    return name;
+  }
+
   /** Starts `session-mesh tomcat deploy`. Tomcat must be running. */
   startRollout(war: string): Daemon {
     const { folder, machine, reaper } = this.#options;
@@ -124,6 +134,7 @@ function serverXml({ ports }: Machine, { engine }: ManagerXml): string {
 function contextXml({ context }: ManagerXml): string {
   return `<?xml version="1.0" encoding="UTF-8"?>
 <Context>
+  <JarScanner scanClassPath="false"/>
 ${context}</Context>
 `;
 }

@@ -2,8 +2,8 @@
  * Builds the shop's releases.
  */
 import { execFile } from "node:child_process";
-import { mkdir, readdir, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { SERVLET_API } from "./debian.js";
@@ -18,6 +18,7 @@ export interface Webapps {
 
 const SOURCES = fileURLToPath(new URL("../../tomcat-shop", import.meta.url));
 const RELEASE = "17";
+const QUICK_START = "-J-XX:TieredStopAtLevel=1";
 
 const WEB_XML = `<?xml version="1.0" encoding="UTF-8"?>
 <web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="5.0" metadata-complete="true">
@@ -37,9 +38,31 @@ const MISSING_LISTENER = "<listener><listener-class>shop.Payments</listener-clas
 
 const run = promisify(execFile);
 
-/** Builds all into `folder`. Rejects with the output of javac. */
+/** Builds the demo's releases into `folder`. Rejects with the output of javac. */
 export async function buildWebapps(folder: string): Promise<Webapps> {
-  const [v1, v2] = await Promise.all([build("v1", folder), build("v2", folder)]);
+  return buildReleases(folder, ["both", "v2"]);
+}
+
+/** As {@link buildWebapps}, but version 2 only adds a method to the cart's class. */
+export async function buildWebappsWithNewMethod(folder: string): Promise<Webapps> {
+  return buildReleases(folder, ["both", "v1", "new-method"]);
+}
+
+/** Makes a copy of a WAR in `folder`, with this text in its own `<Context>`. */
+export async function withContext(war: string, context: string, folder: string): Promise<string> {
+  const copy = join(folder, basename(war));
+  await mkdir(join(folder, "META-INF"), { recursive: true });
+  await writeFile(join(folder, "META-INF/context.xml"), `<Context>\n${context}</Context>\n`);
+  await cp(war, copy);
+  await run("jar", ["--update", "--file", copy, "-C", folder, "META-INF/context.xml"]);
+  return copy;
+}
+
+async function buildReleases(folder: string, partsOfV2: readonly string[]): Promise<Webapps> {
+  const [v1, v2] = await Promise.all([
+    build(join(folder, "v1"), ["both", "v1"]),
+    build(join(folder, "v2"), partsOfV2),
+  ]);
   const broken = WEB_XML.replace("<servlet>", `${MISSING_LISTENER}<servlet>`);
   return {
     v1: await archive(v1, "1.0", WEB_XML),
@@ -48,13 +71,14 @@ export async function buildWebapps(folder: string): Promise<Webapps> {
   };
 }
 
-async function build(version: "v1" | "v2", folder: string): Promise<string> {
-  const webapp = join(folder, version);
+/** A file of a later part replaces an earlier one of the same name. */
+async function build(webapp: string, parts: readonly string[]): Promise<string> {
   const classes = join(webapp, "WEB-INF/classes");
   await mkdir(classes, { recursive: true });
-  const sources = [await javaFiles("both"), await javaFiles(version)].flat();
+  const paths = (await Promise.all(parts.map(javaFiles))).flat();
+  const sources = new Map(paths.map((path) => [basename(path), path])).values();
   const options = ["-Xlint:all", "-Werror", "--release", RELEASE, "-cp", SERVLET_API];
-  await run("javac", [...options, "-d", classes, ...sources]);
+  await run("javac", [QUICK_START, ...options, "-d", classes, ...sources]);
   return webapp;
 }
 

@@ -4,8 +4,8 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The cart as most applications keep it: one object, in one attribute. */
+/** The cart as many applications keep it: one object, whose class has no serialVersionUID. */
+@SuppressWarnings("serial")
 final class Cart implements Serializable {
-  private static final long serialVersionUID = 1;
   final List<Item> items = new CopyOnWriteArrayList<>();
 }

@@ -92,6 +92,7 @@ public final class Shop extends HttpServlet {
       case "/likes" -> session.setAttribute(LIKES + item, Boolean.TRUE);
       default -> session.setAttribute("note", request.getParameter("note"));
     }
+    pause(request.getParameter("afterMs"));
     response.setStatus(204);
   }
 
