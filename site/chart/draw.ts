@@ -2,17 +2,27 @@
 import { writeFileSync } from "node:fs";
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
-import { CHART, type Cost, costs, describe, README, withFigures } from "./figures.js";
+import {
+  BENCHMARKS_FILE,
+  CHART,
+  type Cost,
+  costs,
+  describe,
+  msOf,
+  README,
+  runsOfCosts,
+  withCostOfWrite,
+  withFigures,
+} from "./figures.js";
 
-/** A phone shrinks the chart to about 340 pixels, where its text still has more than 10. */
-const WIDTH = 450;
+/** A phone shrinks the chart to about 340 pixels, where its text still has more than 11. */
+const WIDTH = 420;
 const LINE_HEIGHT = 18;
-/** Where each column of text is anchored, and where the bars begin. */
-const COLUMNS = { clicks: 8, figure: 86, ours: 220, theirs: 288, ratio: 344, bars: 352 };
+const MARGIN = { left: 88, right: 62, bottom: 30, text: 10 };
 
 // Colour-blind readers can tell these two apart, and both show on either background.
-const CHEAPER = "#2f81f7";
-const DEARER = "#db6d28";
+const OURS = "#2f81f7";
+const THEIRS = "#8c959f";
 
 /** The chart has its own background, because a page's theme can differ from the browser's. */
 const STYLE = `svg { color: #1f2328; background: #fff; font-size: 14px }
@@ -23,94 +33,99 @@ interface Text {
   readonly line: number;
 }
 
-/** Gives each heading and each bar its line, with a gap between the kinds of clicks. */
-function layOut(all: readonly Cost[]) {
-  const [sites, clicks]: [Text[], Text[]] = [[], []];
-  let line = 3;
-  const bars = all.map((bar, at) => {
-    const isNewSite = bar.site !== all[at - 1]?.site;
-    if (isNewSite) sites.push({ text: bar.site, line: line + 1.9 });
-    const isNewGroup = isNewSite || bar.clicks !== all[at - 1]?.clicks;
-    line += isNewSite ? 4.1 : isNewGroup ? 1.4 : 1;
-    if (isNewGroup) clicks.push({ text: bar.clicks, line });
-    return { ...bar, line };
-  });
-  return { sites, clicks, bars, lineCount: line + 1 };
+interface Bar extends Text {
+  readonly fill: string;
+  readonly label: string;
 }
 
-function draw(all: readonly Cost[], document: Document): Element {
-  const { sites, clicks, bars, lineCount } = layOut(all);
-  // Both sides reach equally far, so a loss is as long as a win by the same factor.
-  const reach = Math.max(...all.flatMap(({ ratio }) => [ratio, 1 / ratio]));
-  const column = (name: keyof typeof COLUMNS, rows: readonly object[], more?: Plot.TextOptions) =>
-    Plot.text(rows, {
-      y: "line",
-      text: "text",
-      frameAnchor: "left",
-      dx: COLUMNS[name] - COLUMNS.bars,
-      textAnchor: name === "clicks" || name === "figure" ? "start" : "end",
-      ...more,
-    });
-  const heads = (text: string): Text[] => sites.map(({ line }) => ({ text, line: line + 1.1 }));
-  const atAxis = (rows: readonly object[], side: -1 | 1, more: Plot.TextOptions) =>
-    Plot.text(rows, {
-      x: 1,
-      y: "line",
-      dx: 3 * side,
-      fontSize: 13,
-      textAnchor: side < 0 ? "end" : "start",
-      ...more,
-    });
-  const span = (lines: number) => ({
-    y1: ({ line }: Text) => line - lines / 2,
-    y2: ({ line }: Text) => line + lines / 2,
+/** Gives each heading and each bar its line, from `first` on. */
+function layOut(pairs: readonly Cost[], first: number) {
+  const [sites, clicks, bars]: [Text[], Text[], Bar[]] = [[], [], []];
+  let line = first;
+  for (const [at, pair] of pairs.entries()) {
+    if (pair.site !== pairs[at - 1]?.site) {
+      sites.push({ text: `${pair.site}, beside ${pair.peer}`, line: line + 0.3 });
+      line += 1.5;
+    }
+    const [ours, theirs] = describe(pair);
+    clicks.push({ text: pair.clicks, line: line + 0.45 });
+    bars.push({ text: pair.ours, line, fill: OURS, label: ours });
+    bars.push({ text: pair.theirs, line: line + 0.9, fill: THEIRS, label: theirs });
+    line += 2.3;
+  }
+  return { sites, clicks, bars, lineCount: line - 0.6 };
+}
+
+const atLeft = (texts: readonly Text[], more?: Plot.TextOptions) =>
+  Plot.text(texts, {
+    y: "line",
+    text: "text",
+    frameAnchor: "left",
+    textAnchor: "start",
+    dx: MARGIN.text - MARGIN.left,
+    ...more,
   });
 
+const title = (text: string) => atLeft([{ text, line: 1 }], { fontSize: 17, fontWeight: "bold" });
+
+/** Pairs of bars on one axis, below the marks of a head that ends before the line `first`. */
+function panel(pairs: readonly Cost[], head: Plot.Markish[], first: number, document: Document) {
+  const { sites, clicks, bars, lineCount } = layOut(pairs, first);
+  const ms = ({ text }: Bar): number => msOf(text);
   return Plot.plot({
     document,
     width: WIDTH,
-    height: Math.round(lineCount * LINE_HEIGHT),
-    margin: 0,
-    marginLeft: COLUMNS.bars,
-    marginRight: COLUMNS.clicks,
-    x: { type: "log", domain: [1 / reach, reach], axis: null },
+    height: Math.round(lineCount * LINE_HEIGHT) + MARGIN.bottom,
+    marginTop: 0,
+    marginLeft: MARGIN.left,
+    marginRight: MARGIN.right,
+    marginBottom: MARGIN.bottom,
+    x: { zero: true, nice: true, ticks: 3, tickFormat: (tick) => `${tick} ms`, line: true },
     y: { domain: [lineCount, 0], axis: null },
+    color: { type: "identity" },
     marks: [
-      column("clicks", [{ text: "What a click costs", line: 0.9 }], {
-        fontSize: 17,
-        fontWeight: "bold",
-      }),
-      column("clicks", [
-        { text: "Median and p99 latency, and all servers' processor time.", line: 2.1 },
-        { text: "Bars show the ratio of the two times, on a log scale.", line: 3.1 },
-      ]),
-      column("clicks", sites, { fontWeight: "bold" }),
-      column("ours", heads("session-mesh"), { fillOpacity: 0.75 }),
-      column("theirs", heads("other"), { fillOpacity: 0.75 }),
-      column("ratio", heads("ratio"), { fillOpacity: 0.75 }),
-      atAxis(heads("better"), -1, { text: "text", fill: CHEAPER }),
-      atAxis(heads("worse"), 1, { text: "text", fill: DEARER }),
-      column("clicks", clicks),
-      column("figure", bars, { text: ({ figure }: Cost) => figure.split(" ")[0] }),
-      column("ours", bars, { text: "ours" }),
-      column("theirs", bars, { text: "theirs" }),
+      ...head,
+      atLeft(sites, { fontWeight: "bold" }),
+      atLeft(clicks),
       Plot.rect(bars, {
-        ...span(0.75),
-        x1: 1,
-        x2: "ratio",
-        fill: ({ ratio }: Cost) => (ratio < 1 ? CHEAPER : DEARER),
-        ariaLabel: describe,
+        x1: 0,
+        x2: ms,
+        y1: ({ line }: Bar) => line - 0.4,
+        y2: ({ line }: Bar) => line + 0.4,
+        fill: "fill",
+        ariaLabel: "label",
       }),
-      Plot.ruleX(bars, { ...span(1), x: 1 }),
-      column("ratio", bars, { text: "label" }),
+      Plot.text(bars, { x: ms, y: "line", text: "text", textAnchor: "start", dx: 4 }),
     ],
   });
 }
 
-const { document } = parseHTML("<html></html>");
-const chart = draw(costs(), document);
-chart.setAttribute("xmlns", "http://www.w3.org/2000/svg");
-chart.querySelector("style")!.textContent = STYLE;
-writeFileSync(CHART, `${chart.outerHTML}\n`);
+function draw(document: Document): string {
+  const { medians, worst } = costs();
+  const key = (text: string, fill: string, dx: number) => [
+    atLeft([{ text: "■", line: 3.4 }], { fill, dx: dx - MARGIN.left }),
+    atLeft([{ text, line: 3.4 }], { dx: dx + 16 - MARGIN.left }),
+  ];
+  const head = [
+    title("Median latency of a click"),
+    atLeft([{ text: `${runsOfCosts()} on two shared cores.`, line: 2.2 }]),
+    key("session-mesh", OURS, MARGIN.text),
+    key("the alternative", THEIRS, 140),
+  ];
+  const worstTitle = title(`Our worst ratio: ${worst.figure}, ${worst.ratio}×`);
+  let height = 0;
+  const panels = [panel(medians, head, 4.8, document), panel([worst], [worstTitle], 2.1, document)];
+  for (const each of panels) {
+    each.querySelector("style")!.remove();
+    each.setAttribute("y", String(height));
+    height += Number(each.getAttribute("height"));
+  }
+  const size = `width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}"`;
+  const inside = panels.map(({ outerHTML }) => outerHTML).join("\n");
+  return `<svg xmlns="http://www.w3.org/2000/svg" ${size}><style>${STYLE}</style>\n${inside}</svg>\n`;
+}
+
+writeFileSync(CHART, draw(parseHTML("<html></html>").document));
+writeFileSync(BENCHMARKS_FILE, withCostOfWrite());
 writeFileSync(README, withFigures());
-console.log(`Wrote ${CHART} and the figures in ${README}.`);
+console.log(`Wrote ${CHART}, and the figures in ${README} and ${BENCHMARKS_FILE}.`);

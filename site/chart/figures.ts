@@ -4,26 +4,35 @@ import { join } from "node:path";
 import { sectionOf } from "../../test/kit/manual.js";
 import { ROOT } from "../../test/kit/sources.js";
 
-export const README: string = join(ROOT, "README.md");
-export const CHART: string = join(ROOT, "docs/guides/images/costs.svg");
-
 const BENCHMARKS = "docs/reference/BENCHMARKS.md";
 const SIZING = "docs/guides/STORAGE-AND-SIZING.md";
 
-/** The sections of Benchmarks that the chart shows. */
-const SITES = ["Tomcat", "Spring Boot", "Express"];
+export const README: string = join(ROOT, "README.md");
+export const BENCHMARKS_FILE: string = join(ROOT, BENCHMARKS);
+export const CHART: string = join(ROOT, "docs/guides/images/costs.svg");
 
-/** The columns that the chart compares with, and their names in it. */
-const PEERS: Readonly<Record<string, string>> = {
-  DeltaManager: "DeltaManager",
-  "Spring Session": "Spring Session on Redis",
-  "Spring Session JDBC": "Spring Session on PostgreSQL",
-  "connect-redis": "connect-redis",
-};
+/** The sections of Benchmarks that the chart shows, each with its column and that one's name. */
+const SITES = {
+  Tomcat: ["DeltaManager", "synchronous DeltaManager"],
+  "Spring Boot": ["Spring Session", "Spring Session on Redis"],
+  Express: ["connect-redis", "connect-redis"],
+} as const;
 
-/** One bar of the chart. */
+/** The columns of the events' table that the README has room for. */
+const EVENT_COLUMNS = [
+  "event",
+  "session-mesh",
+  "sticky sessions alone",
+  "synchronous DeltaManager",
+  "shared directory",
+];
+
+type Row = Readonly<Record<string, string>>;
+
+/** One pair of bars. */
 export interface Cost {
   readonly site: string;
+  readonly peer: string;
   readonly clicks: string;
   readonly figure: string;
   /** Both times, with their unit. */
@@ -31,74 +40,105 @@ export interface Cost {
   readonly theirs: string;
   /** Our time, divided by the peer's. */
   readonly ratio: number;
-  readonly label: string;
 }
 
-export function costs(): Cost[] {
-  return SITES.flatMap((heading) => costsIn(heading, rowsOf(BENCHMARKS, heading)));
-}
-
-/** The bars of one table. Its column "ratio" belongs to its first peer. */
-export function costsIn(heading: string, table: readonly Record<string, string>[]): Cost[] {
-  const rows = table.filter((row) => row["users"] === "sticky");
-  const peers = Object.keys(rows[0] ?? {}).filter((column) => column in PEERS);
-  if (peers.length === 0) throw new Error(`"${heading}" needs a peer and sticky users.`);
-  const msOf = (time: string): number => {
-    if (!/^[\d,.]+ ms$/.test(time)) throw new Error(`"${time}" in "${heading}" is not in ms.`);
-    return Number.parseFloat(time.replaceAll(",", ""));
+/** The chart's pairs: the medians of ordinary clicks, and the worst ratio of all figures. */
+export function costs(): { medians: Cost[]; worst: Cost } {
+  const sites = Object.keys(SITES) as (keyof typeof SITES)[];
+  const all = sites.flatMap((site) => costsIn(site, rowsOf(BENCHMARKS, site)));
+  return {
+    medians: all.filter((cost) => cost.figure === "median latency" && /write/.test(cost.clicks)),
+    worst: all.reduce((worst, cost) => (cost.ratio > worst.ratio ? cost : worst)),
   };
-  return peers.flatMap((peer, at) =>
-    rows.map((row) => {
-      const { clicks = "", figure = "", "session-mesh": ours = "", [peer]: theirs = "" } = row;
-      const quotient = (msOf(ours) / msOf(theirs)).toPrecision(2);
-      const ratio = at === 0 ? row["ratio"] : quotient;
-      if (!(Number(ratio) > 0)) throw new Error(`"${ratio}" in "${heading}" is not a ratio.`);
-      const site = `${heading} vs. ${PEERS[peer]}`;
-      return { site, clicks, figure, ours, theirs, ratio: Number(ratio), label: `${ratio}×` };
-    }),
-  );
 }
 
-/** What a screen reader says for a bar. */
-export function describe({ site, clicks, figure, ours, theirs, label }: Cost): string {
-  return `${site}, ${clicks}, ${figure}: ${ours} against ${theirs}, ${label}`;
+/** The figures of sticky users in one table. */
+export function costsIn(site: keyof typeof SITES, table: readonly Row[]): Cost[] {
+  const [column, peer] = SITES[site];
+  const rows = table.filter((row) => row["users"] === "sticky");
+  if (rows.length === 0) throw new Error(`"${site}" needs sticky users.`);
+  return rows.map((row) => {
+    const { clicks = "", figure = "", "session-mesh": ours = "", [column]: theirs = "" } = row;
+    const ratio = Number(row["ratio"]);
+    if (!(ratio > 0)) throw new Error(`"${row["ratio"]}" in "${site}" is not a ratio.`);
+    for (const time of [ours, theirs]) msOf(time);
+    return { site, peer, clicks, figure, ours, theirs, ratio };
+  });
 }
 
-/** Returns the README with the current figures. Each is found by the words before it. */
+export function msOf(time: string): number {
+  if (!/^[\d,.]+ ms$/.test(time)) throw new Error(`"${time}" in ${BENCHMARKS} is not in ms.`);
+  return Number.parseFloat(time.replaceAll(",", ""));
+}
+
+/** What a screen reader says for each bar of a pair. */
+export function describe({ site, peer, clicks, figure, ours, theirs }: Cost): [string, string] {
+  const what = `${site}, ${clicks}, ${figure}`;
+  return [`${what}: session-mesh ${ours}`, `${what}: ${peer} ${theirs}`];
+}
+
+/** Whether the chart's times are single runs, as the lines below their tables say. */
+export function runsOfCosts(): string {
+  const isSingle = (site: string) => sectionOf(BENCHMARKS, site).includes("in a single run");
+  const singles = Object.keys(SITES).filter(isSingle).length;
+  if (singles === 0) return "Medians of several runs";
+  return singles === Object.keys(SITES).length ? "Single runs" : "Partly single runs";
+}
+
+type Figure = readonly [wordsBefore: string, form: RegExp, text: string];
+
+const NUMBER = /[\d,]+/;
+const MEMORY = /[\d,]+ MiB/;
+
+/** Returns the README with the current figures. */
 export function withFigures(readme = readFileSync(README, "utf8")): string {
-  const cells = String.raw` \| ).*(?= \|$)`;
-  const memory = String.raw` )[\d,]+ MiB`;
-  const figures = [
-    ["if all clicks write", cells, capacity()],
-    ["a deploy, one click at a time", cells, additions("a deploy, with one click")],
-    ["a second click during a slow one", cells, additions("a deploy, with a second click")],
-    ["a partition, one click at a time", cells, additions("a network partition")],
-    ["failed requests\\*", cells, losses("requests failed")],
-    ["undone logouts\\*", cells, losses("logouts undone")],
-    ["peaks at", memory, cell(SIZING, "Sizing", "10,000 of 4 KB", "highest")],
-    ["Redis holds them in", memory, cell(SIZING, "Sizing", "10,000 of 4 KB", "Redis")],
-  ] as const;
+  const capacity = (column: string) =>
+    cell(BENCHMARKS, "A peak, and a large attribute", "warm", column);
+  const memory = (column: string) => cell(SIZING, "Sizing", "10,000 of 4 KB", column);
+  const [runs = ""] =
+    /(?<=^\*Measured in )[^,]+/m.exec(sectionOf(BENCHMARKS, "What users notice")) ?? [];
+  return filledIn(readme, [
+    ["| event |", /.*(?:\n\|.*)*/, eventsTable().slice("| event | ".length)],
+    ["harm that they met in", /[^.,:]*runs?/, runs],
+    ["two Tomcats serve", NUMBER, capacity("session-mesh")],
+    ["clicks a second, and", NUMBER, capacity("synchronous DeltaManager")],
+    ["each sidecar takes", MEMORY, memory("sidecar")],
+    ["where Redis takes", MEMORY, memory("Redis")],
+    ["a sidecar peaks at", MEMORY, memory("highest")],
+  ]);
+}
+
+/** Returns Benchmarks with the figures that follow from its own tables. */
+export function withCostOfWrite(page = readFileSync(BENCHMARKS_FILE, "utf8")): string {
+  const tomcat = costs().medians.filter(({ site }) => site === "Tomcat");
+  const added = (side: "ours" | "theirs"): string => {
+    const [reading, writing] = tomcat.map((cost) => msOf(cost[side])) as [number, number];
+    return `${Number((writing - reading).toPrecision(2))} ms`;
+  };
+  const time = /[\d,.]+ ms/;
+  return filledIn(page, [
+    ["a write adds about", time, added("ours")],
+    ["with session-mesh, and about", time, added("theirs")],
+  ]);
+}
+
+/** Each figure is found by the words before it. */
+function filledIn(page: string, figures: readonly Figure[]): string {
   return figures.reduce((text, [words, form, figure]) => {
-    const place = new RegExp(`(?<=${words.replace(/[\\*]/g, "\\$&")}${form}`, "m");
-    if (!place.test(text)) throw new Error(`README.md has no figure after "${words}".`);
+    const place = new RegExp(`(?<=${words.replaceAll("|", "\\|")} )${form.source}`);
+    if (!place.test(text)) throw new Error(`The page has no figure after "${words}".`);
     return text.replace(place, figure);
-  }, readme);
+  }, page);
 }
 
-function capacity(): string {
-  const of = (column: string) => cell(BENCHMARKS, "A peak, and a large attribute", "warm", column);
-  return `${of("session-mesh")} | ${of("synchronous DeltaManager")}`;
-}
-
-function additions(test: string): string {
-  const of = (column: string) => cell(BENCHMARKS, "Lost additions to a cart", test, column);
-  const all = of("additions");
-  return `${of("session-mesh, sticky")} of ${all} | ${of("DeltaManager, sticky")} of ${all}`;
-}
-
-function losses(kind: string): string {
-  const of = (column: string) => cell(BENCHMARKS, "Losses beside DeltaManager", kind, column);
-  return `${of("session-mesh")} | ${of("DeltaManager")}`;
+function eventsTable(): string {
+  const rows = rowsOf(BENCHMARKS, "What users notice");
+  const line = (cells: readonly (string | undefined)[]): string => `| ${cells.join(" | ")} |`;
+  return [
+    line(EVENT_COLUMNS),
+    `|${"---|".repeat(EVENT_COLUMNS.length)}`,
+    ...rows.map((row) => line(EVENT_COLUMNS.map((column) => row[column]))),
+  ].join("\n");
 }
 
 /** The one cell below a heading whose row and column begin with these words. */

@@ -5,13 +5,12 @@
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "session-mesh/testing";
-import { missingPackages } from "../../apps/demo/src/tomcat/debian.js";
 import { Reaper } from "../../apps/demo/src/tomcat/reaper.js";
 import type { ManagerName } from "../../apps/demo/src/tomcat/session-managers.js";
 import { Site } from "../../apps/demo/src/tomcat/site.js";
 import { scratchDirectory } from "../kit/folders.js";
-import { whyNoNamespaces } from "../kit/networks/namespaces.js";
 import { TomcatFactory } from "../kit/sites/tomcats.js";
+import { whyNoSite } from "./events/play.js";
 import { informative, type Result } from "./result.js";
 
 /** The users begin this far apart, so that their clicks do not queue. */
@@ -161,7 +160,7 @@ async function measure(manager: ManagerName, war: string, users: number): Promis
 
 /** There are `users` sticky users, and as many others. */
 export async function cartsBench(users: number): Promise<Result[]> {
-  const missing = (await whyNoNamespaces()) ?? missingPackages()[0]?.concat(" is missing");
+  const missing = await whyNoSite();
   if (missing !== undefined) {
     console.warn(`The carts are left out: ${missing}`);
     return [];

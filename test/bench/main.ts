@@ -1,10 +1,13 @@
 /** `npm run bench`: our figures beside our peers', in one run. */
-import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import type { SiteManager } from "../../apps/demo/src/tomcat/session-managers.js";
 import { ROOT } from "../kit/sources.js";
 import { cartsBench } from "./carts.bench.js";
+import { eventsBench } from "./events.bench.js";
+import { COLUMNS } from "./events/table.js";
 import { expiryBench } from "./expiry.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { idleBench } from "./idle.bench.js";
@@ -19,11 +22,12 @@ import { nodesBench } from "./nodes.bench.js";
 import { readsBench } from "./reads.bench.js";
 import { type RedisServer, startRedis } from "../kit/sidecars/redis.js";
 import { printResults, type Result } from "./result.js";
-import { loadRuns, saveRun, tableOf } from "./runs.js";
+import { loadRuns, notesOf, saveRun } from "./runs.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { scrapeBench } from "./scrape.bench.js";
 import { scrubBench } from "./scrub.bench.js";
+import { captionOf, SECTIONS, withSection } from "./sections.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
@@ -35,6 +39,12 @@ type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
+  ...Object.fromEntries(
+    (Object.keys(COLUMNS) as SiteManager[]).map((manager) => [
+      `events-${manager}`,
+      () => eventsBench(manager, sized(36)),
+    ]),
+  ),
   tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
   "tomcat-peak": () => tomcatPeakBench(crowd()),
@@ -44,6 +54,7 @@ const published: Record<string, Part> = {
   list: async (redis) => (redis ? listBench(share(), redis) : []),
   nodes: () => nodesBench(sized(500)),
   idle: async (redis) => (redis ? idleBench(sized(1_000), scale.seconds * 1_000, redis) : []),
+  scrape: () => scrapeBench(scale.sessions, ROOT),
   keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
@@ -61,7 +72,6 @@ const benches: Record<string, Part> = {
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
   expiry: () => expiryBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
-  scrape: () => scrapeBench(scale.sessions, ROOT),
   scrub: async () => scrubBench(scale.sessions),
   scale: () => scaleBench(scale, ROOT),
 };
@@ -102,27 +112,40 @@ function inTurn(bench: (checkout: string) => Promise<Result[]>) {
 const SECONDS = 90;
 const BRIEF = ["tomcat", "express"];
 
-/** The parts that run several times, and end with their table for the manual. */
-const REPEATED = ["tomcat", "spring", "express"];
 const RUNS = 3;
+const BENCHMARKS = join(ROOT, "docs/reference/BENCHMARKS.md");
+
+/** The parts that run several times beside another checkout too. */
+const REPEATED_AGAINST = ["tomcat", "express"];
+
+const partsOf = (name: string): readonly string[] => SECTIONS[name]?.parts ?? [name];
+
+/** A part that has a section runs several times, and ends with that section's tables. */
+function sectionOf(part: string, other: string | undefined): string | undefined {
+  if (other !== undefined && !REPEATED_AGAINST.includes(part)) return undefined;
+  return Object.keys(SECTIONS).find((name) => partsOf(name).includes(part));
+}
 
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
-                 [--seconds N] [--runs N] [--keep DIR] [--report FILE]
+                 [--seconds N] [--runs N] [--keep DIR] [--write] [--report FILE]
 
-  --only NAME    one part, or several; without it those of the manual, which take one to two hours
+  --only NAME    one part, or several; without it those of the manual, which take about three hours;
+                 "events" stands for all parts whose names begin so
   --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
   --sessions N   the size of reads, commands, expiry, save, scrape and scale (${DEFAULT_SCALE.sessions});
                  the others, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
                  their other phases, tomcat-peak and idle grow and shrink with it
-  --runs N       how often to run ${REPEATED.join(", ")} (${RUNS}); their tables have the medians
+  --runs N       how often to run the repeated parts (${RUNS}); their tables have medians or ranges
   --keep DIR     where each such run is saved as it ends; a table includes the runs with equal
                  settings that are there already, so --runs 0 only prints it
+  --write        puts those tables into docs/reference/BENCHMARKS.md; then run npm run chart
   --against DIR  compares with another checkout, which must have been built
   --report FILE  writes the figures as JSON
 
 Parts: ${Object.keys(benches).join(", ")}
+Repeated parts: ${Object.keys(SECTIONS).join(", ")}
 Parts with --against: ${Object.keys(comparisons).join(", ")}`;
 
 interface Options {
@@ -132,6 +155,7 @@ interface Options {
   readonly report: string | undefined;
   readonly runs: number;
   readonly keep: string | undefined;
+  readonly write: boolean;
 }
 
 /** What was asked for; says what there is, and ends, where that cannot be read. */
@@ -147,12 +171,14 @@ function readOptions(): Options {
         seconds: { type: "string" },
         runs: { type: "string" },
         keep: { type: "string" },
+        write: { type: "boolean" },
         brief: { type: "boolean" },
         help: { type: "boolean" },
       },
     });
-    const { brief = false, against, report, keep } = values;
-    const { only = brief ? BRIEF : against ? ["express"] : Object.keys(published) } = values;
+    const { brief = false, write = false, against, report, keep } = values;
+    const byDefault = brief ? BRIEF : against ? ["express"] : Object.keys(published);
+    const only = (values.only ?? byDefault).flatMap(partsOf);
     const unknown = only.find((name) => !(name in (against ? comparisons : benches)));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
     const scale = {
@@ -163,15 +189,20 @@ function readOptions(): Options {
     for (const [name, count] of Object.entries(scale)) {
       if (!Number.isInteger(count) || count < 1) throw new Error(`--${name} takes a count from 1`);
     }
+    if (write && (against ?? values.sessions ?? values.seconds) !== undefined) {
+      throw new Error(
+        "--write is for the manual's sizes: omit --against, --sessions and --seconds",
+      );
+    }
     const runs = Number(values.runs ?? (brief ? 1 : RUNS));
     if (!Number.isInteger(runs) || runs < 0) throw new Error("--runs takes a count from 0");
     if (runs === 0) {
       if (!keep || !existsSync(keep)) throw new Error("--runs 0 needs --keep with saved runs");
-      const parts = only.filter((name) => REPEATED.includes(name));
-      if (parts.length === 0) throw new Error(`--runs 0 is for ${REPEATED.join(", ")}`);
-      return { only: parts, scale, against, report, runs, keep };
+      const parts = only.filter((name) => sectionOf(name, against));
+      if (parts.length === 0) throw new Error("--runs 0 is for the repeated parts");
+      return { only: parts, scale, against, report, runs, keep, write };
     }
-    if (!values.help) return { only, scale, against, report, runs, keep };
+    if (!values.help) return { only, scale, against, report, runs, keep, write };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -180,7 +211,7 @@ function readOptions(): Options {
   }
 }
 
-const { only, scale, against, report, runs, keep } = readOptions();
+const { only, scale, against, report, runs, keep, write } = readOptions();
 const redis = await startRedis();
 if (!redis) console.warn("redis-server is not installed: what compares with it is left out");
 
@@ -190,16 +221,25 @@ async function measure(name: string): Promise<Result[]> {
   console.warn(`measuring ${name} …`);
   const startMs = performance.now();
   const rows = await (against ? comparisons[name]!(resolve(against)) : benches[name]!(redis));
-  printResults(rows);
+  if (rows.some(({ peer }) => peer !== null)) printResults(rows);
   console.warn(`${name} took ${Math.round((performance.now() - startMs) / 1_000)} s`);
   results.push(...rows);
   if (report !== undefined) writeFileSync(report, JSON.stringify(results, null, 2));
   return rows;
 }
 
-async function measureRepeatedly(name: string): Promise<void> {
-  const folder = keep ?? mkdtempSync(join(tmpdir(), "session-mesh-bench-"));
-  const settings = JSON.stringify({ ...crowd(), against });
+const folder = keep ?? join(tmpdir(), `session-mesh-bench-${crypto.randomUUID()}`);
+const settings = JSON.stringify({ ...crowd(), against });
+
+/** The changelog's first heading says whether this is a release, or the work after one. */
+function versionOf(): string {
+  const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  const [, newest] = /^## (.+)/m.exec(readFileSync(join(ROOT, "CHANGELOG.md"), "utf8")) ?? [];
+  return `${newest === version ? "version" : "the code after"} ${version.replace(/\.0$/, "")}`;
+}
+
+/** Returns false if the part is left out on this machine. */
+async function measureRepeatedly(name: string): Promise<boolean> {
   for (let left = runs; left > 0; left--) {
     // A part reports its faults by the exit code.
     const earlierCode = process.exitCode;
@@ -207,20 +247,44 @@ async function measureRepeatedly(name: string): Promise<void> {
     const rows = await measure(name);
     const hasFaults = process.exitCode !== 0;
     process.exitCode ||= earlierCode;
-    if (rows.length === 0) return;
-    console.warn(`saved as ${saveRun(folder, name, { settings, hasFaults, results: rows })}`);
+    if (rows.length === 0) return false;
+    const run = { settings, version: versionOf(), hasFaults, results: rows };
+    console.warn(`saved as ${saveRun(folder, name, run)}`);
   }
-  const saved = loadRuns(folder, name, settings);
+  return true;
+}
+
+function publish(name: string): void {
+  const { heading, tables } = SECTIONS[name]!;
+  const byPart = partsOf(name).map((part) => loadRuns(folder, part, settings));
+  const saved = byPart.flat();
   const faultyCount = saved.filter(({ hasFaults }) => hasFaults).length;
   console.info(
     `\n${name}: runs with these settings: ${saved.length}, with faults: ${faultyCount}\n`,
   );
-  if (saved.length > 0) console.info(tableOf(saved));
+  if (saved.length > 0) console.info([...tables(saved), notesOf(saved).join("\n")].join("\n\n"));
   if (saved.length === 0 || faultyCount > 0) process.exitCode = 1;
+  if (!write) return;
+  const counts = byPart.map(({ length }) => length);
+  if (counts.includes(0) || faultyCount > 0) {
+    console.error(`"${heading}" is not written: it needs runs of each part, and none with faults.`);
+    process.exitCode = 1;
+    return;
+  }
+  const page = readFileSync(BENCHMARKS, "utf8");
+  writeFileSync(BENCHMARKS, withSection(page, heading, tables(saved), captionOf(saved, counts)));
+  console.warn(`wrote "${heading}" in ${BENCHMARKS}`);
 }
 
 try {
-  for (const name of only) await (REPEATED.includes(name) ? measureRepeatedly : measure)(name);
+  for (const [at, name] of only.entries()) {
+    const section = sectionOf(name, against);
+    if (section === undefined) await measure(name);
+    else if (await measureRepeatedly(name)) {
+      const isLast = !only.slice(at + 1).some((later) => partsOf(section).includes(later));
+      if (isLast) publish(section);
+    } else if (write) process.exitCode = 1;
+  }
 } finally {
   await redis?.stop();
 }

@@ -6,6 +6,8 @@ import { median, type Result } from "./result.js";
 export interface Run {
   /** The part and its settings. Only runs with equal ones are combined. */
   readonly settings: string;
+  /** Such as "version 0.18". */
+  readonly version: string;
   /** Pages failed, or lacked a write of their user. */
   readonly hasFaults: boolean;
   readonly results: readonly Result[];
@@ -28,10 +30,9 @@ export function loadRuns(folder: string, part: string, settings: string): Run[] 
     .filter((run) => run.settings === settings);
 }
 
-/** A Markdown table of the medians, and below it each run's figures that have no row. */
+/** A Markdown table of the medians of a site's clicks. */
 export function tableOf(runs: readonly Run[]): string {
-  const all = runs.flatMap(({ results }) => results);
-  const [inTable, others] = [all.filter(({ cells }) => cells), all.filter(({ cells }) => !cells)];
+  const inTable = runs.flatMap(({ results }) => results).filter(({ cells }) => cells);
   const [peer = "", ...further] = new Set(inTable.map(({ peerName }) => peerName));
   const head = ["clicks", "users", "figure", "session-mesh", peer, "ratio", "range of the ratio"];
   const rows = byName(inTable).map((results) => {
@@ -49,12 +50,22 @@ export function tableOf(runs: readonly Run[]): string {
       ...further.map((name) => `${figure(theirs(name))} ${unit}`),
     ];
   });
-  const [first, ...lines] = [[...head, ...further], ...rows].map((row) => `| ${row.join(" | ")} |`);
-  const notes = byName(others).map(
+  return markdownTable([[...head, ...further], ...rows]);
+}
+
+/** Each run's figures that have no row in such a table, such as the machine's load. */
+export function notesOf(runs: readonly Run[]): string[] {
+  const all = runs.flatMap(({ results }) => results);
+  if (!all.some(({ cells }) => cells)) return [];
+  return byName(all.filter(({ cells }) => !cells)).map(
     (results) => `${results[0]!.name}: ${results.map(({ ours }) => figure(ours)).join(", ")}`,
   );
-  const rule = `|${"---|".repeat(head.length + further.length)}`;
-  return [first, rule, ...lines, "", ...notes].join("\n");
+}
+
+/** The first row is the head. */
+export function markdownTable(rows: readonly (readonly string[])[]): string {
+  const [head, ...lines] = rows.map((row) => `| ${row.join(" | ")} |`);
+  return [head, `|${"---|".repeat(rows[0]!.length)}`, ...lines].join("\n");
 }
 
 function byName(results: readonly Result[]): Result[][] {
@@ -63,11 +74,11 @@ function byName(results: readonly Result[]): Result[][] {
 }
 
 /** The median. With an even number of runs, it lies between the two in the middle. */
-function middle(values: readonly number[]): number {
+export function middle(values: readonly number[]): number {
   return (median(values) - median(values.map((value) => -value))) / 2;
 }
 
 /** Two significant digits, but every digit of a whole number. */
-function figure(value: number): string {
+export function figure(value: number): string {
   return value >= 9.95 ? Math.round(value).toLocaleString("en-US") : value.toPrecision(2);
 }

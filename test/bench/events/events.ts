@@ -1,0 +1,102 @@
+/** The events that a site gets, one after the other. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Operator } from "./operator.js";
+import type { Users } from "./users.js";
+
+export interface SiteEvent {
+  /** The first cell of its row in the manual. */
+  readonly title: string;
+  readonly doClicksOverlap?: true;
+  /** For a site without a deploy command, it is this earlier event, which is not played twice. */
+  readonly withoutCommand?: SiteEvent;
+  play(operator: Operator, users: Users): Promise<void>;
+}
+
+/** Longer than each manager takes to give up on its peer. */
+const PARTITION_MS = 10_000;
+/** systemd's restart of a killed Tomcat would come sooner than the users' next click. */
+const DEAD_MS = 2_000;
+
+const deploy: SiteEvent["play"] = (operator, users) => users.turn().then(() => operator.deploy());
+
+const OVERLAP: SiteEvent = {
+  title: "a deploy while clicks overlap",
+  doClicksOverlap: true,
+  play: deploy,
+};
+
+export const EVENTS: readonly SiteEvent[] = [
+  { title: "a rolling deploy", play: deploy },
+  OVERLAP,
+  {
+    title: "overlapping clicks, and the balancer moves users first",
+    doClicksOverlap: true,
+    withoutCommand: OVERLAP,
+    async play(operator, users) {
+      await users.turn();
+      await operator.drainAndDeploy();
+    },
+  },
+  {
+    title: "a deploy that adds a method to a session class",
+    async play(operator, users) {
+      await users.turn();
+      await operator.deploy(operator.site.webapps.v2);
+    },
+  },
+  {
+    title: "a WAR that cannot start",
+    async play(operator, users) {
+      await users.turn();
+      await operator.deployBroken();
+    },
+  },
+  {
+    title: "a killed Tomcat",
+    async play({ site }, users) {
+      const place = site.places[0]!;
+      await users.turn();
+      await place.tomcat.daemon?.end("SIGKILL");
+      await sleep(DEAD_MS);
+      await site.startTomcat(place);
+    },
+  },
+  {
+    title: "a network partition, and then a deploy",
+    async play(operator, users) {
+      const { site } = operator;
+      await site.machines.cut();
+      await sleep(PARTITION_MS / 2);
+      await Promise.all([users.turn(), sleep(PARTITION_MS / 2)]);
+      await site.machines.heal();
+      await site.untilMet();
+      await operator.deploy();
+    },
+  },
+  {
+    title: "an orderly restart of all machines",
+    async play(operator, users) {
+      await users.turn();
+      await users.stop();
+      await operator.shutDown();
+      await operator.startAll();
+    },
+  },
+  {
+    title: "a power failure, as `kill -9` of all servers",
+    async play(operator, users) {
+      await users.turn();
+      await Promise.all([users.stop(), operator.killAll()]);
+      await operator.startAll();
+    },
+  },
+  // The last one, because it leaves two versions running.
+  {
+    title: "a parallel deployment of a changed session class",
+    async play(operator, users) {
+      const { v1, v2 } = operator.site.webapps;
+      await users.turn();
+      await operator.deployInParallel(operator.war === v1 ? v2 : v1);
+    },
+  },
+];
