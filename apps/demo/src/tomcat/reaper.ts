@@ -5,7 +5,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
-const REAPER = fileURLToPath(new URL("reaper-process.js", import.meta.url));
+/** The compiled program, also if a benchmark or a test has loaded this file from the sources. */
+const REAPER = fileURLToPath(new URL("../../dist/tomcat/reaper-process.js", import.meta.url));
 
 /** The demo's end of the pipe. */
 export class Reaper {
@@ -13,7 +14,7 @@ export class Reaper {
 
   constructor() {
     // Detached, so that the terminal's signals do not reach it.
-    this.#child = spawn(process.execPath, [...process.execArgv, REAPER], {
+    this.#child = spawn(process.execPath, [REAPER], {
       detached: true,
       stdio: ["pipe", "ignore", "inherit"],
     });
