@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Link;
 import sessionmesh.kit.Logs;
 import sessionmesh.kit.Sidecar;
 import sessionmesh.tomcat.MeshManager;
@@ -126,6 +127,20 @@ class OversizedValuesTest {
     two.use(user, session -> ((Report) session.getAttribute("x")).mib = 10);
     assertEquals("10 MiB", one.get(user, "x"));
     assertEquals(List.of(), logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED"));
+  }
+
+  @Test
+  void pageThatReadsALocalValueSucceedsIfTheSidecarFailsMeanwhile() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server one = site.start(Site.behind(link, "fail"));
+    one.set(user, "x", new Report(9));
+    Server.Code page =
+        (request, response) -> {
+          Object report = request.getSession().getAttribute("x");
+          link.cut();
+          return report;
+        };
+    assertEquals("9 MiB", one.serve(user, page).toString());
   }
 
   @Test
