@@ -280,7 +280,12 @@ describe("with Tomcats that tell their state", () => {
    * Each host is its facts before the command, and after "|" those after it. ">" separates the facts
    * of successive answers. Returns the exit code, the hosts that ran the command, and the output.
    */
-  async function rollOver(site: string[], strict: string, terminal?: Record<string, string>) {
+  async function rollOver(
+    site: string[],
+    strict: string,
+    terminal?: Record<string, string>,
+    variables = {},
+  ) {
     const cwd = tempFolder();
     const hosts = await Promise.all(
       site.map(async (text, index) => {
@@ -299,7 +304,10 @@ describe("with Tomcats that tell their state", () => {
       }),
     );
     const PATH = writeTools(cwd, { ssh: 'touch "$1"', sleep: ":", ...terminal });
-    const options = { cwd, env: { PATH, hosts: hosts.join(" "), strict, wait: "20" } };
+    const options = {
+      cwd,
+      env: { PATH, hosts: hosts.join(" "), strict, wait: "20", ...variables },
+    };
     const script = join(ROOT, "deploy/roll.sh");
     writeFileSync(join(cwd, "input"), "the input\n");
     const program = terminal
@@ -328,6 +336,10 @@ describe("with Tomcats that tell their state", () => {
     ["an application that the command removes", [`${WELL} serving=2|${WELL}`, WELL]],
     ["a servlet that has always failed", [`${WELL} unloaded=2`, `${WELL} unloaded=2`]],
     ["that servlet, in an upgrade from 0.18", [`${WELL}|${WELL} unloaded=2`, WELL]],
+    [
+      "a repair that leaves a servlet failed, as it is on the other host",
+      [`${FAILED} loaded=3|${WELL} loaded=3 unloaded=2`, `${WELL} loaded=3 unloaded=2`],
+    ],
     ["a copied WAR that starts", [`${WELL}|${COPIED}>${COPIED}>${WELL}`, WELL]],
     ["an application that starts slowly", [`${WELL}|${STARTING}>${STARTING}>${WELL}`, WELL]],
   ])("strict passes %s in silence", async (_, site) => {
@@ -356,6 +368,14 @@ describe("with Tomcats that tell their state", () => {
   test("it stops if a servlet fails, even beside one that has always failed", async () => {
     const site = [`${WELL} loaded=2 unloaded=3|${WELL} unloaded=2 unloaded=3`, WELL];
     expect(await rollOver(site, "")).toMatch(/^1 \[a\] Stopped, because a servlet that ran on a/);
+  });
+
+  test("a repeated roll stops at a failed servlet that the other host's release lacks", async () => {
+    const page = { page: "/META-INF/session-mesh/ready?app=/shop" };
+    const site = [`${WELL} unloaded=3`, `${WELL} loaded=2`];
+    expect(await rollOver(site, "yes", undefined, page)).toMatch(/^1 \[a\] .*failed to start on a/);
+    const always = [`${WELL} unloaded=3`, `${WELL} unloaded=3`];
+    expect(await rollOver(always, "yes", undefined, page)).toBe("0 [a b]");
   });
 
   test("it passes if the last host answers 404 only after its pause", async () => {

@@ -164,6 +164,8 @@ class RollTest {
   @ParameterizedTest
   @CsvSource({
     "shop##2.war,  false, 1",
+    "shop##2/,     false, 1",
+    "shop##2.tmp,  false, 0",
     "shop##no.war, false, 0",
     "shop2##2.war, false, 0",
     "shop.war,     true,  1"
@@ -182,7 +184,8 @@ class RollTest {
     server.add(context);
     assertEquals(fails ? 1 : 0, values(server, "", "failed").size());
     assertEquals(List.of(), values(server, "", "starting"));
-    Files.writeString(directory.resolveSibling(war), "new");
+    if (war.endsWith("/")) Files.createDirectory(directory.resolveSibling(war));
+    else Files.writeString(directory.resolveSibling(war), "new");
     assertEquals(expected, values(server, "", "starting").size());
   }
 

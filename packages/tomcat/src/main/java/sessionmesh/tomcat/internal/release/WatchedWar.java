@@ -51,12 +51,12 @@ final class WatchedWar {
   }
 
   private boolean hasUntriedVersion(Host host) {
-    File[] wars = host.getAppBaseFile().listFiles(each -> each.getName().endsWith(".war"));
+    File[] releases = host.getAppBaseFile().listFiles();
     Pattern ignored = host.getDeployIgnorePattern();
-    return Stream.of(wars == null ? new File[0] : wars)
-        .filter(
-            war -> war.isFile() && (ignored == null || !ignored.matcher(war.getName()).matches()))
-        .map(war -> new ContextName(war.getName(), true))
+    return Stream.of(releases == null ? new File[0] : releases)
+        .filter(each -> each.isDirectory() || each.getName().endsWith(".war"))
+        .filter(each -> ignored == null || !ignored.matcher(each.getName()).matches())
+        .map(each -> new ContextName(each.getName(), each.isFile()))
         .filter(name -> name.getPath().equals(context.getPath()))
         .filter(name -> name.getVersion().compareTo(context.getWebappVersion()) > 0)
         .anyMatch(
