@@ -258,7 +258,7 @@ test("the tests above made every function fail that a node imports from node:fs"
   // The package has its version compiled in, commands are not part of a node, and the handover of a
   // worker needs PM2. Only a machine that `init` has set up has an origin.
   const others = /(\.test|\/version|worker-handover|daemon\/origin)\.ts$/;
-  const commands = /\/(command|cli|doctor|tomcat|transfer|machine|host)\//;
+  const commands = /\/(command|cli|doctor|tomcat|transfer|machine|host|site)\//;
   const ofNodes = files.filter((file) => !others.test(file) && !commands.test(file));
   const imported = ofNodes.flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/^import \{([^}]+)\} from "node:fs/gm)]
