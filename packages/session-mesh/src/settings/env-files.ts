@@ -1,6 +1,8 @@
 /** Undoes or reports what `node --env-file` does to our variables in a file that was saved by hand. */
 import { readFileSync, statSync } from "node:fs";
-import { parseEnv } from "node:util";
+// A named import of `parseEnv` would keep the library from loading where that is missing: on older
+// versions of Deno, and on a Node that should get SM_NODE_TOO_OLD.
+import util from "node:util";
 import { logLine } from "../messages/log-lines.js";
 import { decodeText } from "./saved-text.js";
 
@@ -50,7 +52,7 @@ export function mendVariables({
   return [...unread.map(({ file }) => logLine("SM_ENV_FILE_UTF16", { file })), ...damages];
 }
 
-const entriesIn = (text: string) => Object.entries(parseEnv(text) as Record<string, string>);
+const entriesIn = (text: string) => Object.entries(util.parseEnv(text) as Record<string, string>);
 
 function read(file: string): { file: string; text: string; isUtf16: boolean } {
   const bytes = bytesOf(file);
