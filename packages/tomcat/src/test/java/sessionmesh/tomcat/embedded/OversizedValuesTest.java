@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -36,45 +35,43 @@ class OversizedValuesTest {
     /** The most mebibytes that one serialization has written. */
     final transient AtomicInteger writtenMib = new AtomicInteger();
 
-    final transient AtomicInteger stopCount = new AtomicInteger();
-
     volatile int mib;
+
+    /** Stands for a field that {@code writeObject} sets aside, and restores without a finally. */
+    private transient volatile boolean isIncomplete;
 
     Report(int mib) {
       this.mib = mib;
     }
 
     private void writeObject(ObjectOutputStream out) throws IOException {
+      isIncomplete = true;
       out.defaultWriteObject();
-      for (int count = 1; count <= mib; count++) {
-        try {
-          out.write(new byte[1 << 20]);
-        } catch (IOException | RuntimeException error) {
-          if (stopCount != null) stopCount.incrementAndGet();
-          onError(error);
-          return;
-        }
-        if (writtenMib != null) writtenMib.accumulateAndGet(count, Math::max);
-      }
-    }
-
-    void onError(Exception error) {
-      throw new UncheckedIOException(new IOException(error));
+      for (int number = 1; number <= mib; number++) out.writeObject(new Row(this, number));
+      isIncomplete = false;
     }
 
     @Override
     public String toString() {
-      return mib + " MiB";
+      return isIncomplete ? "damaged" : mib + " MiB";
     }
   }
 
-  static class SilentReport extends Report {
-    SilentReport(int mib) {
-      super(mib);
+  /** One mebibyte. */
+  static class Row implements Serializable {
+    private final transient Report report;
+    private final int number;
+
+    Row(Report report, int number) {
+      this.report = report;
+      this.number = number;
     }
 
-    @Override
-    void onError(Exception error) {}
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.defaultWriteObject();
+      out.write(new byte[1 << 20]);
+      if (report.writtenMib != null) report.writtenMib.accumulateAndGet(number, Math::max);
+    }
   }
 
   static class ListeningReport extends Report implements HttpSessionActivationListener {
@@ -84,7 +81,7 @@ class OversizedValuesTest {
   }
 
   static Stream<Report> reports() {
-    return Stream.of(new Report(40), new SilentReport(40), new ListeningReport(40));
+    return Stream.of(new Report(40), new ListeningReport(40));
   }
 
   @ParameterizedTest
@@ -102,6 +99,13 @@ class OversizedValuesTest {
       one.use(user, session -> ((Report) session.getAttribute("x")).mib = mib);
       assertEquals(mib == 40 ? "null" : mib + " MiB", two.get(user, "x"));
     }
+  }
+
+  @Test
+  void writeObjectOfAnOversizedValueRunsToItsEnd() throws Exception {
+    Report report = new Report(40);
+    site.start().set(user, "x", report);
+    assertEquals("40 MiB", report.toString());
   }
 
   @Test
@@ -158,7 +162,7 @@ class OversizedValuesTest {
   }
 
   @Test
-  void listenerWithinARaisedLimitIsNeverStoppedAndIsSavedAtAFlush() throws Exception {
+  void listenerWithinARaisedLimitIsSavedAtAFlush() throws Exception {
     Sidecar sidecar = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
     sidecar.awaitPeers(0);
     Server one = site.start(manager -> manager.setPort(sidecar.port));
@@ -172,12 +176,11 @@ class OversizedValuesTest {
           return two.get(user, "x");
         };
     assertEquals("9 MiB", one.serve(user, page).toString());
-    assertEquals(0, report.stopCount.get());
   }
 
   @Test
   void valueAboveALoweredLimitIsStillSharedIfItShrinks() throws Exception {
-    Sidecar generous = Sidecar.start();
+    Sidecar generous = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
     Sidecar strict =
         Sidecar.start(
             "--seeds", "127.0.0.1:" + generous.meshPort, "--limits.sessionBytesMax", "2000000");
@@ -185,9 +188,11 @@ class OversizedValuesTest {
     strict.awaitPeers(1);
     Server one = site.start(manager -> manager.setPort(generous.port));
     Server two = site.start(manager -> manager.setPort(strict.port));
-    one.set(user, "x", new Report(4));
-    two.set(user, "x", new Report(3));
-    assertEquals("3 MiB", one.get(user, "x"));
+    one.set(user, "x", new Report(11));
+    for (int mib : List.of(9, 3)) {
+      two.set(user, "x", new Report(mib));
+      assertEquals(mib + " MiB", one.get(user, "x"));
+    }
   }
 
   @Test

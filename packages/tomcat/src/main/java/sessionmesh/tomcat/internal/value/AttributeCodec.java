@@ -1,6 +1,5 @@
 package sessionmesh.tomcat.internal.value;
 
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InvalidClassException;
@@ -173,8 +172,8 @@ public final class AttributeCodec {
   }
 
   /** Like {@link #encode}, for an {@link #isImmutable immutable} value and within the limit. */
-  public byte[] snapshotImmutable(Object value, Digest before) throws IOException {
-    SizeLimit limit = new SizeLimit(sidecarLimit, lengthOf(before));
+  public byte[] snapshotImmutable(Object value, int storedLength) throws IOException {
+    SizeLimit limit = new SizeLimit(sidecarLimit, storedLength);
     if (value instanceof String && limit.isExceededBy(((String) value).length()))
       throw limit.exception();
     return encode(value);
@@ -224,7 +223,7 @@ public final class AttributeCodec {
    * @throws SizeLimit.ExceededException if the value is too large
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
-    return snapshot(null, value, before, isShared, null);
+    return snapshot(null, value, before, 0, isShared, null);
   }
 
   /**
@@ -232,17 +231,23 @@ public final class AttributeCodec {
    *
    * @param name the attribute's name, for warnings about data that a failover would lose; null for
    *     no warnings
+   * @param storedLength the size of the attribute in the mesh, below which no value is stopped
    * @param guard returns the object to write in place of each object; may be null
    */
   public byte[] snapshot(
-      String name, Object value, Digest before, boolean isShared, UnaryOperator<Object> guard)
+      String name,
+      Object value,
+      Digest before,
+      int storedLength,
+      boolean isShared,
+      UnaryOperator<Object> guard)
       throws IOException {
     Exception cause = null;
     byte[] previous = null;
     for (int tries = 0; tries < ATTEMPTS_MAX; tries++) {
       try {
         AllowedOutput written =
-            write(value, guard == null ? UnaryOperator.identity() : guard, lengthOf(before));
+            write(value, guard == null ? UnaryOperator.identity() : guard, storedLength);
         byte[] bytes = written.bytes.toByteArray();
         if (isSame(before, bytes)) return bytes;
         boolean isStable = !isShared || Arrays.equals(bytes, previous);
@@ -376,14 +381,6 @@ public final class AttributeCodec {
     return write(value, null, UNLIMITED).bytes.toByteArray();
   }
 
-  /**
-   * A stored value may exceed this sidecar's limit, if that is lower than another's. It must still
-   * be recognized as unchanged, or a request that reads it would remove it from the mesh.
-   */
-  private static int lengthOf(Digest before) {
-    return before == null ? 0 : before.length;
-  }
-
   private AllowedOutput write(Object value, UnaryOperator<Object> guard, int bytesMin)
       throws IOException {
     SizeLimit.Buffer bytes = new SizeLimit.Buffer(new SizeLimit(sidecarLimit, bytesMin));
@@ -460,10 +457,10 @@ public final class AttributeCodec {
     private final Set<Class<?>> classesWithLostFields = new LinkedHashSet<>();
 
     private boolean hasUpload;
-    private final ByteArrayOutputStream bytes;
+    private final SizeLimit.Buffer bytes;
     private final UnaryOperator<Object> guard;
 
-    AllowedOutput(ByteArrayOutputStream bytes, UnaryOperator<Object> guard) throws IOException {
+    AllowedOutput(SizeLimit.Buffer bytes, UnaryOperator<Object> guard) throws IOException {
       super(bytes);
       this.bytes = bytes;
       this.guard = guard;
@@ -472,8 +469,9 @@ public final class AttributeCodec {
 
     @Override
     protected Object replaceObject(Object value) {
-      // A writeReplace may have returned null.
-      if (value == null) return null;
+      // A writeReplace may have returned null. Past the size limit, null skips the object's
+      // content.
+      if (value == null || bytes.isExceeded()) return null;
       if (!LostFields.of(value.getClass()).isEmpty()) classesWithLostFields.add(value.getClass());
       return guard.apply(value);
     }

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * keeping a second copy of the bytes. Thread-safe.
  */
 public final class Digest {
-  final int length;
+  public final int length;
   private final byte[] hash;
 
   /**

@@ -2,7 +2,6 @@ package sessionmesh.tomcat.internal.value;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.concurrent.CancellationException;
 import java.util.function.IntSupplier;
 
 /**
@@ -60,8 +59,8 @@ public final class SizeLimit {
   }
 
   /**
-   * A buffer that aborts a serialization at a limit. A {@code writeObject} may wrap or swallow the
-   * exception, so the caller learns of the abort from {@link #throwIfExceeded}.
+   * A buffer that drops all bytes past a limit. It throws nothing into the stream, because a {@code
+   * writeObject} that is cut short can leave its object damaged.
    */
   static final class Buffer extends ByteArrayOutputStream {
     private final SizeLimit limit;
@@ -74,24 +73,25 @@ public final class SizeLimit {
 
     @Override
     public void write(int one) {
-      checkRoomFor(1);
-      super.write(one);
+      if (hasRoomFor(1)) super.write(one);
     }
 
     @Override
     public void write(byte[] part, int from, int length) {
-      checkRoomFor(length);
-      super.write(part, from, length);
+      if (hasRoomFor(length)) super.write(part, from, length);
+    }
+
+    boolean isExceeded() {
+      return isExceeded;
     }
 
     void throwIfExceeded() throws ExceededException {
       if (isExceeded) throw limit.exception();
     }
 
-    private void checkRoomFor(int length) {
+    private boolean hasRoomFor(int length) {
       isExceeded |= limit.isExceededBy((long) count + length);
-      // Unchecked, because an object stream would try to write an IOException to the stream.
-      if (isExceeded) throw new CancellationException();
+      return !isExceeded;
     }
   }
 }
