@@ -275,6 +275,7 @@ describe("with Tomcats that tell their state", () => {
   const FAILED = "checks=regular peers=1 failed=1";
   const STARTING = "checks=regular peers=1 starting=1";
   const COPIED = `${WELL} starting=1`;
+  const LATE_AGAIN = `${WELL} late=2|${WELL} unloaded=2>${WELL} late=2`;
 
   /**
    * Each host is its facts before the command, and after "|" those after it. ">" separates the facts
@@ -340,6 +341,7 @@ describe("with Tomcats that tell their state", () => {
       "a repair that leaves a servlet failed, as it is on the other host",
       [`${FAILED} loaded=3|${WELL} loaded=3 unloaded=2`, `${WELL} loaded=3 unloaded=2`],
     ],
+    ["a servlet that always starts only at its first request", [LATE_AGAIN, LATE_AGAIN]],
     ["a copied WAR that starts", [`${WELL}|${COPIED}>${COPIED}>${WELL}`, WELL]],
     ["an application that starts slowly", [`${WELL}|${STARTING}>${STARTING}>${WELL}`, WELL]],
   ])("strict passes %s in silence", async (_, site) => {
@@ -404,10 +406,10 @@ describe("with Tomcats that tell their state", () => {
       "to start",
     ],
     [
-      "a servlet that had started late",
-      [`${WELL} late=2|${WELL} unloaded=2`, WELL],
+      "a servlet that had started late, and now stays failed",
+      [`${WELL} late=2|${WELL} unloaded=2`, `${WELL} late=2`],
       "a",
-      "to start",
+      "works on b has failed on a",
     ],
     ["a failed servlet elsewhere", [`${WELL} loaded=2`, `${WELL} unloaded=2`], "", "failed on b"],
     ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
