@@ -267,7 +267,10 @@ function publish(name: string): void {
   if (!write) return;
   const counts = byPart.map(({ length }) => length);
   if (counts.includes(0) || faultyCount > 0) {
-    console.error(`"${heading}" is not written: it needs runs of each part, and none with faults.`);
+    console.error(
+      `"${heading}" is not written: it needs runs of each part, and none with faults. ` +
+        `Once you know the cause of a fault, remove the file with "hasFaults": true from ${folder}.`,
+    );
     process.exitCode = 1;
     return;
   }
