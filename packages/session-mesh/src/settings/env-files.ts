@@ -25,8 +25,9 @@ export function mendVariables({
 }: Pick<NodeJS.Process, "env" | "execArgv">): string[] {
   const files = filesIn(execArgv).map(read);
   const unread = files.filter(({ isUtf16 }) => isUtf16);
+  const entries = new Map(unread.flatMap(({ text }) => entriesIn(text)));
   // The app may have looked at its own variables already, so it is too late to set those.
-  for (const [name, value] of unread.toReversed().flatMap(({ text }) => entriesIn(text))) {
+  for (const [name, value] of entries) {
     if (DAMAGED_NAME.test(name)) env[name] ??= value;
   }
   const damagedValues = new Map<string, string | undefined>();
