@@ -59,6 +59,11 @@ test("a later file in UTF-16 overrides an earlier one, and the environment overr
   expect(started(files, { [NAME]: "own" }).env[NAME]).toBe("own");
 });
 
+test("a file in UTF-16 never overrides one in UTF-8, with whose values nodes may be running", () => {
+  const files = [Buffer.from(`\uFEFF${NAME}=used\r\n`), wide(`\uFEFF${NAME}=ignored\r\n`)];
+  expect(started(files).env[NAME]).toBe("used");
+});
+
 test("reports a damaged line that was to override an earlier one", () => {
   const folder = mkdtempSync(join(tmpdir(), "env-file-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -25,17 +25,20 @@ export function mendVariables({
 }: Pick<NodeJS.Process, "env" | "execArgv">): string[] {
   const files = filesIn(execArgv).map(read);
   const unread = files.filter(({ isUtf16 }) => isUtf16);
-  const entries = new Map(unread.flatMap(({ text }) => entriesIn(text)));
-  // The app may have looked at its own variables already, so it is too late to set those.
-  for (const [name, value] of entries) {
-    if (DAMAGED_NAME.test(name)) env[name] ??= value;
-  }
   const damagedValues = new Map<string, string | undefined>();
   for (const [damaged, value] of Object.entries(env)) {
     const name = DAMAGED_NAME.exec(damaged)?.[1];
     if (name === undefined) continue;
     env[name] ??= value;
     if (env[name] !== value) damagedValues.set(name, value);
+  }
+  const entries = unread.flatMap(({ text }) => entriesIn(text));
+  // Node 18 has no toReversed, and must get as far as SM_NODE_TOO_OLD.
+  entries.reverse();
+  // The app may have looked at its own variables already, so it is too late to set those.
+  for (const [written, value] of entries) {
+    const name = DAMAGED_NAME.exec(written)?.[1];
+    if (name !== undefined) env[name] ??= value;
   }
   const damages = files.flatMap(({ file, text }) =>
     [...text.matchAll(ASSIGNMENT)].flatMap(([, variable = "", written = ""]) => {
