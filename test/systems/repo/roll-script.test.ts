@@ -275,7 +275,7 @@ describe("with Tomcats that tell their state", () => {
   const FAILED = "checks=regular peers=1 failed=1";
   const STARTING = "checks=regular peers=1 starting=1";
   const COPIED = `${WELL} starting=1`;
-  const LATE_AGAIN = `${WELL} late=2|${WELL} unloaded=2>${WELL} late=2`;
+  const LATE_AGAIN = `${WELL} late=2|${WELL} unloaded=2`;
 
   /**
    * Each host is its facts before the command, and after "|" those after it. ">" separates the facts
@@ -372,6 +372,15 @@ describe("with Tomcats that tell their state", () => {
     expect(await rollOver(site, "")).toMatch(/^1 \[a\] Stopped, because a servlet that ran on a/);
   });
 
+  test.each([
+    ["fails after the command", [LATE_AGAIN, LATE_AGAIN, LATE_AGAIN], "a"],
+    ["has failed on the other host", [LATE_AGAIN, `${WELL} unloaded=2`], ""],
+  ])("`session-mesh roll` stops if a servlet that started late %s", async (_, site, ran) => {
+    expect(await rollOver(site, "yes", undefined, { _SESSION_MESH_CALLER: "roll" })).toMatch(
+      new RegExp(`^1 \\[${ran}\\] Stopped, because a servlet.*--force`),
+    );
+  });
+
   test("a repeated roll stops at a failed servlet that the other host's release lacks", async () => {
     const page = { page: "/META-INF/session-mesh/ready?app=/shop" };
     const site = [`${WELL} unloaded=3`, `${WELL} loaded=2`];
@@ -404,12 +413,6 @@ describe("with Tomcats that tell their state", () => {
       [`${WELL} loaded=2|${WELL} unloaded=3`, WELL],
       "a",
       "to start",
-    ],
-    [
-      "a servlet that had started late, and now stays failed",
-      [`${WELL} late=2|${WELL} unloaded=2`, `${WELL} late=2`],
-      "a",
-      "works on b has failed on a",
     ],
     ["a failed servlet elsewhere", [`${WELL} loaded=2`, `${WELL} unloaded=2`], "", "failed on b"],
     ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
