@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -75,20 +74,6 @@ class OversizedValuesTest {
     }
   }
 
-  /** The stream calls {@code writeReplace} even for an object that it then skips. */
-  static class Cell implements Serializable {
-    private final transient AtomicInteger visitCount;
-
-    Cell(AtomicInteger visitCount) {
-      this.visitCount = visitCount;
-    }
-
-    Object writeReplace() {
-      visitCount.incrementAndGet();
-      return this;
-    }
-  }
-
   static class ListeningReport extends Report implements HttpSessionActivationListener {
     ListeningReport(int mib) {
       super(mib);
@@ -121,17 +106,6 @@ class OversizedValuesTest {
     Report report = new Report(40);
     site.start().set(user, "x", report);
     assertEquals("40 MiB", report.toString());
-  }
-
-  @Test
-  void restOfAListIsNotVisitedOnceTheWriteObjectThatPassedTheLimitHasEnded() throws Exception {
-    Report report = new Report(40);
-    AtomicInteger visitCount = new AtomicInteger();
-    List<Object> list = new ArrayList<>(List.of(report));
-    for (int count = 0; count < 10_000; count++) list.add(new Cell(visitCount));
-    site.start().set(user, "x", list);
-    assertEquals("40 MiB", report.toString());
-    assertTrue(visitCount.get() < 1_000, visitCount.toString());
   }
 
   @Test

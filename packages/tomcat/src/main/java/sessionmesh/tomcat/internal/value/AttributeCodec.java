@@ -471,7 +471,7 @@ public final class AttributeCodec {
     protected Object replaceObject(Object value) {
       // A writeReplace may have returned null. Past the size limit, null skips the object's
       // content.
-      if (value == null || bytes.skipsNextObject()) return null;
+      if (value == null || bytes.isExceeded()) return null;
       if (!LostFields.of(value.getClass()).isEmpty()) classesWithLostFields.add(value.getClass());
       return guard.apply(value);
     }

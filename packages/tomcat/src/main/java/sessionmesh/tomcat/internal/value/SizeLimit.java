@@ -2,9 +2,6 @@ package sessionmesh.tomcat.internal.value;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.function.IntSupplier;
 
 /**
@@ -15,8 +12,6 @@ import java.util.function.IntSupplier;
 public final class SizeLimit {
   /** A sidecar's default for {@code sessionBytesMax}. */
   public static final int DEFAULT_BYTES = 8 << 20;
-
-  private static final List<String> WRITER_METHODS = Arrays.asList("writeObject", "writeExternal");
 
   private IntSupplier sidecarLimit;
   private int bytesMax;
@@ -64,13 +59,12 @@ public final class SizeLimit {
   }
 
   /**
-   * A buffer that drops all bytes past a limit. The caller learns of that from {@link
-   * #throwIfExceeded}.
+   * A buffer that drops all bytes past a limit. It throws nothing into the stream, because a {@code
+   * writeObject} that is cut short can leave its object damaged.
    */
   static final class Buffer extends ByteArrayOutputStream {
     private final SizeLimit limit;
     private boolean isExceeded;
-    private int skippedCount;
 
     Buffer(SizeLimit limit) {
       super(256);
@@ -87,28 +81,8 @@ public final class SizeLimit {
       if (hasRoomFor(length)) super.write(part, from, length);
     }
 
-    /**
-     * Whether the stream should skip its next object. Past the limit, this aborts the serialization
-     * as soon as no {@code writeObject} of the application is running, because one that is cut
-     * short can leave its object damaged.
-     */
-    boolean skipsNextObject() {
-      if (!isExceeded) return false;
-      // Reading the stack is slow, so the intervals double.
-      boolean mayAbort = Integer.bitCount(++skippedCount) == 1 && runsOnlyJavasOwnCode();
-      // Unchecked, because an object stream would try to write an IOException to the stream.
-      if (mayAbort) throw new CancellationException();
-      return true;
-    }
-
-    private static boolean runsOnlyJavasOwnCode() {
-      for (StackTraceElement each : new Throwable().getStackTrace()) {
-        if (AttributeCodec.class.getName().equals(each.getClassName())) return true;
-        boolean isWriter = WRITER_METHODS.contains(each.getMethodName());
-        if (isWriter && !each.getClassName().startsWith("java.")) return false;
-      }
-      // The JVM has shortened a very deep stack.
-      return false;
+    boolean isExceeded() {
+      return isExceeded;
     }
 
     void throwIfExceeded() throws ExceededException {
