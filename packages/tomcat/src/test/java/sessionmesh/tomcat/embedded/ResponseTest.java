@@ -179,15 +179,43 @@ class ResponseTest {
         };
     Task<Browser.Page> page = Task.call(() -> server.serve(user, code));
     AsyncContext async = begun.get(Patience.MS, TimeUnit.MILLISECONDS);
-    ThreadPoolExecutor threads =
-        (ThreadPoolExecutor) server.tomcat.getConnector().getProtocolHandler().getExecutor();
-    Patience.untilEquals(0, threads::getActiveCount);
+    awaitIdleThreads(server);
     HttpSession session = ((HttpServletRequest) async.getRequest()).getSession();
     List<String> list = (List<String>) session.getAttribute("list");
     meanwhile.run();
     list.add("late");
     async.complete();
     return page.result();
+  }
+
+  private static void awaitIdleThreads(Server server) throws Exception {
+    ThreadPoolExecutor threads =
+        (ThreadPoolExecutor) server.tomcat.getConnector().getProtocolHandler().getExecutor();
+    Patience.untilEquals(0, threads::getActiveCount);
+  }
+
+  @Test
+  void failedSaveOnTheFirstThreadWithholdsTheBodyThatAnotherThreadWrites() throws Exception {
+    Server server = startLinked("fail");
+    server.set(user, "x", 1);
+    CompletableFuture<AsyncContext> begun = new CompletableFuture<>();
+    Server.Code code =
+        (request, response) -> {
+          request.getSession().setAttribute("x", 2);
+          link.cut();
+          AsyncContext async = request.startAsync();
+          async.setTimeout(0);
+          begun.complete(async);
+          return null;
+        };
+    Task<Browser.Page> page = Task.call(() -> server.serve(user, code));
+    AsyncContext async = begun.get(Patience.MS, TimeUnit.MILLISECONDS);
+    awaitIdleThreads(server);
+    // The change stays lost even if the sidecar is back in time.
+    link.leadTo(server.sidecar.port);
+    async.getResponse().getWriter().print("Your order is placed");
+    async.complete();
+    assertEquals("503", page.result().toString());
   }
 
   @Test
