@@ -162,9 +162,9 @@ class ConnectionsTest {
   }
 
   @Test
-  void interruptEndsTheReconnectWaitAndPreservesTheInterruptFlag() throws Exception {
+  void failedReconnectPreservesTheInterruptFlag() throws Exception {
     InetSocketAddress closing = new InetSocketAddress(address.getAddress(), new Link().port());
-    RespPool pool = new RespPool(closing, "", new Timeouts(MS, MS, MS));
+    RespPool pool = new RespPool(closing, "", new Timeouts(MS, MS, 200));
     Thread.currentThread().interrupt();
     assertThrows(MeshUnavailableException.class, () -> pool.call(PING));
     assertTrue(Thread.interrupted());
