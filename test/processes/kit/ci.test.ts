@@ -9,7 +9,10 @@ import { ROOT } from "../../kit/sources.js";
 
 /** Fails if its environment's part, its name and its words contain FAILING. */
 const STAND_IN = `#!/bin/sh
-case "$SESSION_MESH_TESTS $0 $*" in *"$FAILING"*) exit 1 ;; esac`;
+case "$SESSION_MESH_TESTS $0 $*" in *"$FAILING"*) echo "$COMPLAINT"; exit 1 ;; esac`;
+
+/** How Maven lists a failed test. */
+const COMPLAINT = "[ERROR]   CartTest.keepsItems:12 expected: <1> but was: <0>";
 
 function run(line: string, FAILING = "nothing") {
   const cwd = tempFolder();
@@ -20,7 +23,7 @@ function run(line: string, FAILING = "nothing") {
   const programs = ["npm", "node", "mvn", "actionlint", "shellcheck", "sh"];
   for (const path of [".ci/install", ...programs.map((name) => `bin/${name}`)])
     writeFileSync(join(cwd, path), STAND_IN, { mode: 0o755 });
-  const env = { PATH: `${cwd}/bin:${process.env["PATH"]}`, FAILING };
+  const env = { PATH: `${cwd}/bin:${process.env["PATH"]}`, FAILING, COMPLAINT };
   const { status, stdout, stderr } = spawnSync("/bin/sh", line.split(" "), { cwd, env });
   const output = `${stdout}${stderr}`;
   return { status, output, ran: output.match(/^\w+(?= took)/gm) ?? [] };
@@ -35,6 +38,12 @@ test.each([".ci/install", "check", "npm test", "sim --", "pack-all", "mvn", "gat
     });
   },
 );
+
+test("the summary names a failed Java test", () => {
+  const [steps, summary] = run(".ci/run", "mvn").output.split("The longest files");
+  expect(steps).toContain(COMPLAINT);
+  expect(summary).toContain("Failed: CartTest.keepsItems:12 expected: <1> but was: <0>\n");
+});
 
 test("test:all runs the gate and every part", () => {
   expect(run(".ci/all")).toMatchObject({ status: 0, ran: RUNS });
