@@ -104,9 +104,11 @@ class HandOverLimitsTest {
           gate.pass();
           return "ok";
         };
-    Task.call(() -> leaving.serve(user, page).status());
+    Task<Integer> status = Task.call(() -> leaving.serve(user, page).status());
     until("the change is saved", () -> leaving.manager().getSaves() == 2);
     assertEquals("[early]", staying.get(user, "cart"));
+    // An error whose status has not been read yet would fail the test.
+    if ("failed".equals(kind)) assertEquals(500, status.result());
   }
 
   @Test
