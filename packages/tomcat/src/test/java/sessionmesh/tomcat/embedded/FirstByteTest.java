@@ -65,9 +65,13 @@ class FirstByteTest {
 
     @Override
     @SuppressWarnings("unchecked") // reason: only this method sets the attribute
-    public void change(HttpServletRequest request) throws IOException {
+    public void change(HttpServletRequest request) throws Exception {
       HttpSession session = request.getSession();
-      if (isSidecarLost && count.get() == 0) link.cut();
+      if (isSidecarLost && count.get() == 0) {
+        // ResponseTest has the save that fails as an asynchronous request leaves its first thread.
+        Patience.until("the first thread has left", () -> !Server.isAnotherThreadServing());
+        link.cut();
+      }
       if (session.getAttribute("list") == null) session.setAttribute("list", new ArrayList<>());
       ((List<Integer>) session.getAttribute("list")).add(count.incrementAndGet());
     }

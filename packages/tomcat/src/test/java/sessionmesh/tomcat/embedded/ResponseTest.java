@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import javax.servlet.AsyncContext;
 import javax.servlet.http.Cookie;
 import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpServletResponse;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionActivationListener;
 import javax.servlet.http.HttpSessionEvent;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
@@ -194,8 +196,10 @@ class ResponseTest {
     Patience.untilEquals(0, threads::getActiveCount);
   }
 
-  @Test
-  void failedSaveOnTheFirstThreadWithholdsTheBodyThatAnotherThreadWrites() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failedSaveOnTheFirstThreadReturns503WhateverStatusAnotherThreadSets(boolean redirects)
+      throws Exception {
     Server server = startLinked("fail");
     server.set(user, "x", 1);
     CompletableFuture<AsyncContext> begun = new CompletableFuture<>();
@@ -213,9 +217,11 @@ class ResponseTest {
     awaitIdleThreads(server);
     // The change stays lost even if the sidecar is back in time.
     link.leadTo(server.sidecar.port);
-    async.getResponse().getWriter().print("Your order is placed");
+    HttpServletResponse response = (HttpServletResponse) async.getResponse();
+    if (redirects) response.sendRedirect("/thanks");
+    else response.setStatus(200);
     async.complete();
-    assertEquals("503", page.result().toString());
+    assertEquals(503, page.result().status());
   }
 
   @Test

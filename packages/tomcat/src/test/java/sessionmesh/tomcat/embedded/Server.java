@@ -292,6 +292,13 @@ public final class Server {
         .count();
   }
 
+  /** Whether any thread but the caller's is serving a request in any Tomcat. */
+  static boolean isAnotherThreadServing() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(each -> !each.getKey().equals(Thread.currentThread()))
+        .anyMatch(each -> isIn(each.getValue(), "EntryValve"));
+  }
+
   private static boolean isIn(StackTraceElement[] stack, String type) {
     return Arrays.stream(stack).anyMatch(each -> each.getClassName().endsWith("." + type));
   }
