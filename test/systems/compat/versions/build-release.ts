@@ -22,8 +22,8 @@ export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspac
   typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "95ce237a";
-export const PREVIOUS_VERSION = "0.18.0";
+export const PREVIOUS = "cdf91434";
+export const PREVIOUS_VERSION = "0.19.0";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
