@@ -4,7 +4,6 @@ import { ROOT } from "../../kit/sources.js";
 
 test.each([
   ["index", false],
-  ["records", false],
   ["command/bin", true],
 ])("whether the library's %s loads the parser of the command line: %s", (entry, expected) => {
   const { metafile } = buildSync({

@@ -63,7 +63,6 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
       alias: {
         "@session-mesh/core": join(folder, "packages/core/src/index.ts"),
         "session-mesh": join(folder, "packages/session-mesh/src/index.ts"),
-        "session-mesh/records": join(folder, "packages/session-mesh/src/records.ts"),
         "session-mesh/internal": join(folder, "packages/session-mesh/src/internal.ts"),
       },
       outfile,
