@@ -110,7 +110,7 @@ export function limitTables(): Regions {
       const rows = [...docComments(group)].map(([name, meaning]) => [
         `\`${name}\``,
         amountOf(name as keyof Limits),
-        meaning.replace("@deprecated", "Deprecated."),
+        meaning,
       ]);
       return [group.split("\n")[0], table(["limit", "default", "meaning"], rows)];
     }),
