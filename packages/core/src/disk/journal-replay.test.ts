@@ -9,14 +9,8 @@ import { positionBetween, slotIdOf, slotKey } from "../session/document/keys.js"
 import { slotPayload } from "../session/document/values.js";
 import { DELETIONS_DISCARDED } from "../session/life/deleted-names.js";
 import { encodeEntry, readJournal, type Write } from "./journal-format.js";
-import { checkpointOf } from "./journal-replay.js";
-import {
-  decodeMembers,
-  decodeRecord,
-  encodeMembers,
-  encodeRecord,
-  MEMBERS_RECORD,
-} from "./stored-records.js";
+import { JournalReplay } from "./journal-replay.js";
+import { decodeRecord, encodeRecord } from "./stored-records.js";
 
 const KEY = [7, 9] as const;
 const ID = sessionId(0);
@@ -34,8 +28,7 @@ function writesOf(...steps: ((node: TestNode) => unknown)[]) {
     }
   }
   const { writes } = readJournal(file, KEY);
-  const members = writes.findLast(({ name }) => name === MEMBERS_RECORD)!;
-  return { writes: writes.filter(({ name }) => name === ID), members };
+  return { writes: writes.filter(({ name }) => name === ID) };
 }
 
 const view = (views: number) => (node: TestNode) => node.write(0, { views });
@@ -45,9 +38,12 @@ const recordOf = (write: Write | undefined) => (write && "record" in write ? wri
 function replay(writes: readonly Write[], stored: [SessionId, Uint8Array][] = []) {
   const records = new Map(stored);
   const file = new Uint8Array([...encodeEntry(writes, 0, KEY), 0]);
-  const { batch, damagedCount } = checkpointOf(file, KEY, (name) => records.get(name));
-  for (const { session, bytes } of batch.puts) records.set(session, bytes);
-  for (const session of batch.removals) records.delete(session);
+  const journal = new JournalReplay(file, KEY);
+  for (const { name, record } of Array.from(journal.records((each) => records.get(each)))) {
+    if (record) records.set(name, record);
+    else records.delete(name);
+  }
+  const { damagedCount } = journal;
   const runtime = new TestRuntime("a");
   const replica = new Replica(runtime.config, runtime);
   replica.restore(Array.from(records, ([session, bytes]) => ({ session, bytes })));
@@ -115,14 +111,6 @@ test.each([
   expect(replay([change!], [[ID, record]]).records.get(ID)).toEqual(record);
 });
 
-test.each([
-  ["cannot be read", Uint8Array.of(1, 2, 3)],
-  ["has no history", encodeMembers({ members: [] }, KEY)],
-])("a record of members that %s is left as it is after damage", (_name, record) => {
-  const [, change] = writesOf(view(1)).writes;
-  expect(replay([change!], [[MEMBERS_RECORD, record]]).records.get(MEMBERS_RECORD)).toBe(record);
-});
-
 test("P3: changes do not revive a session whose stored record is its tombstone", () => {
   const [, change, tombstone] = writesOf(view(1), (node) => node.replica.destroy(ID)).writes;
   const { views, damagedCount } = replay([change!], [[ID, recordOf(tombstone)]]);
@@ -133,24 +121,6 @@ test("P10: a removal in the journal removes the stored record, and is no damage"
   const [first] = writesOf().writes;
   const result = replay([{ name: ID, record: undefined }], [[ID, recordOf(first)]]);
   expect(result).toMatchObject({ views: "absent", damagedCount: 0 });
-});
-
-test.each([
-  { kept: [0, 1], horizonMs: 5 },
-  { kept: [1], horizonMs: 0 },
-])("P1: after the entries $kept, the stored horizon is $horizonMs", ({ kept, horizonMs }) => {
-  const { writes, members } = writesOf(view(1));
-  const cluster = decodeMembers(recordOf(members), KEY);
-  if (typeof cluster === "string") throw new Error(cluster);
-  const history = { ...cluster.history!, horizonMs: 5, deletionHorizonMs: 5 };
-  const stored = encodeMembers({ ...cluster, history }, KEY);
-  const { records } = replay(
-    kept.map((at) => writes[at]!),
-    [[MEMBERS_RECORD, stored]],
-  );
-  expect(decodeMembers(records.get(MEMBERS_RECORD)!, KEY)).toMatchObject({
-    history: { horizonMs, deletionHorizonMs: horizonMs },
-  });
 });
 
 test("P3: the changes of a later session with the same id leave an earlier one alone", () => {

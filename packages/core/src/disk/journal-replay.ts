@@ -4,7 +4,6 @@
  * Each record starts from its last full copy in the journal, or else from the stored one. The later
  * changes are applied in order. A checkpoint may already have stored some of them.
  */
-import type { StorageBatch } from "../context.js";
 import type { SessionId } from "../ids.js";
 import type { StateItem } from "../messages.js";
 import { SessionDigester } from "../session/table/digests.js";
@@ -14,15 +13,7 @@ import { HeldSession } from "../session/table/held-session.js";
 import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/life/version-vector.js";
 import type { Change } from "./disk-queue.js";
 import { readJournal, type RecordWrite } from "./journal-format.js";
-import { batchOf } from "./journal.js";
-import {
-  decodeMembers,
-  decodeRecord,
-  encodeMembers,
-  encodeRecord,
-  MEMBERS_RECORD,
-  type RecordKey,
-} from "./stored-records.js";
+import { decodeRecord, encodeRecord, type RecordKey } from "./stored-records.js";
 
 /** Reads a record from storage, ignoring the journal. */
 type ReadRecord = (name: SessionId) => Uint8Array | undefined;
@@ -102,37 +93,4 @@ function apply(session: HeldSession, { envelope, commit }: Change): boolean {
   session.advance(joinEnvelopes(session, envelope));
   session.markChanged(0);
   return true;
-}
-
-/** The result of closing a journal while no node is running. */
-export interface Checkpoint {
-  /** The batch that stores the journal's content as records, and removes the journal. */
-  readonly batch: StorageBatch;
-  readonly isTorn: boolean;
-  readonly damagedCount: number;
-}
-
-/** Makes the batch that ends a journal without a running node. */
-export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord): Checkpoint {
-  const replay = new JournalReplay(file, key);
-  const writes = new Map(Array.from(replay.records(read), (write) => [write.name, write]));
-  const { isTorn, damagedCount } = replay;
-  if (damagedCount > 0) {
-    const members = writes.get(MEMBERS_RECORD)?.record ?? read(MEMBERS_RECORD);
-    const record = members && withoutSyncHistory(members, key);
-    writes.set(MEMBERS_RECORD, { name: MEMBERS_RECORD, record });
-  }
-  return { batch: { ...batchOf([...writes.values()]), journal: "end" }, isTorn, damagedCount };
-}
-
-/**
- * Clears the stored record of when tombstones were collected and when peers were last in sync. Use
- * it after damage: the next process will not see the damage, and could otherwise mistake a lost
- * session for a logout.
- */
-function withoutSyncHistory(members: Uint8Array, key: RecordKey): Uint8Array {
-  const cluster = decodeMembers(members, key);
-  if (typeof cluster === "string" || !cluster.history) return members;
-  const history = { ...cluster.history, horizonMs: 0, deletionHorizonMs: 0, contacts: [] };
-  return encodeMembers({ ...cluster, history }, key);
 }

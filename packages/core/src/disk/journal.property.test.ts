@@ -9,7 +9,6 @@ import type { StorageBatch } from "../context.js";
 import type { SessionId } from "../ids.js";
 import { sessionId, TestNode, TestRuntime } from "../model/node.suite.js";
 import { Replica } from "../replica.js";
-import { checkpointOf } from "./journal-replay.js";
 
 /** Applies a batch in the order of the real disk, and may stop after any part of it. */
 class Disk {
@@ -35,12 +34,7 @@ class Disk {
     const replica = new Replica(runtime.config, runtime);
     const records = Array.from(this.records, ([session, bytes]) => ({ session, bytes }));
     expect(replica.restore(records, this.journal).damaged).toBe(0);
-    const digests = digestsOf(replica);
-    if (!this.journal) return digests;
-    const read = (name: SessionId) => this.records.get(name);
-    const { batch } = checkpointOf(this.journal, runtime.config.digestKey, read);
-    expect(this.after(batch, "all").restart()).toEqual(digests);
-    return digests;
+    return digestsOf(replica);
   }
 }
 
