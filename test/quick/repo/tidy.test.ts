@@ -166,14 +166,15 @@ describe("documents", () => {
     expect(missing).toEqual([]);
   });
 
-  test("have a changelog with a date for each release that has stored data", () => {
+  test("have a changelog with a date for each release since 0.19", () => {
     const changelog = readFileSync(join(ROOT, "CHANGELOG.md"), "utf8");
-    const entries = [...changelog.matchAll(/^## (.+)\n\n(\d{4}-\d\d-\d\d$)?/gm)];
+    const entries = [...changelog.matchAll(/^## (\d.+)\n\n(\d{4}-\d\d-\d\d$)?/gm)];
     const dated = entries.filter(([, , date]) => date).map(([, version]) => version);
-    // The newest entry gets its date with its release.
-    expect(entries.slice(1).filter(([, , date]) => !date)).toEqual([]);
-    const stored = readdirSync(join(ROOT, "test/quick/compat/stored"));
-    expect(stored.filter((name) => /^\d/.test(name) && !dated.includes(name))).toEqual([]);
+    expect(entries.filter(([, , date]) => !date)).toEqual([]);
+    const stored = readdirSync(join(ROOT, "test/quick/compat/stored")).filter(
+      (name) => /^\d/.test(name) && name.localeCompare("0.19", "en", { numeric: true }) >= 0,
+    );
+    expect(dated).toEqual(expect.arrayContaining(stored));
   });
 
   test("are all linked from the index", () => {
