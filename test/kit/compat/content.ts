@@ -9,6 +9,11 @@ export const CLUSTER = {
 
 export const TOMCAT_KEY = "the Tomcat key of the stored fixtures";
 
+export const COOKIE_SECRET = "the cookie secret of the stored fixtures";
+
+/** The session of the browser whose cookies a fixture has. */
+export const BROWSER_SESSION = { user: "grace" };
+
 /** Sessions of the library. Each is written, and after a restart it gets `views`. */
 export const SESSIONS: Readonly<Record<string, object>> = {
   plain: { user: "ada" },
@@ -72,6 +77,8 @@ export interface About {
   readonly loggedOutId: string;
   /** The ids of `NOTED`, written before and after the restart. */
   readonly notedIds?: readonly string[];
+  /** The `Cookie` header after a write through Express: a session cookie and a version cookie. */
+  readonly cookies?: string;
   /** A sealed session with a login: its cookie, its key, and the key's fields. */
   readonly tomcat?: {
     readonly id: string;

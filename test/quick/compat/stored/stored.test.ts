@@ -1,14 +1,25 @@
 /** P11: what each release has stored opens whole. */
 import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { join } from "node:path";
 import { createGunzip } from "node:zlib";
+import express from "express";
+import { meshSession } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
 import { KnownPeers } from "../../../../apps/sidecar/src/daemon/known-peers.js";
 import { MachinesFile } from "../../../../apps/sidecar/src/daemon/machines-file.js";
+import { ProcessCookieSlots, SignedVersionCookies } from "session-mesh/internal";
 import type { FrontDoor } from "../../../kit/sidecars/front-door.js";
-import { tempFolder, whenOver } from "../../../kit/index.js";
+import { listenOnLoopback, tempFolder, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
-import { fieldsOf, NOTED, READS, SESSIONS } from "../../../kit/compat/content.js";
+import {
+  BROWSER_SESSION,
+  COOKIE_SECRET,
+  fieldsOf,
+  NOTED,
+  READS,
+  SESSIONS,
+} from "../../../kit/compat/content.js";
 import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "../../../kit/compat/fixtures.js";
 
 const DAY_MS = 86_400_000;
@@ -49,7 +60,7 @@ async function expectOpens(fixture: Fixture, how: "stopped" | "crashed"): Promis
 
 test("every release has its fixture", () => {
   const versions =
-    "0.1.0 0.5.0 0.6.0 0.8.1 0.9.0 0.10.0 0.11.0 0.12.0 0.13.0 0.14.0 0.15.0 0.16.0 0.17.0 0.18.0".split(
+    "0.1.0 0.5.0 0.6.0 0.8.1 0.9.0 0.10.0 0.11.0 0.12.0 0.13.0 0.14.0 0.15.0 0.16.0 0.17.0 0.18.0 0.19.0".split(
       " ",
     );
   expect(FIXTURES.map(({ version }) => version)).toEqual(expect.arrayContaining(versions));
@@ -109,6 +120,31 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
     test("left its list of machines", () => {
       const { stored } = new MachinesFile(join(fixture.folder, "peers.json"), expect.unreachable);
       expect(stored).toContainEqual(expect.objectContaining({ node: "a", isMachine: true }));
+    });
+  }
+
+  if (isSince("0.19")) {
+    test("gave a browser cookies that still open its session, and name its last write", async () => {
+      goBackTo(fixture);
+      const { mesh } = await startOn(unpack(fixture, "stopped"));
+      const site = express()
+        .use(meshSession(mesh, { secret: COOKIE_SECRET }))
+        .use(({ session }, response) => void response.json({ id: session.id, value: session }));
+      const server = createServer(site);
+      whenOver(() => server.close().closeAllConnections());
+      const url = `http://127.0.0.1:${await listenOnLoopback(server)}/`;
+      const response = await fetch(url, { headers: { cookie: fixture.cookies! } });
+      const { id, value } = (await response.json()) as { id: string; value: object };
+      expect(value).toMatchObject(BROWSER_SESSION);
+
+      const [, version] = fixture.cookies!.split("; ");
+      const cookies = new SignedVersionCookies(new Map([version!.split("=") as [string, string]]), {
+        secrets: [COOKIE_SECRET],
+        slots: new ProcessCookieSlots("sm.sid"),
+      });
+      expect(mesh.records.get(mesh.sessions.nameOf(id), "envelope")).toMatchObject({
+        revisions: cookies.seenBeyond(id, []),
+      });
     });
   }
 

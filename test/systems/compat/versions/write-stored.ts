@@ -3,10 +3,13 @@
  * test/quick/compat/stored. Its library, its sidecar and its jar do all the writing.
  */
 import { deepStrictEqual } from "node:assert";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
+import express from "express";
 import type { Mesh } from "session-mesh";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { peersOf } from "../../../kit/nodes/links.js";
@@ -18,6 +21,7 @@ import { until } from "../../../kit/until.js";
 import * as content from "../../../kit/compat/content.js";
 import { Browser } from "../../tomcat/browser.js";
 import { TomcatFactory } from "../../../kit/sites/tomcats.js";
+import { onScratchMachine, TOMCAT_BASE } from "./scratch-machine.js";
 
 if (!process.argv[2]) throw new Error("Name the folder of a release that is installed and built.");
 const checkout = resolve(process.argv[2]);
@@ -26,8 +30,6 @@ const { version } = JSON.parse(readFileSync(join(library, "package.json"), "utf8
 const out = join(ROOT, "test/quick/compat/stored", version);
 if (existsSync(out)) throw new Error(`${out} exists, and a release's fixture never changes.`);
 
-const isSince = (first: string): boolean =>
-  version.localeCompare(first, "en", { numeric: true }) >= 0;
 const released: typeof import("session-mesh") = await import(
   pathToFileURL(join(library, "dist/index.js")).href
 );
@@ -52,7 +54,7 @@ async function startSidecar(): Promise<Program> {
     redis: { listen: `127.0.0.1:${redisPort}` },
     storage: { dataDir: inScratch("data") },
     ackDeadlineMs: ACKED.deadlineMs,
-    ...(isSince("0.6") && { peersFile: inScratch("peers.json") }),
+    peersFile: inScratch("peers.json"),
   };
   writeFileSync(inScratch("sidecar.json"), JSON.stringify(config), { mode: 0o600 });
   const sidecar = run("apps/sidecar/dist/main.js", "serve", "--config", inScratch("sidecar.json"));
@@ -71,7 +73,7 @@ async function withApp<T>(work: (app: Mesh) => Promise<T>, name = "app"): Promis
   await until("the app is linked", () =>
     app.status().members.some(({ node, isLinked }) => node === "a" && isLinked),
   );
-  await until("peers.json names it", () => !isSince("0.6") || existsSync(inScratch("peers.json")));
+  await until("peers.json names it", () => existsSync(inScratch("peers.json")));
   return work(app).finally(() => app.close());
 }
 
@@ -112,7 +114,6 @@ async function overlap(one: Mesh, two: Mesh): Promise<string> {
 }
 
 async function writeNoted(): Promise<string[]> {
-  if (!isSince("0.12")) return [];
   return withApp((one) =>
     withApp(async (two) => {
       await until("the apps are linked", () => peersOf(one).includes(two.node));
@@ -121,7 +122,7 @@ async function writeNoted(): Promise<string[]> {
   );
 }
 
-async function logInAtTomcat(): Promise<content.About["tomcat"]> {
+async function logInAtTomcat(): Promise<NonNullable<content.About["tomcat"]>> {
   const factory = new TomcatFactory("10", join(checkout, "packages/tomcat/src/main/java"));
   const user = new Browser();
   try {
@@ -143,6 +144,37 @@ async function logInAtTomcat(): Promise<content.About["tomcat"]> {
   });
 }
 
+/** Returns the `Cookie` header of a browser that has logged in. */
+async function logInAtExpress(app: Mesh): Promise<string> {
+  const { meshSession }: typeof import("session-mesh/express") = await import(
+    pathToFileURL(join(library, "dist/adapters/express.js")).href
+  );
+  const site = express()
+    .use(meshSession(app, { secret: content.COOKIE_SECRET, acks: 0 }))
+    .use((request, response) => {
+      Object.assign(request.session, content.BROWSER_SESSION);
+      response.end();
+    });
+  const port = await freePort();
+  const server = createServer(site).listen(port, "127.0.0.1");
+  await once(server, "listening");
+  const { headers } = await fetch(`http://127.0.0.1:${port}/`);
+  server.close().closeAllConnections();
+  return headers
+    .getSetCookie()
+    .map((line) => line.split(";")[0])
+    .join("; ");
+}
+
+/** What `init` and `tomcat install` write, with its owners and modes, but without the jar. */
+function setUpMachine(): Buffer {
+  const script = `
+    session-mesh init --no-start --address 127.0.0.1 </dev/null >&2
+    session-mesh tomcat install ${TOMCAT_BASE} >&2
+    tar -cz etc/session-mesh* var/lib/session-mesh ${TOMCAT_BASE.slice(1)}/conf`;
+  return onScratchMachine(checkout, script);
+}
+
 function keepDirectory(how: string, ...files: string[]): void {
   mkdirSync(inScratch(`out/${how}`));
   for (const name of files) {
@@ -159,13 +191,14 @@ async function write(): Promise<content.About> {
       ids[name] = await create(app, value);
     return create(app, { user: "bob" });
   });
+  const cookies = await withApp(logInAtExpress);
   const notedIds = await writeNoted();
   await send(content.WRITES[0]);
   await sidecar.stop("SIGTERM");
 
   // These changes are in the journal, on top of the records from before.
   sidecar = await startSidecar();
-  const tomcat = isSince("0.8") ? await logInAtTomcat() : undefined;
+  const tomcat = await logInAtTomcat();
   await withApp(async (app) => {
     for (const id of Object.values(ids)) {
       const session = await load(app, id);
@@ -178,35 +211,33 @@ async function write(): Promise<content.About> {
   });
   notedIds.push(...(await writeNoted()));
   await send(content.WRITES[1]);
-  if (isSince("0.6")) {
-    const backup = run(
-      "packages/session-mesh/dist/command/bin.js",
-      "backup",
-      inScratch("out/sessions.backup"),
-    );
-    if ((await backup.exited) !== 0) throw new Error(backup.output);
-  }
-  if (isSince("0.8")) {
-    await sidecar.stop("SIGKILL");
-    keepDirectory("crashed", "sessions.mdb", "sessions.journal");
-    sidecar = await startSidecar();
-  }
+  const backup = run(
+    "packages/session-mesh/dist/command/bin.js",
+    "backup",
+    inScratch("out/sessions.backup"),
+  );
+  if ((await backup.exited) !== 0) throw new Error(backup.output);
+  await sidecar.stop("SIGKILL");
+  keepDirectory("crashed", "sessions.mdb", "sessions.journal");
+  sidecar = await startSidecar();
   await sidecar.stop("SIGTERM");
   keepDirectory("stopped", "sessions.mdb");
   for (const name of ["peers.json", "peers.machines.json"]) {
-    if (existsSync(inScratch(name))) cpSync(inScratch(name), inScratch(`out/${name}`));
+    cpSync(inScratch(name), inScratch(`out/${name}`));
   }
   return {
     writtenAt: new Date().toISOString(),
     ids,
     notedIds,
     loggedOutId,
-    ...(tomcat && { tomcat }),
+    tomcat,
+    cookies,
   };
 }
 
 try {
   mkdirSync(inScratch("out"));
+  writeFileSync(inScratch("out/machine.tar.gz"), setUpMachine());
   writeFileSync(inScratch("out/about.json"), `${JSON.stringify(await write(), undefined, 2)}\n`);
   cpSync(inScratch("out"), out, { recursive: true });
   console.info(`Wrote ${out}`);
