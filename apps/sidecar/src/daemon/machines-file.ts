@@ -1,6 +1,6 @@
 /**
- * The list of the cluster's machines on this machine's disk. It lies beside `peersFile`, whose format
- * earlier versions must still be able to read, and a sidecar with a `peersFile` counts as a machine.
+ * The list of the cluster's machines on this machine's disk. It lies beside `peersFile`, whose stored
+ * format has only addresses. A sidecar with a `peersFile` counts as a machine.
  */
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";

@@ -8,8 +8,8 @@
  *   instances 0✝ 1✝ 2 ······│······ ends here ─────┤
  *                           │ 0 ···················│······ ends here
  *
- * A destroyed session never returns, so the key then moves to the next instance. Version 0.5 did
- * that at each DEL. Now only MESH.DESTROY does, and DEL ends a generation instead.
+ * A destroyed session never returns, so the key then moves to the next instance. MESH.DESTROY does
+ * that, while DEL ends a generation. Some stored keys have an instance for each DEL.
  */
 import type { Millis, SessionId } from "session-mesh";
 import type { Reader, SessionRecords } from "session-mesh/internal";

@@ -69,7 +69,7 @@ export class Logins {
   }
 
   /**
-   * Indexes a login that was imported, or saved by a sidecar of 0.8. The session ends if its user
+   * Indexes a login that was imported, or stored without an index. The session ends if its user
    * has since been logged out.
    */
   catchUp(key: MeshKey): void {
@@ -101,7 +101,7 @@ export class Logins {
     return { ended: destroyedCount, isConfirmed: unconfirmed.length === 0 };
   }
 
-  /** Returns undefined for a malformed field, such as one that a jar of 0.8 has encrypted. */
+  /** Returns undefined for a malformed field, such as one that is stored encrypted. */
   #parse(field: Uint8Array | undefined): Login | undefined {
     const text = field ? textOf(field) : "";
     if (!LOGIN.test(text)) return undefined;

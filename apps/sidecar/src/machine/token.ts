@@ -32,7 +32,7 @@ const schema = z.object({
   secrets: z.array(line).min(1),
   idKey: line,
   tomcatKey: line,
-  /** Only during a key change. Versions before 0.13 ignore it. */
+  /** Only during a key change. */
   otherTomcatKeys: z.array(line).default([]),
   seeds: z.array(line),
 });
@@ -55,7 +55,7 @@ export function decodeToken(text: string): Token {
   try {
     const json: unknown = JSON.parse(Buffer.from(body, "base64url").toString());
     const { tomcatKey, otherTomcatKeys, ...rest } = schema.parse(json);
-    // Versions before 0.13 kept the blanks around a key, which the Manager ignores.
+    // A saved token can have blanks around its key, which the Manager ignores.
     return { ...rest, tomcatKeys: [tomcatKey.trim(), ...otherTomcatKeys] };
   } catch {
     throw setupError("SM_SETUP_TOKEN", { problem: "a damaged token" });

@@ -37,7 +37,7 @@ test.each([
   ["b", undefined],
   ["o", "original-runs"],
   ["a", "original-runs"],
-])("P11: after only a hello from %s, as version 0.8 sends, its apartness is %s", (peer, end) => {
+])("P11: after only a hello from %s, its apartness is %s", (peer, end) => {
   const node = copied().meet(peer);
   node.pass(2_000);
   expect([node.dials[0], apartnessOf(node)]).toEqual([ORIGINAL.address, end]);

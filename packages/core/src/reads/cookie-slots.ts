@@ -43,7 +43,7 @@ const COUNTER_LENGTH = 2;
 /**
  * A slot is not renamed once the request has this many leftovers: cookies beyond one for each slot.
  * A browser has one only after a late response. But they would pile up in a script that ignores
- * `Max-Age=0`, and behind Tomcat's jar of 0.17, which cannot remove a cookie.
+ * `Max-Age=0`.
  */
 const LEFTOVERS_MAX = 3;
 

@@ -221,7 +221,7 @@ export function readWholeEnvelope(value: unknown): Envelope {
   };
 }
 
-/** Reads an idle time. Version 0.1 can send Infinity or NaN, which become `LIFE_MS_MAX`. */
+/** Reads an idle time. Stored sessions can have Infinity or NaN, which become `LIFE_MS_MAX`. */
 function readIdleTime(value: unknown): number {
   return Number.isNaN(value) || value === Infinity ? LIFE_MS_MAX : readTime(value, "idle");
 }

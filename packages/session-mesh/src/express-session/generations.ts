@@ -14,7 +14,7 @@ export function hasGeneration(session: object): boolean {
   return METADATA in session;
 }
 
-/** A session from an earlier version of @fastify/session has its key as its generation. */
+/** A session that @fastify/session has stored without a generation has its key as that. */
 export function generationOf(session: object, sid: string): unknown {
   return (session as { [METADATA]?: { generation?: unknown } })[METADATA]?.generation ?? sid;
 }

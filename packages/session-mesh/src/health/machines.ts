@@ -229,7 +229,6 @@ export class Machines {
     }
   }
 
-  /** Sends even an empty list, because version 0.10 takes a peer without one for a machine. */
   #tell(peer: string, entries: readonly Machine[]): void {
     for (const text of inSignals(entries)) this.#signalling.send(peer, text);
   }

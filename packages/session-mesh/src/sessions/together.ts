@@ -8,7 +8,7 @@ import { meshError } from "../messages/mesh-error.js";
  * - Groups of top-level attributes, such as `[["cart", "total"]]`. If both requests change a group,
  *   the later one's values stay as a whole.
  * - `"all"`: the whole session is one group, as with a store that saves whole sessions.
- * - `"nothing"`: even assigned objects merge field by field, as in version 0.6.
+ * - `"nothing"`: even assigned objects merge field by field.
  */
 export type Together = readonly (readonly string[])[] | "all" | "nothing";
 

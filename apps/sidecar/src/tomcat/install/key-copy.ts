@@ -23,9 +23,9 @@ export const digestOfLines = (lines: readonly string[]): string =>
 interface Evidence {
   readonly source: readonly string[];
   readonly copy: readonly string[];
-  /** The digest of the keys that both last had in common. Versions before 0.12 kept none. */
+  /** The digest of the keys that both last had in common. A copy may have no stored digest. */
   readonly agreed: string | undefined;
-  /** The key that signed in the source before its last change. */
+  /** The key that signed in the source before its last change. It decides without `agreed`. */
   readonly former: string | undefined;
 }
 

@@ -22,7 +22,7 @@ export function isSameFile(base: string, written: string | undefined, wanted: st
   return written !== undefined && real(written) === real(wanted);
 }
 
-/** For a Manager that names the folder of one version of Tomcat, as `install` did up to 0.15. */
+/** For an installed Manager line whose absolute paths name the folder of one version of Tomcat. */
 export function pathWarnings(base: string, options: Readonly<Record<string, string>>): string[] {
   const fixed = Object.entries(SECRET_PATHS).flatMap(([name, path]) => {
     const written = options[name] ?? "";

@@ -123,7 +123,7 @@ export function defaultName({ tomcat, name }: Application): string {
   return instance ? `${instance}@${name}` : name;
 }
 
-/** The folder of its compiled JSPs and tag files. A jar of 0.11 does not report it. */
+/** The folder of its compiled JSPs and tag files. Without facts, Tomcat's files tell. */
 export function compiledPagesOf(app: Application): string {
   if (app.facts?.compiledPages) return app.facts.compiledPages;
   let named: string | undefined;

@@ -20,7 +20,7 @@ export interface RunningTomcat {
   readonly launch: Launch;
   /** Its system properties, with those of `catalina.properties`. */
   readonly properties: Readonly<Record<string, string>>;
-  /** What it has told its sidecar. None if either is of 0.9, or this user cannot ask the sidecar. */
+  /** What it has told its sidecar. None if this user cannot ask the sidecar. */
   readonly facts: readonly (TomcatFacts & { readonly name: string; readonly tomcat?: string })[];
   /** Files that another user than root could have written count as absent. */
   readonly trustsOnlyRoot?: boolean;

@@ -12,7 +12,7 @@
  * node drops both once it has ended, so the session does not grow. Generations that were live at
  * the same time are merged into one visible value.
  *
- * Entries without that prefix form the *plain* generation, the only one that version 0.5 writes.
+ * Entries without that prefix form the *plain* generation, the only one of some stored keys.
  * It began at clock 0, or with the first provisional session after the last deletion.
  */
 import { compareStamps, type Hlc, HLC_ZERO, isHlc, type Millis, type Stamp } from "../../ids.js";
@@ -37,7 +37,7 @@ const KEY_PREFIX = "/@";
 
 export interface Generation {
   readonly createdHlc: Hlc;
-  /** The prefix of this generation's entries, such as `/@1a2b`. Empty for version 0.5's format. */
+  /** The prefix of this generation's entries, such as `/@1a2b`. Empty for the plain generation. */
   readonly prefix: string;
   readonly startMs: Millis;
   /** When the generation expires. Infinite for never. */

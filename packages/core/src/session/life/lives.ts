@@ -227,7 +227,7 @@ export function isCountedSince(
 function mayHaveBegun(fields: NamedFields, life: Hlc, writer: WriterId): boolean {
   const prefix = `${LIFE_AUTHOR}${life}.`;
   if (fields.has(prefix + writer)) return true;
-  // Version 0.5 did not record which writer reused the id, so without such a field any may have.
+  // Some stored sessions do not record which writer reused the id, so any writer may have.
   return ![...fields.keys()].some((name) => name.startsWith(prefix));
 }
 

@@ -55,9 +55,9 @@ interface TombstonePartition {
 }
 
 /**
- * Whether a tombstone is exempt from early collection. Version 0.5's sidecar finds a key's current
- * session by counting its tombstones, so dropping one would hide a live key. These tombstones are
- * recognized by an absolute expiry on a full minute.
+ * Whether a tombstone is exempt from early collection. Some stored keys have a tombstone for each
+ * DEL, and the sidecar counts these to find the key, so dropping one would hide a live key. They
+ * are recognized by an absolute expiry on a full minute.
  */
 export function isPinned(absoluteExpiresAtMs: Millis): boolean {
   return absoluteExpiresAtMs % 60_000 === 0;

@@ -17,7 +17,6 @@ function loginTime(args: readonly Buffer[], { keyspace }: CommandContext): Reply
   const names = args.slice(1).map(String);
   if (names.includes("")) return SYNTAX_ERROR;
   const { logins } = keyspace.sessions;
-  // A sidecar of 0.9 takes this word for a name, and so does not refuse it.
   const [, since] = /^since=(\d{1,15})$/.exec(names.at(-1) ?? "") ?? [];
   return integer(
     since ? logins.timeKept(names.slice(0, -1), Number(since)) : logins.timeNow(names),

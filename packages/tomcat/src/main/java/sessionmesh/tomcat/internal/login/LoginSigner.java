@@ -16,7 +16,7 @@ import sessionmesh.tomcat.internal.value.ValueSigner;
  *   'g', 8 bytes: MAC of the location, 32 bytes: MAC of the location and the login
  * </pre>
  *
- * Version 0.6 of this jar copies the signature unchanged when the session id changes. The first MAC
+ * A stored login can have the unchanged signature from before a change of its id. The first MAC
  * distinguishes such a leftover, which counts as unsigned, from a login that was tampered with.
  */
 public final class LoginSigner {

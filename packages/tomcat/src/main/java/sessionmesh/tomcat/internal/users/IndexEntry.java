@@ -36,8 +36,8 @@ final class IndexEntry {
   }
 
   /**
-   * Parses the field, or returns {@link #NONE} if it is absent or unreadable. Version 0.8 of this
-   * jar encrypts the field when it copies it to a new id, which makes it unreadable.
+   * Parses the field, or returns {@link #NONE} if it is absent or unreadable. A stored session can
+   * have the field encrypted, which makes it unreadable.
    */
   static IndexEntry parse(byte[] field) {
     String text = Sealer.textOf(field);
@@ -48,8 +48,8 @@ final class IndexEntry {
   }
 
   /**
-   * Returns the names under which to index a session. The current user's names come last, because
-   * version 0.9 of this jar rewrites a field that does not end with them.
+   * Returns the names under which to index a session. The current user's names come last, as they
+   * do in stored fields.
    *
    * @param owner the user who logged in
    * @param actor the impersonating user after a user switch, or else the current user

@@ -15,9 +15,8 @@ import sessionmesh.tomcat.internal.value.Sealer;
  *   u   SINCE_MS IS_LIMITED ID ACTOR [NAME,NAME] [ALIAS,...]
  * </pre>
  *
- * Version 0.9 of this jar keeps the field unchanged, even when another user logs in. To detect such
- * a login, ID and ACTOR hold hashes of the session id and the acting user as a newer jar last saw
- * them.
+ * A stored field can date from before another user's login. To detect such a login, ID and ACTOR
+ * hold hashes of the session id and the acting user at the time when the field was written.
  */
 final class Registration {
   static final String FIELD = "u";
@@ -100,7 +99,7 @@ final class Registration {
   }
 
   /**
-   * Whether an older jar seems to have logged a user in since this record was written: the session
+   * Whether a login seems to have been stored without an update of this stored record: the session
    * id has changed, and the record has no names or does not match the acting user.
    */
   boolean isOutdated(String currentIdHash, UserHashes currentActor) {

@@ -83,7 +83,7 @@ public final class SessionUser {
     content.markMetadataChanged();
   }
 
-  /** Whether the session has a {@link Registration}. A login made by an older jar has none. */
+  /** Whether the session has a {@link Registration}. Some stored logins have none. */
   public boolean isRegistered() {
     return registration() != null;
   }
@@ -201,7 +201,7 @@ public final class SessionUser {
   }
 
   /**
-   * Indexes a login that an older jar made or changed, or that predates the {@code userAttribute}
+   * Indexes a login that is stored without its index, or that predates the {@code userAttribute}
    * option. The caller must hold no lock.
    *
    * @param write saves the index fields; that ends the session if its user was logged out by name
@@ -273,7 +273,7 @@ public final class SessionUser {
     if (extraNames.isEmpty()) return loginMs;
     IndexEntry stored = storedEntry();
     if (stored.names.equals(names)) return Math.max(loginMs, stored.loginTimeMs);
-    // If an older jar dropped the user's own names from the entry, a logout of that user may have
+    // If the stored entry has lost the user's own names, then a logout of that user may have
     // missed this session. Keep the old time then, so that the logout takes effect.
     boolean hasMissedLogout =
         !stored.names.containsAll(ownNames)
