@@ -124,10 +124,3 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found a session whose copies differ"
           runbook: docs/guides/MONITORING.md#copies-differ
-      - alert: SessionMeshNodeTooOld
-        expr: session_mesh_alive unless max without (id) (session_mesh_problems)
-        for: 30m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} runs a version for which these rules stay silent"
-          runbook: docs/guides/MONITORING.md#node-too-old

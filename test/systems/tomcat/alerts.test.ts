@@ -196,13 +196,10 @@ function harmPeers(disk: "hung" | "well"): Promise<unknown> {
   return Promise.all([cluster.harm("a", { disk }), cluster.harm("b", { disk })]);
 }
 
-test("each alert has a situation, unless it is about Prometheus or an old release", () => {
+test("each alert has a situation, unless it is about Prometheus", () => {
   const shipped = readFileSync(join(ROOT, RULES), "utf8").match(/(?<=alert: SessionMesh)\w+/g)!;
   const tested = SITUATIONS.flatMap(({ alerts }) => alerts);
-  expect(shipped.filter((name) => !tested.includes(name))).toEqual([
-    "TargetsVanished",
-    "NodeTooOld",
-  ]);
+  expect(shipped.filter((name) => !tested.includes(name))).toEqual(["TargetsVanished"]);
 });
 
 describe.skipIf(whyNot)("sidecars with Tomcats", { timeout: 240_000 }, () => {

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { lessonIn } from "./address.js";
 import { areEqual, entryText } from "./copy.js";
 import type { Slide } from "./slide.js";
 import { STEPS } from "./steps.js";
@@ -30,11 +29,9 @@ test("each step has its own address, and at most two complete sentences", () => 
   }
 });
 
-test("the addresses of removed stories, and the summary's links, lead to steps", () => {
-  const steps = ["?story=cart", "?story=logout"].map((search) => lessonIn(search)?.step);
-  steps.push(...figureOf("summary", "summary").answers.map(({ step }) => step));
+test("the summary's links lead to steps", () => {
+  const steps = figureOf("summary", "summary").answers.map(({ step }) => step);
   for (const step of steps) expect([...SLIDES.keys()]).toContain(step);
-  expect(lessonIn("?story=constructor")).toBeUndefined();
 });
 
 test.each(["writer id", "change"])("the first caption with the term %s introduces it", (term) => {

@@ -71,9 +71,8 @@ export class DeployLog {
     ];
   }
 
-  #countDegraded(counts: NonNullable<Verdict["counts"]>): number | null {
+  #countDegraded(counts: Verdict["counts"]): number | null {
     for (const { node, degradedWrites: count } of counts) {
-      if (count === undefined) continue;
       const before = this.#degraded.get(node) ?? count;
       // A node that has restarted counts from zero.
       this.#degradedWrites += count < before ? count : count - before;

@@ -25,19 +25,17 @@ export interface Problem {
 export interface Verdict {
   readonly node: string;
   readonly isWell: boolean;
-  /** Nodes up to version 0.9 omit this. */
-  readonly hasWarning?: boolean;
+  readonly hasWarning: boolean;
   readonly headline: string;
   readonly problems: readonly Problem[];
   /** The headings, then a row for each node. */
   readonly table: readonly (readonly string[])[];
-  /** Nodes before version 0.9 omit this and the following. */
-  readonly applications?: readonly ApplicationRow[];
-  readonly notes?: readonly string[];
-  readonly counts?: readonly {
+  readonly applications: readonly ApplicationRow[];
+  readonly notes: readonly string[];
+  readonly counts: readonly {
     readonly node: string;
     readonly sessions: number;
-    readonly degradedWrites?: number;
+    readonly degradedWrites: number;
   }[];
 }
 

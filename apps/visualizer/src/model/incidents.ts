@@ -86,7 +86,7 @@ export class Incidents {
 /** Whether a node has answered this page, or the node that made the verdict. */
 function hasAnswered(node: string, health: Health, verdict: Verdict | undefined): boolean {
   const member = health.members.find(({ name }) => name === node);
-  const hasReported = verdict?.counts?.some((each) => each.node === node) === true;
+  const hasReported = verdict?.counts.some((each) => each.node === node) === true;
   return member?.status !== undefined || (member?.state === "running" && hasReported);
 }
 

@@ -307,7 +307,7 @@ class Examination {
     } else
       this.#checks.push({
         result: "untested",
-        text: `${seed} did not dial back. It may run an older version.`,
+        text: `${seed} did not dial back.`,
       });
     if (got.identity) await this.#compare(seed, got.identity, got.atMs ?? Date.now());
   }
@@ -317,14 +317,11 @@ class Examination {
     { address, wallMs, idKeyHashes }: Identity,
     atMs: Millis,
   ): Promise<void> {
-    if (idKeyHashes) {
-      this.#check(
-        idKeyHashes.exact === this.#idKeyHashes?.exact,
-        `${seed} has the same idKey.`,
-        `${seed} has another idKey. ${REFUSAL_REMEDIES["id-key"]}`,
-      );
-    } else
-      this.#checks.push({ result: "untested", text: `${seed} is too old to compare its idKey.` });
+    this.#check(
+      idKeyHashes?.exact === this.#idKeyHashes?.exact,
+      `${seed} has the same idKey.`,
+      `${seed} has another idKey. ${REFUSAL_REMEDIES["id-key"]}`,
+    );
     const offMs = Math.abs(wallMs - atMs);
     const clock = `The clock of ${seed} is ${duration(offMs)} ${wallMs > atMs ? "ahead" : "behind"}.`;
     this.#check(

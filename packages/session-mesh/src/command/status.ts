@@ -89,7 +89,7 @@ export async function status(target: Target, application?: string): Promise<Outc
 function whyUnserved(all: readonly ApplicationRow[], name: string): string | undefined {
   const rows = rowsNamed(all, name);
   if (rows.length > 0) return servesEverywhere(rows) ? undefined : applicationsText(rows);
-  return `No machine reports an application named "${name}". Check the name, and that it runs with a jar of version 0.9 or later.`;
+  return `No machine reports an application named "${name}". Check the name, and that its Tomcat has the Manager.`;
 }
 
 function applicationTable(rows: readonly ApplicationRow[]): string[] {

@@ -93,6 +93,5 @@ describe.skipIf(skipped)(`promtool${skipped}`, { timeout: 60_000 }, () => {
       "SessionMeshNodeNotScraped",
     ]);
     expect(alertsFiredBy({ other: 1 })).toEqual(["SessionMeshTargetsVanished"]);
-    expect(alertsFiredBy({ [up]: 1, session_mesh_alive: 1 })).toEqual(["SessionMeshNodeTooOld"]);
   });
 });

@@ -124,8 +124,7 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
   });
 
   test.each([
-    ["?story=cart", "list"],
-    ["?story=logout", "logout"],
+    ["?lesson=list", "list"],
     ["?lesson=unknown", "copies"],
   ])("the address %s opens the step %s", async (address, step) => {
     const page = await open(address);

@@ -37,12 +37,10 @@ export function liveAnswer(
     const mood = alarmsOf(health).length > 0 ? "unwell" : "unknown";
     return { mood, sentence: ownSentence(health, moment) };
   }
-  const hasEnded = verdict.applications?.some(
-    ({ state }) => state === "failed" || state === "gone",
-  );
+  const hasEnded = verdict.applications.some(({ state }) => state === "failed" || state === "gone");
   const up = [...moment.nodes.values()].filter(({ state }) => state !== "down");
   // The verdict is up to a second older than the rest of the page.
-  const isOutdated = !isPast && verdict.counts !== undefined && verdict.counts.length !== up.length;
+  const isOutdated = !isPast && verdict.counts.length !== up.length;
   const stopping = health.members.filter(isAboutToDrain).map(({ name }) => name);
   if (verdict.isWell && !hasEnded && stopping.length > 0) {
     return { mood: "notice", sentence: `Stopping: ${stopping.join(", ")}.` };

@@ -56,7 +56,7 @@ export function uncomparedNotes(rows: readonly ApplicationRow[]): string[] {
   const unknown = shared.flat().filter(({ keys }) => !keys);
   if (unknown.length === 0) return [];
   return [
-    `Tomcat's keys were not compared on ${placesOf(unknown)}. That needs a running application, and a jar and a sidecar of 0.13 or later.`,
+    `Tomcat's keys were not compared on ${placesOf(unknown)}. That needs a running application.`,
   ];
 }
 
