@@ -52,19 +52,12 @@ test("a commit takes an idleMs of NaN for the default", async () => {
   expect(again(session).idleMs).toBe(mesh.limits.idleMs);
 });
 
-test.each(["1s", Number.NaN])(
-  "a commit with deadlineMs %s ends at a deadline",
-  async (deadline) => {
-    const cluster = await startCluster();
-    const [a, b] = cluster.nodes;
-    await cluster.stall(b);
-    const session = a.sessions.create();
-    let outcome: unknown;
-    void session.commit({ deadlineMs: deadline as never }).then((result) => (outcome = result));
-    await cluster.clock.advance(1_100);
-    expect(outcome).toMatchObject({ status: "committed", degraded: true });
-  },
-);
+test.each(["soon", Number.NaN])("a commit with deadlineMs %s is refused", async (deadline) => {
+  const session = mesh.sessions.create();
+  const commit = async () => session.commit({ deadlineMs: deadline as never });
+  await expect(commit()).rejects.toThrow(/deadlineMs.*must be a number/);
+  expect(mesh.sessions.open(session.id).status).toBe("absent");
+});
 
 describe("a new session", () => {
   test("has an unguessable id, and is not stored before its first commit", async () => {

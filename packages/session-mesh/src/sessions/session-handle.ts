@@ -183,9 +183,16 @@ export function withHandle<Value extends object>(reading: Reading): LoadResult<V
 function inMillis(given: CommitOptions): CommitOptions {
   const isNumber = (value: unknown): boolean => !Number.isNaN(Number(value ?? 0));
   if (isNumber(given.idleMs) && isNumber(given.deadlineMs)) return given;
-  const { deadlineMs, ...options } = inNumbers(given);
+  const options = inNumbers(given);
   // NaN itself stands for the mesh's value.
   if (typeof given.idleMs !== "number" && !isNumber(options.idleMs))
     throw new RangeError(errorText("SM_SESSION_LIFETIME", { name: "idleMs" }));
-  return deadlineMs !== undefined && isNumber(deadlineMs) ? { ...options, deadlineMs } : options;
+  if (!isNumber(options.deadlineMs))
+    throw new RangeError(
+      errorText("SM_INVALID_OPTION", {
+        option: "deadlineMs",
+        problem: "must be a number of milliseconds",
+      }),
+    );
+  return options;
 }
