@@ -183,8 +183,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/document/view.ts`,
-        find: "return a.hlc - b.hlc || a.writer - b.writer || (a.index ?? a.clock) - (b.index ?? b.clock);",
-        replace: "return a.writer - b.writer || (a.index ?? a.clock) - (b.index ?? b.clock);",
+        find: "return a.hlc - b.hlc || a.writer - b.writer || a.index - b.index;",
+        replace: "return a.writer - b.writer || a.index - b.index;",
       },
     ],
   },
