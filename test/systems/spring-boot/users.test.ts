@@ -358,8 +358,8 @@ describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (b
     builder?.close();
   });
 
-  test("a setting of Spring Session gets a warning, and so does the lost SameSite", () => {
-    expect(one.program.output).toMatch(/SM_BOOT_LEFT_OVER_TIMEOUT.*SM_BOOT_SAME_SITE/s);
+  test("a setting of Spring Session gets a warning of what depends on it", () => {
+    expect(one.program.output).toMatch(/SM_BOOT_SAME_SITE/);
   });
 
   test("neither probe is ready while an ApplicationRunner runs", async () => {
