@@ -18,9 +18,9 @@ export function startTwoSidecars(config: SidecarConfig = {}): Promise<Sidecar[]>
 /** Its files are as editors save them. */
 export function meshManager(sidecar: Sidecar, files: Sharing["files"] = {}): Sharing {
   const signing = 'allow="*" keyFile="conf/key.txt"';
-  // As after an upgrade from 0.6. Tests can read and change the stored bytes of these.
+  // Tests can read and change the stored bytes of these.
   const unsealed = (attributes = ""): string =>
-    `<Context docBase="@PROBE@" ${attributes}>${managerLine(sidecar, signing)}${realmOf("ada")}</Context>`;
+    `<Context docBase="@PROBE@" ${attributes}>${managerLine(sidecar, `${signing} sealed="false"`)}${realmOf("ada")}</Context>`;
   return {
     manager: managerLine(sidecar, `${signing} sealed="true"`),
     signOnValve: "sessionmesh.tomcat.MeshSingleSignOn",

@@ -4,14 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import jakarta.servlet.ServletContext;
+import jakarta.servlet.SessionTrackingMode;
+import java.net.URI;
 import java.util.List;
+import java.util.Set;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.web.embedded.tomcat.TomcatContextCustomizer;
+import org.springframework.boot.web.servlet.server.CookieSameSiteSupplier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
 import sessionmesh.kit.Browser;
@@ -47,11 +53,11 @@ class StarterTest {
     site.properties.put("session-mesh.port", new Link().port());
     site.properties.put("session-mesh.reconnectMs", 0);
     site.properties.put("session-mesh.keyfiel", "x");
-    site.properties.put("spring.session.timeout", "5m");
+    site.properties.put("spring.session.redis.namespace", "shop");
     assertEquals(503, user.get(site.start().url("/set?name=x&value=1")).status());
     assertEquals(1, logs.with("SM_BOOT_UNKNOWN_PROPERTY").size());
     logs.await("The property session-mesh.keyfiel is unknown");
-    logs.await("SM_BOOT_LEFT_OVER_TIMEOUT");
+    logs.await("spring.session.redis.namespace belongs to Spring Session");
     logs.await("SM_BOOT_SAME_SITE");
   }
 
@@ -86,6 +92,7 @@ class StarterTest {
     // As @SpringBootTest marks its applications.
     site.properties.put(
         "org.springframework.boot.test.context.SpringBootTestContextBootstrapper", true);
+    site.properties.remove("spring.application.name");
     // The granted file has the user's name in its path, and this machine may have one.
     String name = System.setProperty("user.name", "somebody-without-a-grant");
     Cleanup.whenOver(() -> System.setProperty("user.name", name));
@@ -144,5 +151,72 @@ class StarterTest {
     logs.await("SM_BOOT_OTHER_MANAGER");
     Exception error = assertThrows(IllegalStateException.class, () -> users.logOut("ada"));
     assertTrue(error.getMessage().contains("SM_BOOT_NO_USERS"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({",'',/", "' ',/shop,/shop"})
+  void refusesToStartWithoutANameAndGivesTheOneThatKeepsItsLogins(
+      String name, String path, String formerName) throws Exception {
+    site.properties.compute("spring.application.name", (key, random) -> name);
+    site.properties.put("server.servlet.context-path", path);
+    Exception error = assertThrows(Exception.class, site::start);
+    String message = NestedExceptionUtils.getMostSpecificCause(error).getMessage();
+    assertTrue(message.contains("`session-mesh.application=" + formerName + "`"), message);
+
+    site.properties.put("session-mesh.application", formerName);
+    assertEquals("ok", site.start().get(user, path + "/set?name=x&value=1"));
+  }
+
+  private static String sameSiteOf(App app) throws Exception {
+    String cookie =
+        URI
+            .create(app.url("/set?name=x&value=1"))
+            .toURL()
+            .openConnection()
+            .getHeaderFields()
+            .get("Set-Cookie")
+            .stream()
+            .filter(each -> each.startsWith("JSESSIONID="))
+            .findFirst()
+            .orElseThrow();
+    return cookie.contains("SameSite") ? cookie.split("SameSite=", 2)[1] : "absent";
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5m,,5,Lax", "600,strict,10,Strict", "-1,omitted,-1,absent", ",,45,absent"})
+  void timeoutAndCookieOfSpringSessionCarryOver(
+      String timeout, String ownSameSite, int minutes, String sameSite) throws Exception {
+    site.properties.put("server.servlet.session.timeout", "45m");
+    if (timeout != null) site.properties.put("spring.session.timeout", timeout);
+    if (ownSameSite != null)
+      site.properties.put("server.servlet.session.cookie.same-site", ownSameSite);
+    App app = site.start();
+    ServletContext context = app.bean(ServletContext.class);
+    assertEquals(minutes + " " + sameSite, context.getSessionTimeout() + " " + sameSiteOf(app));
+    Set<SessionTrackingMode> modes = context.getEffectiveSessionTrackingModes();
+    assertEquals(timeout == null, modes.contains(SessionTrackingMode.URL));
+  }
+
+  static class OwnSameSite {
+    @Bean
+    CookieSameSiteSupplier sameSite() {
+      return CookieSameSiteSupplier.ofNone();
+    }
+  }
+
+  @Test
+  void sameSiteFromABeanOutranksThatOfSpringSession() throws Exception {
+    site.properties.put("spring.session.timeout", "5m");
+    assertEquals("None", sameSiteOf(site.start(OwnSameSite.class)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void logOutIsUnconfirmedWithAnOwnLoginAndNoUserAttribute(boolean isEnabled) throws Exception {
+    site.properties.put("session-mesh.enabled", isEnabled);
+    App app = site.start();
+    app.get(user, "/set?name=user&value=ada");
+    assertEquals(false, app.bean(MeshUsers.class).logOut("ada").isConfirmed());
+    assertTrue(logs.await("SM_TOMCAT_NO_USERS").contains("userAttribute"));
   }
 }

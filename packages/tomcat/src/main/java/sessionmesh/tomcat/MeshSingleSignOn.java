@@ -126,7 +126,10 @@ public final class MeshSingleSignOn extends SingleSignOn {
           requestCache.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
       SignOn joined =
           session == null ? null : requestCache.get().signOns.get(session.getNote(SignOn.NOTE));
-      if (joined != null && joined.isFound()) joined.join(session);
+      if (joined == null || !joined.isFound()) return;
+      joined.join(session);
+      if (session instanceof MeshSession)
+        joined.followUser(session, ((MeshSession) session).user().indexField());
     } catch (Exception error) {
       throw Unchecked.rethrow(error);
     } finally {

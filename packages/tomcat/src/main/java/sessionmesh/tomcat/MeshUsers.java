@@ -64,8 +64,8 @@ public interface MeshUsers {
 
     /**
      * Returns whether {@link #ids} has all of the user's sessions. It is false if a machine is
-     * unreachable, if the user has more than 10,000 sessions, or if the call was made outside a web
-     * application.
+     * unreachable, if the user has more than 10,000 sessions, if the call was made outside a web
+     * application, or if the application has its own login and needs {@code userAttribute}.
      */
     public boolean isComplete() {
       return isComplete;
@@ -89,8 +89,8 @@ public interface MeshUsers {
 
     /**
      * Returns whether all machines have confirmed the logout. An unreachable machine keeps serving
-     * the user until it reconnects. The result is also false outside a web application, where the
-     * call ends nothing.
+     * the user until it reconnects. The result is also false where the call ends nothing: outside a
+     * web application, and in one that has its own login and needs {@code userAttribute}.
      */
     public boolean isConfirmed() {
       return isConfirmed;

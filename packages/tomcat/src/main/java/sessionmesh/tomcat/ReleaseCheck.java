@@ -104,7 +104,7 @@ final class ReleaseCheck {
         options.application,
         codec,
         keys,
-        options.isSealed);
+        options.requiresSignedLogins());
   }
 
   /** Creates a client that does not decrypt values, because each release uses its own keys. */

@@ -116,4 +116,23 @@ class SealingTest {
     new Site().start(manager -> manager.setAllow("*"));
     assertEquals(1, logs.with("SM_TOMCAT_NO_KEY").size());
   }
+
+  @Test
+  void keyAloneEncryptsAndLogsNobodyOutInAnUpgradeOrItsRollback() throws Exception {
+    Path file = Files.writeString(Cleanup.directory().resolve("key"), KEY);
+    Server byDefault = site.start(manager -> manager.setKeyFile(file.toString()));
+    Server unsealed = start(false, KEY);
+    Browser unsigned = start(false).logIn("bob");
+    Browser ada = unsealed.logIn("ada");
+    unsealed.set(ada, "x", "an old secret");
+    byDefault.set(ada, "y", "a new secret");
+
+    String stored = byDefault.sidecar.ask("HGETALL", site.keyOf(ada)).toString();
+    assertTrue(stored.contains("an old secret"), stored);
+    assertFalse(stored.contains("a new secret"), stored);
+    for (Server each : List.of(byDefault, unsealed)) {
+      assertEquals("ada bob", each.who(ada) + " " + each.who(unsigned));
+      assertEquals("an old secret, a new secret", each.get(ada, "x") + ", " + each.get(ada, "y"));
+    }
+  }
 }

@@ -400,4 +400,46 @@ class SignOnTest {
     }
     assertEquals("bob", server.who(holderOf(user)));
   }
+
+  /** Does what `session-mesh logout --user NAME [--app /]` does. */
+  private void logOutByCommand(Server server, String name, boolean isInRootOnly) throws Exception {
+    String scope = isInRootOnly ? site.keyOf(new Browser()).replaceFirst(":/:.*", ":/") : "";
+    byte[] text = (scope + "\0" + name).getBytes(StandardCharsets.UTF_8);
+    byte[] hash = MessageDigest.getInstance("SHA-256").digest(text);
+    server.sidecar.ask("MESH.REVOKE", Base64.getUrlEncoder().encodeToString(hash).substring(0, 22));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ada,true", "42,true", "42,false"})
+  void logoutByUserEndsTheSignOnOfASessionThatNoTomcatHolds(String name, boolean isInRootOnly)
+      throws Exception {
+    Consumer<MeshManager> options = manager -> manager.setUserAttribute("user");
+    Server one = start(options);
+    Browser ada = one.logIn("ada");
+    Browser bob = one.logIn("bob");
+    assertEquals("ada", join(one, ada, "/shop"));
+    if (!"ada".equals(name)) one.set(ada, "user", name);
+    one.tomcat.stop();
+    logOutByCommand(one, name, isInRootOnly);
+
+    Server two = start(options);
+    assertEquals("log in, please", ada.copy().get(two.url("/shop/secure")).toString());
+    assertEquals("nobody bob", two.who(holderOf(ada)) + " " + two.who(holderOf(bob)));
+    Browser again = two.logIn("ada");
+    two.set(again, "user", name);
+    assertEquals("ada", join(two, again, "/shop"));
+  }
+
+  @Test
+  void signOnOutlivesALogoutFromBeforeItsSessionHadThatUser() throws Exception {
+    Server server = start(manager -> manager.setUserAttribute("user"));
+    Browser ada = server.logIn("ada");
+    assertEquals("ada", join(server, ada, "/shop"));
+    logOutByCommand(server, "42", true);
+    server.set(ada, "user", 42);
+    assertEquals("ada", server.who(holderOf(ada)));
+    server.set(ada, "user", 43);
+    logOutByCommand(server, "42", true);
+    assertEquals("ada", server.who(holderOf(ada)));
+  }
 }

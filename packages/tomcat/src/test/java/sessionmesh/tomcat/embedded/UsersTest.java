@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.catalina.Session;
+import org.apache.tomcat.util.descriptor.web.LoginConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -223,5 +224,42 @@ class UsersTest {
 
   private List<String> listed(String name) {
     return two.users().sessionsOf(name).ids();
+  }
+
+  /** An application without the container's login page. */
+  private Server startWithOwnLogin(String userAttribute) throws Exception {
+    Server server = site.start(manager -> manager.setUserAttribute(userAttribute));
+    server.context("").setLoginConfig(new LoginConfig("NONE", null, null, null));
+    return server;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',false", "profile,false", "user,true"})
+  void logOutIsConfirmedOnlyIfTheManagerCanTellUsers(String userAttribute, boolean isKnown)
+      throws Exception {
+    Logs logs = new Logs();
+    Server server = startWithOwnLogin(userAttribute);
+    Browser ada = new Browser();
+    server.set(ada, "user", "ada");
+    server.set(ada, "profile", new ArrayList<>(List.of("ada")));
+    assertEquals(isKnown, server.users().sessionsOf("ada").isComplete());
+    assertEquals(isKnown, server.users().logOut("ada").isConfirmed());
+    assertEquals(isKnown, logs.with("SM_TOMCAT_NO_USERS").isEmpty());
+  }
+
+  @Test
+  void logOutOfAnAbsentUserIsConfirmedWithAnyKnownKindOfLogin() throws Exception {
+    assertTrue(startWithOwnLogin("user").users().logOut("ada").isConfirmed());
+    assertTrue(site.start(each -> each.setUserAttribute("")).users().logOut("ada").isConfirmed());
+
+    Server programmatic = startWithOwnLogin("");
+    programmatic.serve(
+        new Browser(),
+        (request, response) -> {
+          request.getSession();
+          request.login("bob", Server.PASSWORD);
+          return "ok";
+        });
+    assertTrue(programmatic.users().logOut("ada").isConfirmed());
   }
 }

@@ -33,15 +33,15 @@ public final class ReleaseReader {
       String application,
       AttributeCodec codec,
       List<String> keys,
-      boolean isSealed) {
+      boolean requiresSignedLogins) {
     this.prefix = prefix;
     this.codec = codec.forReleaseCheck(application, typeMismatches::add);
-    sealer = new Sealer(keys, isSealed);
+    sealer = new Sealer(keys, false);
     logins =
         new LoginCodec(
             this.codec.forPrincipals(application),
             new LoginSigner(keys),
-            !isSealed,
+            !requiresSignedLogins,
             application,
             new Warnings());
   }

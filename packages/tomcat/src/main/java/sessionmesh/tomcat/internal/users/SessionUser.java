@@ -127,6 +127,7 @@ public final class SessionUser {
       return Identity.of(attributes, index.userAttribute, session.getPrincipal());
     } catch (RuntimeException | LinkageError error) {
       warnings.warnOnce(Problem.SM_TOMCAT_USER_UNKNOWN, error);
+      index.evidence.onUnreadableUser();
       return Identity.NOBODY;
     }
   }
@@ -135,7 +136,18 @@ public final class SessionUser {
    * Whether saving {@code change} may log a user in or out, and so needs {@link #addIndexFields}.
    */
   public boolean isAffectedBy(Change change) {
+    noteAttributes();
     return unsaved.get() != null || changesUser(change);
+  }
+
+  private void noteAttributes() {
+    if (!index.evidence.hasSeenAttribute() && !content.names(null).isEmpty())
+      index.evidence.onAttribute();
+  }
+
+  /** Returns the stored index entry, or null if the session has none. */
+  public byte[] indexField() {
+    return content.field(UnsealedFields.USER);
   }
 
   /** Updates the registration in a session's {@code fields} for a new session id. */
@@ -212,6 +224,8 @@ public final class SessionUser {
     Object[] login = storedLogin();
     if (Arrays.equals(login, lastVerifiedLogin) || unsaved.get() != null) return false;
     boolean isIndexed = isIndexed();
+    if (isIndexed) index.evidence.onLogin();
+    noteAttributes();
     // Running requests may still see the previous user, so leave an existing entry alone.
     if (hasRequests && isIndexed) return false;
     boolean isStored = index.loginFields.stream().anyMatch(field -> content.field(field) != null);
@@ -249,6 +263,7 @@ public final class SessionUser {
     boolean hasRegisteredNames = login != null && !login.names.all.isEmpty();
     List<String> names =
         IndexEntry.namesOf(hasRegisteredNames ? login.names : actor, actor, current);
+    if (!names.isEmpty()) index.evidence.onLogin();
     IndexEntry stored = storedEntry();
     long sinceMs;
     if (names.isEmpty()) sinceMs = 0;

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.users;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import sessionmesh.tomcat.internal.sidecar.Change;
@@ -31,6 +32,30 @@ public final class SignOnIndex {
             UserIndex.hashOf(scope, user), UserIndex.hashOf(UserIndex.ALL_APPLICATIONS, user));
     if (IndexEntry.parse(stored).names.equals(names)) return;
     change.put(UnsealedFields.USER, new IndexEntry(commands.loginTimeMs(names), names).bytes());
+  }
+
+  /**
+   * Whether a logout by user covers any of these index entries of sessions. One call usually rules
+   * that out for all of them.
+   */
+  public boolean isAnyLoggedOut(List<byte[]> fields) {
+    List<IndexEntry> entries = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    long earliestMs = Long.MAX_VALUE;
+    for (byte[] field : fields) {
+      IndexEntry entry = IndexEntry.parse(field);
+      if (entry.names.isEmpty()) continue;
+      entries.add(entry);
+      names.addAll(entry.names);
+      earliestMs = Math.min(earliestMs, entry.loginTimeMs);
+    }
+    return !entries.isEmpty()
+        && isLoggedOut(new IndexEntry(earliestMs, names))
+        && entries.stream().anyMatch(this::isLoggedOut);
+  }
+
+  private boolean isLoggedOut(IndexEntry entry) {
+    return commands.loginTimeForAddedNamesMs(entry.names, entry.loginTimeMs) != entry.loginTimeMs;
   }
 
   /** Returns the ids of the user's sign-ons that the sidecar knows of, newest first. */
