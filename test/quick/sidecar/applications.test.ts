@@ -4,6 +4,7 @@ import { applicationRows, Applications, type TomcatFacts } from "session-mesh/in
 import { expect, test, vi } from "vitest";
 import { clearanceOf } from "../../../apps/sidecar/src/tomcat/release/clearance.js";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
+import { withUnknownUsers } from "../../../packages/session-mesh/src/command/unknown-users.js";
 import { whenOver } from "../../kit/index.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
@@ -77,6 +78,29 @@ test("status names a servlet that has failed on another machine, until it has st
   );
   await b.redis.call("MESH.FACTS", "/shop");
   expect(await a.status()).toMatch(/^0 No problem found/);
+});
+
+test("a command by user gives no all-clear while an application cannot tell its users", async () => {
+  const [a, b] = await twoMachines();
+  const tell = async (machine: typeof a, name: string, logins: string) => {
+    await machine.report(name, "serving");
+    await machine.redis.call("MESH.FACTS", name, "logins", logins);
+  };
+  const after = async (code: 0 | 1, app?: string) => {
+    const outcome = Promise.resolve({ code, json: {}, lines: [] });
+    const judged = await withUnknownUsers({ url: a.origin }, app, outcome);
+    return `${judged.code} ${judged.lines.join()}`;
+  };
+  await tell(a, "/wiki", "known");
+  await tell(a, "/shop", "unseen");
+  expect(await after(0)).toBe("0 ");
+  expect(await after(1)).toMatch(/^1 .* to \/shop, .*userAttribute/);
+  await tell(b, "/shop", "unknown");
+  for (const app of [undefined, "/shop", "own:/shop"])
+    expect(await after(0, app)).toMatch(/^2 .* to \/shop, .*userAttribute/);
+  expect(await after(0, "/wiki")).toBe("0 ");
+  await tell(a, "/shop", "known");
+  expect(await after(1)).toBe("1 ");
 });
 
 test("status fails exactly if a Tomcat cannot read what another writes", async () => {

@@ -392,7 +392,8 @@ ExecStart=/srv/home/bin/catalina.sh run\nExecStop=/srv/home/bin/shutdown.sh\n`,
     );
     await one.run(`for each in till home; do
         mkdir -p /srv/$each/conf; cp /usr/share/tomcat10/etc/*.xml /srv/$each/conf
-      done; systemctl daemon-reload`);
+      done; echo sessionMeshInstance=till >/srv/till/conf/catalina.properties
+      systemctl daemon-reload`);
     const atHome = await one.try("session-mesh tomcat install /srv/home");
     expect(atHome.output).toMatch(/\/srv\/till.*SM_SETUP_TOMCAT_HOME/);
     const order = "systemctl show --property After till";

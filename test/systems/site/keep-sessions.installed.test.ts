@@ -1,4 +1,4 @@
-/** `tomcat install --restart --keep-sessions` on Tomcat 9, 10.1 and 11, in a cluster of two machines. */
+/** The sessions at `tomcat install --restart` on Tomcat 9, 10.1 and 11, in a cluster of two machines. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -100,7 +100,7 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     await tomcat.start(release, { apps: ["shop", "empty", "mail##2"] });
     for (const user of ["ada", "bob"]) await tomcat.get("/shop/login", user);
     await tomcat.get("/mail/login");
-    const output = await run(KEEP);
+    const output = await run(INSTALL);
     expect(output).toMatch(
       /^exit 0\n.*load balancer.*\/shop will save 2 sessions\..*Stopped Tomcat/s,
     );
@@ -117,14 +117,39 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
 
   test("leaves a Tomcat alone that has our Manager, even if it restarts for a new jar", async () => {
     await one.run(`echo >>${BASE}/lib/session-mesh-tomcat10.jar`);
-    expect(await run(KEEP)).toMatch(/^exit 0\n.*Stopped Tomcat.*had our Manager already\.\n$/s);
+    expect(await run(INSTALL)).toMatch(
+      /^exit 0\n(?!.*Waiting up to \d+ s for Tomcat to take).*Stopped Tomcat/s,
+    );
     expect(await tomcat.get("/shop/")).toBe("ada book");
   });
 
-  test("is needed: without it, Tomcat 10.1 loses its logins", async () => {
+  test("uninstall refuses while a user has a session, and not for an empty one", async () => {
+    const uninstall = `session-mesh tomcat uninstall ${BASE} --restart`;
+    const refusal = /^exit 1.*--discard-sessions.*SM_SETUP_LIVE_SESSIONS/s;
+    const pid = await tomcat.pid();
+    expect(await run(uninstall)).toMatch(refusal);
+    expect([await tomcat.pid(), await tomcat.get("/shop/")]).toEqual([pid, "ada book"]);
+    expect(await run(`${uninstall} --discard-sessions`)).toMatch(/^exit 0.*Stopped Tomcat/s);
+
+    await tomcat.start("10");
+    expect(await run(INSTALL)).toMatch(/^exit 0(?!.*load balancer)/s);
+    expect(await tomcat.get("/shop/")).toBe("null null");
+    expect(await run(uninstall)).toMatch(/^exit 0.*Stopped Tomcat/s);
+  });
+
+  test("refuses to lose an unserializable value, and Tomcat runs as it was", async () => {
+    await tomcat.start("10");
+    await tomcat.get("/shop/beans", "bob");
+    await expectUntouched(async () => {
+      expect(await run(INSTALL)).toMatch(/^exit 1.*\/shop cannot save .*SM_SETUP_KEEP_LOSS/s);
+    });
+    expect(await tomcat.leftovers()).toBe("");
+  });
+
+  test("loses the logins of Tomcat 10.1 with --discard-sessions", async () => {
     await tomcat.start("10");
     await tomcat.get("/shop/login");
-    expect(await run(INSTALL)).toMatch(/^exit 0\n.*\/shop serves\.\n$/s);
+    expect(await run(`${INSTALL} --discard-sessions`)).toMatch(/^exit 0\n.*\/shop serves\.\n$/s);
     expect(await tomcat.get("/shop/")).toBe("null null");
     expect(tomcat.log()).not.toContain("keeper");
   });
@@ -140,6 +165,7 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
       },
     });
     for (const app of ["shop", "own", "apart"]) await tomcat.get(`/${app}/login`);
+    expect(await run(INSTALL)).toMatch(/^exit 1.*\/shop has the Manager .*SM_SETUP_KEEP_LOSS/s);
     const [before = ""] = (await run(KEEP)).split("Stopped Tomcat");
     expect(before).toMatch(/^exit 0.*cannot keep the 1 session of \/shop.*PersistentManager/s);
     for (const app of ["own", "apart"]) expect(before).toContain(`/${app} keeps its own Manager`);
@@ -296,12 +322,12 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     expect(await tomcat.leftovers()).toBe("");
   });
 
-  test("refuses while a sidecar is stopped, before it puts anything into Tomcat", async () => {
+  test("refuses while a sidecar is stopped, and leaves nothing in Tomcat", async () => {
     await tomcat.start("10");
     await secondSidecar.stop("SIGTERM");
     await expectUntouched(async () => {
       expect(await run(KEEP)).toMatch(/^exit 1.*SM_SETUP_KEEP_SIDECARS/s);
     });
-    expect(tomcat.log()).not.toContain("keeper");
+    expect(await tomcat.leftovers()).toBe("");
   });
 });

@@ -101,7 +101,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     const carts = [reader, clicker].map(async (user) => (await user.get(`${url}/shop/cart`)).text);
     expect(await Promise.all(carts)).toEqual(["1", "0"]);
     expect(await one.run(`ls ${WEBAPPS} /var/cache/tomcat10/Catalina/*`)).not.toContain("keeper");
-    await one.run("session-mesh tomcat uninstall --restart");
+    await one.run("session-mesh tomcat uninstall --restart --discard-sessions");
   });
 
   test("fails no request and loses no cart while HAProxy holds the requests", async () => {

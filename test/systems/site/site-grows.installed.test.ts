@@ -68,10 +68,11 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("keeps the logins of a second instance apart, and tells its Tomcats apart", async () => {
     await one.run(ADD_STAFF);
-    expect(await one.run("session-mesh tomcat install /srv/staff")).toMatch(
-      /"\/" also runs on \S+ \(\/var\/lib\/tomcat10\), .*\n.*`sessionMeshInstance`/,
-    );
-    await one.run(guide("echo sessionMeshInstance"));
+    expect(await one.try("session-mesh tomcat install /srv/staff")).toEqual({
+      code: 1,
+      output: expect.stringMatching(/tomcat10 also opens \/ in .*SM_SETUP_SHARED_LOGINS/),
+    });
+    await one.run(`${guide("echo sessionMeshInstance")}; session-mesh tomcat install /srv/staff`);
     await one.run("systemctl start staff");
     await untilPasses(one, "curl -fs localhost:8081/cart");
     const cart = (place: string) => one.run(`curl -fs -b jar -H 'Host: shop' '${place}'`);
@@ -119,7 +120,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("fails no request during the removal, and serves after it", async () => {
     await one.run(`systemctl stop staff
-      session-mesh tomcat uninstall /srv/staff
+      session-mesh tomcat uninstall /srv/staff --discard-sessions
       rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
     users = new Users(
       await site.balanceBy(NEW_CHECK.replace(/.*http-check expect.*\n/, ACCEPT_404)),

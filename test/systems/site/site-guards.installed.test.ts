@@ -48,12 +48,13 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await onBoth("systemctl start tomcat10 apache2; dpkg -i session-mesh_*.deb");
     await one.run("session-mesh init");
     await two.run("session-mesh join", one.read("/etc/session-mesh/join-token"));
-    for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
+    for (const server of [one, two])
+      await untilPasses(server, "curl -fs 'localhost/shop/cart?add'");
   }, 10 * MINUTES);
 
   afterAll(() => site.close(), MINUTES);
 
-  test.each([INSTALL, `${INSTALL} --keep-sessions`])(
+  test.each([INSTALL, `${INSTALL} --discard-sessions`])(
     "is unchanged after Ctrl-C in the countdown of %s",
     async (command) => {
       const state =
@@ -69,8 +70,8 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("warns before the first restart only, and counts down only at a terminal", async () => {
     const [seen, logged] = await Promise.all([one.run(atTerminal(INSTALL)), two.run(INSTALL)]);
-    expect(seen).toMatch(/logs out all users.*in 10 s.*in 1 s.*Stopped Tomcat/s);
-    expect(logged).toMatch(/logs out all users.*\nStopped Tomcat/);
+    expect(seen).toMatch(/your load balancer.*in 10 s.*in 1 s.*Stopped Tomcat/s);
+    expect(logged).toMatch(/your load balancer.*\nStopped Tomcat/s);
     await one.run("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
     expect(await one.run(atTerminal(INSTALL))).toMatch(/user tomcat\r\nStopped Tomcat/);
   });

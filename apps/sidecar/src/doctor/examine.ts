@@ -20,6 +20,7 @@ import { findOverrides } from "../tomcat/local/overrides.js";
 import { runningTomcats } from "../tomcat/local/processes.js";
 import { reviewTomcats } from "../tomcat/install/review.js";
 import { realOf } from "../tomcat/local/running-tomcat.js";
+import { sharedLoginChecks } from "../tomcat/shared-logins.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
 import { memoryChecks } from "./memory.js";
 
@@ -39,6 +40,7 @@ export async function examine(
   const user = process.getuid?.() === 0 ? unit?.user || config.runAs : undefined;
   // The service's user cannot read Tomcat's files.
   const tomcatChecks = isService ? reviewTomcats(await loadedJars()) : [];
+  const sharedLogins = isService ? await sharedLoginChecks() : [];
   const tomcats = tomcatsHere(isService);
   const unshared = tomcats.flatMap(ownManagerChecks);
   if (user) becomeUser(user);
@@ -57,6 +59,7 @@ export async function examine(
       ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
       ...(await portChecks(config, isRunning || unit?.isActive === true)),
       ...tomcatChecks,
+      ...sharedLogins,
       ...unshared,
     ],
   };

@@ -16,6 +16,8 @@ export const PASSWORD_FILE: string = `${KEY_FOLDER}/redis-password`;
 export const TOMCAT_KEY_FILE: string = `${KEY_FOLDER}/tomcat-key`;
 /** For each copy of that file, a digest of the keys that it was given. */
 export const KEY_COPIES_FOLDER: string = `${KEY_FOLDER}/tomcat-key-digests`;
+/** A file for each Tomcat that `tomcat install` has connected. */
+export const INSTANCES_FOLDER: string = `${KEY_FOLDER}/tomcats`;
 /** Apart from CONFIG_FILE, in which older releases refuse keys that they do not know. */
 export const SITE_FILE: string = `${KEY_FOLDER}/site.conf`;
 export const TOKEN_FILE: string = `${KEY_FOLDER}/join-token`;

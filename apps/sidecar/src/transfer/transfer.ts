@@ -139,13 +139,13 @@ async function copyServer(ends: Ends, tally: Tally, log: Log): Promise<void> {
   }
 }
 
-function client(options: RedisOptions): Redis {
+export function client(options: RedisOptions, commandTimeout: number = COMMAND_MS): Redis {
   const once = { lazyConnect: true, retryStrategy: null, enableReadyCheck: false };
-  return new Redis({ ...options, ...once, commandTimeout: COMMAND_MS });
+  return new Redis({ ...options, ...once, commandTimeout });
 }
 
 /** ioredis rejects only with "Connection is closed", and emits the reason. */
-async function connect(server: Redis): Promise<void> {
+export async function connect(server: Redis): Promise<void> {
   let reason: Error | undefined;
   server.on("error", (error: Error) => (reason ??= error));
   try {

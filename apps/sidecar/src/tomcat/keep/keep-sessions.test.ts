@@ -1,17 +1,40 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { keepingSessions } from "./keep-sessions.js";
 
-// These stand for a ready sidecar, and a plain Tomcat with 17 sessions.
+const SHOP = {
+  name: "/shop",
+  manager: "org.apache.catalina.session.StandardManager",
+  sessions: 17,
+  hasValues: true,
+  isVolatile: true,
+};
+const USUAL = {
+  app: SHOP,
+  hasSidecar: true,
+  knowsMembers: true,
+  hasOwnManager: false,
+  hasSignOn: false,
+  findings: [] as string[][],
+};
+let site = USUAL;
+beforeEach(() => void (site = USUAL));
+
+// These stand for the sidecar, and for a plain Tomcat with one application.
 vi.mock("session-mesh/internal", async (original) => ({
   ...(await original<object>()),
-  findLocalNodes: async () => ({
-    nodes: [{ report: { applications: [], members: [], knowsMembers: true } }],
-  }),
+  findLocalNodes: async () => {
+    const report = { applications: [], members: [], knowsMembers: site.knowsMembers };
+    return { nodes: site.hasSidecar ? [{ report }] : [] };
+  },
   askCluster: async () => ({ members: [], vanished: [] }),
 }));
 vi.mock("../local/lock.js");
-vi.mock("../local/tomcat-log.js");
-vi.mock("../local/application.js", () => ({ applicationsOf: () => [] }));
+vi.mock("../local/tomcat-log.js", () => ({ followLog: () => () => [] }));
+vi.mock("../local/application.js", async (original) => ({
+  ...(await original<object>()),
+  applicationsOf: () => [{ name: site.app.name, version: "", folder: "unpacked" }],
+  takesGlobalManager: () => !site.hasOwnManager,
+}));
 vi.mock("../local/overrides.js", () => ({ findOverrides: () => [] }));
 vi.mock("../local/running-tomcat.js", () => ({
   findRunningTomcat: async () => ({ base: "/srv/tomcat" }),
@@ -20,31 +43,54 @@ vi.mock("../local/running-tomcat.js", () => ({
 vi.mock("./keeper.js", async (original) => ({
   ...(await original<object>()),
   Keeper: class {
-    deploy = async () => [
-      { name: "/shop", manager: "org.apache.catalina.session.StandardManager", sessions: 17 },
-    ];
+    deploy = async () => [site.app];
+    survey = async () => site.findings;
     makeSave = async () => {};
+    restore = async () => true;
     remove = () => {};
   },
 }));
 
-async function outputOf(install: Parameters<typeof keepingSessions>[1]): Promise<string> {
+/** What the command prints, and then its error. */
+async function install(flags = {}): Promise<string> {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  await keepingSessions(undefined, install);
-  return write.mock.calls.join("");
+  write.mockClear();
+  const { signal } = new AbortController();
+  const stopping = { base: "/srv/tomcat", jar: Buffer.of(), signal, hasSignOn: site.hasSignOn };
+  const error = await keepingSessions(flags, async (kept) => {
+    await kept.saveAt(async () => process.stdout.write("Stopped\n"), stopping);
+  }).catch(String);
+  return write.mock.calls.join("") + (error ?? "");
 }
 
-test("--keep-sessions warns of the load balancer while Ctrl-C still prevents the stop", async () => {
-  const stopping = { base: "/srv/tomcat", jar: Buffer.of(), signal: new AbortController().signal };
-  const output = await outputOf(async (kept) => {
-    await kept.saveAt(async () => process.stdout.write("Stopped\n"), stopping);
-  });
-  expect(output).toMatch(
-    /^Warning: .*another Tomcat.*logged out.*TOMCAT-LIVE-SITE\.md.*\nWaiting[^]*17 sessions\.\nStopped/,
+test("install warns of the load balancer while Ctrl-C still prevents the stop", async () => {
+  expect(await install()).toMatch(
+    /Warning: .*another Tomcat.*logged out.*TOMCAT-LIVE-SITE\.md.*\n.*17 sessions\.\nStopped\n$/,
   );
 });
 
-test("--keep-sessions does not warn if it has nothing to do", async () => {
-  expect(await outputOf(async () => {})).toMatch(/^--keep-sessions had nothing to do.*\n$/);
+const DELTA = { ...SHOP, manager: "org.apache.catalina.ha.session.DeltaManager" };
+
+test.each([
+  ["no sidecar", { hasSidecar: false }, false],
+  ["a new sidecar that is alone", { knowsMembers: false }, false],
+  ["another Manager", { app: DELTA }, true],
+  ["a Manager of the application that saves nothing", { hasOwnManager: true }, true],
+  ["single sign-on", { hasSignOn: true }, true],
+  ["an unserializable value", { findings: [["found", "3", "UNSERIALIZABLE", "user"]] }, true],
+])("install with %s refuses before the stop, unless there are no users", async (_, own, isPart) => {
+  site = { ...USUAL, ...own };
+  expect(await install()).toMatch(/^(?!.*Stopped).*--discard-sessions.*SM_SETUP_KEEP/s);
+  expect((await install({ keepSessions: true })).includes("Stopped")).toBe(isPart);
+  site = { ...site, app: { ...site.app, hasValues: false } };
+  expect(await install()).toMatch(/^(?!.*(load balancer|SM_SETUP)).*Stopped/s);
+});
+
+test.each([
+  ["saves its sessions", { ...SHOP, isVolatile: false }],
+  ["is that of Tomcat's admin application", { ...SHOP, name: "/manager" }],
+])("install goes on if an application's own Manager %s", async (_, app) => {
+  site = { ...USUAL, app, hasOwnManager: true };
+  expect(await install()).toContain("Stopped");
 });

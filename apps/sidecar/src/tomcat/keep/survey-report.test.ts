@@ -2,7 +2,15 @@ import { expect, test } from "vitest";
 import { linesOf, resultOf, summaryOf, verdictOf } from "./survey-report.js";
 
 const manager = "org.apache.catalina.ha.session.DeltaManager";
-const SHOP = { number: 0, name: "/shop", manager, sessions: 9, workDir: "", hasValues: true };
+const SHOP = {
+  number: 0,
+  name: "/shop",
+  manager,
+  sessions: 9,
+  workDir: "",
+  hasValues: true,
+  isVolatile: true,
+};
 
 test.each([
   ["", 9, "passed", /tried 9 of 9.*each Tomcat.*shared\. Pages/s],

@@ -43,7 +43,7 @@ const EFFECTS = {
   error:
     'The application is <distributable/>, so a request that stores this value will get a 500, even if it gets a 200 today. With unserializable="skip" on our Manager, users only lose the value at a restart or on another Tomcat.',
   login:
-    "--keep-sessions logs these users out. Later, another Tomcat gets at most their names and roles.",
+    "Connecting this Tomcat logs these users out. Later, another Tomcat gets at most their names and roles.",
 } as const;
 
 interface Finding {

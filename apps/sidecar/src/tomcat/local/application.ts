@@ -8,7 +8,7 @@ import { entriesOf } from "./overrides.js";
 import { descendants, type Element } from "./xml.js";
 import { asRootWroteIt, readXml, realOf, type RunningTomcat } from "./running-tomcat.js";
 
-/** Begins the name of the application that `install --keep-sessions` deploys for a moment. */
+/** Begins the name of the application that `install` deploys for a moment. */
 export const KEEPER_PREFIX = "session-mesh-keeper-";
 
 /** One application of one Host. None of its files need exist. */
@@ -111,6 +111,9 @@ export function takesGlobalManager(app: Application): boolean {
   const afterGlobal = app.declared ? later.slice(1) : later;
   return !afterGlobal.some((each) => each?.children.some(({ name }) => name === "Manager"));
 }
+
+/** Tomcat's two admin applications are meant to stay local. */
+export const isAdminPath = (path: string): boolean => /^\/(host-)?manager$/.test(path);
 
 /** The `<Manager>` of the release that is deployed. */
 export const deployedManager = (app: Application): Element | undefined =>

@@ -9,7 +9,7 @@ const APP_CONTEXT = "META-INF/context.xml";
 
 /** One finding, and the file that has it. */
 export interface Override {
-  readonly kind: "manager" | "mesh-manager" | "cluster" | "single-sign-on" | "unreadable";
+  readonly kind: "manager" | "mesh-manager" | "cluster" | "unreadable";
   readonly file: string;
 }
 
@@ -86,14 +86,7 @@ function kindsIn(root: Element): Override["kind"][] {
   );
   const kinds = managers.map((each) => (isMeshManager(each) ? "mesh-manager" : "manager"));
   const hasCluster = descendants(root, "Cluster").length > 0;
-  const hasSignOn = descendants(root, "Valve").some(({ attributes }) =>
-    /^org\.apache\..*SingleSignOn$/.test(attributes["className"] ?? ""),
-  );
-  return [
-    ...new Set(kinds),
-    ...(hasCluster ? (["cluster"] as const) : []),
-    ...(hasSignOn ? (["single-sign-on"] as const) : []),
-  ];
+  return [...new Set(kinds), ...(hasCluster ? (["cluster"] as const) : [])];
 }
 
 function readText(file: string): string | undefined {

@@ -62,6 +62,11 @@ export async function findRunningTomcat(
   return { base, launch, properties, facts };
 }
 
+/** As it runs, or else as its files tell. */
+export async function currentTomcat(base: string, verb: string): Promise<RunningTomcat> {
+  return processesOf(base).length > 0 ? findRunningTomcat(base, verb) : tomcatInFiles(base);
+}
+
 /** The same Tomcat without all that its own user can influence. */
 export function asRootWroteIt({ base, launch }: RunningTomcat): RunningTomcat {
   const properties = {

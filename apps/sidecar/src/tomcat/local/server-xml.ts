@@ -1,6 +1,6 @@
 /**
- * Gives the Connectors in the text of `server.xml` bindOnInit="false", and takes it back. With it, a
- * port is open only while Tomcat serves, so that a proxy turns to another Tomcat at other times.
+ * The edits to the text of `server.xml`, and their undoing. Connectors get bindOnInit="false": a port
+ * is then open only while Tomcat serves, so that a proxy turns to another Tomcat at other times.
  */
 import { descendants, type Element, parseRoot } from "./xml.js";
 
@@ -40,6 +40,29 @@ export function withLateBinding(text: string, file: string): { text: string; por
 }
 
 export const withoutLateBinding = (text: string): string => text.replace(MARKED, "$1");
+
+const MESH_SIGN_ON = "sessionmesh.tomcat.MeshSingleSignOn";
+
+const CLASS_NAME = /(\sclassName\s*=\s*["'])[^"']*/;
+
+/** The mark has the former class. A valve that has got another class since keeps that. */
+const SWAPPED = new RegExp(
+  `<\\?session-mesh replaced ([\\w.]+)\\s*\\?>\\s*(?:(<Valve\\b[^<]*?["'])${MESH_SIGN_ON})?`,
+  "g",
+);
+
+/** Gives these valves of the text our class for single sign-on. */
+export function withMeshSignOn(text: string, valves: readonly Element[]): string {
+  return [...valves]
+    .sort((a, b) => b.start - a.start)
+    .reduce((all, { start, attributes }) => {
+      const mark = `<?session-mesh replaced ${attributes["className"]}?>`;
+      return all.slice(0, start) + mark + all.slice(start).replace(CLASS_NAME, `$1${MESH_SIGN_ON}`);
+    }, text);
+}
+
+export const withoutMeshSignOn = (text: string): string =>
+  text.replace(SWAPPED, (_, former: string, before?: string) => (before ? before + former : ""));
 
 export const portOf = ({ attributes }: Element): string =>
   attributes["unixDomainSocketPath"] ?? `port ${attributes["port"]}`;
