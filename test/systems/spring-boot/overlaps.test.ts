@@ -4,7 +4,7 @@ import { Browser } from "session-mesh/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { PROPERTIES } from "../../kit/sites/spring-boot/servers.js";
-import { type App, MINUTES, missing, READY, Site } from "../../kit/sites/spring-boot/site.js";
+import { type App, MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot) => {
   let [builder, site, grouped, ungrouped] = [] as unknown as [Builder, Site, App, App];
@@ -15,9 +15,7 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
     const group = { "session-mesh.together": "org,SPRING_SECURITY_CONTEXT" };
     [grouped, ungrouped] = await site.startBoth(jar, (at) => ({
       ...PROPERTIES,
-      // For the last test, which holds a request through a stop.
       "session-mesh.hand-over-ms": MINUTES,
-      "session-mesh.notice-ms": MINUTES,
       ...(at === 0 && group),
     }));
   }, 15 * MINUTES);
@@ -50,7 +48,9 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
     // A request ends after its response. On the slow server, it could save the slow change early.
     expect(await rightsOn(quickApp)).not.toBe("nobody");
 
-    const slow = user.get(page(slowApp, slowPath), { headers: { Gate: "after-1" } });
+    // Two clients of one session take no turns.
+    const headers = { Gate: "after-1", "User-Agent": "another client" };
+    const slow = user.get(page(slowApp, slowPath), { headers });
     expect(await (await fetch(`${slowApp.url}/held?after-1`)).text()).toBe("true");
     await user.get(page(quickApp, quickPath));
     if (when === "after") await rightsOn(slowApp);
@@ -76,14 +76,10 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot)
     expect(await overlap("after", ungrouped, "refresh", "leave")).not.toBe("nobody");
   });
 
-  test("during a stop, that logout waits for the slow request, and holds", async () => {
+  test("from the same browser, that logout waits for the slow request, and holds", async () => {
     const user = await logIn(ungrouped);
     const slow = user.get(page(ungrouped, "refresh"), { headers: { Gate: "after-1" } });
     expect(await (await fetch(`${ungrouped.url}/held?after-1`)).text()).toBe("true");
-    await fetch(ungrouped.url + READY);
-    void ungrouped.program.stop("SIGTERM");
-    const readiness = async () => (await fetch(ungrouped.url + READY)).text();
-    await expect.poll(readiness, { timeout: MINUTES }).toContain("Tomcat is stopping");
     const logout = user.get(page(grouped, "leave"));
     expect(await Promise.race([logout, sleep(1_500, "waits")])).toBe("waits");
     await fetch(`${ungrouped.url}/open?after-1`);

@@ -43,6 +43,11 @@ export class Browser {
     return new Browser(this.#browser.copy(), this.#headers);
   }
 
+  /** Another program with the user's cookies. Its requests take no turns with the user's. */
+  otherClient(): Browser {
+    return new Browser(this.#browser.copy(), { ...this.#headers, "User-Agent": "another client" });
+  }
+
   /** The id of the session. */
   get id(): string | undefined {
     return this.cookies.get("JSESSIONID");

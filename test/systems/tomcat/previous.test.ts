@@ -25,7 +25,7 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
   const cleanUps: (() => unknown)[] = [];
   let [oldJar, newJar] = [] as unknown as [Tomcat, Tomcat];
   let refusedByOld: ReadonlyMap<string, number>;
-  let startLeaving: (sidecar: "old" | "new") => Promise<Tomcat>;
+  let startOld: () => Promise<Tomcat>;
   let hasMark: (user: Browser) => Promise<boolean>;
 
   beforeAll(async () => {
@@ -59,7 +59,7 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
       today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
     ]);
     const leaving = { manager: { ...manager, noticeMs: START_DEADLINE_MS } };
-    startLeaving = (sidecar) => today.start(sidecar === "old" ? oldPort : door.port, leaving);
+    startOld = () => before.start(oldPort, leaving);
     hasMark = async ({ id }) =>
       (await ask({ port: oldPort }, "HEXISTS", `tomcat:/:${id}`, "mesh:hand-over")).includes("1");
   }, START_DEADLINE_MS);
@@ -136,26 +136,39 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
       return newJar.log();
     };
     await expect.poll(overlap, { timeout: 30_000 }).toContain("SM_TOMCAT_OVERLAP");
-    expect([...refusedByOld.keys()]).not.toContain("mesh.report");
+    // A refused command is a problem in `status`, and would stop a rollback.
+    expect([...refusedByOld.keys()]).toEqual([]);
+    expect(newJar.log()).toContain("SM_TOMCAT_OLD_SIDECAR");
   });
 
-  test.for(["old", "new"] as const)(
-    "the old jar ignores the mark of a Tomcat killed beside the %s sidecar, and the new jar removes it",
-    { timeout: START_DEADLINE_MS },
-    async (sidecar) => {
-      const [leaving, user] = [await startLeaving(sidecar), new Browser()];
-      await user.get(leaving, "add?name=l&value=a");
-      await fetch(`${leaving.url}/META-INF/session-mesh/ready`);
-      user.get(leaving, `slow?name=x&value=1&ms=${START_DEADLINE_MS}`).catch(() => {});
-      void leaving.stop();
-      await expect.poll(() => hasMark(user), { timeout: 20_000 }).toBe(true);
-      await leaving.kill();
+  async function markedByLeavingOldJar(slowMs: number): Promise<[Tomcat, Browser]> {
+    const [leaving, user] = [await startOld(), new Browser()];
+    await user.get(leaving, "add?name=l&value=a");
+    await fetch(`${leaving.url}/META-INF/session-mesh/ready`);
+    user.get(leaving, `add?name=l&value=b&ms=${slowMs}`).catch(() => {});
+    void leaving.stop();
+    await expect.poll(() => hasMark(user), { timeout: 20_000 }).toBe(true);
+    return [leaving, user];
+  }
 
-      await user.get(oldJar, "add?name=l&value=b");
-      await user.get(oldJar, "regenerate");
-      expect((await user.get(oldJar, "info")).text).toContain(" {l=[a, b]}");
-      expect(await hasMark(user)).toBe(true);
-      expect((await user.get(newJar, "get?name=l")).text).toBe("[a, b]");
+  test(
+    "the new jar waits for a request on a leaving old jar",
+    { timeout: START_DEADLINE_MS },
+    async () => {
+      const [leaving, user] = await markedByLeavingOldJar(4_000);
+      await user.get(newJar, "add?name=l&value=c");
+      expect((await user.get(newJar, "get?name=l")).text).toBe("[a, b, c]");
+      await leaving.kill();
+    },
+  );
+
+  test(
+    "the new jar removes the mark of a killed old jar",
+    { timeout: START_DEADLINE_MS },
+    async () => {
+      const [leaving, user] = await markedByLeavingOldJar(START_DEADLINE_MS);
+      await leaving.kill();
+      expect((await user.get(newJar, "get?name=l")).text).toBe("[a]");
       expect(await hasMark(user)).toBe(false);
     },
   );

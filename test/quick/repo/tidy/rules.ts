@@ -28,7 +28,7 @@ const CORE_LAYERS = `
   local/id-reuse local/renewals local/session-state local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
   reads/open reads
-  key-owners components replica-status replica revocations index`;
+  key-owners recalls components replica-status replica revocations index`;
 
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `

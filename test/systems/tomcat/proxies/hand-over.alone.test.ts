@@ -22,7 +22,6 @@ const [BACKEND = ""] = blocksOf(
 const USERS = 60;
 const SLOW_PAGE_MS = 3_000;
 
-/** P7 does not cover two requests that the balancer splits before the first has its session. */
 const CLICK_AFTER_MS = 1_200;
 
 class Shopper {
@@ -96,7 +95,7 @@ async function replaceWar(machine: Machine): Promise<void> {
 }
 
 test.skipIf(missing)(
-  "a restart and a new WAR lose no overlapping change, and a restart without the hand-over does",
+  "a new WAR, a sidecar's restart and a stop lose no overlapping change, and a stop without turns does",
   { timeout: 10 * MINUTES },
   async () => {
     const [one, two] = await prepareMachines(["10", "11"], { isAlone: true });
@@ -117,6 +116,7 @@ test.skipIf(missing)(
     };
 
     await expectNoLoss(() => replaceWar(two));
+    await expectNoLoss(() => one.restartSidecar(two));
     await expectNoLoss(() => one.stop());
     const metrics = await (await fetch(`${two.sidecar.admin}/metrics`)).text();
     expect(metrics).toMatch(/application_hand_over_waits\{application="\/shop"\} [1-9]/);

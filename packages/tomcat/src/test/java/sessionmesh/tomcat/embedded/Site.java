@@ -69,6 +69,8 @@ public final class Site {
           manager.setDrainMs(Patience.FOREVER_MS);
           manager.setHoldMs(Patience.FOREVER_MS);
           manager.setNoticeMs(0);
+          // A request that a test holds at a gate outlasts any wait, and then merges.
+          manager.setHandOverMs(200);
         };
     return new Server(sidecar, patient.andThen(options).andThen(own));
   }

@@ -172,7 +172,7 @@ public final class HelperExecutor {
   }
 
   /** Creates a pool of daemon threads that keep no reference to an application. */
-  public static ThreadPoolExecutor newPool(String name, int threadsMax) {
+  static ThreadPoolExecutor newPool(String name, int threadsMax) {
     return new ThreadPoolExecutor(
         0,
         threadsMax,

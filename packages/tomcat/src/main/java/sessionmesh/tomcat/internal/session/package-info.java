@@ -10,8 +10,10 @@
  *   <li>{@code SessionSync}, of one session at a time, during calls to the sidecar.
  *   <li>{@code Authentication}.
  *   <li>{@code SessionContent}, {@code Exchange}, {@code Leases}, {@code Login}, {@code
- *       SessionUsage} or {@code HelperExecutor}. No other lock is taken under these.
+ *       SessionUsage}, {@code Turns} or {@code HelperExecutor}. No other lock is taken under these.
  * </ol>
+ *
+ * <p>A {@code Turn} is locked only under the first level, and only {@code TurnConnection} under it.
  *
  * <p>The application's code (listeners, serialization, principals) runs only under the locks of the
  * first level. Serializing an object may need the application's locks, so a save does that on a

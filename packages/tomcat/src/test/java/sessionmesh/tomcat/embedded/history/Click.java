@@ -141,6 +141,11 @@ final class Click {
     return nextResult();
   }
 
+  /** Like {@link #perform}, for an action that may wait. {@link #nextResult} has its result. */
+  void begin(String action) {
+    actions.add(action);
+  }
+
   /** Waits for the headers. */
   Map<String, String> cookies() throws Exception {
     return cookies.get(Patience.MS, MILLISECONDS);
