@@ -22,6 +22,7 @@ import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
 import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
+import sessionmesh.tomcat.MeshSingleSignOn;
 import sessionmesh.tomcat.MeshUsers;
 
 /** P13: finding and ending the sessions of a user. */
@@ -226,9 +227,12 @@ class UsersTest {
     return two.users().sessionsOf(name).ids();
   }
 
-  /** An application without the container's login page. */
+  /** An application without the container's login page, on a Host with single sign-on. */
   private Server startWithOwnLogin(String userAttribute) throws Exception {
-    Server server = site.start(manager -> manager.setUserAttribute(userAttribute));
+    Server server = site.prepare(manager -> manager.setUserAttribute(userAttribute));
+    server.tomcat.getHost().getPipeline().addValve(new MeshSingleSignOn());
+    server.add("");
+    server.start();
     server.context("").setLoginConfig(new LoginConfig("NONE", null, null, null));
     return server;
   }

@@ -2,10 +2,7 @@ package sessionmesh.tomcat.internal.users;
 
 import java.util.Arrays;
 import java.util.List;
-import org.apache.catalina.Container;
 import org.apache.catalina.Context;
-import org.apache.catalina.Valve;
-import org.apache.catalina.authenticator.SingleSignOn;
 import org.apache.tomcat.util.descriptor.web.LoginConfig;
 
 /**
@@ -52,15 +49,11 @@ public final class LoginEvidence {
     return Arrays.asList("logins", knowsUsers(context) ? "known" : otherwise);
   }
 
+  /** A valve for single sign-on belongs to the Host, and says nothing of one application. */
   private static boolean declaresLogin(Context context) {
     LoginConfig login = context.getLoginConfig();
     String method = login == null ? null : login.getAuthMethod();
-    if (method != null && !"NONE".equals(method)) return true;
-    for (Container at = context; at != null; at = at.getParent()) {
-      for (Valve valve : at.getPipeline().getValves()) {
-        if (valve instanceof SingleSignOn) return true;
-      }
-    }
-    return context.findFilterDef(SPRING_FILTER) != null;
+    boolean hasMethod = method != null && !"NONE".equals(method);
+    return hasMethod || context.findFilterDef(SPRING_FILTER) != null;
   }
 }
