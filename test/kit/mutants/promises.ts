@@ -5,8 +5,8 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   {
     name: "P3: Tomcat's logout waits for one peer",
     file: "apps/sidecar/src/keyspace/sessions.ts",
-    find: 'acks: "all", isLogout: true',
-    replace: "acks: 1, isLogout: true",
+    find: 'this.#keys.seq, acks: "all"',
+    replace: "this.#keys.seq, acks: 1",
     tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
   {

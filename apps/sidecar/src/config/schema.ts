@@ -288,7 +288,7 @@ const keys = object({
     .default("ok")
     .meta(
       notes(
-        'reply if fewer nodes confirmed in time; the write is kept in both cases. With "fail" and a number in `acks` or `sessionAcks`, two servers refuse writes during each deploy. With "all", a lone survivor accepts them',
+        'reply if fewer nodes confirmed in time; the write is kept in both cases. With "fail" and a number in `acks` or `sessionAcks`, two servers refuse writes during each deploy. With "all", they refuse writes only while one has crashed or is cut off',
       ),
     ),
   merge: z

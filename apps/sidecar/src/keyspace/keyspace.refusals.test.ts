@@ -75,14 +75,23 @@ test.each([
   expect(await client("GET", "key")).toBeNull();
 });
 
+test("P1: a SET that reaches no peer is degraded until the missing member is back", async () => {
+  const rig = await createRig(2, { onDegraded: "fail", mesh: PATIENT });
+  const set = () => rig.client()("SET", "key", "ada");
+  await rig.cut();
+  expect(await set()).toEqual({ text: expect.stringMatching(/^NOREPLICAS /) });
+  await rig.heal();
+  expect(await set()).toBe("OK");
+});
+
 test.each([
   { when: "the node has no peers", count: 1, acks: "all" },
   { when: "keys.acks is 0", count: 2, acks: 0 },
-] as const)("P3: DEL is not degraded if $when", async ({ count, acks }) => {
+] as const)("P1, P3: SET and DEL are not degraded if $when", async ({ count, acks }) => {
   const rig = await createRig(count, { acks, onDegraded: "fail" });
   const client = rig.client();
-  await client("SET", "key", "ada");
   if (count > 1) await rig.cut();
+  expect(await client("SET", "key", "ada")).toBe("OK");
   expect(await client("DEL", "key")).toBe(1);
 });
 

@@ -177,16 +177,16 @@ describe("P1: a wait for acknowledgements", () => {
   });
 
   test.each([
-    { peer: "lost", isLogout: true, degraded: true },
-    { peer: "lost", isLogout: false, degraded: false },
-    { peer: "confirming", isLogout: true, degraded: false },
-    { peer: "draining", isLogout: true, degraded: false },
-  ])("P3: with a $peer peer and isLogout $isLogout, is degraded: $degraded", (row) => {
+    { peer: "lost", acks: "all", degraded: true },
+    { peer: "lost", acks: 0, degraded: false },
+    { peer: "confirming", acks: "all", degraded: false },
+    { peer: "draining", acks: "all", degraded: false },
+  ] as const)("P1, P3: with a $peer peer and acks $acks, is degraded: $degraded", (row) => {
     const node = pushedTo(["b"]);
     if (row.peer === "lost") node.lose("b");
     else node.hear("b", ACK);
     if (row.peer === "draining") node.hearDraining("b");
-    const outcome = node.replica.acknowledged({ seq: 1, acks: "all", isLogout: row.isLogout });
+    const outcome = node.replica.acknowledged({ seq: 1, acks: row.acks });
     expect(outcome?.degraded).toBe(row.degraded);
   });
 

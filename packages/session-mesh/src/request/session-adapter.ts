@@ -69,8 +69,8 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   /**
    * What the client gets if too few peers acknowledge. "serve" sends the normal response. "fail"
    * sends a 503, although the write may still take effect. With "fail" and a number in `acks`, a
-   * cluster of two servers refuses writes during each deploy. With `acks: "all"`, a lone survivor
-   * accepts them. @default "serve"
+   * cluster of two servers refuses writes during each deploy. With `acks: "all"`, it does so only
+   * while one of them has crashed or is cut off. @default "serve"
    */
   readonly onDegraded?: "serve" | "fail";
   /**

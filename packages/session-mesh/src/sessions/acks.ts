@@ -6,8 +6,8 @@ import type { SessionContext } from "./session-context.js";
 export interface AckResult {
   readonly acks: number;
   /**
-   * True if fewer peers confirmed than requested. After a logout, it is also true if no peer
-   * confirmed although other members remain.
+   * True if fewer peers confirmed than requested. After a logout, and with `acks: "all"`, it is also
+   * true if no peer confirmed although other members remain.
    */
   readonly degraded: boolean;
 }
@@ -74,12 +74,10 @@ export function awaitShared({ runtime }: SessionContext, seq: number): Promise<A
 }
 
 export async function awaitLogout(
-  { runtime }: SessionContext,
+  context: SessionContext,
   seq: number,
   deadlineMs: Millis | undefined,
 ): Promise<AckResult> {
-  const { acks, degraded } = await runtime.ask<AckOutcome>("acks", (replica, ticket) =>
-    replica.awaitAcks(ticket, { seq, acks: "all", deadlineMs, isLogout: true }),
-  );
+  const { acks, degraded } = await awaitAcks(context, seq, { acks: "all", deadlineMs });
   return { acks, degraded };
 }
