@@ -1,9 +1,11 @@
 /** P7: leaving on a signal, with a real server and clients that keep their connections. */
 import { hasSubscribers } from "node:diagnostics_channel";
 import { once } from "node:events";
+import { stat } from "node:fs/promises";
 import { Agent, createServer, get, type IncomingMessage, type Server } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { listenOnLoopback, SECRET, startNode, untilLinked } from "../../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
@@ -158,6 +160,33 @@ describe("draining on a signal with a peer", () => {
     await expect(fetchFrom(url)).rejects.toThrow(/ECONNREFUSED/);
     expect(b.sessions.open(session.id).status).toBe("found");
     expect(b.status().members.find(({ node: id }) => id === "a")?.state).toBe("left");
+  });
+
+  test.each([
+    ["at once", () => undefined],
+    ["after a file operation", () => stat(".")],
+  ])("the port stays open for a delay that the app's listener begins %s", async (_, prepare) => {
+    const [a] = await pair();
+    const { url, server, exited } = await app(a, { deadlineMs: 60_000 });
+    const seen: unknown[] = [];
+    process.once(SIGNAL, async () => {
+      await prepare();
+      await sleep(1_500);
+      seen.push((await fetchFrom(url)).text);
+      server.close();
+    });
+    await sleep(0);
+    send();
+    expect([await exited, seen]).toEqual([0, ["quick"]]);
+  });
+
+  test("the port closes although the app's listener waits for that", async () => {
+    const [a] = await pair();
+    const { server, exited } = await app(a, { deadlineMs: 600_000 });
+    process.once(SIGNAL, () => once(server, "close"));
+    await sleep(0);
+    send();
+    expect(await exited).toBe(0);
   });
 
   test("a keep-alive client is never reset: its connection ends with a response", async () => {

@@ -8,7 +8,8 @@
  *                │          by itself instead of being reset under a request
  *                └─ without live peers: no delay, since no node could take over
  *
- * Other listeners of the signal hear it when the server closes, and cannot end the process earlier.
+ * Other listeners of the signal hear it after the delay, and cannot end the process before the mesh
+ * has drained. If they have a delay of their own, the server stays open for that too.
  *
  * Exit code 0 means that every node that stays has confirmed all of this node's sessions. If none
  * stays, it means that the sessions are on this node's disk, or that there were none. A second
@@ -40,6 +41,8 @@ export interface Door {
    * come back to save its session. The port stays open for that long, within the deadline.
    */
   mayHaveRequests?(clients: "connected" | "all"): boolean;
+  /** @internal For a server that the app's own signal listener may close. */
+  readonly isListening?: boolean;
   /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
@@ -51,7 +54,10 @@ export interface DrainOnSignalOptions {
    * a shortened `deadlineMs`.
    */
   readonly readinessDelayMs?: Millis;
-  /** How long the whole shutdown may take, including the delay. @default 25_000 */
+  /**
+   * How long the whole shutdown may take, including the delay. Default: 25_000, which begins after
+   * the delay if the app's own signal listener has a delay too.
+   */
   readonly deadlineMs?: Millis;
   /**
    * Whether a node with the only copy of its sessions, and no storage, waits for a successor within
@@ -95,10 +101,14 @@ const MESH_SHARE = 0.2;
  */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
+/** How long before their deadline the port closes to new requests, even if the app still delays. */
+const LAST_REQUESTS_MS: Millis = 2_000;
+
 type Settled = Required<Omit<DrainOnSignalOptions, "awaitSuccessor">> & {
   readonly awaitSuccessor: boolean | undefined;
   /** The part of the delay that a wait for a successor must leave. */
   readonly delayMsMin: Millis;
+  readonly isDeadlineSet: boolean;
 };
 
 /**
@@ -194,7 +204,7 @@ async function leave(
   { closer, others, say }: Leaving,
   options: Settled,
 ): Promise<number> {
-  const endsAtMs = performance.now() + options.deadlineMs;
+  let endsAtMs = performance.now() + options.deadlineMs;
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
   const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
   const untilDelayMs = (): Millis => forRequestsMs() - options.delayMsMin;
@@ -209,18 +219,23 @@ async function leave(
   if (isLastInUse()) await waitWhile(isLastInUse, forRequestsMs);
   mesh.startLeaving();
   await awaitSuccessor(mesh, () => hasLivePeers(mesh), untilDelayMs());
+  let delayedMs = 0;
   if (hasLivePeers(mesh)) {
-    const delayMs = Math.min(options.readinessDelayMs, forRequestsMs());
-    await sleep(delayMs / 2);
+    delayedMs = Math.min(options.readinessDelayMs, forRequestsMs());
+    await sleep(delayedMs / 2);
     closer.announce();
-    await sleep(delayMs / 2);
+    await sleep(delayedMs / 2);
     // A delay of 0 says that the app has stopped, so a client that has left does not come back.
-    const clients = delayMs > 0 ? "all" : "connected";
+    const clients = delayedMs > 0 ? "all" : "connected";
     await serveRequests(mesh, () => closer.mayHaveRequests?.(clients) === true, forRequestsMs);
   }
   const hooks = others.release((error) =>
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
+  // The balancer may check the app's own route, which has only now begun to fail.
+  const isAppDelaying = (): boolean => closer.isListening === true && others.isDelaying;
+  if (isAppDelaying() && !options.isDeadlineSet) endsAtMs += delayedMs;
+  await serveRequests(mesh, isAppDelaying, () => Math.max(0, forRequestsMs() - LAST_REQUESTS_MS));
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
   await successor?.awaitHandover(leftMs);
@@ -292,6 +307,7 @@ function settle(options: DrainOnSignalOptions): Settled {
     readinessDelayMs: options.readinessDelayMs ?? defaultReadinessDelayMs(options.deadlineMs),
     delayMsMin: options.readinessDelayMs ?? SHORT_DELAY_MS,
     deadlineMs: options.deadlineMs ?? DEADLINE_MS,
+    isDeadlineSet: options.deadlineMs !== undefined,
     awaitSuccessor: options.awaitSuccessor ?? flagFrom(process.env, "drain.awaitSuccessor"),
     signals: options.signals ?? ["SIGTERM", "SIGINT"],
     exit: options.exit ?? ((code) => process.exit(code)),

@@ -25,6 +25,11 @@ export class FrameworkServers {
     subscribe(CHANNEL, this.#onRequest);
   }
 
+  /** False once the framework has closed one of them. */
+  get isListening(): boolean {
+    return [...this.#closers.values()].every((closer) => closer.isListening);
+  }
+
   announce(): void {
     this.#isAnnounced = true;
     for (const closer of this.#closers.values()) closer.announce();

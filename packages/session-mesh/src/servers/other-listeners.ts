@@ -17,6 +17,9 @@ const SIGNAL_EXIT_BASE = 128;
 
 const POLL_MS: Millis = 25;
 
+/** How long a listener may do other work, such as a query, before it begins its own delay. */
+const DELAY_BEGINS_MS: Millis = 1_000;
+
 type Listener = ((...args: unknown[]) => unknown) & { listener?: Listener };
 
 /** Marks a signal listener that is never held back. */
@@ -34,6 +37,7 @@ export class OtherListeners {
   /** Resolves when the released listeners want the process to end. */
   #ended: Promise<void> | undefined;
   #hasEnded = false;
+  #releasedAtMs: Millis = 0;
   readonly #work = new StartedWork();
   #restore = (): void => {};
 
@@ -55,6 +59,7 @@ export class OtherListeners {
   async release(onError: (error: unknown) => void): Promise<void> {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
+    this.#releasedAtMs = performance.now();
     this.#ended = new Promise<void>((resolve) => this.#deferExit(resolve)).then(() => {
       this.#hasEnded = true;
     });
@@ -67,6 +72,15 @@ export class OtherListeners {
   /** Whether released listeners have work left, and have not asked to end the process. */
   get isWorking(): boolean {
     return !this.#hasEnded && this.#work.isPending;
+  }
+
+  /**
+   * Whether a released listener may be in a delay of its own, as Terminus is while the app's health
+   * route answers 503. Other work does not count for long, because it may wait for the port to close.
+   */
+  get isDelaying(): boolean {
+    if (!this.isWorking) return false;
+    return this.#work.hasTimer || performance.now() - this.#releasedAtMs < DELAY_BEGINS_MS;
   }
 
   /**

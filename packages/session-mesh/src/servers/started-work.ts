@@ -14,6 +14,7 @@ interface Resource {
 /** One runtime's way to see work. It watches from its creation until `stop`. */
 interface Watch {
   isPending(): boolean;
+  hasTimer(): boolean;
   run<T>(begin: () => T): T;
   stop(): void;
 }
@@ -31,6 +32,11 @@ export class StartedWork {
   /** Whether a promise, a file operation, or a timer or socket that keeps Node alive is left. */
   get isPending(): boolean {
     return this.#watch?.isPending() ?? false;
+  }
+
+  /** Whether a timer that keeps Node alive is among that work. */
+  get hasTimer(): boolean {
+    return this.#watch?.hasTimer() ?? false;
   }
 
   /** Calls `begin`, and counts all that follows from it. */
@@ -59,15 +65,19 @@ function bindCloseCallbacks(prototype: Server): () => void {
 function watchResources(): Watch {
   const context = new AsyncLocalStorage<true>();
   const pending = new Map<number, Resource>();
+  const timers = new WeakSet<Resource>();
   const done = (id: number): void => void pending.delete(id);
   const init = (id: number, type: string, _trigger: number, resource: Resource): void => {
     // Other resources end only when they are collected.
     const isWork = type === "PROMISE" || type.startsWith("FSREQ") || "hasRef" in resource;
-    if (isWork && context.getStore()) pending.set(id, resource);
+    if (!isWork || !context.getStore()) return;
+    pending.set(id, resource);
+    if (type === "Timeout") timers.add(resource);
   };
   const hook = createHook({ init, destroy: done, promiseResolve: done }).enable();
   return {
     isPending: () => [...pending.values()].some((resource) => resource.hasRef?.() ?? true),
+    hasTimer: () => [...pending.values()].some((each) => timers.has(each) && each.hasRef?.()),
     run: (begin) => context.run(true, begin),
     stop: () => void hook.disable(),
   };
@@ -101,9 +111,12 @@ function watchContexts(collect: () => void): Watch {
   for (const [name, start] of Object.entries(originals)) {
     Reflect.set(globalThis, name, new Proxy(start, { apply }));
   }
-  const isPending = (): boolean => {
+  const hasTimer = (): boolean => {
     timers = timers.filter((timer) => !timer._destroyed);
-    if (timers.some((timer) => timer.hasRef())) return true;
+    return timers.some((timer) => timer.hasRef());
+  };
+  const isPending = (): boolean => {
+    if (hasTimer()) return true;
     const startedAtMs = performance.now();
     if (contexts.length > 0 && startedAtMs >= collectsAtMs) {
       collect();
@@ -112,5 +125,5 @@ function watchContexts(collect: () => void): Watch {
     }
     return contexts.length > 0;
   };
-  return { isPending, run, stop: () => void Object.assign(globalThis, originals) };
+  return { isPending, hasTimer, run, stop: () => void Object.assign(globalThis, originals) };
 }
