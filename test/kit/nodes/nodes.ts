@@ -1,6 +1,7 @@
 /** Nodes in the test's own process. They close when the test is over. */
 import { createServer } from "node:http";
-import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
+import type { Event, Mesh, MeshOptions } from "session-mesh";
+import { createMeshAfter } from "session-mesh/internal";
 import { createTestCluster } from "session-mesh/testing";
 import { vi } from "vitest";
 import { whenOver } from "../cleanup.js";
@@ -28,8 +29,12 @@ export function stopDate(): () => void {
 }
 
 /** Starts a node on a real socket and the real clock. Its log is dropped unless `log` is set. */
-export async function startNode(options: MeshOptions = {}): Promise<Mesh> {
-  const mesh = await createMesh({ log: () => {}, ...options });
+export async function startNode(
+  options: MeshOptions = {},
+  // `createMesh` would wait for the first link, and tests watch that moment too.
+  create = (all: MeshOptions): Promise<Mesh> => createMeshAfter(undefined, all),
+): Promise<Mesh> {
+  const mesh = await create({ log: () => {}, ...options });
   whenOver(() => mesh.close({ drain: false }));
   return mesh;
 }
