@@ -47,6 +47,9 @@ spec:
               valueFrom: { secretKeyRef: { name: app-mesh, key: secret } }
             - name: COOKIE_SECRET
               valueFrom: { secretKeyRef: { name: app-mesh, key: cookie-secret } }
+            # The sessions last while any pod runs. A directory needs a volume for each pod.
+            - name: SESSION_MESH_STORAGE_DATA_DIR
+              value: "off"
             # In a StatefulSet, a pod's successor starts only after it has ended.
             - name: SESSION_MESH_DRAIN_AWAIT_SUCCESSOR
               value: "false"

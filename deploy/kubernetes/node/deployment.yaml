@@ -47,6 +47,9 @@ spec:
               valueFrom: { secretKeyRef: { name: app-mesh, key: secret } }
             - name: SESSION_MESH_ID_KEY
               valueFrom: { secretKeyRef: { name: app-mesh, key: id-key } }
+            # The sessions last while any pod runs. A directory needs a volume for each pod.
+            - name: SESSION_MESH_STORAGE_DATA_DIR
+              value: "off"
             - name: COOKIE_SECRET
               valueFrom: { secretKeyRef: { name: app-mesh, key: cookie-secret } }
           ports:

@@ -84,7 +84,7 @@ export class Server {
     const { limits, durability } = run.config;
     const runtime = new SimulatedRuntime(run, processes, () => this.deliverEvents());
     const ids = new RawIds(RAW_ID_KEYS);
-    const own = { runtime, idKey: ID_KEY, limits, emit: ignore };
+    const own = { runtime, idKey: ID_KEY, limits, lifeMsMax: limits.absoluteMs, emit: ignore };
     this.#run = run;
     this.#processes = processes;
     this.#users = new Users({ ...own, path: ["user"] });

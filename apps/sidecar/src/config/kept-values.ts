@@ -21,6 +21,9 @@ const UNEXPANDED = /^~|\$[{(A-Z]|\{\{|\s#/;
 /** Warns of doubtful values, and chooses the data directory. */
 export function reviewKeptValues(config: Config, warn: (line: string) => void): Config {
   const { node, cluster, idKey, redis, storage } = config;
+  // A Node app that shares the sidecar's variables says `off` for no storage.
+  if (storage && meant(storage.dataDir) === "off" && !holdsData(storage.dataDir))
+    return reviewKeptValues({ ...config, storage: undefined }, warn);
   const dataDir =
     storage && (holdsData(storage.dataDir) ? storage.dataDir : meant(storage.dataDir));
   const values = { node, cluster, idKey, "redis.user": redis.user, "storage.dataDir": dataDir };

@@ -105,6 +105,10 @@ describe("the data directory", () => {
     expect(dataDirOf(text)).toEqual(["/srv/none"]);
   });
 
+  test("`off` means no storage, as in a Node app", () => {
+    expect(dataDirOf("off")).toEqual([undefined]);
+  });
+
   test("one with a line end in its name stays in use if it holds data", () => {
     const path = join(directory, "data\r");
     mkdirSync(path);

@@ -1,10 +1,5 @@
 /** `next build` calls the app's pages and GET handlers, to find out which of them are static. */
 
-/** Whether this process belongs to `next build`. */
-export function isNextBuild(): boolean {
-  return process.env["NEXT_PHASE"] === "phase-production-build";
-}
-
 /**
  * Next stops prerendering a handler that reads its request's headers: the getter throws, and the route
  * becomes dynamic. Call this before anything starts a node.

@@ -11,7 +11,8 @@ import type { MeshOptions } from "../settings/options.js";
 import { whenStarted } from "../node/require-mesh.js";
 import { createMemoryNetwork } from "../transports/memory.js";
 import { meshSession, type MeshSessionOptions, type WithSession } from "./fetch.js";
-import { isNextBuild, leavePrerender } from "./next-prerender.js";
+import { isNextBuild } from "../settings/production.js";
+import { leavePrerender } from "./next-prerender.js";
 
 /** The options of `meshSession`, and those of the node. */
 export interface NextSessionOptions extends MeshSessionOptions {

@@ -1,7 +1,7 @@
 /** Finds the configuration that `doctor` checks. */
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
-import { optionsOfProcess } from "../node/mesh-from-env.js";
+import { settingsOfProcess } from "../node/mesh-from-env.js";
 import type { MeshOptions } from "../settings/options.js";
 import { decodeText } from "../settings/saved-text.js";
 import { Variables } from "../settings/variables.js";
@@ -17,7 +17,9 @@ export interface Examiner {
 }
 
 const OF_APP: Examiner = {
-  examine: async (file) => ({ options: file ? await readOptions(file) : optionsOfProcess({}) }),
+  examine: async (file) => ({
+    options: file ? await readOptions(file) : settingsOfProcess({}).options,
+  }),
 };
 
 /** Throws if nothing configures a node here, because a check of the defaults would prove nothing. */

@@ -364,9 +364,9 @@ export class Migration {
   /** Tells the cluster, once, that the old store decides from now on. */
   #announce(): Promise<void> {
     const data = { atMs: this.#mesh.nowMs() } as unknown as SessionData;
-    const { absoluteMs } = this.#mesh.limits;
+    const { lifeMsMax } = this.#sessions.context;
     return (this.#announced ??= this.#keys
-      .set(OLD_DECIDED, data, absoluteMs)
+      .set(OLD_DECIDED, data, lifeMsMax)
       .catch((error: unknown) => {
         this.#announced = undefined;
         this.#noteFailure(error);

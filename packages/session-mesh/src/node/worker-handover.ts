@@ -33,8 +33,7 @@ export async function awaitSuccessor(
 ): Promise<void> {
   const { hot, cold } = mesh.health().sessions;
   if (!cluster.isWorker || hot + cold === 0) return;
-  // A successor with storage is itself waiting, for this worker's directory.
-  const isComing = isReplacedByPm2() && !mesh.sessions.context.isStorageAwaited;
+  const isComing = isReplacedByPm2() && !mesh.blocksSuccessor;
   const endsAtMs =
     performance.now() + Math.min(isComing ? Infinity : SUCCESSOR_DEADLINE_MS, deadlineMs);
   while (mesh.isAlive && !isThere() && performance.now() < endsAtMs) await sleep(POLL_MS);

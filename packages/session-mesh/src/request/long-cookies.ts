@@ -9,7 +9,7 @@ const warned = new WeakSet<Mesh>();
 
 /** Logs once for each mesh that `absoluteMs` ends sessions before their cookies. */
 export function checkCookieLife(mesh: Mesh, maxAge: unknown): void {
-  const { absoluteMs } = mesh.limits;
+  const absoluteMs = mesh.sessions.context.lifeMsMax;
   if (typeof maxAge !== "number" || maxAge <= absoluteMs || warned.has(mesh)) return;
   warned.add(mesh);
   const inDays = (ms: Millis): number => Number((ms / DAY_MS).toPrecision(3));

@@ -624,7 +624,7 @@ describe("what a handler calls", () => {
   test("a maxAge beyond the session's absolute end is logged", async () => {
     const lines: string[] = [];
     const { a } = await loggedIn(1, {}, { log: (line) => lines.push(line) });
-    await a.serve(({ cookie }) => (cookie.maxAge = 2 * a.mesh.limits.absoluteMs));
+    await a.serve(({ cookie }) => (cookie.maxAge = 401 * 24 * 60 * MINUTE_MS));
     expect(lines).toContainEqual(saying("absoluteMs"));
   });
 

@@ -37,6 +37,7 @@ export interface UsersParts {
   readonly path: UserPath;
   readonly idKey: Uint8Array;
   readonly limits: Limits;
+  readonly lifeMsMax: Millis;
   emit(event: EventBody): void;
 }
 
@@ -63,7 +64,7 @@ export class Users {
 
   constructor(parts: UsersParts) {
     this.#parts = parts;
-    this.#lifetimeMs = parts.limits.absoluteMs;
+    this.#lifetimeMs = parts.lifeMsMax;
     this.#names = new UserNames(parts.idKey);
     this.#revocations = new Revocations({
       limits: parts.limits,
@@ -179,9 +180,9 @@ export class Users {
     throw new RangeError(errorText("SM_LIFETIME_ABOVE_MESH", { absoluteMs }));
   }
 
-  /** For a server whose sessions outlive the mesh's own, as the sidecar's do. */
+  /** For a server that gives its sessions their own lifetime, as the sidecar does. */
   allowLifetime(lifetimeMs: Millis): void {
-    this.#lifetimeMs = Math.max(this.#lifetimeMs, lifetimeMs);
+    this.#lifetimeMs = Math.max(this.#parts.limits.absoluteMs, lifetimeMs);
   }
 
   /** The time that a login of this user would have now. */

@@ -20,7 +20,7 @@ function read(
   const named = Object.entries(given).map(([name, value]) => [`SESSION_MESH_${name}`, value]);
   const eth0 = addresses.map((address) => ({ address, internal: false }) as NetworkInterfaceInfo);
   const machine = {
-    variables: { ...Object.fromEntries(named), NODE_APP_INSTANCE: "0" },
+    variables: Object.fromEntries(named),
     storageIn: (place: string) => ({ place, open() {} }) as never,
     devices: () => ({ eth0 }),
     isWorker,
@@ -60,6 +60,7 @@ test.each([
 test.each([
   [{}, {}, "app-shop"],
   [{ CLUSTER: "mine" }, {}, "mine"],
+  [{ STORAGE_DATA_DIR: "/data" }, {}, "app-shop"],
   [{ SECRET }, {}, "default"],
   [{ SEEDS: "127.0.0.1:8000" }, {}, "default"],
   [{}, { storage: { open() {} } }, "default"],
@@ -68,14 +69,27 @@ test.each([
   expect(read(variables, machine).cluster).toBe(cluster);
 });
 
-test.each([
-  [false, "/data"],
-  [true, "/data/worker-0"],
-])("where isWorker is %s, sessions are stored in %s", (isWorker, place) => {
+test("sessions are stored in the data directory", () => {
   const variables = { STORAGE_DATA_DIR: "/data", STORAGE_DURABILITY: "memory" };
-  const expected = { storage: { place }, durability: "memory", unread: [] };
-  expect(read(variables, { isWorker })).toMatchObject(expected);
+  const expected = { storage: { place: "/data" }, durability: "memory", unread: [] };
+  expect(read(variables)).toMatchObject(expected);
 });
+
+test.each(["off", "OFF", '"off"', "false"])("%s also switches the code's storage off", (text) => {
+  const defaults = { storage: { open() {} }, durability: "disk" } as unknown as MeshOptions;
+  const expected = { storage: undefined, durability: "none" };
+  expect(read({ STORAGE_DATA_DIR: text }, { defaults })).toMatchObject(expected);
+});
+
+test.each([{ SECRET: "$(openssl rand -hex 32)" }, { SECRET: `${SECRET},change-me-in-production` }])(
+  "%j is refused beyond loopback, and only there",
+  (secret) => {
+    for (const place of [{ SEEDS: "10.0.0.4:7946" }, { LISTEN_HOST: "10.0.0.5" }]) {
+      expect(() => read({ ...secret, ...place })).toThrow(/openssl rand.*SM_SECRET_GUESSABLE/);
+    }
+    expect(read({ ...secret, SEEDS: "127.0.0.1:7946" }).seeds).toHaveLength(1);
+  },
+);
 
 test("refuses to guess among several addresses", () => {
   const addresses = ["10.0.0.5", "192.168.1.2"];
@@ -120,6 +134,7 @@ test.each([
   [{ SEEDS: "10.0.0.4:7946" }, "SM_SECRET_REQUIRED"],
   [{ SECRET_FILE: "/no/such/file" }, "SESSION_MESH_SECRET_FILE"],
   [{ LISTEN_TLS_KEY_FILE: "/no/such/file" }, "SESSION_MESH_LISTEN_TLS_KEY_FILE"],
+  [{ STORAGE_DATA_DIR: "on" }, "must be the path of a directory"],
   [{ REQUIRE_PEERS: "maybe" }, "must be true or false"],
   [{ WORKER_PORTS: "0" }, "from 1 to 1024"],
 ])("refuses %j", (variables, text) => {

@@ -105,11 +105,11 @@ test("a cutoff is dropped once every session it could end has expired", async ()
     mesh: { ...WITH_USERS, limits: { collectIntervalMs: 5 } },
   });
   const [a] = cluster.nodes;
-  const { absoluteMs, clockMarginMs } = DEFAULT_LIMITS;
+  const { clockMarginMs } = DEFAULT_LIMITS;
   await a.sessions.revoke({ user: "ada" });
   await login(a, "bob");
   const heldCount = (): number => a.status().sessions.hot + a.status().sessions.cold;
-  await cluster.clock.advance(absoluteMs + 2 * clockMarginMs - 1);
+  await cluster.clock.advance(400 * DAY_MS + 2 * clockMarginMs - 1);
   expect(heldCount()).toBe(1);
   expect(a.sessions.names()).toEqual([]);
   await cluster.clock.advance(DAY_MS + 2 * clockMarginMs + 1);

@@ -90,6 +90,7 @@ export function environment(
     PORT: String(web),
     SESSION_MESH_LISTEN_PORT: String(mesh),
     SESSION_MESH_SEEDS: seeds.map((seed) => `127.0.0.1:${seed}`).join(","),
+    SESSION_MESH_STORAGE_DATA_DIR: "off",
     SESSION_SECRET: "a cookie secret for the examples",
   };
 }

@@ -14,6 +14,7 @@ const SECRET = "k3Jx9Qw7Lm2Zp8Rt5Vb1Nc6Hd4Fg0YsAeUiO";
 const ENVIRONMENT = {
   PATH: process.env["PATH"],
   NODE_ENV: "production",
+  SESSION_MESH_STORAGE_DATA_DIR: "off",
   HOST: "127.0.0.1",
   AUTH_SECRET: SECRET,
   BETTER_AUTH_SECRET: SECRET,
