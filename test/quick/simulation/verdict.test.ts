@@ -22,7 +22,7 @@ test("the verdict has a row for each promise of the contract", () => {
   expect(
     verdictOf()
       .text()
-      .match(/(?<=^not checked +)P\d+/gm),
+      .match(/(?<=^(?:missed|cannot check) +)P\d+/gm),
   ).toEqual(String(contract).match(/(?<=^### )P\d+/gm));
 });
 
@@ -31,12 +31,31 @@ test("the verdict adds up the faults and checks of all runs, and fits on a scree
   const checks = { "excused absent: the holder had left": 2, modelled: 50 };
   const run = { checks, evidence: { faults, checks: { P3: 617_000_000 } } };
   const text = verdictOf(run, run).text();
-  expect(text).toMatch(/^PASS +P3 +A logout is final +1,234,000,000$/m);
+  expect(text).toMatch(/^PASS +P3 +A logout is final +1,234,000,000 +0$/m);
   expect(text).toContain("(800,000)");
   expect(text).toContain("Allowed cases: 4.");
   expect(text).toContain("Passed: 1 of 15 promises");
-  expect(text.split("\n").length).toBeLessThanOrEqual(30);
+  expect(text.split("\n").length).toBeLessThanOrEqual(32);
   expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
+});
+
+test("each promise has its own count of allowed cases", () => {
+  const checks = {
+    "a write is lost: all nodes that confirmed it may have crashed": 3,
+    "excused acknowledged: the session may have ended": 1,
+    "excused absent: the holder had left": 2,
+  };
+  const evidence = { faults: {}, checks: { P1: 50, P2: 60, P9: 70 } };
+  const text = verdictOf({ checks, evidence }).text();
+  expect(text).toMatch(/^PASS +P1 .* 50 +4$.*^PASS +P2 .* 60 +0$.*^PASS +P9 .* 70 +2$/ms);
+  expect(text).toMatch(/^Passed: .*except in the allowed\scases/m);
+});
+
+test("a promise that the runs missed differs from one that no seed can check", () => {
+  const text = verdictOf({ evidence: { faults: {}, checks: { P1: 1 } } }).text();
+  expect(text.match(/(?<=^cannot check +)P\d+/gm)).toEqual(["P6", "P12", "P15"]);
+  expect(text).toMatch(/^missed +P10 /m);
+  expect(text).toMatch(/^Not shown: .*real memory and processor time/m);
 });
 
 test("a run without users or faults shows no promise as kept", () => {

@@ -1,8 +1,10 @@
 /** The rows of the verdict, and the row to which each checker belongs. */
 import type { Subject } from "@session-mesh/sim";
 
-/** No seed checks P6, P12 and P15. They are listed, so that their absence shows. */
-export const TITLES: Readonly<Record<Subject | "P6" | "P12" | "P15", string>> = {
+/** No seed can check these promises. They are listed, so that their absence shows. */
+export const UNCHECKABLE = ["P6", "P12", "P15"] as const;
+
+export const TITLES: Readonly<Record<Subject | (typeof UNCHECKABLE)[number], string>> = {
   P1: "No acknowledged write is lost",
   P2: "Concurrent requests merge",
   P3: "A logout is final",

@@ -8,10 +8,14 @@ import {
 } from "@session-mesh/sim";
 import { amount, numberText, paragraph } from "../words.js";
 import { type AllowedCase, allowedIn } from "./allowed.js";
-import { subjectOf, TITLES } from "./promises.js";
+import { subjectOf, TITLES, UNCHECKABLE } from "./promises.js";
 
 const NOT_SHOWN =
-  "Not shown: real networks and disks, Tomcat's Java code, or any order of events that these seeds did not draw. Other tests cover the promises that are not checked here.";
+  "Not shown: real networks and disks, real memory and processor time, Tomcat's Java code, or any order of events that these seeds did not draw.";
+
+type Status = "FAIL" | "PASS" | "missed" | "cannot check";
+
+const SUBJECTS = Object.keys(TITLES) as Subject[];
 
 export class Verdict {
   readonly #evidence = noEvidence();
@@ -47,14 +51,17 @@ export class Verdict {
     const exceptions =
       total === 0
         ? "Allowed cases: none. No check had to accept an exception."
-        : `Allowed cases: ${numberText(total)}. These are known exceptions to the promises, such as a write that is lost because all nodes that held it crashed. --allowed lists them.`;
+        : `Allowed cases: ${numberText(total)}. PASS means kept apart from these known exceptions, such as a write that was lost because all nodes that held it crashed. --allowed lists them.`;
+    const isMissed = SUBJECTS.some((subject) => this.#statusOf(subject) === "missed");
+    const missed = "Missed: these runs had no case to check, but other runs can. ";
     return [
       paragraph(this.#faultsText()),
       "",
-      row("", "promise", "checks"),
-      ...Object.entries(TITLES).map(([subject, title]) => this.#row(subject as Subject, title)),
+      row("", "promise", "checks", "allowed"),
+      ...SUBJECTS.map((subject) => this.#row(subject)),
       "",
       paragraph(exceptions),
+      paragraph(`${isMissed ? missed : ""}Cannot check: no seed does, so other tests cover it.`),
       paragraph(NOT_SHOWN),
       paragraph(this.#result(missingCount)),
     ].join("\n");
@@ -66,16 +73,22 @@ export class Verdict {
     return `Faults injected: ${kinds.join(", ")}.`;
   }
 
-  #statusOf(subject: Subject): "FAIL" | "PASS" | "not checked" {
+  #statusOf(subject: Subject): Status {
     if (this.#failures.includes(subject)) return "FAIL";
-    return this.#evidence.checks[subject] ? "PASS" : "not checked";
+    if (this.#evidence.checks[subject]) return "PASS";
+    return (UNCHECKABLE as readonly string[]).includes(subject) ? "cannot check" : "missed";
   }
 
-  #row(subject: Subject, title: string): string {
+  #row(subject: Subject): string {
+    const status = this.#statusOf(subject);
+    const promise = `${(subject === "health" ? "" : subject).padEnd(4)}${TITLES[subject]}`;
+    if (status === "cannot check") return row(status, promise, "-", "-");
+    const allowed = this.allowed.filter((each) => each.subject === subject);
     return row(
-      this.#statusOf(subject),
-      `${(subject === "health" ? "" : subject).padEnd(4)}${title}`,
+      status,
+      promise,
       numberText(this.#evidence.checks[subject] ?? 0),
+      numberText(sum(allowed.map(({ count }) => count))),
     );
   }
 
@@ -91,18 +104,19 @@ export class Verdict {
     if (this.#canary !== undefined) {
       return `INCONCLUSIVE: the defect ${this.#canary} was not found in ${runs}. Run more seeds.`;
     }
-    const promises = (Object.keys(TITLES) as Subject[]).filter((each) => each !== "health");
+    const promises = SUBJECTS.filter((each) => each !== "health");
     const keptCount = promises.filter((each) => this.#statusOf(each) === "PASS").length;
     if (keptCount === 0) {
       return `INCONCLUSIVE: no promise was checked in ${runs}. Run more seeds, with users and faults.`;
     }
     const known = `, apart from ${this.#expectedCount} that expected-failures.ts lists`;
-    return `Passed: ${keptCount} of ${promises.length} promises were checked and kept, in ${runs} without a failure${this.#expectedCount > 0 ? known : ""}.`;
+    const apart = this.allowed.length > 0 ? " except in the allowed cases" : "";
+    return `Passed: ${keptCount} of ${promises.length} promises were checked and kept${apart}, in ${runs} without a failure${this.#expectedCount > 0 ? known : ""}.`;
   }
 }
 
 const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
 
-function row(status: string, promise: string, checks: string): string {
-  return `${status.padEnd(13)}${promise.padEnd(45)}${checks.padStart(12)}`;
+function row(status: string, promise: string, checks: string, allowed: string): string {
+  return `${status.padEnd(13)}${promise.padEnd(44)}${checks.padStart(13)} ${allowed.padStart(9)}`;
 }
