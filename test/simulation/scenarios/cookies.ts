@@ -78,6 +78,22 @@ export const COOKIES: readonly Script[] = [
     },
   },
   {
+    name: "P1, P5: a user sees a write on a node that it never reached, after its writer has died",
+    play: (begin) => {
+      for (const crash of [{}, { silent: true }]) {
+        for (const pause of ["1ms", "1s", "9s"] as const) {
+          const mesh = begin({ nodes: 4 }).write("n1", "ada", {}).settle();
+          for (const far of ["n3", "n4"]) mesh.cut("n1", far).cut(far, "n1");
+          const ada = new Visitor(mesh.run("8s"), "ada").load({ writes: ["n1"] });
+          mesh.crash("n1", crash).run(pause);
+          ada.load({ reads: ["n3"] });
+          mesh.expect("n3", "ada", { n: 1 });
+          expectCosts(mesh, ada, { rightMarks: 0, needlessMarks: 0 });
+        }
+      }
+    },
+  },
+  {
     name: "P5: however many parallel writes the other side of a cut lacks, it says so",
     play: (begin) => {
       for (const count of [5, 28, 60]) {
