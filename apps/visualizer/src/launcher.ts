@@ -28,6 +28,11 @@ export class Launcher {
     this.#show = show;
   }
 
+  /** Undefined in the lesson. */
+  get player(): Player | undefined {
+    return this.#player;
+  }
+
   /** Stops the source, and drops one that is still loading. */
   close(): void {
     this.#closeCount += 1;
@@ -58,7 +63,11 @@ export class Launcher {
     this.simulate(planOf(story), 0, { story });
   }
 
-  simulate(plan: Plan, atMs: Millis, told: Pick<Play, "story" | "idea" | "madeWith"> = {}): void {
+  simulate(
+    plan: Plan,
+    atMs: Millis,
+    told: Pick<Play, "story" | "idea" | "madeWith" | "session"> = {},
+  ): void {
     const source = simulated(plan, atMs);
     this.open({
       source,
@@ -69,11 +78,10 @@ export class Launcher {
         const done = planIn(new URL(source.address(atMs) ?? "", window.location.href)).plan;
         const before = done.actions.filter((each) => each.atMs <= fromMs);
         const now = actions.map((action) => ({ atMs, action }));
-        this.simulate(
-          { ...done, actions: [...before, ...now] },
-          atMs,
-          told.idea && { idea: told.idea },
-        );
+        this.simulate({ ...done, actions: [...before, ...now] }, atMs, {
+          ...(told.idea && { idea: told.idea }),
+          session: this.#player?.shownSession,
+        });
       },
     });
   }
@@ -97,23 +105,24 @@ export class Launcher {
   }
 
   /** Replays a seed of the simulator's suite, and shows the run. */
-  async rerun(run: SuiteRun): Promise<void> {
+  async rerun(run: SuiteRun, session?: string): Promise<void> {
     const closeCount = this.#closeCount;
     const recording = await suiteRecording(run);
     if (closeCount !== this.#closeCount) return;
-    this.#play(recording, { atMs: run.atMs, madeWith: run.build });
+    this.#play(recording, { atMs: run.atMs, madeWith: run.build, session });
   }
 
   /** `madeWith` is only for replays. A recording does not depend on the build. */
   #play(
     recording: Recording,
-    rerun: { atMs?: Millis | undefined; madeWith?: string | undefined } = {},
+    rerun: Pick<Play, "madeWith" | "session"> & { atMs?: Millis | undefined } = {},
   ): void {
     const { run, facts } = recording;
     const brokenAtMs = facts.findLast(({ type }) => type === "violation")?.atMs ?? Infinity;
     this.open({
       source: replay(recording, rerun.atMs),
       madeWith: rerun.madeWith,
+      session: rerun.session,
       // A violation ends a run, so the visitor takes over just before it.
       fork:
         run &&

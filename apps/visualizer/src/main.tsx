@@ -17,6 +17,7 @@ import "./style/timeline.css";
 import "./style/violation.css";
 import { Launcher } from "./launcher.js";
 import { followTheme } from "./theme.js";
+import { showDetails } from "./views/top-bar.js";
 
 const root = document.getElementById("app") as HTMLElement;
 let count = 0;
@@ -42,6 +43,8 @@ function openAddress(): void {
   const room = roomIn(window.location);
   const cluster = liveAddress(window.location);
   const isMade = plan.suite !== undefined || plan.actions.length > 0;
+  const session = query.get("session") ?? undefined;
+  if (query.has("details")) showDetails(true);
   if (room) {
     // The page's address is the invitation to the room.
     window.history.replaceState(null, "", addressOfRoom(room));
@@ -50,6 +53,7 @@ function openAddress(): void {
   else if (isMade)
     launcher.simulate(plan, atMs, {
       madeWith: build,
+      session,
       ...(story && { story }),
       ...(idea && { idea }),
     });
@@ -59,7 +63,7 @@ function openAddress(): void {
       <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
       root,
     );
-    void launcher.rerun(suiteRun);
+    void launcher.rerun(suiteRun, session);
   } else if (story) launcher.openStory(story);
   else launcher.visit(plan, idea ?? "crash", atMs);
 }

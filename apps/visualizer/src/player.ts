@@ -28,6 +28,8 @@ export interface Play {
   readonly fork?: ((atMs: Millis, actions: readonly Action[]) => void) | undefined;
   /** The build that made the run, if known. */
   readonly madeWith?: string | undefined;
+  /** The id of the session to show first. */
+  readonly session?: string | undefined;
 }
 
 export class Player {
@@ -35,6 +37,9 @@ export class Player {
   readonly story: Story | undefined;
   readonly idea: Idea | undefined;
   readonly madeWith: string | undefined;
+  readonly linkedSession: string | undefined;
+  /** The id of the session on the page, for links to this run. */
+  shownSession = "";
   /** What is shown now. */
   picture: Picture;
   /** The present state of a live cluster, whichever moment is shown. */
@@ -56,13 +61,14 @@ export class Player {
   /** Listeners that have not yet been notified of a text change. */
   #untold: (() => void)[] = [];
 
-  constructor({ source, actions = [], story, idea, fork, madeWith }: Play) {
+  constructor({ source, actions = [], story, idea, fork, madeWith, session }: Play) {
     this.source = source;
     // A recording is in memory anyway, so all of it is kept.
     this.#history = new History(source.kind === "replay" ? EVERYTHING : {});
     this.story = story;
     this.idea = idea;
     this.madeWith = madeWith;
+    this.linkedSession = session;
     this.#fork = fork;
     this.#actions = [...actions];
     this.picture = this.#history.picture();
@@ -97,7 +103,9 @@ export class Player {
   get address(): string | undefined {
     const address = this.source.address(this.picture.nowMs);
     const scene = this.story ? `story=${this.story.id}` : this.idea && `idea=${this.idea}`;
-    return scene ? address?.replace("?", `?${scene}&`) : address;
+    const session = this.shownSession && `session=${encodeURIComponent(this.shownSession)}`;
+    const view = [scene, session].flatMap((part) => (part ? `${part}&` : []));
+    return address?.replace("?", `?${view.join("")}`);
   }
 
   /** Whether a story has reached its end. It runs on if the visitor has interfered. */
@@ -132,6 +140,12 @@ export class Player {
     return this.#actions.filter(({ atMs }) => atMs <= this.picture.nowMs);
   }
 
+  /** The requests to a session until the shown moment, oldest first. */
+  requestsTo(session: string): readonly DatedAction[] {
+    const names = [session, this.nameOf(session)];
+    return this.done.filter(({ action }) => "session" in action && names.includes(action.session));
+  }
+
   /** The last action of a kind before the shown moment. Sliders show its value. */
   lastAction<Name extends Action["do"]>(name: Name): Extract<Action, { do: Name }> | undefined {
     const done = ({ atMs, action }: DatedAction): boolean =>
@@ -162,6 +176,7 @@ export class Player {
     const { nowMs } = this.picture;
     if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
     this.#actions.push(...actions.map((action) => ({ atMs: nowMs, action })));
+    this.#actions.sort((a, b) => a.atMs - b.atMs);
     for (const action of actions) this.source.act(action);
     this.play();
   }

@@ -77,7 +77,11 @@ export function entryText({ field, kind, value, writer }: Entry): string {
 
 /** Minutes, seconds and tenths. The lesson's writes are further apart than that. */
 export function clockText(clock: Hlc | undefined): string {
-  return clock === undefined ? "" : new Date(hlcToMillis(clock)).toISOString().slice(14, 21);
+  return clock === undefined ? "" : timeText(hlcToMillis(clock));
+}
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString().slice(14, 21);
 }
 
 /** The beginning of a writer id. Ids are padded, so that the texts sort as the numbers do. */

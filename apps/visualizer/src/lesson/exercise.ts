@@ -23,7 +23,7 @@ export function moveOf(
 const CITIES = { n1: "Rome", n3: "Lima", n2: "Oslo" };
 
 class Attempt {
-  readonly trio = new Trio({ user: "Ada" });
+  readonly trio = new Trio("exercise", { user: "Ada" });
   readonly moves: string[] = [];
   readonly letters: (Held & { state: Letter["state"] })[] = [];
   /** The cities that each node has got, beginning with its own. */
@@ -158,7 +158,7 @@ function findingsOf(played: Attempt, copies: readonly Copy[]): Exercise["finding
   const messages = (count: number): string => (count === 1 ? "1 message" : `${count} messages`);
   const order = `${orders.size} orders gave one result: merging is *commutative*.`;
   const twice = `${messages(repeats.length)} came twice and changed nothing: merging is *idempotent*.`;
-  const lost = `${messages(dropped)} never came: *anti-entropy* repaired that in ${secondsText(repair?.tookMs ?? 0)}.`;
+  const lost = `${messages(dropped)} never came: comparing checksums repaired that in ${secondsText(repair?.tookMs ?? 0)}. That is called *anti-entropy*.`;
   return [
     { attempt: "Any order", result: isOver && orders.size > 1 ? order : undefined },
     { attempt: "Twice", result: repeats.length > 0 && !repeats.includes(true) ? twice : undefined },
@@ -187,7 +187,7 @@ export function everyOrder(): Slide {
 }
 
 export function lostMessage(): Slide {
-  const trio = new Trio({ user: "Ada" });
+  const trio = new Trio("repair", { user: "Ada" });
   const [at, fromMs] = [trio.log.length, trio.nowMs];
   const [lost, delivered] = trio.set("n1", { city: "Rome" }).hold("n1");
   delivered?.deliver();

@@ -11,7 +11,7 @@ import {
   writerIdText,
 } from "./copy.js";
 import type { Partition } from "./partition.js";
-import type { Side, Slide } from "./slide.js";
+import type { Readings, Side, Slide } from "./slide.js";
 import { Trio } from "./trio.js";
 
 /** The time between the two sides' requests. */
@@ -90,8 +90,16 @@ export function sameField(run: Run): Slide {
 }
 
 export function wrongClock(): Slide {
-  const trio = new Trio({ user: "Ada" }).setClock("n1", CLOCK_AHEAD_MS);
-  const run = race(trio, (node, isFirst) => trio.set(node, { city: isFirst ? "Rome" : "Oslo" }));
+  const trio = new Trio("clocks", { user: "Ada" }).setClock("n1", CLOCK_AHEAD_MS);
+  const clocks: Readings[] = [];
+  const run = race(trio, (writer, isFirst) => {
+    trio.set(writer, { city: isFirst ? "Rome" : "Oslo" });
+    clocks.push({
+      when: isFirst ? "First" : `${secondsText(APART_MS)} later`,
+      entry: entryOf(trio.copyOn(writer), "city"),
+      times: ["n1", "n2"].map((node) => ({ node, timeMs: trio.clockOf(node) })),
+    });
+  });
   const { winner, loser, figure } = conflictIn(run, "city");
   const order = winner.writer === "n1" ? `, although ${loser.value} was written later` : "";
   return {
@@ -99,12 +107,12 @@ export function wrongClock(): Slide {
       run.merged,
       `Here n1's clock is ${secondsText(CLOCK_AHEAD_MS)} fast, so ${winner.value} wins everywhere${order}. That happens only between writes that have not seen each other, because a node stamps a write higher than the entries that it already holds.`,
     ),
-    figure,
+    figure: { ...figure, clocks },
   };
 }
 
 export function counter(): Slide {
-  const trio = new Trio({ user: "Ada" });
+  const trio = new Trio("counter", { user: "Ada" });
   const run = race(trio, (node, isFirst) => trio.count(node, "views", isFirst ? 2 : 3));
   const entries = ["n1", "n2"].map((node) => ownEntry(run, node, "views"));
   const sum = textOf(run.merged[0]?.value["views"]);
@@ -122,7 +130,7 @@ export function counter(): Slide {
 }
 
 export function list(): Slide {
-  const trio = new Trio({ cart: ["coffee"] });
+  const trio = new Trio("list", { cart: ["coffee"] });
   const run = race(trio, (node, isFirst) =>
     trio.change(node, ({ cart }) => (cart as JsonValue[]).push(isFirst ? "tea" : "bread")),
   );
@@ -134,7 +142,7 @@ export function list(): Slide {
     : "The lower position goes first";
   const surprise = first.id === bread.id ? `, although ${tea.value} was added first` : "";
   return {
-    says: `Each list item is an entry of its own with a *position*, so both additions stay. ${ifEqual(run.merged, `${reason}: ${first.value} precedes ${second.value} on every node${surprise}.`)}`,
+    says: `Each list item is an entry of its own, so both additions stay, and each has a *position*: a short key such as ${first.position}, by which the list is sorted. ${ifEqual(run.merged, `${reason}: ${first.value} precedes ${second.value} on every node${surprise}.`)}`,
     figure: {
       kind: "merge",
       sides: [sideOf(run, tea, "n1 added first"), sideOf(run, bread, "n2 added later")],
@@ -142,12 +150,13 @@ export function list(): Slide {
       rule: "A list: sort by position, then by writer id",
       working: `${first.position} ${isTie ? "=" : "<"} ${second.position}, and ${writerIdText(first.writerId)} ${first.writerId < second.writerId ? "<" : ">"} ${writerIdText(second.writerId)}`,
       copies: run.merged,
+      key: "A tie always sorts the higher writer id last. A field shows only its last entry, so in step 9 the higher id wins a tie. A list shows all its entries, so here the higher id comes last.",
     },
   };
 }
 
 export function logout(): Slide {
-  const trio = new Trio({ user: "Ada" });
+  const trio = new Trio("logout", { user: "Ada" });
   const run = race(trio, (node, isFirst) =>
     isFirst ? trio.logOut(node) : trio.set(node, { theme: "dark" }),
   );
@@ -170,7 +179,7 @@ export function logout(): Slide {
 
 /** Tomcat stores an attribute as serialized bytes. An atomic value merges by the same rule. */
 export function attribute(): Slide {
-  const trio = new Trio({ cart: atomic(["coffee"]) });
+  const trio = new Trio("attribute", { cart: atomic(["coffee"]) });
   const run = race(trio, (node, isFirst) =>
     trio.change(node, ({ cart }) => (cart as JsonValue[]).push(isFirst ? "tea" : "bread")),
   );
@@ -179,7 +188,7 @@ export function attribute(): Slide {
   const kept = run.merged.flatMap(itemsOf);
   const lost = run.apart.flatMap(itemsOf).filter((item) => !kept.includes(item));
   return {
-    says: `Tomcat stores a whole cart object as *one attribute*, and a merge cannot look inside it. ${ifEqual(run.merged, `The copies agree, but the higher clock wins the whole cart, and ${lost.join(" and ") || "nothing"} is lost.`)}`,
+    says: `*Tomcat*, a server for Java apps, stores a whole cart object in one field, called an *attribute*, and a merge cannot look inside it. ${ifEqual(run.merged, `The copies agree, but the higher clock wins the whole cart, and ${lost.join(" and ") || "nothing"} is lost.`)}`,
     figure: { ...figure, rule: "One value: keep the higher clock" },
     links: [
       {
@@ -192,7 +201,7 @@ export function attribute(): Slide {
 }
 
 export function oneTimeCode(): Slide {
-  const trio = new Trio({ user: "Ada", code: "4711" });
+  const trio = new Trio("code", { user: "Ada", code: "4711" });
   const sides: Side[] = [];
   const redeem = (node: string, session: Record<string, JsonValue>): void => {
     const did = `${node} found the code ${textOf(session["code"])}`;

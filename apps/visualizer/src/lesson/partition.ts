@@ -14,7 +14,7 @@ export interface Partition {
 }
 
 export function playPartition(): Partition {
-  const trio = new Trio({ user: "Ada", cart: ["coffee"] });
+  const trio = new Trio("partition", { user: "Ada", cart: ["coffee"] });
   const before = { copies: start(trio), entry: write(trio), push: push(trio), gossip: fail(trio) };
   const apart = writeApart(trio);
   const copies = trio.copies();
@@ -28,7 +28,7 @@ function start(trio: Trio): Slide {
       kind: "exchange",
       rows: [],
       copies: trio.copies(),
-      key: "A value has the colour of the node that wrote it. A checksum is a fingerprint of the writes in a copy.",
+      key: "A value has the colour of the node that wrote it. A checksum is a fingerprint of which writes a copy has received.",
     },
   };
 }

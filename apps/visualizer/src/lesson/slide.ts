@@ -65,6 +65,17 @@ export interface Merge {
   /** The rule, applied to these values. */
   readonly working: string;
   readonly copies: readonly Copy[];
+  /** The two writers' clocks, at the moment of each side's write. */
+  readonly clocks?: readonly Readings[];
+  /** A remark below the picture. */
+  readonly key?: string;
+}
+
+/** What the clocks show when one node writes. */
+export interface Readings {
+  readonly when: string;
+  readonly entry: Entry;
+  readonly times: readonly { readonly node: string; readonly timeMs: number }[];
 }
 
 /** The same entries, arriving in each possible order. */

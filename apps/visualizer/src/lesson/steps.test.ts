@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { areEqual, entryText } from "./copy.js";
+import { areEqual, clockText, entryText, timeText } from "./copy.js";
 import type { Slide } from "./slide.js";
 import { STEPS } from "./steps.js";
 
@@ -34,10 +34,38 @@ test("the summary's links lead to steps", () => {
   for (const step of steps) expect([...SLIDES.keys()]).toContain(step);
 });
 
-test.each(["writer id", "change"])("the first caption with the term %s introduces it", (term) => {
-  const word = new RegExp(`(?<!may )${term}`);
-  const first = [...SLIDES.values()].find(({ says }) => word.test(says));
-  expect(first?.says).toContain(`*${term}*`);
+test.each(["writer id", "change", "position", "Tomcat", "anti-entropy"])(
+  "the first caption with the term %s introduces it",
+  (term) => {
+    const word = new RegExp(`(?<!may )${term}`);
+    const first = [...SLIDES.values()].find(({ says }) => word.test(says));
+    expect(first?.says).toContain(`*${term}*`);
+  },
+);
+
+test("equal checksums mean equal data, in all steps together", () => {
+  const values = new Map<string, unknown>();
+  for (const [id, { figure }] of SLIDES) {
+    for (const { checksum, value } of "copies" in figure ? figure.copies : []) {
+      expect(values.get(checksum.slice(0, 4)) ?? value, id).toEqual(value);
+      values.set(checksum.slice(0, 4), value);
+    }
+  }
+  expect(values.size).toBeGreaterThan(12);
+});
+
+test("the picture of a wrong clock shows the times that the entries carry", () => {
+  const { clocks = [] } = figureOf("clocks", "merge");
+  expect(clocks.map(({ times }) => times.map(({ timeMs }) => timeText(timeMs)))).toEqual([
+    ["00:16.0", "00:11.0"],
+    ["00:18.0", "00:13.0"],
+  ]);
+  expect(clocks.map(({ entry }) => clockText(entry.clock))).toEqual(["00:16.0", "00:13.0"]);
+});
+
+test("the remark on ties names the step of the conflict", () => {
+  const number = STEPS.findIndex(({ id }) => id === "conflict") + 1;
+  expect(figureOf("list", "merge").key).toContain(`in step ${number} `);
 });
 
 test("a write travels alone and is confirmed", () => {

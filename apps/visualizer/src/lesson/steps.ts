@@ -89,7 +89,7 @@ export const STEPS: readonly LessonStep[] = [
   ),
   ...chapter(
     "The limits",
-    ["tomcat", "One Tomcat attribute is one value", merges.attribute],
+    ["tomcat", "A Java object is one value", merges.attribute],
     ["code", "A one-time code works on each side", merges.oneTimeCode],
     ["summary", "Why the copies agree", () => SUMMARY],
   ),

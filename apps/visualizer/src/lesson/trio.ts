@@ -13,8 +13,6 @@ import { areEqual, type Copy, entriesIn, type Entry } from "./copy.js";
 
 export const NODES = ["n1", "n2", "n3"] as const;
 
-const SESSION = "ada";
-const SESSION_ID = sessionIdOf(SESSION);
 const NETWORK = { latencyMs: 15, jitterMs: 0 };
 
 /** The longest wait for a condition, in virtual time. A repair takes about ten seconds. */
@@ -60,9 +58,14 @@ export class Trio {
   readonly log: (Sent | Opinion)[] = [];
   readonly #scenario: Scenario;
   readonly #commits: Commit[] = [];
+  readonly #session: string;
 
-  /** Starts the nodes, and waits until all have a session with these fields. */
-  constructor(fields: JsonObject) {
+  /**
+   * Starts the nodes, and waits until all have a session with these fields. Each example needs its
+   * own session: all runs draw the same writer ids, so their checksums would otherwise coincide.
+   */
+  constructor(session: string, fields: JsonObject) {
+    this.#session = session;
     this.#scenario = scenario({ nodes: NODES.length, network: NETWORK });
     const { network, cluster } = this.#scenario;
     network.onSend = (from, to, frame) => {
@@ -116,15 +119,15 @@ export class Trio {
 
   /** Commits what a request does to the session's plain data. */
   change(node: string, change: (value: Record<string, JsonValue>) => void): this {
-    return this.#commit(node, () => this.#scenario.change(node, SESSION, change));
+    return this.#commit(node, () => this.#scenario.change(node, this.#session, change));
   }
 
   count(node: string, field: string, by: number): this {
-    return this.#commit(node, () => this.#scenario.increment(node, SESSION, field, by));
+    return this.#commit(node, () => this.#scenario.increment(node, this.#session, field, by));
   }
 
   logOut(node: string): this {
-    this.#scenario.destroy(node, SESSION);
+    this.#scenario.destroy(node, this.#session);
     return this;
   }
 
@@ -159,6 +162,11 @@ export class Trio {
     });
   }
 
+  /** What a node's clock shows now. */
+  clockOf(node: string): Millis {
+    return this.#runOn(node).wallMs();
+  }
+
   /** How many changes a node has made. */
   changesOf(node: string): number {
     return this.#runOn(node).replica.seq;
@@ -170,7 +178,8 @@ export class Trio {
 
   copyOn(node: string): Copy {
     const { replica } = this.#runOn(node);
-    const [look, read] = [replica.look(SESSION_ID), replica.read(SESSION_ID)];
+    const id = sessionIdOf(this.#session);
+    const [look, read] = [replica.look(id), replica.read(id)];
     const checksum = replica.status().fingerprint;
     if (look.status !== "held" || read.status !== "found") {
       const isLoggedOut = read.status === "destroyed";

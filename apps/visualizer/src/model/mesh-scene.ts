@@ -26,11 +26,13 @@ interface NodeRecord extends NodePicture {
   known: NodePicture["known"];
   isAsked?: boolean;
   isLoading?: boolean;
+  startedAtMs?: Millis;
 }
 
 interface LinkRecord extends LinkPicture {
   isOpen: boolean;
   readonly isCut: [boolean, boolean];
+  cutAtMs?: Millis;
   frames: LinkPicture["frames"][number][];
   messages: LinkPicture["messages"];
   /** Connections open at each end. */
@@ -57,6 +59,7 @@ export class MeshScene {
   receive(fact: Fact): void {
     switch (fact.type) {
       case "node-started":
+        this.#node(fact.node).startedAtMs = fact.atMs;
         return this.#start(fact.node, fact.as, fact.version);
       case "node-crashed":
       case "node-ended":
@@ -74,6 +77,7 @@ export class MeshScene {
       case "node-resumed":
         return this.#turn(fact.node, "running");
       case "path-cut":
+        this.#link(fact.from, fact.to).cutAtMs = fact.atMs;
         return this.#cut(fact.from, fact.to, true);
       case "path-mended":
         if (fact.from !== undefined && fact.to !== undefined) {

@@ -20,6 +20,8 @@ export interface NodePicture {
   readonly isAsked?: boolean;
   /** It has started, and is still fetching the sessions. */
   readonly isLoading?: boolean;
+  /** When its latest process started, if the page saw that. */
+  readonly startedAtMs?: Millis;
 }
 
 /** Whether a node is between two states, so that its copies say nothing about agreement. */
@@ -41,6 +43,8 @@ export interface LinkPicture {
   readonly isOpen: boolean;
   /** Nothing passes from `a` to `b`, or from `b` to `a`. */
   readonly isCut: readonly [ab: boolean, ba: boolean];
+  /** When it was last cut. */
+  readonly cutAtMs?: Millis;
   /** Recent frames to animate, oldest first. */
   readonly frames: readonly {
     readonly atMs: Millis;
@@ -63,6 +67,10 @@ export interface MessagePicture {
 /** What a node holds of a session: a fingerprint, or how it ended. */
 export type Copy = string | "destroyed" | undefined;
 
+export function isLive(copy: Copy): boolean {
+  return copy !== undefined && copy !== "destroyed";
+}
+
 /** Whether the page can tell what a node holds of a session, be it nothing. */
 export function isCopyKnown({ known }: Pick<NodePicture, "known">, copy: Copy): boolean {
   return known === "all" || copy !== undefined;
@@ -78,6 +86,8 @@ export interface WritePicture {
   readonly atMs: Millis;
   readonly node: string;
   readonly stamp: Stamp;
+  /** The writer's count of commits to this session. */
+  readonly rev: number;
   readonly operations: number;
 }
 
@@ -141,6 +151,8 @@ export interface Picture {
   readonly divergedCount: number;
   /** When the oldest of those differences began. */
   readonly divergedSinceMs?: Millis | undefined;
+  /** The latest time during which some link was cut. It has no end while one is. */
+  readonly outage?: { readonly fromMs: Millis; readonly untilMs?: Millis } | undefined;
   readonly marks: readonly Mark[];
   readonly series: Series;
   /** The promise that was broken, if one was. */

@@ -12,8 +12,8 @@ export interface Request {
   readonly server: string;
   /** The server of the request before, if that was another. */
   readonly formerServer: string | undefined;
-  /** The first other server that received the change. */
-  readonly copiedTo: string | undefined;
+  /** The other servers that received the change, in that order. */
+  readonly copiedTo: readonly string[];
   /** Undefined while the response waits. */
   readonly answer: { readonly waitedMs: Millis; readonly isConfirmed: boolean } | undefined;
 }
@@ -46,7 +46,7 @@ export function requestOf({ id, writes }: SessionPicture, trail: Trail): Request
     atMs,
     server,
     formerServer: former?.node === server ? undefined : former?.node,
-    copiedTo: events.find(({ node }) => node !== server)?.node,
+    copiedTo: events.flatMap(({ node }) => (node === server ? [] : node)),
     answer,
   };
 }

@@ -11,6 +11,7 @@ export interface Checkpoint {
   readonly mesh: SavedMesh;
   readonly sessions: SavedSessions;
   readonly violation: Picture["violation"];
+  readonly outage: Picture["outage"];
 }
 
 export class Scene {
@@ -18,6 +19,7 @@ export class Scene {
   readonly sessions: SessionScene = new SessionScene();
   #up: readonly string[] = this.mesh.up;
   #violation: Picture["violation"];
+  #outage: Picture["outage"];
   #nowMs: Millis = 0;
 
   get nowMs(): Millis {
@@ -35,6 +37,7 @@ export class Scene {
       this.#violation ??= { atMs, checker, detail, ...(values && { values }) };
     }
     this.mesh.receive(fact);
+    if (fact.type === "path-cut" || fact.type === "path-mended") this.#followOutage(fact.atMs);
     if (fact.type === "node-started") this.sessions.empty(fact.atMs, fact.node);
     if (fact.type === "node-forgotten") this.sessions.forget(fact.node);
     if (this.#up !== this.mesh.up) {
@@ -64,6 +67,7 @@ export class Scene {
       divergedCount: this.sessions.diverged.size,
       divergedSinceMs: this.sessions.diverged.values().next().value,
       violation: this.#violation,
+      outage: this.#outage,
     };
   }
 
@@ -73,15 +77,29 @@ export class Scene {
       mesh: this.mesh.save(),
       sessions: this.sessions.save(),
       violation: this.#violation,
+      outage: this.#outage,
     };
   }
 
-  restore({ nowMs, mesh, sessions, violation }: Checkpoint): void {
+  restore({ nowMs, mesh, sessions, violation, outage }: Checkpoint): void {
     this.#nowMs = nowMs;
     this.mesh.restore(mesh);
     this.#up = this.mesh.up;
     this.sessions.restore(sessions, this.#running());
     this.#violation = violation;
+    this.#outage = outage;
+  }
+
+  /** A cut continues the last outage if the nodes have not yet repaired that. */
+  #followOutage(atMs: Millis): void {
+    const last = this.#outage;
+    if (!this.mesh.links.some(({ isCut }) => isCut.includes(true))) {
+      this.#outage = last && { untilMs: atMs, ...last };
+      return;
+    }
+    const [divergedAtMs = Infinity] = this.sessions.diverged.values();
+    const isSame = last && divergedAtMs <= (last.untilMs ?? Infinity);
+    this.#outage = { fromMs: isSame ? last.fromMs : atMs };
   }
 
   #running(): NodePicture[] {

@@ -11,6 +11,7 @@ import {
   fingerhashOf,
   isCopyKnown,
   isInTransit,
+  isLive,
   type NodePicture,
   type Picture,
   type SessionPicture,
@@ -200,7 +201,8 @@ export class SessionScene {
     record.isExpired = false;
     record.copies.set(node, fingerhashOf(event.digest));
     if (event.type === "session-committed") {
-      const write = { atMs, node, stamp: event.stamp, operations: event.operationCount };
+      const { stamp, rev, operationCount: operations } = event;
+      const write = { atMs, node, stamp, rev, operations };
       record.writes = [...record.writes.slice(1 - HISTORY_MAX), write];
     }
     this.#compare(event.session, atMs);
@@ -263,10 +265,6 @@ export function firstHeld({ sessions, nodes }: Pick<Picture, "sessions" | "nodes
   const isHeld = ({ copies }: SessionPicture): boolean =>
     [...copies].some(([node, copy]) => isLive(copy) && nodes.get(node)?.state !== "down");
   return [...sessions.values()].find(isHeld)?.id;
-}
-
-function isLive(copy: Copy): boolean {
-  return copy !== undefined && copy !== "destroyed";
 }
 
 /**

@@ -1,8 +1,15 @@
 /**
- * A simulated request: read the session, fetch it if missing, change it, commit the difference, and
- * wait for the acknowledgement.
+ * A simulated request: open the session as an app does, change it, commit the difference, and wait
+ * for the acknowledgement.
  */
-import { diff, type JsonValue, type SessionId } from "@session-mesh/core";
+import {
+  beyond,
+  diff,
+  joinVectors,
+  type JsonValue,
+  type SessionId,
+  type VersionVector,
+} from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
 import type { PromiseChecker } from "./promise-checker.js";
 
@@ -13,6 +20,8 @@ const SESSION_BYTES_MAX = 1 << 20;
 
 export class Requests {
   readonly #checker: PromiseChecker | undefined;
+  /** What each session's user has seen. It stands for the version cookies. */
+  readonly #seen = new Map<SessionId, VersionVector>();
 
   /** The optional checker records acknowledged writes. */
   constructor(checker: PromiseChecker | undefined) {
@@ -21,16 +30,20 @@ export class Requests {
 
   /** Changes a session, and creates it if no node has it. */
   change(run: NodeRun, session: SessionId, apply: Change): void {
-    if (run.input((replica) => replica.describe(session))) {
+    const reader = { seen: this.#seen.get(session), depth: "envelope" } as const;
+    const { mustAsk } = run.input((replica) => replica.open(session, reader));
+    if (!mustAsk) return this.#commit(run, session, apply);
+    const ticket = run.ticket((answers) => {
+      const seen = this.#seen.get(session);
+      if (seen && answers.kind === "answers") this.#seen.set(session, beyond(seen, answers.lost));
       this.#commit(run, session, apply);
-      return;
-    }
-    const ticket = run.ticket(() => this.#commit(run, session, apply));
-    run.input((replica) => replica.pull(ticket, session));
+    });
+    run.input((replica) => replica.ask(ticket, session, reader));
   }
 
   /** Destroys a session. Completes when all reachable nodes have confirmed. */
   logOut(run: NodeRun, session: SessionId): void {
+    this.#seen.delete(session);
     const result = run.input((replica) => replica.destroy(session));
     if (result.status !== "committed") return;
     const ticket = run.ticket(() => undefined);
@@ -45,7 +58,9 @@ export class Requests {
     const result = run.input((replica) => replica.commit(session, { operations, birth: {} }));
     if (result.status !== "committed") return;
     const { seq, rev } = result;
+    const shown = run.input((replica) => replica.describe(session))?.revisions ?? [];
     const ticket = run.ticket((outcome) => {
+      this.#seen.set(session, joinVectors(this.#seen.get(session) ?? [], shown));
       if (outcome.kind !== "acks" || outcome.acks === 0) return;
       this.#checker?.answered(run, session, { rev, acks: outcome.acks });
     });

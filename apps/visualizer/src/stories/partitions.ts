@@ -1,5 +1,9 @@
 /** A story about a partition. The lesson shows the other merge rules. */
+import { isEqual } from "../sources/changes.js";
+import { nodesWith } from "../sources/moment.js";
 import type { Story } from "./story.js";
+
+const ADDRESS = { city: "Nuenen", street: "Plantaanstraat 5" };
 
 /** A string and an object are written to the same key (M12). */
 export const KINDS: Story = {
@@ -30,14 +34,18 @@ export const KINDS: Story = {
         do: "write",
         node: "n2",
         session: "edsger",
-        patch: { delivery: { city: "Nuenen", street: "Plantaanstraat 5" } },
+        patch: { delivery: ADDRESS },
       },
       says: "A little later the other side makes it an object with two fields. It cannot be both.",
     },
     { atMs: 20_000, action: { do: "heal" }, says: "The network heals." },
     {
       atMs: 24_000,
-      says: "Both servers show the type that was written last: the complete object.",
+      shows: (moment) =>
+        nodesWith(moment, ({ delivery }) => isEqual(delivery, ADDRESS)).length ===
+        moment.picture.nodes.size
+          ? "Both servers show the type that was written last: the complete object."
+          : undefined,
     },
   ],
   endsAtMs: 29_000,

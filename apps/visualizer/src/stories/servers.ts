@@ -1,4 +1,14 @@
 /** Stories about deploys, crashes and wrong clocks. */
+import { heldSessions } from "../model/picture.js";
+import { isEqual } from "../sources/changes.js";
+import {
+  type Fields,
+  fieldsOn,
+  hasEverySession,
+  listText,
+  type Moment,
+  nodesWith,
+} from "../sources/moment.js";
 import type { Action } from "../sources/source.js";
 import type { Step, Story } from "./story.js";
 
@@ -8,6 +18,27 @@ const adaVisits = (atMs: number, node: string, item: string): Step => ({
   atMs,
   action: { do: "push", node, session: "ada", list: "cart", item },
 });
+
+const CART = ["tea", "figs", "rice", "honey", "plums"];
+
+/** Whether a copy has Ada's login, and the first items that she buys. */
+const hasCart = (fields: Fields | undefined, count: number): boolean =>
+  fields?.["user"] === "ada" && isEqual(fields["cart"], CART.slice(0, count));
+
+const carriesOn = (node: string, count: number) => (moment: Moment) =>
+  moment.session?.writes.at(-1)?.node === node && hasCart(fieldsOn(moment, node), count)
+    ? `Ada carries on at ${node}, with all ${count} items in her cart.`
+    : undefined;
+
+function afterDeploy(moment: Moment): string | undefined {
+  const { picture } = moment;
+  const keeping = nodesWith(moment, (fields) => hasCart(fields, CART.length));
+  const renewed = keeping.filter(
+    (node) => (picture.nodes.get(node)?.writers.length ?? 0) > 1 && hasEverySession(picture, node),
+  );
+  if (renewed.length < picture.nodes.size) return undefined;
+  return `Every server has been replaced, and each holds all ${heldSessions(picture).length} sessions. Ada is still logged in, with all ${CART.length} items in her cart.`;
+}
 
 /** Every server is replaced while users go on (P7). */
 export const DEPLOY: Story = {
@@ -27,27 +58,43 @@ export const DEPLOY: Story = {
     {
       atMs: 9_000,
       action: deploy("n1"),
-      says: "A new version is out. n1 hands its sessions over and exits. Ada carries on at n2.",
+      says: "A new version is out. n1 hands its sessions over and exits.",
+      shows: carriesOn("n2", 2),
     },
     adaVisits(9_800, "n2", "figs"),
     {
       atMs: 15_000,
       action: deploy("n2"),
-      says: "n2 is next. The new n1 started empty, has received every session, and serves Ada.",
+      says: "n2 is next.",
+      shows: ({ picture }) =>
+        hasEverySession(picture, "n1")
+          ? "The new n1 started empty, and has received every session."
+          : undefined,
     },
     adaVisits(15_800, "n1", "rice"),
     { atMs: 21_000, action: deploy("n3"), says: "Then n3. The users keep shopping." },
     adaVisits(21_800, "n4", "honey"),
-    { atMs: 27_000, action: deploy("n4"), says: "And n4. Ada carries on at the new n3." },
+    { atMs: 27_000, action: deploy("n4"), says: "And n4.", shows: carriesOn("n3", 5) },
     adaVisits(27_800, "n3", "plums"),
     {
       atMs: 33_000,
       action: { do: "users", count: 0 },
-      says: "Every server has been replaced. No user was logged out, and no cart lost an item.",
+      shows: afterDeploy,
     },
   ],
   endsAtMs: 39_000,
 };
+
+const hasOrder = (fields: Fields | undefined): boolean =>
+  fields?.["user"] === "radia" && isEqual(fields["orders"], ["lamp"]);
+
+function whereTheOrderIs(moment: Moment): string | undefined {
+  const having = nodesWith(moment, hasOrder);
+  if (having.length === 0) return undefined;
+  const lacking = nodesWith(moment, (fields) => !hasOrder(fields));
+  const rest = lacking.length > 0 ? `, but not yet on ${listText(lacking)}` : "";
+  return `The order has survived the crash. It is on ${listText(having)}${rest}.`;
+}
 
 /** One of the two servers that have a write dies (P1). */
 export const DEATH: Story = {
@@ -70,7 +117,7 @@ export const DEATH: Story = {
     },
     {
       atMs: 9_500,
-      says: "She orders a lamp. n1 does not answer before a second server has the order, too.",
+      says: "She is about to order a lamp. n1 will wait for a second copy before it answers.",
     },
     {
       atMs: 14_000,
@@ -81,19 +128,25 @@ export const DEATH: Story = {
       action: { do: "kill", node: "n1" },
       says: "“Thank you for your order.” Then n1 crashes and loses its memory.",
     },
-    { atMs: 19_000, says: "n2 has the order and passes it on to the others." },
+    { atMs: 19_000, shows: whereTheOrderIs },
     {
       atMs: 23_500,
       action: { do: "write", node: "n3", session: "radia", patch: { page: "/orders" } },
-      says: "Her next request goes to n3. She is still logged in, and sees her order.",
+      says: "Her next request goes to n3.",
+      shows: (moment) =>
+        hasOrder(fieldsOn(moment, "n3"))
+          ? "She is still logged in, and sees her order."
+          : undefined,
     },
     {
       atMs: 28_000,
       action: { do: "heal" },
-      says: "n1 restarts empty. The others send it their sessions.",
+      says: "The network heals, and n1 restarts empty.",
+      shows: (moment) =>
+        hasOrder(fieldsOn(moment, "n1")) ? "The others have sent it her session." : undefined,
     },
     { atMs: 28_000, action: { do: "start", node: "n1" } },
-    { atMs: 33_000, says: "An acknowledged write survives the server that acknowledged it." },
+    { atMs: 33_000, shows: whereTheOrderIs },
   ],
   endsAtMs: 38_000,
 };
@@ -127,7 +180,10 @@ export const CLOCKS: Story = {
     },
     {
       atMs: 18_000,
-      says: "The light theme stays. A write always replaces the value that it has read, whatever the clocks say.",
+      shows: (moment) =>
+        nodesWith(moment, ({ theme }) => theme === "light").length === moment.picture.nodes.size
+          ? "The light theme stays. A write always replaces the value that it has read, whatever the clocks say."
+          : undefined,
     },
   ],
   endsAtMs: 23_000,

@@ -5,7 +5,7 @@ import type { CopyLook } from "../sources/source.js";
 import { KINDS } from "./partitions.js";
 import { CLOCKS, DEATH, DEPLOY } from "./servers.js";
 import { STORIES } from "./stories.js";
-import { planOf, speakingAt, type Story } from "./story.js";
+import { planOf, type Story } from "./story.js";
 
 /** A comfortable reading speed. */
 const READ_CHARACTERS_PER_S = 32;
@@ -25,7 +25,7 @@ test("each story is told in under a minute, and leaves time to read it", () => {
   expect(STORIES.map(({ id }) => id)).toHaveLength(4);
   for (const { title, steps, endsAtMs } of STORIES) {
     expect(endsAtMs, title).toBeLessThan(60_000);
-    const said = steps.filter(({ says }) => says !== undefined);
+    const said = steps.filter(({ says, shows }) => says ?? shows);
     for (const [i, { atMs, says = "" }] of said.entries()) {
       const standsMs = (said[i + 1]?.atMs ?? endsAtMs) - atMs;
       const readMs = (says.length / READ_CHARACTERS_PER_S) * 1_000;
@@ -35,12 +35,6 @@ test("each story is told in under a minute, and leaves time to read it", () => {
       steps.map(({ atMs }) => atMs).sort((a, b) => a - b),
     );
   }
-});
-
-test("a story shows the caption of the latest step that has one", () => {
-  expect(speakingAt(DEATH, 0)).toBeUndefined();
-  expect(speakingAt(DEATH, 14_100)?.says).toMatch(/^She orders a lamp/);
-  expect(speakingAt(DEATH, 14_200)?.says).toMatch(/^“Thank you/);
 });
 
 test("every node shows the later of two values of different kinds (M12)", () => {
@@ -56,10 +50,11 @@ test("every node shows the later of two values of different kinds (M12)", () => 
 });
 
 test("an order outlives the server that took it (P1)", () => {
-  const [[answered, dead, end], facts] = played(DEATH, 14_199, 14_200);
+  const [[answered, dead, moved, end], facts] = played(DEATH, 14_199, 14_200, 23_600);
   const [before, ordered] = [[], ["lamp"]].map((orders) => ({ user: "radia", orders }));
   expect(answered).toEqual([ordered, ordered, before, before]);
   expect(dead).toEqual(["unreachable", ordered, before, before]);
+  expect(moved?.[2]).toEqual({ ...ordered, page: "/orders" });
   expect(end).toEqual(Array(4).fill({ ...ordered, page: "/orders" }));
   const last = facts.findLast(
     (fact) => fact.type === "event" && fact.event.type === "acks-settled" && fact.node === "n1",

@@ -1,10 +1,12 @@
 /**
  * A guided story: a run whose actions are written down, with a sentence or two to each.
  *
- * A story is an ordinary run, so a visitor can interfere and see the result.
+ * A story is an ordinary run, so a visitor can interfere. Its captions end there, because they tell
+ * of another run.
  */
 import type { Millis } from "@session-mesh/core";
-import type { Plan } from "../simulation/plan.js";
+import type { DatedAction, Plan } from "../simulation/plan.js";
+import type { Moment } from "../sources/moment.js";
 import type { Action } from "../sources/source.js";
 
 /** A caption, an action, or both. */
@@ -12,8 +14,10 @@ export interface Step {
   /** Since the run began. */
   readonly atMs: Millis;
   readonly action?: Action;
-  /** Shown until the next step with a caption. */
+  /** What is done, and never its result. It is shown until the next step with a caption. */
   readonly says?: string;
+  /** The result, as the copies show it. Undefined while they do not. */
+  readonly shows?: (moment: Moment) => string | undefined;
 }
 
 export interface Story {
@@ -35,7 +39,16 @@ export function planOf({ nodes, steps }: Story): Plan {
   return { nodes, seed: 1, actions };
 }
 
-/** The step whose caption is shown at a moment. Undefined before the first. */
-export function speakingAt({ steps }: Story, nowMs: Millis): Step | undefined {
-  return steps.findLast(({ atMs, says }) => says !== undefined && atMs <= nowMs);
+/** Whether the actions so far are those of the story, and no others. */
+export function isAsWritten(story: Story, done: readonly DatedAction[], nowMs: Millis): boolean {
+  const written = planOf(story).actions.filter(({ atMs }) => atMs <= nowMs);
+  return JSON.stringify(written) === JSON.stringify(done);
+}
+
+/** The caption of the latest step that has one. Empty if that has only a result, which is missing. */
+export function captionOf({ title, steps }: Story, moment: Moment): string {
+  const step = steps.findLast(
+    ({ atMs, says, shows }) => (says ?? shows) !== undefined && atMs <= moment.picture.nowMs,
+  );
+  return step ? [step.says, step.shows?.(moment)].filter(Boolean).join(" ") : title;
 }

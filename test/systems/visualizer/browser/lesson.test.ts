@@ -40,6 +40,8 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
 
   test.each([
     ["at a desk", 1_280, "light"],
+    ["on a tablet", 1_024, "light"],
+    ["in a narrow window", 870, "light"],
     ["on a dark phone", 360, "dark"],
   ] as const)("each step fits and is accessible %s", async (_where, width, colorScheme) => {
     const viewport = { width, height: 800 };
@@ -137,7 +139,7 @@ async function flawsOf(page: Page): Promise<string[]> {
   const { violations } = await page.evaluate<AxeResults>("axe.run()");
   const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
   const others = await page.evaluate<string[]>(`[
-    ...[...document.querySelectorAll("html, .stage, .replica, .letter, .anatomy, .paging")]
+    ...[...document.querySelectorAll("html, .stage, .replica, .letter, .anatomy, .paging, .sides > div, .clocks > li, .progress button")]
       .filter((box) => box.scrollWidth > box.clientWidth)
       .map((box) => "overflow: " + box.className),
     ...document.getAnimations().map(({ animationName }) => "animation: " + animationName),

@@ -68,6 +68,7 @@ export function Copies({ copies }: { readonly copies: readonly Copy[] }): preact
 function CopyCard({ copy }: { readonly copy: Copy }): preact.JSX.Element {
   const { node, entries, lacks, checksum, isLoggedOut } = copy;
   const fields = [...new Set(entries.map(({ field }) => field))];
+  const others = Object.keys(copy.value).filter((field) => !fields.includes(field));
   return (
     <section class="replica" aria-label={`The copy on ${node}`}>
       <h3 data-writer={node}>{node}'s copy</h3>
@@ -82,6 +83,7 @@ function CopyCard({ copy }: { readonly copy: Copy }): preact.JSX.Element {
           </li>
         ))}
       </ul>
+      {others.length > 0 && <p class="others">not shown: {others.join(", ")}</p>}
       <p class="checksum">checksum {checksum.slice(0, 4)}</p>
     </section>
   );

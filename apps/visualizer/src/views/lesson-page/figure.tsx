@@ -2,6 +2,7 @@
 import { addressOfLesson, type LessonAddress } from "../../lesson/address.js";
 import { clockText } from "../../lesson/copy.js";
 import type { Merge, Orders, Slide, Summary } from "../../lesson/slide.js";
+import { Clocks } from "./clocks.js";
 import { Anatomy, Copies } from "./entries.js";
 import { ExerciseFigure } from "./exercise.js";
 import { Sequence } from "./sequence.js";
@@ -26,7 +27,7 @@ export function Figure({ figure, setMoves, go }: Properties): preact.JSX.Element
         </>
       );
     case "merge":
-      return <MergeFigure {...figure} />;
+      return <MergeFigure figure={figure} />;
     case "orders":
       return <OrdersFigure {...figure} />;
     case "exercise":
@@ -49,10 +50,12 @@ function Questions({ questions }: { readonly questions: readonly string[] }) {
   );
 }
 
-function MergeFigure({ sides, decidedBy, rule, working, copies }: Merge) {
+function MergeFigure({ figure }: { readonly figure: Merge }) {
+  const { sides, decidedBy, rule, working, copies, clocks, key } = figure;
   return (
     <>
       <p class="phase">While the network is cut</p>
+      {clocks && <Clocks readings={clocks} />}
       <div class="sides">
         {sides.map(({ did, entry, left, hasLost }) => (
           <div key={did} data-lost={hasLost}>
@@ -64,11 +67,13 @@ function MergeFigure({ sides, decidedBy, rule, working, copies }: Merge) {
         ))}
       </div>
       <div class="join" aria-hidden="true" />
+      <p class="healed">The network heals, and the nodes merge</p>
       <p class="rule">
         <b>{rule}</b> <span>{working}</span>
       </p>
       <div class="fork" aria-hidden="true" />
       <Copies copies={copies} />
+      {key && <p class="key">{key}</p>}
     </>
   );
 }

@@ -4,28 +4,31 @@ import type { LinkPicture, Picture, SessionPicture } from "../../model/picture.j
 /** The visitor's progress. */
 export type Chapter = "whole" | "leaky" | "parted" | "one-sided" | "diverged" | "healing" | "one";
 
-/** The chapter for a session at this moment, given the previous one. */
-export function chapterOf(
-  picture: Picture,
-  session: SessionPicture | undefined,
-  before: Chapter,
-): Chapter {
-  const isCut = picture.links.some(isCutLink);
-  const isDiverged = session?.isDiverged ?? false;
-  if (!isCut) {
-    if (isDiverged && before !== "whole" && before !== "one") return "healing";
-    return before === "whole" || before === "leaky" || before === "parted" ? "whole" : "one";
+/** It depends only on the moment, so a shared link and a rewound run have the same one. */
+export function chapterOf(picture: Picture, session: SessionPicture | undefined): Chapter {
+  const { outage } = picture;
+  if (!outage) return "whole";
+  const sides = sidesOf(picture);
+  const writes = session?.writes.filter(({ atMs }) => atMs >= outage.fromMs) ?? [];
+  const hasEndedOn = (node: string): boolean => session?.copies.get(node) === "destroyed";
+  if (sides.length > 1) {
+    if (!session?.isDiverged) return "parted";
+    const hasChanged = (name: string): boolean =>
+      hasEndedOn(name) || writes.some(({ node }) => node === name);
+    return sides.filter((side) => side.some(hasChanged)).length === 1 ? "one-sided" : "diverged";
   }
-  if (session?.isDiverged) return isOneSided(picture, session) ? "one-sided" : "diverged";
-  return sidesOf(picture).length > 1 ? "parted" : "leaky";
+  if (cutBetweenRunning(picture)) return "leaky";
+  const { untilMs = Infinity } = outage;
+  const during = writes.filter(({ atMs }) => atMs <= untilMs);
+  if (during.length === 0 && ![...picture.nodes.keys()].some(hasEndedOn)) return "whole";
+  const isHealing = outage.untilMs !== undefined && during.length === writes.length;
+  return isHealing && session?.isDiverged ? "healing" : "one";
 }
 
-/** Whether only one side of a partition has written to a session since it began. */
-function isOneSided(picture: Picture, { writes }: SessionPicture): boolean {
-  const began = picture.marks.findLast(({ text }) => text.startsWith("parted: "));
-  const latest = writes.filter(({ atMs }) => atMs >= (began?.atMs ?? 0));
-  const sides = sidesOf(picture);
-  return sides.filter((side) => latest.some(({ node }) => side.includes(node))).length < 2;
+/** A cut link whose two nodes are up. */
+export function cutBetweenRunning({ nodes, links }: Picture): LinkPicture | undefined {
+  const isUp = (name: string): boolean => nodes.get(name)?.state !== "down";
+  return links.find((link) => isCutLink(link) && isUp(link.a) && isUp(link.b));
 }
 
 /** Whether a link is cut in either direction. */
@@ -41,7 +44,7 @@ export function isApart({ nodes, links }: Picture, node: string): boolean {
   return others.length > 0 && others.every(({ name }) => isCutFrom(name));
 }
 
-function isBetween({ a, b }: LinkPicture, one: string, other: string): boolean {
+export function isBetween({ a, b }: LinkPicture, one: string, other: string): boolean {
   return (a === one && b === other) || (a === other && b === one);
 }
 

@@ -1,6 +1,8 @@
 /** A node's own clock, for runs in which one is wrong. */
+import type { SessionPicture } from "../../model/picture.js";
+import { SETTLED_MS } from "../../model/request.js";
 import type { Player } from "../../player.js";
-import { textOf } from "./changes.js";
+import { textOf } from "../../sources/changes.js";
 import { clockText } from "./time.js";
 
 const MINUTE_MS = 60_000;
@@ -22,10 +24,21 @@ export function NodeClock({ player, node }: { player: Player; node: string }): p
 }
 
 /** The latest writes in the order in which they happened, each with the time of its own server. */
-export function ClockedWrites({ player }: { readonly player: Player }): preact.JSX.Element {
-  const writes = player.done.flatMap(({ atMs, action }) =>
-    action.do === "write" ? { atMs, ...action } : [],
-  );
+export function ClockedWrites(properties: {
+  readonly player: Player;
+  readonly session: SessionPicture;
+}): preact.JSX.Element {
+  const { player, session } = properties;
+  // A node that is down or paused takes no request.
+  const isCommitted = (node: string, fromMs: number): boolean =>
+    session.writes.some(
+      (each) => each.node === node && each.atMs >= fromMs && each.atMs < fromMs + SETTLED_MS,
+    );
+  const writes = player
+    .requestsTo(session.id)
+    .flatMap(({ atMs, action }) =>
+      action.do === "write" && isCommitted(action.node, atMs) ? { atMs, ...action } : [],
+    );
   return (
     <div class="request-steps">
       <h3>The writes, in their true order</h3>

@@ -1,56 +1,62 @@
 /** The headline of a cluster that the visitor controls: what is true now, and what to try next. */
 import type { Idea } from "../../first-visit.js";
-import type { Picture, SessionPicture } from "../../model/picture.js";
-import type { Chapter } from "../parts/chapter.js";
-import { BOTH_STAY, LAWS } from "../parts/laws.js";
+import type { DatedAction } from "../../simulation/plan.js";
+import { areEqual, holdersOf, type Moment, upNodes } from "../../sources/moment.js";
+import { type Chapter, cutBetweenRunning, sidesOf } from "../parts/chapter.js";
+import { mergeText } from "./merge-outcome.js";
+import { absentText, ALL_DOWN, copiesText } from "./state.js";
 
 interface Subject {
   readonly chapter: Chapter;
-  readonly session: SessionPicture | undefined;
-  /** The running nodes whose copies stand side by side. */
+  /** The nodes whose copies stand side by side. */
   readonly nodes: readonly string[];
+  /** The visitor's requests to the session, if the page knows them. */
+  readonly requests: readonly DatedAction[] | undefined;
   readonly idea: Idea | undefined;
 }
 
-export function guidance(picture: Picture, { chapter, session, nodes, idea }: Subject): string {
-  const running = [...picture.nodes.values()].filter(({ state }) => state !== "down");
-  const [first = running[0]?.name, second = "another"] = nodes;
-  if (running.length === 0) {
-    return "All nodes are down. They have no disks here, so the sessions are lost. Click one to start it.";
-  }
-  if (running.length === 1) return `Only ${first} runs, so its sessions have no second copy.`;
+export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Subject): string {
+  const { picture, session } = moment;
+  const up = upNodes(picture).map(({ name }) => name);
+  const [first, ...others] = [...nodes.filter((node) => up.includes(node)), ...up];
+  if (first === undefined) return `${ALL_DOWN} Click a node to start it.`;
+  if (up.length === 1) return `Only ${first} is up, so no session has a second copy.`;
+  const absent = absentText(picture);
   switch (chapter) {
     case "whole":
+      if (session && holdersOf(moment).length === 0) return `${absent}${copiesText(moment)}`;
       if (idea === "cut")
-        return `What happens if the network fails? Cut ${first} off from the others.`;
-      return `Try to lose a session: crash a server, or cut ${first} off from the others.`;
-    case "leaky":
-      return "They are still connected through other nodes. Cut those links too.";
-    case "parted":
+        return `${absent}What happens if the network fails? Cut ${first} off from the others.`;
+      return `${absent}Try to lose a session: crash a server, or cut ${first} off from the others.`;
+    case "leaky": {
+      const { a, b } = cutBetweenRunning(picture) ?? {};
+      return `The link between ${a} and ${b} is cut, but links through other nodes still connect them. Cut those too.`;
+    }
+    case "parted": {
+      const side = sidesOf(picture).find((each) => each.includes(first));
+      const second = others.find((node) => !side?.includes(node));
       return `${first} and ${second} are cut off from each other. Change the session on both.`;
+    }
     case "one-sided":
       return "One side has changed. Change the session on the other side too.";
     case "diverged":
       return "The copies differ: each side keeps working alone. Now heal the network.";
     case "healing":
-      return "The nodes have reconnected and exchange their changes.";
+      return `${absent}The network is back, but the copies still differ.`;
     case "one":
-      return `The copies are equal again${session ? outcomeOf(session, picture) : "."}`;
+      return `${absent}${areEqual(moment) ? outcomeText(moment, requests) : copiesText(moment)}`;
   }
 }
 
-/** What the merge did with the changes since the latest cut. */
-function outcomeOf({ copies, merges, writes }: SessionPicture, { marks, nodes }: Picture): string {
-  if ([...copies.values()].includes("destroyed")) return ": the logout holds on every node.";
-  const cutAtMs = marks.findLast(({ text }) => text.startsWith("parted: "))?.atMs ?? 0;
-  const decided = merges.findLast(({ atMs, law }) => atMs >= cutAtMs && !BOTH_STAY.has(law));
-  if (decided) return `, but one change gave way. ${LAWS[decided.law]}`;
-  // A process that ended during the cut took its changes with it.
-  const isKept = writes.every(({ atMs, node, stamp }) => {
-    const writer = nodes.get(node);
-    return atMs < cutAtMs || (writer?.state !== "down" && writer?.writers.at(-1) === stamp.writer);
-  });
-  return isKept
-    ? ": every change was merged."
-    : ". A node stopped meanwhile, and may have taken changes with it.";
+/** What has become of the changes since the network failed. The copies are equal. */
+function outcomeText(moment: Moment, requests: Subject["requests"]): string {
+  const { picture, session } = moment;
+  const up = upNodes(picture);
+  const isAll = up.length === picture.nodes.size;
+  if (up.every(({ name }) => session?.copies.get(name) === "destroyed")) {
+    return `The logout holds on every ${isAll ? "node" : "node that is up"}.`;
+  }
+  if (holdersOf(moment).length === 0) return copiesText(moment);
+  const equal = isAll ? "The copies are equal again" : "The remaining copies are equal";
+  return `${equal}${(requests && mergeText(moment, requests)) ?? "."}`;
 }

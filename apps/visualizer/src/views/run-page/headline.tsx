@@ -1,10 +1,12 @@
 /** The headline: a story's caption, or what has just happened and what to try next. */
 import type { Idea } from "../../first-visit.js";
 import type { Player } from "../../player.js";
-import { speakingAt } from "../../stories/story.js";
-import { type Chapter, isCutLink } from "../parts/chapter.js";
+import type { Moment } from "../../sources/moment.js";
+import { type Chapter } from "../parts/chapter.js";
 import { HealButton } from "../parts/heal-button.js";
 import { guidance } from "./guidance.js";
+import { useCopies } from "../panels/session/copies.js";
+import { clusterText, storyText } from "./state.js";
 import { useNextStep } from "./next-step.js";
 import { outcomeForUser } from "./outcome.js";
 import type { Selection } from "../panels/session/selection.js";
@@ -23,11 +25,12 @@ interface Properties {
 export function Headline(properties: Properties): preact.JSX.Element {
   const { player, chapter, children } = properties;
   const { story, source } = player;
+  const moment = useMoment(properties);
   useNextStep(chapter, !story && !player.isPast && source.kind === "simulated");
   return (
     <div class="headline" data-tells={source.kind === "simulated"}>
       <p class="sentence" tabIndex={-1} aria-live="polite">
-        {sentenceOf(properties)}
+        {sentenceOf(properties, moment)}
       </p>
       {children}
       {!story && <HealButton player={player} />}
@@ -35,16 +38,30 @@ export function Headline(properties: Properties): preact.JSX.Element {
   );
 }
 
-function sentenceOf({ player, chapter, selection, idea }: Properties): string {
-  const { picture, story, source } = player;
-  if (story) return speakingAt(story, picture.nowMs)?.says ?? story.title;
+/** A story speaks of its own session, even if the visitor has opened another. */
+function useMoment({ player, selection }: Properties): Moment {
+  const { picture, story } = player;
+  const id = story?.session === undefined ? selection.id : player.hashOf(story.session);
+  const session = picture.sessions.get(id ?? "");
+  const own = useCopies(player, id === selection.id ? undefined : session);
+  return { picture, session, copies: id === selection.id ? selection.copies : own };
+}
+
+function sentenceOf({ player, chapter, selection, idea }: Properties, moment: Moment): string {
+  const { picture, story, source, done } = player;
+  if (story) return storyText(story, moment, done);
   if (picture.nodes.size === 0) return "One moment …";
-  if (!source.actions.has("write")) return stateOf(player);
-  const nodes = selection.nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
+  if (!source.actions.has("write")) {
+    return violationOf(player)
+      ? "This run breaks a promise. Step through it to see why."
+      : clusterText(picture);
+  }
+  // In a room, this page knows only its own requests.
+  const requests = source.ownNode ? undefined : player.requestsTo(selection.id);
   return (
     wordsForTab(player, chapter) ??
-    outcomeForUser(player, selection, idea) ??
-    guidance(picture, { chapter, session: selection.session, nodes, idea })
+    outcomeForUser(moment, done, idea) ??
+    guidance(moment, { chapter, nodes: selection.nodes, requests, idea })
   );
 }
 
@@ -55,21 +72,4 @@ function wordsForTab({ source, picture }: Player, chapter: Chapter): string | un
   return chapter === "whole"
     ? "Each tab is a node. Mute this one, and change the session on both sides."
     : undefined;
-}
-
-/** The headline for a cluster that the visitor cannot control. */
-function stateOf(player: Player): string {
-  const { nodes, divergedCount } = player.picture;
-  if (violationOf(player)) {
-    return "This run breaks a promise. Step through it to see why.";
-  }
-  const down = [...nodes.values()].filter(({ state }) => state === "down").map(({ name }) => name);
-  if (down.length === nodes.size) return "All nodes are down.";
-  const running = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;
-  if (player.picture.links.some(isCutLink)) {
-    return `${running}. The network is cut. Sessions that differ: ${divergedCount}.`;
-  }
-  return divergedCount === 0
-    ? `${running}. Every session is the same ${down.length === 0 ? "everywhere" : "on the others"}.`
-    : `${running}. Sessions on their way to all nodes: ${divergedCount}.`;
 }

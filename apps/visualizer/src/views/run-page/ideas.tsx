@@ -5,6 +5,7 @@ import type { Launcher } from "../../launcher.js";
 import { addressOfLesson, LESSON_TITLE } from "../../lesson/address.js";
 import type { Player } from "../../player.js";
 import { STORIES } from "../../stories/stories.js";
+import { linkTo } from "../top-bar.js";
 
 interface Properties {
   /** Undefined in the lesson. */
@@ -40,7 +41,7 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
         onChange={({ currentTarget }) => {
           const story = STORIES.find(({ id }) => id === currentTarget.value);
           if (!story) return;
-          setAddress(`?story=${story.id}`);
+          setAddress(launcher, `?story=${story.id}`);
           launcher.openStory(story);
         }}
       >
@@ -59,20 +60,23 @@ export function Ideas({ player, launcher }: Properties): preact.JSX.Element {
 }
 
 export function openIdea(launcher: Launcher, idea: Idea): void {
-  setAddress(`?idea=${idea}`);
+  setAddress(launcher, `?idea=${idea}`);
   launcher.visit({ nodes: 4, seed: 1 }, idea);
 }
 
-export function openLesson(launcher: Launcher): void {
-  setAddress(addressOfLesson());
+export function openLesson(launcher: Launcher, step = ""): void {
+  setAddress(launcher, addressOfLesson({ step, moves: "" }));
   launcher.openLesson();
   window.scrollTo(0, 0);
 }
 
-/** A tab that is started again adds no step for Back. */
-function setAddress(query: string): void {
+/** Back returns to the run as it is now. A tab that is started again adds no step for Back. */
+function setAddress({ player }: Launcher, query: string): void {
   const { search, hash } = window.location;
-  if (search + hash !== query) window.history.pushState(null, "", query);
+  if (search + hash === query) return;
+  const run = player && linkTo(player);
+  if (run) window.history.replaceState(null, "", run);
+  window.history.pushState(null, "", query);
 }
 
 /** A shared run may play differently in another build. */

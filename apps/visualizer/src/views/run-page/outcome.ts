@@ -1,14 +1,18 @@
 /** What a crash or a deploy has meant for the user, read from the copy that the server really has. */
 import type { JsonValue } from "@session-mesh/core";
 import type { Idea } from "../../first-visit.js";
-import type { Player } from "../../player.js";
+import type { DatedAction } from "../../simulation/plan.js";
+import { textOf } from "../../sources/changes.js";
+import {
+  areEqual,
+  fieldsOn,
+  hasEverySession,
+  holdersOf,
+  type Moment,
+  nodesWith,
+} from "../../sources/moment.js";
 import type { Action } from "../../sources/source.js";
-import { attributesOf, textOf } from "../parts/changes.js";
 import { isCutLink } from "../parts/chapter.js";
-import type { Selection } from "../panels/session/selection.js";
-
-/** A node shows the effect of an action within this time. */
-const EFFECT_MS = 300;
 
 /** The latest of these is what the headline speaks of. */
 const EVENTS = new Set<Action["do"]>(["kill", "deploy", "start", "cut", "part", "heal", "log-out"]);
@@ -20,38 +24,42 @@ const INVITATIONS = {
 
 /** Undefined where the network is the subject, or no running server knows the user. */
 export function outcomeForUser(
-  player: Player,
-  { session, copies }: Selection,
+  moment: Moment,
+  done: readonly DatedAction[],
   idea: Idea | undefined,
 ): string | undefined {
-  const { nodes, links, nowMs } = player.picture;
-  const running = copies.filter(({ node }) => nodes.get(node)?.state === "running");
-  const server = running.find(({ node }) => node === session?.writes.at(-1)?.node) ?? running[0];
-  const { user, cart } = server ? attributesOf(server) : {};
-  if (!server || typeof user !== "string" || links.some(isCutLink)) return undefined;
+  const { picture, session } = moment;
+  const knowing = nodesWith(moment, ({ user }) => typeof user === "string").filter(
+    (node) => picture.nodes.get(node)?.state === "running",
+  );
+  const writer = session?.writes.at(-1)?.node;
+  const server = knowing.find((node) => node === writer) ?? knowing[0];
+  if (!server || picture.links.some(isCutLink)) return undefined;
+  const { user: name = "", cart } = fieldsOn(moment, server) ?? {};
+  const user = textOf(name);
 
-  const latest = player.done.findLast(({ action }) => EVENTS.has(action.do));
+  const latest = done.findLast(({ action }) => EVENTS.has(action.do));
   if (!latest) {
-    if (idea === undefined || idea === "cut") return undefined;
-    return `${user} is logged in, and server ${server.node} has just answered her. ${INVITATIONS[idea]}`;
+    if (idea === undefined || idea === "cut" || server !== writer) return undefined;
+    return `${user} is logged in, and server ${server} took the latest request. ${INVITATIONS[idea]}`;
   }
   const { action, atMs } = latest;
   if (action.do !== "kill" && action.do !== "deploy" && action.do !== "start") return undefined;
-  const stays = `${user} is still logged in: ${server.node} has the session${withCart(cart)}.`;
+  const { node } = action;
+  const { state, startedAtMs = 0 } = picture.nodes.get(node) ?? {};
+  const stays = `${user} is still logged in: ${server} has the session${withCart(cart)}.`;
   if (action.do === "kill") {
-    const isLast = [...nodes.values()].filter(({ state }) => state !== "down").length === 1;
-    return `${action.node} has crashed. ${stays}${isLast ? " That is the last copy." : ""}`;
+    const last = holdersOf(moment).length === 1 ? " That is the last copy." : "";
+    return state === "down" ? `${node} has crashed. ${stays}${last}` : stays;
   }
-  const own = running.find(({ node }) => node === action.node);
-  const isBack = nowMs - atMs > EFFECT_MS && own && attributesOf(own)["user"] === user;
-  if (action.do === "start") {
-    return isBack
-      ? `${action.node} started empty, and the others have sent it every session. ${user} noticed nothing.`
-      : `${action.node} starts. ${stays}`;
+  if (state === "paused") return `${node} is paused. ${stays}`;
+  if (startedAtMs < atMs) {
+    return action.do === "start" ? stays : `${node} stops for the deploy. ${stays}`;
   }
-  return isBack
-    ? `${action.node} runs the new version, and has all sessions again. ${user} was never logged out.`
-    : `${action.node} restarts for the deploy. ${stays}`;
+  const runs = `${node} ${action.do === "start" ? "has started empty" : "runs the new version"}`;
+  return hasEverySession(picture, node) && knowing.includes(node) && areEqual(moment)
+    ? `${runs}, and has all sessions again. ${user} is still logged in.`
+    : `${runs}. ${stays}`;
 }
 
 function withCart(cart: JsonValue | undefined): string {

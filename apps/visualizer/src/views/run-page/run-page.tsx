@@ -1,8 +1,7 @@
 /** The page of a simulation, a recording or a room. It shows one idea, or with the details all panels. */
-import { useRef } from "preact/hooks";
 import type { Launcher } from "../../launcher.js";
 import type { Player } from "../../player.js";
-import { type Chapter, chapterOf } from "../parts/chapter.js";
+import { chapterOf } from "../parts/chapter.js";
 import { CartNote } from "./cart-note.js";
 import { Headline } from "./headline.js";
 import { BuildNote, openLesson } from "./ideas.js";
@@ -25,26 +24,24 @@ interface Properties {
 export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
   const { picture, story, source } = player;
   const { session, nodes } = selection;
-  const chapter = useRef<Chapter>("whole");
-  chapter.current = chapterOf(picture, session, chapter.current);
+  const chapter = chapterOf(picture, session);
   const request = useRequest(player, session);
   // A shared run, a recording and a room have no single idea.
   const isPlain = (story ?? player.idea) !== undefined && !hasDetails();
   const idea = isPlain ? player.idea : undefined;
   const isAboutCuts = story ? !story.followsRequests : idea === "cut";
   const followsRequests = source.kind === "simulated" && !isAboutCuts;
-  const isInviting =
-    chapter.current === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
+  const isInviting = chapter === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
   const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
   const isFree = !story && source.kind === "simulated";
-  const showsMergedCart = isFree && (player.idea === "cut" || chapter.current === "one");
+  const showsMergedCart = isFree && (player.idea === "cut" || chapter === "one");
   return (
     <>
-      <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
+      <Headline player={player} chapter={chapter} selection={selection} idea={idea}>
         {followsRequests && !story && session && request && (
           <RequestControls player={player} session={session} server={request.server} idea={idea} />
         )}
-        {isFree && chapter.current === "one" && (
+        {isFree && chapter === "one" && (
           <button type="button" class="primary why" onClick={() => openLesson(launcher)}>
             See why they agree
           </button>
@@ -52,7 +49,7 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
       </Headline>
       <main data-kind={source.kind} data-story={story?.id} data-plain={isPlain}>
         <BuildNote player={player} />
-        {showsMergedCart && <CartNote isMerged={chapter.current === "one"} />}
+        {showsMergedCart && <CartNote launcher={launcher} isMerged={chapter === "one"} />}
         <Violation player={player} />
         <MeshPanel
           player={player}

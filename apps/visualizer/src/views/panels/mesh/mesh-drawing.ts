@@ -23,8 +23,6 @@ const LINKS_BOLD_MAX = 50;
 export interface MeshScene {
   readonly picture: Pick<Picture, "nowMs" | "nodes" | "links">;
   readonly places: ReadonlyMap<string, Point>;
-  /** The session whose messages are labelled. */
-  readonly session: string;
   readonly hovered: LinkPicture | undefined;
   /** The line that the visitor draws to cut. */
   readonly knife: readonly [Point, Point] | undefined;
@@ -52,11 +50,18 @@ export class MeshDrawing {
     pen.globalAlpha = TRAFFIC_OPACITY;
     if (!isStill) for (const link of scene.picture.links) drawTraffic(pen, link, scene);
     pen.globalAlpha = 1;
-    drawLabels(paper, { ...scene, isStill });
     pen.lineCap = "round";
     pen.strokeStyle = colour("accent");
     if (scene.hint && !scene.knife) drawDashed(pen, scene.hint, 2);
     if (scene.knife) drawDashed(pen, scene.knife, 3);
+  }
+
+  /** The labels have a canvas of their own, above the arrows and the buttons. */
+  drawLabels(
+    paper: Paper,
+    scene: Pick<MeshScene, "picture" | "places"> & { session: string },
+  ): void {
+    drawLabels(paper, { ...scene, isStill: this.#reducedMotion.matches });
   }
 
   #linksOf(paper: Paper, scene: MeshScene): ImageBitmap {

@@ -31,6 +31,10 @@ const DRAG_MIN = 8;
 /** Nodes with less width each are drawn small. */
 const NODE_ROOM = 70;
 
+/** The button stands this far above its line's end, clear of the labels, but inside the drawing. */
+const CUT_HERE_RISE = 14;
+const CUT_HERE_Y_MIN = 14;
+
 /** Longer names stand below their disc. */
 const DISC_NAME_MAX = 5;
 
@@ -70,7 +74,6 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
     drawing.draw(paper, {
       picture: player.picture,
       places,
-      session,
       hovered: knife.hovered(),
       knife: knife.line(),
       hint,
@@ -98,7 +101,16 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
             choose={() => choose(each.name === chosen ? undefined : each.name)}
           />
         ))}
-      {hint && size.width > 0 && <CutHere at={hint[0]} cut={cutAtHint} />}
+      {hint && size.width > 0 && (
+        <CutHere
+          at={{ ...hint[0], y: Math.max(CUT_HERE_Y_MIN, hint[0].y - CUT_HERE_RISE) }}
+          cut={cutAtHint}
+        />
+      )}
+      <Canvas
+        player={player}
+        draw={(paper) => drawing.drawLabels(paper, { picture: player.picture, places, session })}
+      />
       {node && (
         <NodeMenu
           player={player}

@@ -2,6 +2,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { LinkPicture, MessagePicture, Picture } from "../../../model/picture.js";
 import { CONFIRMED, messagesAbout } from "../../../model/session-messages.js";
+import { hasEndedSince } from "../../../sources/moment.js";
 import type { Paper } from "../../parts/canvas.js";
 import { between, type Point } from "../../parts/mesh-layout.js";
 
@@ -20,7 +21,7 @@ const STILL_AT = 0.3;
 const HEIGHT = 20;
 
 interface Scene {
-  readonly picture: Pick<Picture, "nowMs" | "links">;
+  readonly picture: Pick<Picture, "nowMs" | "nodes" | "links">;
   readonly places: ReadonlyMap<string, Point>;
   readonly session: string;
   /** For reduced motion: each link shows its latest message, which does not move. */
@@ -56,9 +57,13 @@ function labelOn(link: LinkPicture, { pen, size }: Paper, scene: Scene): Label |
   const messages = messagesAbout(link, session);
   const shown = isStill ? latestOn(link, messages) : flyingAt(messages, picture.nowMs);
   if (!a || !b || !shown) return undefined;
-  const { label: text, isFromA } = shown.message;
-  // The message arrived before the cut, but its label would seem to cross it.
+  const { label: text, isFromA, atMs } = shown.message;
+  // The message arrived earlier, but its label would seem to cross a cut, or reach a dead process.
   if (link.isCut[isFromA ? 0 : 1]) return undefined;
+  const [sender, receiver] = isFromA ? [link.a, link.b] : [link.b, link.a];
+  if (hasEndedSince(picture, receiver, atMs)) return undefined;
+  // Only a label that set out at once may outlive its sender.
+  if (picture.nowMs - atMs >= FLIGHT_MS && hasEndedSince(picture, sender, atMs)) return undefined;
   const [from, to] = isFromA ? [a, b] : [b, a];
   const width = pen.measureText(text).width + 30;
   const angle = Math.atan2(to.y - from.y, to.x - from.x);

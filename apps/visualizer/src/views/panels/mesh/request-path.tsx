@@ -4,6 +4,7 @@ import type { Idea } from "../../../first-visit.js";
 import type { SessionPicture } from "../../../model/picture.js";
 import { type Request, requestOf, SETTLED_MS } from "../../../model/request.js";
 import type { Player } from "../../../player.js";
+import { hasEndedSince } from "../../../sources/moment.js";
 import type { Action } from "../../../sources/source.js";
 import "../../../style/request-path.css";
 import type { Point, Size } from "../../parts/mesh-layout.js";
@@ -14,10 +15,19 @@ export const PATH_HEIGHT = 64;
 /** Arrows end this far from the centre of a node. */
 const NODE_RADIUS = 34;
 
+/** Where the number of an arrow between nodes stands: clear of a label that stands still. */
+const BADGE_AT = 0.72;
+
 const PAGES = ["/shop", "/cart", "/checkout"];
 
 /** A request, and who made it. */
-export type UsersRequest = Request & { readonly user: string };
+export interface UsersRequest extends Request {
+  readonly user: string;
+  /** Whether its server's process has ended since. */
+  readonly hasEnded: boolean;
+  /** The first server that received the change and still runs. */
+  readonly holder: string | undefined;
+}
 
 /** The latest request of a simulated session. */
 export function useRequest(
@@ -31,7 +41,14 @@ export function useRequest(
       write && session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),
     [session?.id, write?.atMs, untilMs],
   );
-  return request && session && { ...request, user: userOf(player, session) };
+  if (!request || !session) return undefined;
+  const hasEnded = (node: string): boolean => hasEndedSince(player.picture, node, request.atMs);
+  return {
+    ...request,
+    user: userOf(player, session),
+    hasEnded: hasEnded(request.server),
+    holder: request.copiedTo.find((node) => !hasEnded(node)),
+  };
 }
 
 /** The name of a simulated session's user. */
@@ -66,19 +83,19 @@ function stepsOf(request: UsersRequest | undefined): string[] {
       "The response waits until one of them has confirmed.",
     ];
   }
-  const { user, server, formerServer, copiedTo, answer } = request;
+  const { user, server, formerServer, copiedTo, answer, hasEnded } = request;
   const sent = `The load balancer sends ${user}'s request to ${server}`;
   const steps = [
     formerServer ? `${sent}; the one before went to ${formerServer}.` : `${sent}.`,
-    `${server} copies the change to the others, and the response waits.`,
+    `${server} ${copiedTo.length > 0 ? "copies" : "tries to copy"} the change to the others, and the response waits.`,
   ];
-  if (!answer) return steps;
+  if (!answer) return hasEnded ? [...steps, `${server} stops before it answers.`] : steps;
   if (!answer.isConfirmed) {
-    return [...steps, `No other server confirms in time. ${user} is answered, with one copy only.`];
+    return [...steps, `No other server confirms in time. ${user} is answered all the same.`];
   }
   return [
     ...steps,
-    `${copiedTo ?? "Another server"} confirms after ${Math.round(answer.waitedMs)} ms. Only now is ${user} answered.`,
+    `Another server confirms after ${Math.round(answer.waitedMs)} ms. Only now is ${user} answered.`,
   ];
 }
 
@@ -91,7 +108,7 @@ export function RequestPath(properties: {
   const { request, places, size } = properties;
   const balancer = { x: size.width / 2, y: 28 };
   const user = { x: Math.max(24, balancer.x - 190), y: balancer.y };
-  const [server, copy] = [request?.server, request?.copiedTo].map((name) => places.get(name ?? ""));
+  const [server, copy] = [request?.server, request?.holder].map((name) => places.get(name ?? ""));
   const [near, far] = [user.x + 22, balancer.x - 66];
   return (
     <svg class="request-path" role="img" aria-label="A user, a load balancer and the servers">
@@ -155,7 +172,7 @@ function Arrow({
   return (
     <g data-step={number}>
       <path class="way" pathLength={1} d={`M ${start.x} ${start.y} L ${end.x} ${end.y}`} />
-      <Step at={at(length * 0.4)} number={number} />
+      <Step at={at(number === 1 ? length * 0.4 : length * BADGE_AT)} number={number} />
     </g>
   );
 }

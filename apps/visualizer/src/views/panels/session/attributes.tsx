@@ -2,7 +2,7 @@
 import type { JsonValue } from "@session-mesh/core";
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../../../sources/source.js";
-import { attributesOf, isEqual } from "../../parts/changes.js";
+import { attributesOf, isEqual } from "../../../sources/changes.js";
 import { Field } from "./field.js";
 import type { SideWrites } from "./side-writes.js";
 import { Value } from "./value.js";

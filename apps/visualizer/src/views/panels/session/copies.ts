@@ -47,7 +47,8 @@ export function useCopies(
         isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
       );
       for (const copy of looked) {
-        const fingerprint = session.copies.get(copy.node);
+        // The source may be ahead of the picture.
+        const fingerprint = copy.fingerprint ?? session.copies.get(copy.node);
         if (fingerprint && copy.status === "found") seen.current.set(fingerprint, copy);
       }
       for (const key of seen.current.keys()) {

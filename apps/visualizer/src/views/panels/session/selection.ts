@@ -28,7 +28,7 @@ export interface Selection {
 }
 
 export function useSelection(player: Player): Selection {
-  const [chosen, open] = useState<string>();
+  const [chosen, open] = useState(player.linkedSession);
   const [columns, show] = useState<readonly string[]>([]);
   const faced = useRef<readonly string[]>([]);
   const followed = useRef("");
@@ -41,7 +41,9 @@ export function useSelection(player: Player): Selection {
   const told = story?.session && player.hashOf(story.session);
   const violation = violationOf(player);
   const broken = violation && failureSite({ detail: violation.text }).session;
-  const id = chosen ?? told ?? broken ?? followed.current;
+  const isThere = player.live !== undefined || picture.sessions.has(chosen ?? "");
+  const id = (isThere ? chosen : undefined) ?? told ?? broken ?? followed.current;
+  player.shownSession = id;
   // On a live page it stays open until the operator chooses another.
   const ended = player.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
   const session = picture.sessions.get(id) ?? ended;

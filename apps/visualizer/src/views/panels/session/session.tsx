@@ -16,6 +16,7 @@ import { spanText } from "../../parts/time.js";
 import { SessionEdit } from "./session-edit.js";
 import { SessionHistory } from "./session-history.js";
 import { shortName } from "../../parts/short-name.js";
+import { verdictOn } from "./verdict.js";
 import { SideWritesList, useSideWrites } from "./side-writes.js";
 import { revisionsText, writersOf } from "../../parts/writers.js";
 
@@ -50,7 +51,7 @@ export function Session({
       <header>
         <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
         <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
-          {session && verdictOn(session, player.picture)}
+          {session && verdictOn({ picture: player.picture, session, copies })}
         </p>
         {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
       </header>
@@ -89,7 +90,7 @@ export function Session({
       </div>
       <SideWritesList writes={sideWrites} />
       {children}
-      {player.hasWrongClock && <ClockedWrites player={player} />}
+      {session && player.hasWrongClock && <ClockedWrites player={player} session={session} />}
       {session && !isPlain && <SessionHistory player={player} session={session} />}
     </section>
   );
@@ -109,15 +110,6 @@ function columnOf(node: string, { session, copies }: Selection, { nodes }: Pictu
 function titleOf(player: Player, session: SessionPicture | undefined, isPlain: boolean): string {
   if (!session) return "No session yet";
   return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
-}
-
-function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): string {
-  if (isDiverged) return "diverged";
-  if ([...nodes.values()].some(isUnheard)) return "unknown on some nodes";
-  const running = [...nodes.values()].filter(({ state }) => state !== "down");
-  if (running.some((node) => !isCopyKnown(node, copies.get(node.name)))) return "not compared";
-  if (running.every(({ name }) => copies.get(name) === undefined)) return "on no node in reach";
-  return running.length === nodes.size ? "same everywhere" : "same on the nodes in reach";
 }
 
 /** Which nodes stand side by side; each has the colour of its copy, shown or not. */

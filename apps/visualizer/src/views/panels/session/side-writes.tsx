@@ -3,7 +3,7 @@ import { useRef } from "preact/hooks";
 import type { SessionPicture } from "../../../model/picture.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
-import { type Change, changesBetween, isEqual } from "../../parts/changes.js";
+import { type Change, changesBetween, isEqual } from "../../../sources/changes.js";
 import { colouredSides } from "../../parts/colours.js";
 
 /** In the time of the run, so pausing keeps the tint. */

@@ -1,6 +1,6 @@
 /** Shows a session's value, and marks the parts that other nodes lack. */
 import type { JsonValue } from "@session-mesh/core";
-import { textOf } from "../../parts/changes.js";
+import { textOf } from "../../../sources/changes.js";
 
 interface Properties {
   readonly value: JsonValue | undefined;

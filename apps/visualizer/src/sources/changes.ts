@@ -1,6 +1,6 @@
 /** The difference between two copies of a session, in words. */
 import type { JsonValue } from "@session-mesh/core";
-import type { CopyLook } from "../../sources/source.js";
+import type { CopyLook } from "./source.js";
 
 /** One difference. `key` and `value` identify what was added or set. */
 export interface Change {

@@ -1,0 +1,268 @@
+/** Each sentence that states a result is compared with the replicas, for as long as it is shown. */
+import { expect, test } from "vitest";
+import { FIRST_VISIT, type Idea } from "../../first-visit.js";
+import type { DatedAction } from "../../simulation/plan.js";
+import { addressOf, planIn } from "../../simulation/run-address.js";
+import type { Fields, Moment } from "../../sources/moment.js";
+import type { Action } from "../../sources/source.js";
+import { STORIES } from "../../stories/stories.js";
+import { planOf, type Story } from "../../stories/story.js";
+import { verdictOn } from "../panels/session/verdict.js";
+import { chapterOf } from "../parts/chapter.js";
+import { guidance } from "./guidance.js";
+import { outcomeForUser } from "./outcome.js";
+import { storyText } from "./state.js";
+import { Visit } from "./visit.suite.js";
+
+const NODES = ["n1", "n2", "n3", "n4"];
+const READ_CHARACTERS_PER_S = 32;
+
+type Table = Record<string, Fields>;
+type Claim = (table: Table, words: string[], up: string[]) => unknown;
+
+const namesIn = (text = ""): string[] => text.match(/n\d/g) ?? [];
+const having = (table: Table, isMet: (fields: Fields) => unknown): string[] =>
+  Object.keys(table).filter((node) => isMet(table[node]!));
+const versionsOn = (table: Table, nodes: string[]): number =>
+  new Set(nodes.map((node) => JSON.stringify(table[node]))).size;
+const hasLamp = (fields?: Fields): boolean => String(fields?.["orders"]) === "lamp";
+const itemsOf = (fields?: Fields): number =>
+  (fields?.["cart"] as unknown[] | undefined)?.length ?? 0;
+const isEverywhere = (table: Table, up: string[], isMet: (fields: Fields) => unknown): boolean =>
+  up.length > 0 && having(table, isMet).length === up.length;
+
+/** What the table must show while the page says these words. */
+const CLAIMS: readonly [RegExp, Claim][] = [
+  [/copies are equal|same everywhere|same on the nodes/, (t, _, up) => versionsOn(t, up) === 1],
+  [/The (\d) copies are equal/, (t, [count]) => Object.keys(t).length === Number(count)],
+  [/All nodes are down/, (_, __, up) => up.length === 0],
+  [/No running node has the session|The logout holds/, (t) => Object.keys(t).length === 0],
+  [/Only (n\d) has the session/, (t, [node]) => Object.keys(t).join() === node],
+  [/That is the last copy/, (t) => Object.keys(t).length === 1],
+  [/(n\d) has crashed/, (_, [node], up) => !up.includes(node!)],
+  [/logged in: (n\d) has the session/, (t, [node]) => t[node!]?.["user"]],
+  [/(n\d) [a-z ]+, and has all sessions/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
+  [/carries on at (n\d), with all (\d)/, (t, [node, n]) => itemsOf(t[node!]) === Number(n)],
+  [/new n1 started empty, and has received/, (t) => t["n1"]],
+  [/has been replaced/, (t) => isEverywhere(t, NODES, (fields) => itemsOf(fields) === 5)],
+  [/It is on (.*?)(?:, but|\.)/, (t, [on]) => having(t, hasLamp).join() === namesIn(on).join()],
+  [/not yet on (.*)/, (t, [on]) => namesIn(on).every((node) => !hasLamp(t[node]))],
+  [/goes to n3\. .*sees her order/, (t) => hasLamp(t["n3"])],
+  [/have sent it her session/, (t) => hasLamp(t["n1"])],
+  [/light theme stays/, (t, _, up) => isEverywhere(t, up, ({ theme }) => theme === "light")],
+  [/the complete object/, (t, _, up) => isEverywhere(t, up, (f) => Object(f["delivery"]).street)],
+];
+
+function expectTrue(said: string, visit: Visit, { picture }: Moment): void {
+  const up = [...picture.nodes.values()].flatMap(({ name, state }) =>
+    state === "down" ? [] : name,
+  );
+  for (const [pattern, holds] of CLAIMS) {
+    const match = pattern.exec(said);
+    if (!match || holds(visit.table, match.slice(1), up)) continue;
+    expect.fail(`At ${picture.nowMs} ms, "${said}" stands beside ${JSON.stringify(visit.table)}`);
+  }
+  expect(said).not.toMatch(/undefined|NaN/);
+}
+
+const at = (atMs: number, ...actions: Action[]): DatedAction[] =>
+  actions.map((action) => ({ atMs, action }));
+const kill = (node: string): Action => ({ do: "kill", node });
+const cutOff = (a: string): Action[] =>
+  NODES.flatMap((b) => (a === b ? [] : ({ do: "cut", a, b } as const)));
+const set = (node: string, patch: Fields): Action => ({ do: "write", node, session: "ada", patch });
+const add = (node: string, item: string): Action => ({
+  do: "push",
+  node,
+  session: "ada",
+  list: "cart",
+  item,
+});
+
+/** Plays a story as its shared link does, and returns how long each sentence stood. */
+function watch(story: Story, interference: readonly DatedAction[] = []): Map<string, number> {
+  const actions = [...planOf(story).actions, ...interference].sort((a, b) => a.atMs - b.atMs);
+  const link = addressOf({ ...planOf(story), actions }, { atMs: 0, build: "" });
+  const visit = new Visit(planIn(new URL(link, "https://example.org")).plan, story.session!);
+  const stood = new Map<string, number>();
+  for (let atMs = 2_000; atMs < story.endsAtMs; atMs += 50) {
+    const moment = visit.at(atMs);
+    const said = storyText(story, moment, visit.done);
+    expectTrue(`${said} / ${verdictOn(moment)}`, visit, moment);
+    stood.set(said, (stood.get(said) ?? 0) + 50);
+  }
+  return stood;
+}
+
+const RESULTS: Record<string, RegExp[]> = {
+  deploy: [
+    /at n2, with all 2/,
+    /has received every/,
+    /at n3, with all 5/,
+    /holds all \d\d sessions/,
+  ],
+  death: [/sees her order/, /sent it her/, /on n1, n2, n3 and n4\./],
+  clocks: [/light theme stays/],
+  kinds: [/the complete object/],
+};
+
+test.each(STORIES)("the story $id shows each result long enough to read it", (story) => {
+  const stood = [...watch(story)];
+  for (const result of RESULTS[story.id]!) {
+    const [said = "", forMs = 0] = stood.findLast(([text]) => result.test(text)) ?? [];
+    expect(said).toMatch(result);
+    expect(forMs, said).toBeGreaterThanOrEqual((said.length / READ_CHARACTERS_PER_S) * 1_000);
+  }
+  expect(stood.join()).not.toContain("You have changed");
+});
+
+test.each(STORIES)("the story $id tells only what is true after a visitor interferes", (story) => {
+  const all = NODES.slice(0, story.nodes).map(kill);
+  const last = (actions: DatedAction[]): string => [...watch(story, actions).keys()].at(-1)!;
+  expect(last(at(story.endsAtMs - 4_000, ...all))).toMatch(
+    /^You have changed the story\. All nodes are down/,
+  );
+  expect(last(at(14_300, kill("n2")))).toMatch(/^You have changed/);
+  expect(last(at(8_000, { do: "log-out", node: "n2", session: story.session! }))).toMatch(
+    /^You have changed/,
+  );
+});
+
+/** Plays the first visit, checks every sentence on the way, and returns them in order. */
+function play(idea: Idea, untilMs: number, ...actions: DatedAction[][]): string[] {
+  const visit = new Visit(
+    { nodes: 4, seed: 1, actions: [...FIRST_VISIT, ...actions.flat()] },
+    "ada",
+  );
+  const all: string[] = [];
+  for (let atMs = 3_000; atMs <= untilMs; atMs += 20) {
+    const moment = visit.at(atMs);
+    const { done } = visit;
+    const chapter = chapterOf(moment.picture, moment.session);
+    const requests = done.filter(({ action }) => "session" in action);
+    const said =
+      outcomeForUser(moment, done, idea) ??
+      guidance(moment, { chapter, nodes: NODES, requests, idea });
+    expectTrue(`${said} / ${verdictOn(moment)}`, visit, moment);
+    if (said !== all.at(-1)) all.push(said);
+  }
+  return all;
+}
+
+test("a deployed server has all sessions only when its copy shows them", () => {
+  const deploy = at(4_000, { do: "deploy", node: "n2" }, set("n3", { page: "/cart" }));
+  const said = play("deploy", 20_000, deploy);
+  expect(said[1]).toMatch(/^n2 stops for the deploy\. .* has the session, with coffee/);
+  expect(said.at(-2)).toMatch(/^n2 runs the new version\. Ada is still/);
+  expect(said.at(-1)).toMatch(/^n2 runs the new version, and has all sessions again/);
+});
+
+const CUT = at(4_000, ...cutOff("n1"));
+const HEAL = at(17_000, { do: "heal" });
+const ROME_THEN_OSLO = [
+  ...at(15_000, set("n1", { city: "Rome" })),
+  ...at(16_000, set("n2", { city: "Oslo" })),
+];
+
+test.each<[string, DatedAction[][], string]>([
+  [
+    "two additions",
+    [at(5_000, add("n1", "tea"), add("n2", "figs")), HEAL],
+    "again: every change was merged.",
+  ],
+  ["one field", [ROME_THEN_OSLO, HEAL], "one change gave way. For city, the later write won."],
+  [
+    "a fast clock",
+    [at(14_000, { do: "clock", node: "n1", aheadMs: 30_000 }), ROME_THEN_OSLO, HEAL],
+    "one change gave way. For city, the earlier write won, because its clock was higher.",
+  ],
+  [
+    "two fields",
+    [
+      at(5_000, set("n2", { user: "Bob" })),
+      at(6_000, set("n1", { user: "Eve" })),
+      ROME_THEN_OSLO,
+      HEAL,
+    ],
+    "two changes gave way. For user and city, the later write won.",
+  ],
+  [
+    "one side that writes a field twice",
+    [at(5_000, set("n2", { city: "Rome" })), at(6_000, set("n3", { city: "Oslo" })), HEAL],
+    "every change was merged.",
+  ],
+  [
+    "a second cut before the first is repaired",
+    [
+      ROME_THEN_OSLO,
+      HEAL,
+      at(17_001, ...cutOff("n1")),
+      at(18_000, add("n1", "tea")),
+      at(19_000, { do: "heal" }),
+    ],
+    "one change gave way. For city, the later write won.",
+  ],
+  ["the death of the node that is cut off", [at(5_000, kill("n1"))], "n1 is down. What happens if"],
+  [
+    "the death of the only node with a change",
+    [at(5_000, add("n1", "tea")), at(6_000, kill("n1"))],
+    "n1 is down. The remaining copies are equal, but one change is missing",
+  ],
+  [
+    "a restart of the only node with a change",
+    [
+      at(5_000, add("n1", "tea")),
+      at(6_000, kill("n1")),
+      at(7_000, { do: "start", node: "n1" }),
+      HEAL,
+    ],
+    "one change is missing",
+  ],
+  [
+    "a logout",
+    [at(5_000, { do: "log-out", node: "n1", session: "ada" }), HEAL],
+    "The logout holds on every node.",
+  ],
+  [
+    "the death of the only node with a logout",
+    [at(5_000, { do: "log-out", node: "n1", session: "ada" }), at(6_000, kill("n1")), HEAL],
+    "the logout is missing",
+  ],
+  [
+    "a write after the heal",
+    [ROME_THEN_OSLO, HEAL, at(22_000, set("n1", { city: "Lima" }))],
+    "are equal again.",
+  ],
+])("after a partition with %s, the headline tells the outcome", (_, actions, outcome) => {
+  expect(play("cut", 23_000, CUT, ...actions).at(-1)).toContain(outcome);
+});
+
+test("the headline names two nodes that are really cut off from each other", () => {
+  expect(play("crash", 5_000, at(4_000, ...cutOff("n3"))).at(-1)).toMatch(/^n1 and n3 are cut off/);
+  expect(play("cut", 5_000, CUT.slice(0, 1)).at(-1)).toMatch(
+    /n1 and n2 is cut, but .* still connect/,
+  );
+});
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "no sentence is false for a visitor who acts at random (%i)",
+  (seed) => {
+    let state = seed;
+    const pick = <T>(all: readonly T[]): T =>
+      all[(state = (state * 48_271) % 2_147_483_647) % all.length]!;
+    const actions = Array.from({ length: 24 }, (_, step) => {
+      const node = pick(NODES);
+      const choices: Action[][] = [
+        cutOff(node),
+        [{ do: "heal" }],
+        [kill(node)],
+        [{ do: "start", node }],
+        [{ do: "deploy", node }],
+        [set(node, { city: `city ${step}` })],
+        [add(node, `item ${step}`)],
+      ];
+      return at(4_000 + step * 900, ...pick(choices));
+    });
+    expect(play("crash", 28_000, ...actions).length).toBeGreaterThan(3);
+  },
+);
