@@ -86,7 +86,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter",
     {
       file: `${CORE}/reads/missed-changes.ts`,
-      find: "return this.isBehind && !this.#upToDateSessions.has(session);",
+      find: "return this.isBehind && (this.#isPartlyCut || !this.#upToDateSessions.has(session));",
       replace: "return false;",
     },
   ),

@@ -1,5 +1,5 @@
 /** What version cookies cost a user: bytes, questions to peers, and needless stale marks. */
-import { type Scenario, Visitor } from "@session-mesh/sim";
+import { type Scenario, sessionIdOf, Visitor } from "@session-mesh/sim";
 import type { Script } from "./script.js";
 
 /** A user to whose session every node has written, so long ago that no cookie is left. */
@@ -23,6 +23,21 @@ function expectCosts(mesh: Scenario, { costs }: Visitor, bounds: Partial<Visitor
     const cost = costs[name as keyof typeof costs];
     mesh.that(`${name} is at most ${bound}, not ${cost}`, cost <= bound);
   }
+}
+
+/** Opens a session without version cookies, as `MeshStore` and a Redis client do. */
+function readBare(mesh: Scenario, node: string): { hasAsked: boolean; isStale: boolean } {
+  const [run, session] = [mesh.cluster.runOn(node)!, sessionIdOf("ada")];
+  let opened = run.input((replica) => replica.open(session, {}));
+  const hasAsked = opened.mustAsk;
+  if (hasAsked) {
+    const ticket = run.ticket((answers) => {
+      if (answers.kind === "answers") opened = run.replica.open(session, {}, answers);
+    });
+    run.input((replica) => replica.ask(ticket, session, {}));
+    while (opened.mustAsk) mesh.run("1ms");
+  }
+  return { hasAsked, isStale: opened.staleness !== undefined };
 }
 
 const times = (count: number, node: string): string[] => Array.from({ length: count }, () => node);
@@ -89,6 +104,41 @@ export const COOKIES: readonly Script[] = [
           ada.load({ reads: ["n3"] });
           mesh.expect("n3", "ada", { n: 1 });
           expectCosts(mesh, ada, { rightMarks: 0, needlessMarks: 0 });
+        }
+      }
+    },
+  },
+  {
+    name: "P5: without version cookies, a node that is cut off from the writer alone asks its peers",
+    play: (begin) => {
+      for (const pause of ["1ms", "1s", "9s"] as const) {
+        const mesh = begin({ nodes: 4 }).write("n1", "ada", {}).settle();
+        for (const far of ["n3", "n4"]) mesh.cut("n1", far).cut(far, "n1");
+        mesh.run("4s");
+        for (let n = 1; n <= 120; n++) {
+          mesh.run("300ms").write("n1", "ada", { n }).acks("n1", "all");
+          if (n === 120) mesh.crash("n1").run(pause);
+          mesh.that("the read is not stale", !readBare(mesh, "n3").isStale);
+          mesh.expect("n3", "ada", { n });
+        }
+        mesh.run("30s");
+        mesh.that("reads are local again", !readBare(mesh, "n3").hasAsked);
+      }
+    },
+  },
+  {
+    name: "P6: after a crash or a full partition, reads ask no peer",
+    play: (begin) => {
+      const faults = [
+        (mesh: Scenario) => mesh.crash("n1"),
+        (mesh: Scenario) => mesh.crash("n1", { silent: true }),
+        (mesh: Scenario) => mesh.pause("n1"),
+        (mesh: Scenario) => mesh.partition(["n1"], ["n2", "n3", "n4"]),
+      ];
+      for (const fault of faults) {
+        const mesh = fault(begin({ nodes: 4 }).write("n1", "ada", {}).settle().run("15s"));
+        for (let step = 0; step < 200; step++) {
+          mesh.that("the read is local", !readBare(mesh.run("100ms"), "n3").hasAsked);
         }
       }
     },
