@@ -21,6 +21,7 @@ export const SLOW_UNITS = [
   "apps/sidecar/src/tomcat/install/install.test.ts",
   "apps/visualizer/src/simulation/world.test.ts",
   "apps/visualizer/src/stories/stories.test.ts",
+  "apps/visualizer/src/views/run-page/headline.sentences.test.ts",
   "packages/core/src/disk/journal.property.test.ts",
   "packages/core/src/replication/anti-entropy/anti-entropy.test.ts",
   "packages/core/src/replication/pusher.test.ts",
