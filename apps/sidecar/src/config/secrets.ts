@@ -5,10 +5,10 @@
  * secret is accepted in each spelling. `idKey` can have only one, and is taken as it is written.
  */
 import { readFileSync } from "node:fs";
-import { falseSecrets, hasUtf16Mark, isComment, logLine, SECRETS_MAX } from "session-mesh/internal";
+import { falseSecrets, isComment, logLine, SECRETS_MAX, utf16KeyText } from "session-mesh/internal";
 import type { Config } from "./config.js";
 import { configError } from "./config-error.js";
-import { bare, decodeText } from "./written-text.js";
+import { bare } from "./written-text.js";
 
 const KEY_LENGTH_MIN = 16;
 
@@ -69,7 +69,7 @@ function spellings(text: string): string[] {
 /** The written spellings come first, because running nodes sign new ids with the first secret. */
 function meshSecrets(written: readonly string[], variable = ""): string[] {
   const isQuoted = bare(variable) !== variable.trim();
-  // Quotes around a list: version 0.1 read it as one secret, and 0.5 split it with the quotes on.
+  // Quotes around a list: cookies may be signed with it as one secret, or with its quoted parts.
   const unquoted = isQuoted ? [bare(variable), ...bare(variable).split(",")] : [];
   const others = [...written, ...unquoted].map(bare).filter((s) => s.length >= KEY_LENGTH_MIN);
   const all = [...new Set([...written, ...others])];
@@ -108,9 +108,10 @@ function readLines(key: string, file: string): string[] {
   }
   const linesOf = (text: string): string[] => text.split(/\r?\n/).filter(Boolean);
   const written = linesOf(bytes.toString());
-  // A UTF-16 file without a line end has always been read as UTF-8, and nodes may run with those
-  // keys.
+  // A UTF-16 file without a line end is read as UTF-8, and a byte order mark of UTF-8 stays in the
+  // key, because sessions may be stored under such an `idKey`.
   const isInUse = written.length === 1 && (key === "idKey" || key === "secret");
-  if (!hasUtf16Mark(bytes) || (isInUse && key === "idKey")) return written;
-  return [...(isInUse ? written : []), ...linesOf(decodeText(bytes))];
+  const wide = utf16KeyText(bytes);
+  if (wide === undefined || (isInUse && key === "idKey")) return written;
+  return [...(isInUse ? written : []), ...linesOf(wide)];
 }

@@ -3,6 +3,7 @@ import { readSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { decodeText } from "../config/written-text.js";
+import { setupError } from "../host/setup-error.js";
 import { decodeToken, hasToken, PREFIX, type Token, TOKEN_BYTES_MAX } from "./token.js";
 
 export const canAsk = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
@@ -37,7 +38,11 @@ async function readPiped(): Promise<string> {
     bytes = Buffer.concat([bytes, chunk]);
     if (bytes.length > TOKEN_BYTES_MAX) break;
   }
-  return decodeText(bytes);
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw setupError("SM_SETUP_TOKEN", { problem: `other text (${(error as Error).message})` });
+  }
 }
 
 /** Reads to the end of the token, or to an empty line. Nothing is echoed. */

@@ -37,11 +37,13 @@ export function findDoctorTarget(
 }
 
 async function readOptions(file: string): Promise<MeshOptions> {
-  const bytes = await readFile(file).catch(({ message }: Error) => {
-    throw usageError("SM_CONFIG_UNREADABLE", { reason: message });
-  });
+  const text = await readFile(file)
+    .then(decodeText)
+    .catch(({ message }: Error) => {
+      throw usageError("SM_CONFIG_UNREADABLE", { reason: message });
+    });
   try {
-    return JSON.parse(decodeText(bytes));
+    return JSON.parse(text);
   } catch {
     // The parser's message quotes the file, which may contain the secret.
     throw usageError("SM_CLI_CONFIG_NOT_JSON", { file });

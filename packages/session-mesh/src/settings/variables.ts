@@ -6,7 +6,7 @@ import { meshError } from "../messages/mesh-error.js";
 import { SECRETS_MAX } from "../transports/handshake.js";
 import { isComment } from "./false-secrets.js";
 import { SECRET_LENGTH_MIN } from "./options.js";
-import { decodeText, hasUtf16Mark } from "./saved-text.js";
+import { decodeText, utf16KeyText } from "./saved-text.js";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -77,7 +77,7 @@ function isServiceLink(name: string, value: string): boolean {
 
 /**
  * The lines of a file of secrets. Some files in UTF-16 also give usable keys when they are read as
- * UTF-8. Nodes may run with those keys, so they come first, and stay the only `idKey`.
+ * UTF-8. Sessions may be stored under those keys, so they come first, and stay the only `idKey`.
  */
 function secretsIn(bytes: Buffer, key: "secret" | "idKey"): string[] {
   const linesOf = (text: string): string[] =>
@@ -86,8 +86,9 @@ function secretsIn(bytes: Buffer, key: "secret" | "idKey"): string[] {
       .filter((line) => line.trim() !== "" && !isComment(line))
       .map(bare);
   const written = linesOf(bytes.toString());
-  if (!hasUtf16Mark(bytes)) return written;
-  const meant = linesOf(decodeText(bytes));
+  const wide = utf16KeyText(bytes);
+  if (wide === undefined) return written;
+  const meant = linesOf(wide);
   const isUsable = (line: string): boolean => line.length >= SECRET_LENGTH_MIN;
   if (!written.every(isUsable)) return meant;
   if (key === "idKey") return written.length === 1 ? written : meant;
@@ -150,7 +151,11 @@ export class Variables {
 
   file(key: string): string | undefined {
     const bytes = this.#bytes(key);
-    return bytes && decodeText(bytes);
+    try {
+      return bytes && decodeText(bytes);
+    } catch (error) {
+      throw invalid(key, `names a file that cannot be read (${(error as Error).message})`);
+    }
   }
 
   #bytes(key: string): Buffer | undefined {

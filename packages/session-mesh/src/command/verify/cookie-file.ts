@@ -10,10 +10,12 @@ const ATTRIBUTE = /^(path|domain|expires|max-age|samesite|secure|httponly|partit
 /** No error repeats the file's text, or its name, which may be a cookie that was given by mistake. */
 export async function readCookieFile(file: string, { hostname }: URL): Promise<Cookie[]> {
   const refusal = (reason: string): Error => usageError("SM_CLI_VERIFY_COOKIES", { reason });
-  const bytes = await readFile(file).catch(({ code }: NodeJS.ErrnoException) => {
-    throw refusal(`it cannot be read (${code})`);
-  });
-  const cookies = decodeText(bytes)
+  const text = await readFile(file)
+    .then(decodeText)
+    .catch(({ code, message }: NodeJS.ErrnoException) => {
+      throw refusal(`it cannot be read (${code ?? message})`);
+    });
+  const cookies = text
     .split("\n")
     .map((line) => line.trim().replace(/^#HttpOnly_/, ""))
     .filter((line) => !line.startsWith("#"))
