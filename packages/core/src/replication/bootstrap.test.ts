@@ -33,7 +33,7 @@ describe("a starting node", () => {
     expect(node.replica.status().filling).toMatchObject({ isFilled: false, share: 0.95 });
     node.answerAudit("b");
     expect(node.replica.status().filling).toEqual({ isFilled: true, share: 1, graceLeftMs: 0 });
-    expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true }]);
+    expect(node.take("a", "heartbeat")).toMatchObject([{ isBootstrapped: true }]);
   });
 
   test("waits for a peer whose link was reset, until a dial shows that it died", () => {
@@ -69,7 +69,7 @@ describe("a starting node", () => {
     expect(node.take("a", "ack")).toMatchObject([{ seq: 1 }]);
     node.open("a");
     node.hello("a", { member: memberInfoOf("a", { writer: writerOf("A") }), filledForMs: 0 });
-    expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true, haveSeq: 0 }]);
+    expect(node.take("a", "heartbeat")).toMatchObject([{ isBootstrapped: true, haveSeq: 0 }]);
   });
 
   test("repeats abandoned audits, and is filled when nothing arrives for joinGraceMs", () => {

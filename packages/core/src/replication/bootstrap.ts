@@ -10,7 +10,7 @@ import type { AntiEntropy } from "./anti-entropy/anti-entropy.js";
 import type { PushReceiver } from "./push-receiver.js";
 
 /** How much a starting node has of the cluster's sessions. */
-export interface FillingStatus {
+export interface BootstrapStatus {
   readonly isFilled: boolean;
   /** From 0 to 1, for display. */
   readonly share: number;
@@ -65,7 +65,7 @@ export class Bootstrap {
     return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#bootstrappedAtMs));
   }
 
-  get status(): FillingStatus {
+  get status(): BootstrapStatus {
     if (this.#bootstrappedAtMs !== undefined) return { isFilled: true, share: 1, graceLeftMs: 0 };
     return { isFilled: false, share: this.#progress(), graceLeftMs: this.#graceLeftMs };
   }
@@ -79,7 +79,7 @@ export class Bootstrap {
     if (this.#bootstrappedAtMs !== undefined) return;
     if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;
     this.#bootstrappedAtMs = this.#context.elapsedMs();
-    this.#pushReceiver.sendHeartbeats({ isFilled: true });
+    this.#pushReceiver.sendHeartbeats({ isBootstrapped: true });
     this.#antiEntropy.onBootstrapped();
   }
 
