@@ -23,7 +23,7 @@ import { isSessionId, type Millis, type SessionId } from "./ids.js";
 import type { CommitResult, LocalCommit } from "./local/local-sessions.js";
 import type { SessionDescription } from "./local/session-state.js";
 import type { ShellFields } from "./messages.js";
-import { CUTOFF } from "./session/life/field-names.js";
+import { CUTOFF, USER } from "./session/life/field-names.js";
 
 /** A user's revocations within this period are stored in one session, which limits their number. */
 const CUTOFF_PERIOD_MS: Millis = 86_400_000;
@@ -286,7 +286,6 @@ export class UserIndex {
 
 type DescribedFields = SessionDescription["fields"];
 
-const USER = "user";
 const CUTOFF_OF = "cutoff-of";
 
 /** The user of a session. */

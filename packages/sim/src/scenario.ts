@@ -39,6 +39,7 @@ import {
   type ScenarioOptions,
   type Settling,
 } from "./scenario-options.js";
+import { RunningRequest } from "./users/running-request.js";
 import { sessionIdOf } from "./users/session-id.js";
 import { Cluster, type StopOutcome } from "./world/cluster.js";
 import type { CrashOptions } from "./world/endpoint.js";
@@ -116,6 +117,11 @@ export class Scenario {
     const read = run.input((replica) => replica.read(sessionIdOf(session)));
     const snapshot = read.status === "found" ? read : run.input((replica) => replica.blank());
     return { node, session, snapshot, isOverExpired: read.status === "expired" };
+  }
+
+  /** Starts a request of a Node app, to which the rule for overlapping requests applies. */
+  request(node: string, session: string): RunningRequest {
+    return new RunningRequest(this.#run(node), sessionIdOf(session));
   }
 
   /** Commits what a request made of its draft. */

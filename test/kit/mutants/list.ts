@@ -5,6 +5,7 @@ import { CORE_MUTANTS } from "./core.js";
 import { DEPLOY_MUTANTS } from "./deploy.js";
 import { JAVA_MUTANTS } from "./java.js";
 import type { Mutant } from "./mutant.js";
+import { OVERLAPS_MUTANTS } from "./overlaps.js";
 import { PROMISE_MUTANTS } from "./promises.js";
 import { SIDECAR_MUTANTS } from "./sidecar.js";
 
@@ -13,6 +14,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CORE_MUTANTS,
   ...CONVERGENCE_MUTANTS,
   ...ADAPTERS_MUTANTS,
+  ...OVERLAPS_MUTANTS,
   ...SIDECAR_MUTANTS,
   ...DEPLOY_MUTANTS,
   ...JAVA_MUTANTS,

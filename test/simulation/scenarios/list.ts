@@ -6,6 +6,7 @@ import { COOKIES } from "./cookies.js";
 import { DEPLOYS } from "./deploys.js";
 import { DISKS } from "./disks.js";
 import { LIFETIMES } from "./lifetimes.js";
+import { OVERLAPS } from "./overlaps.js";
 import { PARTITIONS } from "./partitions.js";
 import { QUEUES } from "./queues.js";
 import type { Script } from "./script.js";
@@ -15,6 +16,7 @@ import { VISITORS } from "./visitors.js";
 export const SCENARIOS: Readonly<Record<string, readonly Script[]>> = {
   "The shared table": TABLE.map(scriptOf),
   Partitions: PARTITIONS,
+  "Overlapping requests": OVERLAPS,
   "Crashes and deploys": DEPLOYS,
   "Users and their cookies": VISITORS,
   "Version cookies": COOKIES,

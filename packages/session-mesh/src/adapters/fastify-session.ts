@@ -10,8 +10,12 @@ type Attribute<Data, Name> = Name extends keyof Data ? Data[Name] | undefined : 
 export class FastifySession<Data = object> extends Session {
   /** Reads an attribute. */
   get<Name extends string>(name: Name): Attribute<Data, Name> {
-    const isThere = name === "cookie" || Object.hasOwn(this, name);
-    return (isThere ? Reflect.get(this, name) : undefined) as Attribute<Data, Name>;
+    // An absent attribute is read too, so that a `set` which follows counts as an update of it.
+    const value: unknown = Reflect.get(this, name);
+    return (name === "cookie" || Object.hasOwn(this, name) ? value : undefined) as Attribute<
+      Data,
+      Name
+    >;
   }
 
   /** Sets an attribute; `undefined` deletes it. */

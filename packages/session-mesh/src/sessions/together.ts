@@ -20,6 +20,11 @@ export function isExempt(name: string): boolean {
   return name === "cookie" || name.startsWith("\0");
 }
 
+/** Whether the rule for overlapping requests applies, as it does unless `together` is a word. */
+export function mergesAttributes(rules: MergeRules | "fields" | undefined): rules is MergeRules {
+  return typeof rules === "object" && rules.groups !== "all";
+}
+
 /** Checks the option. Throws a MeshError that names the remedy. */
 export function mergeRulesOf(together: Together = []): MergeRules | "fields" {
   if (together === "nothing") return "fields";

@@ -80,7 +80,7 @@ export class Users {
     return userAt(value, this.#parts.path);
   }
 
-  /** Whether a commit assigns an object or a group that includes the user's attribute (M14, M15). */
+  /** Whether a commit assigns or deletes the user's attribute, or what includes it (M14 to M16). */
   isRewrittenBy(operations: readonly Operation[], rules?: MergeRules | "fields"): boolean {
     const groups = typeof rules === "object" ? rules.groups : [];
     const [outermost = ""] = this.#parts.path;
@@ -91,7 +91,8 @@ export class Users {
       // The draft may have held a login.
       if (dropsDraftOf(outermost, operation)) return true;
       const isAssigned = operation.kind === "set" && isOfAssignment(operation);
-      return (isAssigned || isGrouped) && this.#keys.includes(operation.key);
+      const isWhole = isAssigned || isGrouped || operation.kind === "clear";
+      return isWhole && this.#keys.includes(operation.key);
     });
   }
 
@@ -129,6 +130,7 @@ export class Users {
    */
   attach(replica: Replica): void {
     this.#replica = replica;
+    replica.userKey = this.#keys.at(-1);
     replica.isRevoked = (session) => {
       if (this.#index.cutoffCount === 0) return false;
       if (this.#revocations.loginOf(replica, session)) return false;

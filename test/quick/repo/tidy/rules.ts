@@ -25,9 +25,10 @@ const CORE_LAYERS = `
   replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk
   budgets/logout-inference budgets/tombstone-holds budgets
+  overlaps/footprint overlaps/writes overlaps/rule
   local/id-reuse local/renewals local/session-state local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
-  reads/open reads
+  reads/open reads overlaps
   key-owners recalls components replica-status replica revocations index`;
 
 /** The folders and files of the library, from the bottom up. */

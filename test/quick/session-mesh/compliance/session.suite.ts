@@ -10,11 +10,13 @@ import {
   type AppsOptions,
   Browser,
   Gate,
+  SECRET,
   startApps,
   type TestData,
   until,
   whenOver,
 } from "../../../kit/index.js";
+import { type RaceApp, testRaces } from "../merging/races.suite.js";
 
 /** A request, as the routes see it. */
 export interface Visit {
@@ -342,5 +344,15 @@ export function describeSessions(name: string, framework: Framework): void {
     test.each(CASES)("$title", async ({ options, check }) => {
       await check(await start(framework, options));
     });
+
+    const app: RaceApp = (mesh, job) =>
+      framework(
+        mesh,
+        { secret: SECRET },
+        {
+          "/job": async ({ session, query }) => ({ body: await job(session, query.get("at")) }),
+        },
+      );
+    testRaces(app, ["on two nodes", "with saves that cross"]);
   });
 }

@@ -86,9 +86,9 @@ test("M1: requests that create one object together both keep their part of it", 
   const nodes = cluster.nodes.map((mesh) => storeOn(mesh));
   await store(nodes[0]!, "one", { user: "ada" });
   const [slow, fast] = await Promise.all(nodes.map((node) => load(node, "one")));
-  slow!.files = { s: 1 };
+  Object.assign((slow!.files ??= {}), { s: 1 });
   slow!.a = 1;
-  fast!.files = { f: 1 };
+  Object.assign((fast!.files ??= {}), { f: 1 });
   await save(fast!);
   await save(slow!);
   await untilEverywhere(nodes, "one", { a: 1, files: { f: 1, s: 1 }, user: "ada" });

@@ -94,11 +94,6 @@ export const BETTER: Record<string, Idiom> = {
   ],
   "two steps of a form": [{}, ...both((n) => (s) => ((s.form ??= {})[n] = { x: n, y: n }), 1, 2)],
   "two answers by index": [{ is: ["a", "b", "c"] }, (s) => (s.is[0] = "x"), (s) => (s.is[2] = "y")],
-  "the last login flow ends, and another begins": [
-    { flows: { a: 1 } },
-    (s) => delete s.flows.a && (s.flows.b || delete s.flows),
-    (s) => ((s.flows ??= {}).b = 1),
-  ],
   "a new token and a poll": [USER, refresh, poll],
   "two pushes to a long list": [{ cart: many(0) }, add(100), add(101)],
   "two edits of a long list": [{ cart: many(0) }, add(1), add(2)],
@@ -113,6 +108,18 @@ export const BETTER: Record<string, Idiom> = {
     logOut,
     async (s, req) => (poll(s, req), await save(s), refresh(s, req)),
   ],
+  "roles are loaded lazily during a switch": [
+    { org: 1 },
+    (s) => (s.roles ??= [`of ${s.org}`]),
+    (s) => delete s.roles && (s.org = 2),
+  ],
+  "another user and a second factor": [
+    { user: "eve", verified: false },
+    (s) => (s.verified = s.user === "eve"),
+    set({ user: "ada", verified: false }),
+  ],
+  "a logout and a new field": [USER, logOut, firstPoll],
+  "another user and a new token": [USER, set({ user: { id: 8, token: "8" } }), refresh],
   "a deleted line and its quantity": [
     { cart: { tea: { price: 5, qty: 1 } } },
     (s) => delete s.cart.tea,
@@ -132,6 +139,19 @@ export const SAME: Record<string, Idiom> = {
     set({ hits: rows(4, 5) }),
   ],
   "objects are sorted twice": [CART, (s) => s.cart.sort((a: Live, b: Live) => b.id - a.id)],
+  "the last login flow ends, and another begins": [
+    { flows: { a: 1 } },
+    (s) => delete s.flows.a && (s.flows.b || delete s.flows),
+    (s) => ((s.flows ??= {}).b = 1),
+  ],
+  "roles are loaded again": [{ roles: ["read"] }, set({ roles: ["read", "write"] })],
+  "two first searches": [{}, set({ hits: rows(1, 2) }), set({ hits: rows(3, 4) })],
+  "searches that share a result": [
+    { hits: rows(1, 2, 3) },
+    set({ hits: rows(1, 4) }),
+    set({ hits: rows(5, 3) }),
+  ],
+  "two organizations": [{ org: 0, roles: ["read"] }, set(ADMIN), set(GUEST)],
   "two first secrets": [{}, ...both((secret) => (s) => (s.secret ??= secret), "a", "b")],
   "two spreads of an object": [
     { form: { a: 1 } },
@@ -151,25 +171,24 @@ export const WORSE: readonly Limit[] = [
   {
     sentence: "The user can get rights in the wrong organization",
     idioms: {
-      "roles are loaded lazily": [
+      "a switch deletes only the roles that it finds": [
         { org: 1 },
         (s) => (s.roles ??= [`of ${s.org}`]),
-        (s) => delete s.roles && (s.org = 2),
+        (s) => (s.roles && delete s.roles, (s.org = 2)),
       ],
-      "two organizations": [{ org: 0, roles: ["read"] }, set(ADMIN), set(GUEST)],
     },
     remedies: { 'together: [["user", "org", "roles"]]': { together: [["user", "org", "roles"]] } },
   },
   {
-    sentence: "A second factor counts for another account",
+    sentence: "A second factor can count for another account",
     idioms: {
-      "another user and a second factor": [
-        { user: "eve", verified: false },
-        (s) => (s.verified = s.user === "eve"),
-        set({ user: "ada", verified: false }),
+      "an unchanged reset inside an object": [
+        { user: { name: "eve", verified: false } },
+        (s) => (s.user.verified = s.user.name === "eve"),
+        (s) => Object.assign(s.user, { name: "ada", verified: false }),
       ],
     },
-    remedies: { "the same group": { together: [["user", "verified"]] } },
+    remedies: { 'together: [["user"]]': { together: [["user"]] } },
   },
   {
     sentence: "The total counts only one of the two items",
@@ -181,7 +200,6 @@ export const WORSE: readonly Limit[] = [
     idioms: {
       "a push if absent": [CART, add(4)],
       "a list of one is loaded once": [{}, (s) => (s.roles ??= ["user"])],
-      "roles are loaded again": [{ roles: ["read"] }, set({ roles: ["read", "write"] })],
       "an answer by index": [{ is: ["a", "b"] }, (s) => (s.is[1] = "x")],
     },
     remedies: { "Use ids as keys": [{}, (s) => ((s.cart ??= {})[4] ??= { price: 5, qty: 1 })] },
@@ -189,12 +207,6 @@ export const WORSE: readonly Limit[] = [
   {
     sentence: "The list is a mixture of both",
     idioms: {
-      "two first searches": [{}, set({ hits: rows(1, 2) }), set({ hits: rows(3, 4) })],
-      "searches that share a result": [
-        { hits: rows(1, 2, 3) },
-        set({ hits: rows(1, 4) }),
-        set({ hits: rows(5, 3) }),
-      ],
       "two recent pages": [{ seen: [1, 2, 3] }, view(4), view(5)],
       "texts are sorted twice": [{ tags: ["c", "b", "a"] }, (s) => s.tags.sort()],
       "a capped list": [
@@ -204,25 +216,16 @@ export const WORSE: readonly Limit[] = [
     },
     remedies: {
       "atomic(": [
-        { hits: rows(1, 2, 3) },
+        { seen: [1, 2, 3] },
         ...both(
-          (hits) => (s, req) => (s.hits = req.isPlain ? hits : atomic(hits)),
-          rows(1, 4),
-          rows(5, 3),
+          (id) => (s, req) => {
+            const seen = [id, ...s.seen].slice(0, 3);
+            s.seen = req.isPlain ? seen : atomic(seen);
+          },
+          4,
+          5,
         ),
       ],
     },
-  },
-  {
-    sentence: "`user` is `{ lastSeen }`",
-    idioms: { "a logout and a new field": [USER, logOut, firstPoll] },
-    remedies: { "destroy()": [USER, (s) => new Promise((done) => s.destroy(done)), firstPoll] },
-  },
-  {
-    sentence: "The new user gets the old user's token",
-    idioms: {
-      "another user and a new token": [USER, set({ user: { id: 8, token: "8" } }), refresh],
-    },
-    remedies: { 'together: [["user"]]': { together: [["user"]] } },
   },
 ];

@@ -140,7 +140,7 @@ describe.each(DOORS)("%s", (_, door) => {
   });
 
   test("merges a cart that is changed in place, but not its total, without a group", async () => {
-    expect(await overlap(door, SHOP)).toEqual({ cart: { lamp: 200, pen: 2 }, total: 2 });
+    expect(await overlap(door, SHOP)).toEqual({ cart: { lamp: 200, pen: 2 }, total: 200 });
   });
 
   test("merges changes in place that follow a save", async () => {

@@ -3,6 +3,7 @@ import { scenario } from "@session-mesh/sim";
 import type { Mesh, MeshOptions } from "session-mesh";
 import { afterEach, describe, expect, test } from "vitest";
 import { startNode, untilLinked } from "../../../kit/index.js";
+import { playRaces } from "../../../simulation/races.js";
 import { withReplacedCopy } from "../../../simulation/replaced-copy.js";
 import { buildRelease, dialectOf, PREVIOUS } from "./build-release.js";
 import { Rollout } from "../../../kit/compat/rollout.js";
@@ -52,6 +53,14 @@ describe.runIf(previous)("P11: the previous release", () => {
         expect(drain).toMatchObject({ confirmed: true, peers: 2 });
       const complaints = ["frame-rejected", "update-refused", "peer-refused"];
       expect(mesh.events.filter(({ event }) => complaints.includes(event.type))).toEqual([]);
+    },
+  );
+
+  test.each([[[]], [["partitions", "restarts", "clocks"]]] as const)(
+    "merges repairs, which undo none of its logouts, with the faults %j",
+    (faults) => {
+      const { repairs, logouts } = playRaces(6, { faults, previous: dialect });
+      expect(Math.min(repairs, logouts)).toBeGreaterThan(6);
     },
   );
 

@@ -20,6 +20,9 @@ export const EXACT_END = "x";
  */
 export const END_IDLE = "xi";
 
+/** The field with the session's user, and the time of the login. */
+export const USER = "user";
+
 /** The field with the time of a "log out everywhere". A session that has it holds no app data. */
 export const CUTOFF = "cutoff";
 
