@@ -68,12 +68,16 @@ const LISTS: readonly { name: string; action: Action; users: number; ratioMax?: 
   { name: "280 equal elements", action: "list/equal/280", users: 50 },
   { name: "280 elements, one of them changed", action: "list/one/280", users: 50 },
   { name: "280 new elements in atomic()", action: "list/atomic/280", users: 100 },
+  { name: "a read beside 280 elements", action: "list/read/280", users: 50, ratioMax: 1 },
+  { name: "a read beside 2,800 elements", action: "list/read/2800", users: 10, ratioMax: 0.5 },
+  { name: "a number beside 280 elements", action: "list/count/280", users: 50, ratioMax: 2 },
+  { name: "a number beside 2,800 elements", action: "list/count/2800", users: 10, ratioMax: 2 },
 ];
 const LIST_WARM_UP_ROUNDS = 2;
 /** A peer folds the changes of a list at every third write. */
 const LIST_ROUNDS = 3;
 
-/** A page assigns a list to a session at rest. `share` reduces the number of users. */
+/** A page assigns a list to a session at rest, or leaves it alone. `share` reduces the number of users. */
 export function listBench(share: number, peer: Peer): Promise<Result[]> {
   return withShops(peer, async (...shops) => {
     const counts = LISTS.map(({ users }) => Math.ceil(users * share));

@@ -85,6 +85,10 @@ const atomic = "url" in settings ? undefined : (await libraryOf(settings.checkou
 const app = express().use(await middlewareOf(settings));
 app.get("/list/:kind/:length", ({ params: { kind, length }, session: data }, res) => {
   const search = data as unknown as { page?: number; results?: unknown };
+  if (search.page !== undefined && (kind === "read" || kind === "count")) {
+    if (kind === "count") search.page += 1;
+    return void res.send(`<p>${search.page}</p>`);
+  }
   search.page = (search.page ?? 0) + 1;
   const results = resultsOf(kind, Number(length), search.page);
   search.results = kind === "atomic" && atomic ? atomic(results) : results;

@@ -31,6 +31,11 @@ export function dropsDraftOf(name: string, { kind, key }: Operation): boolean {
   return key.endsWith(spelled("all")) || key.includes(spelled(name));
 }
 
+/** Whether a session holds a draft, which shows only if certain attributes are absent. */
+export function hasDraft(value: Attributes): boolean {
+  return Object.keys(value).some((name) => name.startsWith(PREFIX));
+}
+
 /** The groups that a new stand-in keeps as drafts. */
 export function groupsOf(rules: MergeRules | "fields" | undefined): readonly Group[] | undefined {
   if (rules === undefined || rules === "fields" || rules.groups.length === 0) return undefined;

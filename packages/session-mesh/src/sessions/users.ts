@@ -75,6 +75,11 @@ export class Users {
     for (const name of parts.path) this.#keys.push(fieldKey(this.#keys.at(-1) ?? "", name));
   }
 
+  /** The top-level attribute that holds the user. */
+  get attribute(): string | undefined {
+    return this.#parts.path[0];
+  }
+
   /** The user that a session's value names. */
   userIn(value: unknown): string | undefined {
     return userAt(value, this.#parts.path);
