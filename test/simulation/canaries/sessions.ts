@@ -165,7 +165,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local/id-reuse.ts`,
-        find: "nextHlc(session.hlcMax, isNewLife);",
+        find: "nextHlc(seen, isNewLife);",
         replace: "nextHlc();",
       },
       {
