@@ -32,6 +32,7 @@ const MODELS: Readonly<Record<string, string>> = {
   "tomcat uninstall": "tomcat install",
   "tomcat deploy": "tomcat check",
   deploy: "tomcat deploy",
+  rollback: "deploy",
   roll: "deploy",
 };
 

@@ -72,8 +72,8 @@ export const END_TO_END = [
   "test/processes/session-mesh/command/backup.test.ts",
   // P7 on Tomcat behind Apache; `tomcat deploy` takes a bad release back.
   "test/systems/tomcat/deploy/deploy.test.ts",
-  // deploy.sh stops at the first host that fails.
-  "test/systems/repo/deploy-script.test.ts",
+  // `session-mesh deploy` stops at the first host that fails.
+  "test/systems/repo/deploy.test.ts",
   // `npm run demo`.
   "test/processes/demo/demo.alone.test.ts",
   // The live page, in a browser.

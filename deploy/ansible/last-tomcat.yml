@@ -1,5 +1,6 @@
 # For package.yml. Sets session_mesh_stranded to the applications that would have no server while
-# this host's sidecar restarts. It reads only what the `status --json` of 0.14 has.
+# this host's sidecar restarts. `status --json` decides that, in `servedOnlyHere`.
+# These tasks only leave out the applications that no other host has ever had.
 - name: Ask the sidecar which Tomcats it knows
   ansible.builtin.command: session-mesh status --json
   register: session_mesh_before
@@ -19,7 +20,8 @@
     # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
     # that answers and lacks the application is `unknown`, like that of a machine that is off. A
     # connected Tomcat that has reported nothing may have any application, and a host that Ansible
-    # cannot reach may have such a Tomcat. A `bare` one has answered that it has none.
+    # cannot reach may have such a Tomcat. A `bare` one has answered that it has none. The
+    # package of 0.19 lacks `servedOnlyHere`, so for its upgrade `serving` stands in.
     session_mesh_alone: >-
       {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
       {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
@@ -52,7 +54,9 @@
             {%- set _ = serving.append(row) -%}
           {%- endif -%}
         {%- endfor -%}
-        {%- if known and not serving -%}{%- set _ = names.append(own.name) -%}{%- endif -%}
+        {%- set is_last = own.name in status.servedOnlyHere if status.servedOnlyHere is defined
+          else not serving -%}
+        {%- if known and is_last -%}{%- set _ = names.append(own.name) -%}{%- endif -%}
       {%- endfor -%}
       {{- names | unique | join(', ') -}}
   block:

@@ -62,23 +62,23 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a machine that is off counts as serving",
-    file: `${RELEASE}/clearance.ts`,
+    file: "packages/session-mesh/src/health/tomcat/servers.ts",
     find: " && answering.includes(row.node)",
     replace: "",
     tests: [`${RELEASE}/clearance.test.ts`],
   },
   {
     name: "a Tomcat that is out for another deploy counts as serving",
-    file: `${RELEASE}/clearance.ts`,
-    find: " && !isDeploying(row, rows)",
+    file: "packages/session-mesh/src/health/tomcat/clearance.ts",
+    find: " && !isDeploying",
     replace: "",
     tests: [`${RELEASE}/clearance.test.ts`],
   },
   {
     name: "a Tomcat stays ready although another takes the users",
     file: `${RELEASE}/rollout.ts`,
-    find: "isLast && before.findings",
-    replace: "before.findings",
+    find: "if (isLast) this",
+    replace: "this",
     tests: [`${RELEASE}/rollout.test.ts`],
   },
 ];

@@ -1,4 +1,4 @@
-/** What it takes to run the files of deploy/ as the guides call them. */
+/** What it takes to run the site commands and the files of deploy/ as the guides call them. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../sources.js";
@@ -15,6 +15,26 @@ export function writeTools(folder: string, tools: Readonly<Record<string, string
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   return `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`;
 }
+
+/** Makes the command's pauses call the program `sleep`, so that a test can see and shorten them. */
+const SLEEP_BY_TOOL = `
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { syncBuiltinESMExports } from "node:module";
+import timers from "node:timers/promises";
+const real = timers.setTimeout;
+timers.setTimeout = async (ms, ...rest) => {
+  if (ms % 1000 !== 0) return real(ms, ...rest);
+  const options = { stdio: ["ignore", "inherit", "inherit"] };
+  const [code] = await once(spawn("sleep", [String(ms / 1000)], options), "exit");
+  if (code === null) await real(1000);
+};
+syncBuiltinESMExports();`;
+
+/** The variable with which `session-mesh` pauses by the `sleep` in its PATH. */
+export const TOOL_PAUSES = {
+  NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(SLEEP_BY_TOOL)}`,
+};
 
 /**
  * A script that runs the built `session-mesh` on a machine with this site file. It needs root, to

@@ -2,7 +2,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
-import { clearanceOf } from "../../../apps/sidecar/src/tomcat/release/clearance.js";
+import { clearanceOf } from "../../../packages/session-mesh/src/health/tomcat/clearance.js";
+import {
+  clusterStateOf,
+  servedOnlyBy,
+  situationOf,
+} from "../../../packages/session-mesh/src/health/tomcat/servers.js";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { withUnknownUsers } from "../../../packages/session-mesh/src/command/unknown-users.js";
 import { whenOver } from "../../kit/index.js";
@@ -76,6 +81,7 @@ test("status names a servlet that has failed on another machine, until it has st
   expect(await a.status()).toMatch(
     /^0 \/shop has a servlet that has failed.* on b .*"dispatcher"/s,
   );
+  expect(await a.status("/shop")).toMatch(/^1 \/shop on b could not start these servlets/);
   await b.redis.call("MESH.FACTS", "/shop");
   expect(await a.status()).toMatch(/^0 No problem found/);
 });
@@ -287,17 +293,28 @@ test("a deploy does not count on an application that waits behind another's star
   await a.report("/shop", "serving");
   for (const name of ["/shop", "/slow"]) {
     await b.report(name, "serving");
-    await b.redis.call("MESH.FACTS", name, "catalinaBase", "/srv");
+    await b.redis.call("MESH.FACTS", name, "catalinaBase", "/srv", "deploying", "true");
     await b.report(name, "gone");
   }
   await sleep(20);
   await b.redis.call("MESH.REPORT", "/slow", "/slow", "starting", "0", "1.0", "9.9");
   await b.redis.call("MESH.FACTS", "/slow", "catalinaBase", "/srv");
-  const rows = applicationRows(await a.inspector.cluster());
-  const spread = { name: "/shop", here: { node: "a" }, rows, answering: ["a", "b"], unready: [] };
-  const turn = clearanceOf(spread, { hasChecks: false, restarts: false, isBroken: false });
-  expect(turn).toEqual({ kind: "wait", busy: ["b"] });
+  const state = clusterStateOf(await a.inspector.cluster());
+  const situation = { ...situationOf(state, { name: "/shop", node: "a" }), holdsRequests: true };
+  expect(clearanceOf(situation, { waitedMs: 0, deployMs: 1 })).toMatchObject({
+    action: "wait",
+    obstacles: [{ kind: "deploying", causes: ["b"] }],
+  });
   expect(await a.status("/shop")).toMatch(/^1 \/shop is not running on b, and serves on a\./);
+});
+
+test("`status --json` names the applications that no other machine would take over", async () => {
+  const [a, b] = await twoMachines();
+  const onlyOnA = async () => servedOnlyBy(clusterStateOf(await a.inspector.cluster()), "a");
+  await Promise.all([a, b].map((it) => it.report("/shop", "serving")));
+  expect(await onlyOnA()).toEqual([]);
+  await a.redis.call("MESH.FACTS", "/shop", "balancer", "alone");
+  expect(await onlyOnA()).toEqual(["/shop"]);
 });
 
 test("applications that fare alike share a sentence", async () => {

@@ -12,7 +12,7 @@ test("a roll survives a command that overwrites and removes its package", async 
     [1, 2].map(async () => new URL(await listen(createServer((_, it) => it.end()))).host),
   );
   const PATH = writeTools(cwd, {
-    ssh: 'echo "$2"; [ ! -d home ] || { : >home/deploy/roll.sh; rm -r home; }',
+    ssh: 'echo "$2"; [ ! -d home ] || { find home -name "*.js" -exec truncate -s 0 {} +; rm -r home; }',
   });
   const flags = `--hosts '${hosts.join(" ")}' --page / --pause 0`;
   const script = `mkdir home; tar -xf *.tar.gz -C home --strip-components=1

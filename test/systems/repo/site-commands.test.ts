@@ -3,8 +3,13 @@ import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listen, Program, tempFolder } from "../../kit/index.js";
-import { atTerminal, siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
+import { freePort, listen, Program, tempFolder } from "../../kit/index.js";
+import {
+  atTerminal,
+  siteCommand,
+  TOOL_PAUSES,
+  writeTools,
+} from "../../kit/sites/shipped-scripts.js";
 
 const WELL = "serving=a";
 
@@ -38,7 +43,7 @@ async function openSite(site = [WELL, WELL], settings = "app=/shop", tools: obje
     ...tools,
   });
   const start = (line: string, variables = {}) =>
-    new Program("sh", ["-c", line], { cwd, env: { PATH, ...variables } });
+    new Program("sh", ["-c", line], { cwd, env: { PATH, ...TOOL_PAUSES, ...variables } });
   /** Returns the exit code and the output, with a and b for the hosts. */
   const run = async (line: string, variables = {}): Promise<string> => {
     const program = start(line, variables);
@@ -67,10 +72,11 @@ test("roll logs in once to each host of the file, whatever the shell has exporte
   expect(asked.join()).not.toContain("other");
 });
 
-test("roll passes its command's flags and its input on", async () => {
+test("roll passes its command's flags on, and leaves the rest of a piped job alone", async () => {
   const { run } = await openSite([WELL], "app=/shop", { ssh: 'echo "$2"; cat' });
-  expect(await run("echo input | session-mesh roll --pause 9 it --force -v --help -- x")).toMatch(
-    /^0 it --force -v --help -- x; input; pause 9; Only a/,
+  const job = "session-mesh roll --pause 9 it --force -v --help -- x\necho rest";
+  expect(await run(`echo '${job}' | bash`)).toMatch(
+    /^0 it --force -v --help -- x; pause 9; rest; Only a/,
   );
 });
 
@@ -128,8 +134,8 @@ test.each([
   ["--site https://shop.example/", "::web: .* https://shop.example"],
   ["--site https://shop.example --port 8443", "https://shop.example:8443"],
 ])("roll %s asks for the readiness route there", async (flags, origin) => {
-  const { run } = await openSite([], "app=/a&b", { curl: 'echo "$*" >&2; exit 7' });
-  expect(await run(`session-mesh roll --hosts web --wait 1 ${flags} it`)).toMatch(
+  const { run } = await openSite([], "app=/a&b", { curl: 'echo "$*" >>asked; exit 7' });
+  expect(await run(`session-mesh roll --hosts web --wait 1 ${flags} it; cat asked`)).toMatch(
     new RegExp(`${origin}/META-INF/session-mesh/ready\\?app=/a%26b;`),
   );
 });
@@ -137,18 +143,46 @@ test.each([
 test("deploy passes on exactly the flags of `tomcat deploy` that were typed", async () => {
   const { run } = await openSite();
   const command = "session-mesh tomcat deploy './shop.war'";
-  expect(await run("session-mesh deploy shop.war", EXPORTED)).toBe(BOTH.replaceAll("it", command));
+  expect(await run("session-mesh deploy shop.war", EXPORTED)).toBe(
+    `${BOTH.replaceAll("it", command)}; a: unknown -> unknown; b: unknown -> unknown`,
+  );
   expect(
     await run("session-mesh deploy --no-rollback --hosts c shop.war --wait 5m --sudo --app=/x"),
-  ).toBe(`0 c: sudo -n ${command} '--no-rollback' '--wait' '5m' '--app=/x'; pause 6`);
-  expect(await run("session-mesh deploy other.war")).toMatch(/^1 Stopped.*is no file/);
+  ).toBe(
+    `0 c: sudo -n ${command} '--no-rollback' '--wait' '5m' '--app=/x'; pause 6; c: unknown -> unknown`,
+  );
+  expect(await run("session-mesh deploy other.war")).toMatch(/^1 .*Stopped.*is no file/);
 });
 
-test("Ctrl-C ends a roll as it ends the script, and the calling shell with it", async () => {
+test.each([
+  ["the first is in maintenance", "checks=stopped", "checks=regular", "checks only b"],
+  ["HAProxy uses only one", "balancer=alone", "balancer=alone", "uses only one of a b"],
+])("deploy changes no host if %s", async (_, first, second, reason) => {
+  const { run } = await openSite([`${WELL} ${first}`, `${WELL} ${second}`]);
+  expect(await run("session-mesh deploy shop.war")).toMatch(
+    new RegExp(`^1 a: not changed; b: not changed; Stopped.*${reason}.*--alone`),
+  );
+  expect(await run("session-mesh deploy shop.war --alone")).toMatch(/^0 a: .*'--alone'.*; b: /);
+});
+
+test("deploy changes no host if a later one is off, but goes on if it only cannot ask it", async () => {
+  const off = `127.0.0.1:${await freePort()}`;
+  for (const [peers, expected] of [
+    [1, /^1 a: not changed.*Stopped.*could not finish/],
+    [2, /^0 a: session-mesh/],
+  ] as const) {
+    const { run, hosts } = await openSite([`${WELL} peers=${peers}`, `${WELL} peers=${peers}`]);
+    expect(await run(`session-mesh deploy --hosts '${hosts.join(" ")} ${off}' shop.war`)).toMatch(
+      expected,
+    );
+  }
+});
+
+test("Ctrl-C ends a roll, and the calling shell with it", async () => {
   const { run } = await openSite(undefined, undefined, { sleep: "kill -INT 0" });
   const words = atTerminal('bash -c "session-mesh roll it; echo went on"');
   expect(await run(`script ${words.map((word) => `'${word}'`).join(" ")} </dev/null`)).toMatch(
-    /^130 \[1.2\] a: checking.*; ; Interrupted at a\. The command has run on: a$/,
+    /^130 \[1.2\] a: checking.*; ; Interrupted\.; The command has run on: a$/,
   );
 });
 

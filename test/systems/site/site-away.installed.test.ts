@@ -26,7 +26,7 @@ import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
 const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");
-const [FORCE = ""] = blocks("TOMCAT-DEPLOYS", "While a machine is off");
+const [ALONE = ""] = blocks("TOMCAT-DEPLOYS", "While a machine is off");
 const [TAKE_BACK = ""] = blocks("TOMCAT-DEPLOYS", "Roll back");
 const CONFIG = "/etc/session-mesh.json";
 
@@ -116,13 +116,13 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await untilReady(two);
   });
 
-  test("fails no request while Ansible upgrades it, and gets the scripts", async () => {
+  test("fails no request while Ansible upgrades it, and gets the tasks", async () => {
     await unnoticed(async () => {
       const { code, output } = await install(newPackage());
       expect(code, output).toBe(0);
     });
     const tasks = readdirSync(join(ROOT, "deploy/ansible")).map((name) => `ansible/${name}`);
-    for (const file of ["roll.sh", "deploy.sh", ...tasks])
+    for (const file of tasks)
       expect(two.read(`${INSTALLED}/${file}`)).toBe(
         readFileSync(join(ROOT, "deploy", file), "utf8"),
       );
@@ -130,7 +130,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("starts Tomcat again if the terminal is lost or Ctrl-C is pressed during its stop", async () => {
     const interrupted = (signal: string) => `
-      session-mesh tomcat install --restart >/dev/null & command=$!
+      session-mesh tomcat install --restart --alone >/dev/null & command=$!
       until [ "$(systemctl is-active tomcat10)" = deactivating ]; do kill -0 $command; sleep 0.1; done
       kill -${signal} $command; wait $command; systemctl is-active tomcat10`;
     // This makes a restart necessary even without an upgrade.
@@ -139,13 +139,14 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await Promise.all([one, two].map(untilReady));
   });
 
-  test("deploys with --force on its last Tomcat, and fails no request", async () => {
+  test("deploys with --alone on its last Tomcat, and fails no request", async () => {
     await two.cutPower();
     await untilPasses(one, "session-mesh doctor | grep -q 'gets a health check every'");
     await unnoticed(async () => {
-      const refused = await site.try(DEPLOY);
+      expect(await site.try(DEPLOY)).toMatchObject({ code: 1 });
+      const refused = await site.try(DEPLOY, one.address);
       expect(refused).toMatchObject({ code: 1, outputs: [expect.stringMatching(/LAST_MACHINE/)] });
-      expect(await one.run(FORCE)).toContain("stays ready");
+      expect(await site.run(ALONE)).toEqual([expect.stringContaining("stays ready")]);
       await one.run("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
     });
   });

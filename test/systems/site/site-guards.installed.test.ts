@@ -3,7 +3,6 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { Users } from "./deploy-shop.js";
 import {
   expectServed,
@@ -19,7 +18,6 @@ import {
 
 const INSTALL = "session-mesh tomcat install --restart";
 const ROLL = "session-mesh roll";
-const HOSTS = 'hosts="10.0.0.1 10.0.0.2"';
 const RESTART = `${ROLL} systemctl restart tomcat10`;
 
 const whyNot = await whyNoSite("/usr/bin/script", "/usr/sbin/nft");
@@ -100,6 +98,16 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect(await unnoticed(() => site.try(RESTART))).toMatchObject({ code: 0, output: "" });
   });
 
+  test("keeps its last Tomcat in `tomcat install --restart`", async () => {
+    await two.run("systemctl stop tomcat10");
+    await one.run("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
+    expect((await one.try(INSTALL)).output).toContain("SM_RELEASE_LAST_RESTART");
+    await two.run("systemctl start tomcat10");
+    await untilTells(two, "checks=regular");
+    await unnoticed(() => one.run(INSTALL));
+    await untilTells(one, "checks=regular");
+  });
+
   test("is not restarted during a partition, but lets a roll repair that", async () => {
     await onBoth(`nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }'
       nft add rule inet cut in iif != lo tcp dport 7946 drop`);
@@ -142,11 +150,9 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect([code, outputs.length]).toEqual([1, 1]);
   });
 
-  test("keeps its second host if the command breaks the application, even with the script's defaults", async () => {
+  test("keeps its second host if the command breaks the application, even with --force", async () => {
     const command = `systemctl stop tomcat10; cp shop-broken.war ${WEBAPPS}/shop.war; systemctl start tomcat10`;
-    expect(
-      await unnoticed(() => site.try(`${HOSTS} sh ${INSTALLED}/roll.sh '${command}'`)),
-    ).toMatchObject({
+    expect(await unnoticed(() => site.try(`${ROLL} --force '${command}'`))).toMatchObject({
       code: 1,
       outputs: [""],
       output: expect.stringContaining("served on 10.0.0.1 has failed"),

@@ -26,6 +26,8 @@ import { hasHistory } from "./previous-package.js";
 const CONNECTOR =
   '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secretRequired="false"/>';
 const HOSTS = 'hosts="10.0.0.1 10.0.0.2"';
+/** What `session-mesh roll` runs in the previous release. */
+const PREVIOUS_ROLL = `${HOSTS} page="/META-INF/session-mesh/ready?app=/shop" strict=yes sh previous-roll.sh`;
 const AJP_LINES = blocks("PROXIES", "AJP and mod_jk", "apache");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
@@ -56,10 +58,10 @@ async function rollTo(deb: string, command: string): Promise<void> {
   expect(status.match(/(?<= )\d+\.\d+\.\d+(?=\s)/g), status).toEqual(Array(4).fill(version));
 }
 
-async function deployWith(script: string, war: string): Promise<void> {
+async function deployWith(command: string, war: string): Promise<void> {
   copyFileSync(join(site.folder, war), join(site.folder, "shop.war"));
   await onBoth(`cp ${war} shop.war`);
-  await site.run(`${HOSTS} sh ${script} shop.war`);
+  await site.run(`${command} shop.war`);
   await onBoth(`cmp ${war} ${WEBAPPS}/shop.war`);
 }
 
@@ -94,18 +96,16 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
 
   test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
     const shopping = await arrive();
-    await rollTo("session-mesh_*.deb", UPGRADE.replace(`${INSTALLED}/`, "previous-"));
-    // Both modules must pass on the header of roll.sh, in each direction.
+    await rollTo("session-mesh_*.deb", UPGRADE.replace("session-mesh roll", PREVIOUS_ROLL));
+    // Both modules must pass on the header of a roll, in each direction.
     const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
     for (const server of [one, two])
       expect(await server.run(`${script} '${READY}'`)).toMatch(/Session-Mesh-Roll: .*peers=1/);
-    // A job's machine can have the scripts of either release.
-    await deployWith("previous-deploy.sh", "shop-2.war");
-    expect(
-      await site.run(`${HOSTS} strict=yes sh previous-roll.sh systemctl restart tomcat10`),
-    ).toHaveLength(2);
-    await rollTo("previous.deb", UPGRADE.replace(/^.*roll\.sh/s, "session-mesh roll"));
-    await deployWith(`${INSTALLED}/deploy.sh`, "shop-1.war");
+    // A job's machine can have either release.
+    await deployWith(`${HOSTS} sh previous-deploy.sh`, "shop-2.war");
+    expect(await site.run(`${PREVIOUS_ROLL} systemctl restart tomcat10`)).toHaveLength(2);
+    await rollTo("previous.deb", UPGRADE);
+    await deployWith("session-mesh deploy", "shop-1.war");
     await shopping.leave();
     process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);
     expect(shopping.faults.slice(0, 10)).toEqual([]);

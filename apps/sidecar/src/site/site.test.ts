@@ -14,31 +14,32 @@ function load(content: string | Buffer | undefined, flags: SiteFlags = {}): Site
 
 test.each([
   ["the guide's lines", 'hosts="a b"\napp=/shop\n'],
-  ["blanks, commas and capitals", "  Hosts = a, b  \n\nAPP : /shop"],
+  ["blanks and commas", "  hosts = a, b  \n\napp = /shop"],
+  ["a comment that touches its quote", 'hosts="a b"# the shop\napp=/shop'],
   ["a shell's lines with comments", "# Ours\nexport hosts='a b' # both\napp=/shop\nsite=\n"],
   ["a byte order mark and CRLF", "\uFEFFhosts=a b\r\napp=/shop\r\n"],
   ["UTF-16", Buffer.from("\uFEFFhosts=a b\r\napp=/shop\r\n", "utf16le")],
   ["text from a word processor", "hosts=“a\u00A0b”\napp=/shop"],
   ["a repeated host", "hosts=a b a\napp=/shop"],
 ])("reads %s", (_, content) => {
-  expect(load(content)).toEqual({ hosts: "a b", app: "/shop" });
+  expect(load(content)).toEqual({ hosts: ["a", "b"], app: "/shop" });
 });
 
-test("converts durations, switches and the root application for the scripts", () => {
+test("converts durations, switches and the root application", () => {
   expect(load("hosts=ada@a ::1\napp=ROOT\npause=0\nwait=5m\nsudo=On")).toEqual({
-    hosts: "ada@a ::1",
+    hosts: ["ada@a", "::1"],
     app: "/",
-    pause: "0",
-    wait: "300",
-    sudo: "true",
+    pause: 0,
+    wait: 300,
+    sudo: true,
   });
 });
 
 test("a flag overrides its line, and a page overrides the application", () => {
   expect(load("hosts=a b\napp=/shop\npause=12", { hosts: "b", page: "/shop/" })).toEqual({
-    hosts: "b",
+    hosts: ["b"],
     page: "/shop/",
-    pause: "12",
+    pause: 12,
   });
 });
 
@@ -46,14 +47,22 @@ test("without hosts, it prints lines that it can read", () => {
   expect(() => load(undefined)).toThrow(
     /SM_SITE_HOSTS\)\n\nhosts="10.0.0.5 10.0.0.6"\napp=\/shop$/,
   );
-  expect(load('hosts="10.0.0.5 10.0.0.6"\napp=/shop').hosts).toBe("10.0.0.5 10.0.0.6");
+  expect(load('hosts="10.0.0.5 10.0.0.6"\napp=/shop').hosts).toEqual(["10.0.0.5", "10.0.0.6"]);
 });
 
 test.each([
-  ["hosts=a\nstrict=no", /`strict` in \S+:2 .*hosts, app, page, site, port, pause, wait, sudo\./],
+  [
+    "hosts=a\nstrict=no",
+    /`strict` in \S+:2 .*hosts, app, page, site, port, pause, wait, sudo, path, tomcat\./,
+  ],
   ["a b", /site.conf:1 is not a setting/],
   ["hosts=a\nhosts=b", /:2 sets `hosts` again/],
-  ['hosts="a b" app=/shop', /:1 has no valid value for `hosts`/],
+  ['hosts="a b" app=/shop', /:1 has several settings/],
+  ["hosts=a b app=/shop", /:1 has several settings/],
+  ["hosts=a\napp=/shop; sudo=yes", /:2 has several settings/],
+  ["hosts: a", /:1 is not a setting/],
+  ["HOSTS=a", /`HOSTS` in/],
+  ["hosts=a\ntomcat=tomcat10", /`tomcat`/],
   ["hosts=-oProxyCommand", /`hosts`/],
   ["hosts=a\napp=shop.war", /`app`/],
   ["hosts=a\npause=soon", /`pause`/],

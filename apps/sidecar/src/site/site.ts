@@ -1,4 +1,4 @@
-/** The description of a site for `deploy` and `roll`: the site file, and flags that override it. */
+/** The description of a site for `deploy`, `rollback` and `roll`: the site file, and flags that override it. */
 import { existsSync, readFileSync } from "node:fs";
 import { booleanOf, errorMessage, secondsOf } from "session-mesh/internal";
 import { ConfigError, configError } from "../config/config-error.js";
@@ -7,17 +7,34 @@ import { bare, decodeText } from "../config/written-text.js";
 const EXAMPLE = ['hosts="10.0.0.5 10.0.0.6"', "app=/shop"];
 const SECONDS_MAX = 86_400;
 
-interface Setting {
+/** The default of `pause`. */
+export const PAUSE_SECONDS = 6;
+
+/** Durations are in seconds. */
+export interface Site {
+  readonly hosts: readonly string[];
+  readonly app?: string;
+  readonly page?: string;
+  readonly site?: string;
+  readonly port?: number;
+  readonly pause?: number;
+  readonly wait?: number;
+  readonly sudo?: boolean;
+  readonly path?: string;
+  readonly tomcat?: string;
+}
+
+type Name = keyof Site;
+
+interface Setting<Value> {
   readonly expected: string;
-  /** Returns the value as the scripts take it, or undefined if it is invalid. */
-  read(text: string): string | undefined;
+  /** Returns undefined if the text is invalid. */
+  read(text: string): Value | undefined;
 }
 
 const matching = (pattern: RegExp) => (text: string) => pattern.exec(text)?.[0];
 
-type Name = "hosts" | "app" | "page" | "site" | "port" | "pause" | "wait" | "sudo";
-
-const SETTINGS: Readonly<Record<Name, Setting>> = {
+const SETTINGS: { readonly [Key in Name]-?: Setting<Site[Key]> } = {
   hosts: { expected: "the machines as ssh names them, with blanks between them", read: readHosts },
   app: { expected: "the application's path, such as /shop or /", read: readApp },
   page: { expected: "a path such as /ready.php", read: matching(/^(\/|:\d+|https?:\/\/\S)\S*$/) },
@@ -27,15 +44,16 @@ const SETTINGS: Readonly<Record<Name, Setting>> = {
   },
   port: {
     expected: "a number from 1 to 65535",
-    read: (text) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? text : undefined),
+    read: (text) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined),
   },
   pause: { expected: "a duration such as 12 or 1m", read: (text) => readSeconds(text, 0) },
   wait: { expected: "a duration such as 300 or 5m", read: (text) => readSeconds(text, 1) },
-  sudo: { expected: "yes or no", read: (text) => booleanOf(text)?.toString() },
+  sudo: { expected: "yes or no", read: booleanOf },
+  path: { expected: "a page such as /shop/health", read: matching(/^\/.*/) },
+  tomcat: { expected: "a directory such as /opt/tomcat", read: matching(/^\/.*/) },
 };
 
-type Values = { [Key in Name]?: string };
-export type Site = Values & { readonly hosts: string };
+type Values = Partial<Site>;
 export type SiteFlags = { readonly [Key in Name]?: string | number | boolean | undefined };
 
 const NAMES = Object.keys(SETTINGS) as Name[];
@@ -44,7 +62,8 @@ const NAMES = Object.keys(SETTINGS) as Name[];
 export function loadSite(file: string, flags: SiteFlags): Site {
   const given: Values = {};
   for (const name of NAMES) {
-    if (flags[name] !== undefined) given[name] = read(name, String(flags[name]), `--${name}`);
+    if (flags[name] !== undefined)
+      Object.assign(given, read(name, String(flags[name]), `--${name}`));
   }
   const saved = readSiteFile(file, given.hosts !== undefined);
   // Each of these two decides whether a host serves, so a flag for one replaces both.
@@ -68,36 +87,37 @@ function readSiteFile(file: string, isOptional: boolean): Values {
   }
   const values: Values = {};
   for (const [index, line] of text.split(/\r\n|\r|\n/).entries()) {
-    const entry = line.replace(/(^|\s)#.*/, "").trim();
+    const entry = line.replace(/(?<=^|[\s"'”’])#.*/, "").trim();
     if (entry === "") continue;
     const place = `${file}:${index + 1}`;
-    const [, word = "", value = ""] = /^(?:export\s+)?(\w+)\s*[=:](.*)/.exec(entry) ?? [];
-    const name = NAMES.find((each) => each === word.toLowerCase());
+    const [, word = "", value = ""] = /^(?:export\s+)?(\w+)\s*=(.*)/.exec(entry) ?? [];
+    const name = NAMES.find((each) => each === word);
     if (!name) {
       const named = word ? `\`${word}\` in ${place}` : place;
       throw configError("SM_SITE_NAME", { place: named, names: NAMES.join(", ") });
     }
     const plain = bare(value.replace(/[“”„]/g, '"').replace(/[‘’]/g, "'")).trim();
     if (plain === "") continue;
+    if (/[\s;]\w+\s*=/.test(plain)) throw configError("SM_SITE_LINE", { place });
     if (name in values) throw configError("SM_SITE_TWICE", { place, name });
-    values[name] = read(name, plain, place);
+    Object.assign(values, read(name, plain, place));
   }
   return values;
 }
 
-function read(name: Name, text: string, place: string): string {
+function read(name: Name, text: string, place: string): Values {
   const setting = SETTINGS[name];
   const value = text.trim() === "" ? undefined : setting.read(text.trim());
-  if (value !== undefined) return value;
+  if (value !== undefined) return { [name]: value };
   throw configError("SM_SITE_VALUE", { place, name, expected: setting.expected });
 }
 
-function readHosts(text: string): string | undefined {
+function readHosts(text: string): string[] | undefined {
   // A host that is listed twice would count as its own stand-in.
   const hosts = [...new Set(text.split(/[\s,]+/).filter(Boolean))];
   // ssh would take a leading dash for an option.
   const areValid = hosts.every((host) => /^[\w:][\w.:@%+\\-]*$/.test(host));
-  return hosts.length > 0 && areValid ? hosts.join(" ") : undefined;
+  return hosts.length > 0 && areValid ? hosts : undefined;
 }
 
 function readApp(text: string): string | undefined {
@@ -105,7 +125,7 @@ function readApp(text: string): string | undefined {
   return /[\s"'?]|:\/\/|\.war$/i.test(text) ? undefined : text;
 }
 
-function readSeconds(text: string, min: number): string | undefined {
+function readSeconds(text: string, min: number): number | undefined {
   const seconds = Math.ceil(secondsOf(text));
-  return seconds >= min && seconds <= SECONDS_MAX ? String(seconds) : undefined;
+  return seconds >= min && seconds <= SECONDS_MAX ? seconds : undefined;
 }

@@ -7,7 +7,9 @@ import {
   applicationsText,
   rowsNamed,
   servesEverywhere,
+  servletNotes,
 } from "../health/tomcat/application-view.js";
+import { clusterStateOf, servedOnlyBy } from "../health/tomcat/servers.js";
 import type { ClusterReport } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";
@@ -67,11 +69,12 @@ export async function status(target: Target, application?: string): Promise<Outc
   const { applications } = verdict;
   const unserved = application === undefined ? undefined : whyUnserved(applications, application);
   const headline = worst ?? unserved ?? verdict.headline;
+  const servedOnlyHere = servedOnlyBy(clusterStateOf(cluster), cluster.node);
   const guides = new Set(cluster.problems.map(({ id }) => `See docs/guides/MONITORING.md#${id}`));
   return {
     code: verdict.isWell && !unserved ? EXIT.ok : EXIT.problem,
     isWarning: verdict.hasWarning,
-    json: { headline, ...cluster, members, applications },
+    json: { headline, ...cluster, members, applications, servedOnlyHere },
     lines: [
       headline,
       "",
@@ -88,7 +91,8 @@ export async function status(target: Target, application?: string): Promise<Outc
 
 function whyUnserved(all: readonly ApplicationRow[], name: string): string | undefined {
   const rows = rowsNamed(all, name);
-  if (rows.length > 0) return servesEverywhere(rows) ? undefined : applicationsText(rows);
+  if (rows.length > 0)
+    return servesEverywhere(rows) ? servletNotes(rows)[0] : applicationsText(rows);
   return `No machine reports an application named "${name}". Check the name, and that its Tomcat has the Manager.`;
 }
 

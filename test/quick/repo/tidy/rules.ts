@@ -39,8 +39,8 @@ const LIBRARY_LAYERS = `
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
   runtime keyspace protocols/reply protocols/door protocols/lua protocols/resp protocols/memcached
-  host config daemon machine transfer site
-  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat doctor cli main`;
+  host config daemon machine transfer
+  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat site doctor cli main`;
 
 /** The folders and files of the visualizer, from the bottom up. */
 const VISUALIZER_LAYERS = `

@@ -51,7 +51,7 @@ async function expectFirstRelease(machine: Machine, war: string): Promise<void> 
   expect(await machine.get("/shop/")).toBe("200 first");
   expect(readFileSync(machine.war)).toEqual(readFileSync(war));
   expect(
-    readdirSync(join(machine.base, "webapps")).filter((name) => !name.endsWith(".previous")),
+    readdirSync(join(machine.base, "webapps")).filter((name) => !/\.(previous|last)$/.test(name)),
   ).toEqual(["shop", "shop.war"]);
 }
 
@@ -129,8 +129,20 @@ describe.skipIf(missing).each(RELEASES)(
       const output = await machine.run("deploy", second, "--restart", "--path", "/secure");
       expect(output).toMatch(/^exit 0.*serves/s);
       expect(await machine.get("/shop/")).toBe("200 second");
+      const history = async () => {
+        const [, json = ""] = /^Releases: (.*)/m.exec(await machine.run("deploy", "--releases"))!;
+        return JSON.parse(json)[0];
+      };
+      const [, from, to] = /^Release: (\w{8}) -> (\w{8})$/m.exec(output)!;
+      const releases = { previous: { name: from }, current: { name: to } };
+      expect(await history()).toMatchObject({ ...releases, isUndone: false });
       const [, back = ""] = /session-mesh tomcat (.*) --tomcat .*\n$/.exec(output) ?? [];
       expect(await machine.run(...back.split(" "))).toMatch(/^exit 0.*serves/s);
+      expect(await history()).toMatchObject({ current: { name: from }, isUndone: true });
+      const env = { ...process.env, SESSION_MESH_CONTROL_DIR: join(machine.base, "../control") };
+      const status = new Program(process.execPath, [...BUILT, "status"], { env });
+      await status.exited;
+      expect(status.stdout).toContain(` ${from} `);
       await expectFirstRelease(machine, war);
     });
 

@@ -8,7 +8,7 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import { isMeshManager } from "../local/context-xml.js";
 import { type Application, defaultName, findApplication, managerOf } from "../local/application.js";
 import { asUser } from "../local/rights.js";
-import { askClusterState } from "./cluster-state.js";
+import { askClusterState } from "./clearance.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import { runCheckProcess, type CheckResult, type CheckLimits } from "./check-process.js";
 import { readWar, unpackCode, type War } from "./war.js";
@@ -95,9 +95,9 @@ export async function check(
     };
     const checkResult = await runCheckProcess(app.tomcat, settings, flags, { signal, onProgress });
     // A failure here is not fatal: the report then says that local attributes are unknown.
-    const clusterState = await askClusterState(app).catch(() => undefined);
-    const local = clusterState?.rows
-      .filter(({ name }) => name === clusterState.name)
+    const cluster = await askClusterState(app).catch(() => undefined);
+    const local = cluster?.state.rows
+      .filter(({ name }) => name === cluster.place.name)
       .flatMap((row) => row.localAttributes ?? []);
     return {
       ...checkResult,

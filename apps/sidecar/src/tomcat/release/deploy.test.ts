@@ -17,6 +17,7 @@ vi.mock("../local/lock.js", () => ({ lock: () => {} }));
 vi.mock("./layout.js", () => ({
   layoutOf: ({ connectors }: { connectors: string[] }) => {
     if (connectors.length > 0) throw new Error(`goes on with ${connectors.join()}`);
+    return { war: {} };
   },
 }));
 vi.mock("node:timers/promises", () => ({
@@ -66,7 +67,7 @@ test.each<[string, Situation, RegExp]>([
   const report = { prefix: "", host: "h", appBase, xmlBase: base, connectors: [BOUND] };
   vi.mocked(findRunningTomcat).mockImplementation(async () => {
     const facts = Date.now() - startMs >= reportMs ? [report] : [];
-    return { base, properties: {}, launch: { env: {} }, facts } as unknown as RunningTomcat;
+    return { base, properties: {}, launch: { env: {}, uid: 0 }, facts } as unknown as RunningTomcat;
   });
   const flags = { timeout: 60, memory: 256, rollback: true };
   const end = await deployVerb(join(base, war), flags).catch(({ message }: Error) => message);

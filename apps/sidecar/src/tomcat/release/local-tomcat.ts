@@ -4,7 +4,7 @@ import { say } from "../../host/changes.js";
 import { starterOf, stopTomcat, unitOf } from "../local/processes.js";
 import { type Application, isRootsChoice } from "../local/application.js";
 import { DeployFile } from "./deploy-file.js";
-import { askPage, askAppStatus } from "./probe.js";
+import { askPage, askAppStatus, askServlets } from "./probe.js";
 import { openFolder } from "../local/rights.js";
 import type { Tomcat } from "./rollout.js";
 import { processesOf } from "../local/running-tomcat.js";
@@ -20,6 +20,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
   let instructions: DeployFile | undefined;
   return {
     appStatus: () => askAppStatus(app),
+    servlets: () => askServlets(app),
     page: (path, timeoutMs) => askPage(app, path, timeoutMs),
     failHealthChecks(before) {
       const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));

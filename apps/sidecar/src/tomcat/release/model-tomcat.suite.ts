@@ -16,6 +16,7 @@ import { zipSync } from "fflate";
 import type { Step } from "./deploy-file.js";
 import type { PageAnswer } from "./page.js";
 import type { Finding, AppStatus } from "./probe.js";
+import type { RollFacts } from "./roll-facts.js";
 import type { Tomcat } from "./rollout.js";
 import { unpackAll } from "./war.js";
 
@@ -89,9 +90,7 @@ export class ModelTomcat implements Tomcat {
   async appStatus(): Promise<AppStatus> {
     const state = this.#state();
     if (state === "silent") return { state, reason: state };
-    const findings = this.hasOldJar
-      ? undefined
-      : (["pausable", "can-stay-ready", this.release] as Finding[]);
+    const findings = this.hasOldJar ? undefined : (["pausable", this.release] as Finding[]);
     return {
       state,
       reason: state,
@@ -99,6 +98,13 @@ export class ModelTomcat implements Tomcat {
       status: state === "serving" ? 200 : 503,
       findings,
     };
+  }
+
+  /** `api loaded` has the servlet `api` in that state. */
+  async servlets(): Promise<RollFacts["servlets"]> {
+    const [name, state] = this.#state() === "serving" ? String(this.release).split(" ") : [];
+    const named = (wanted: string): string[] => (name && state === wanted ? [name] : []);
+    return { loaded: named("loaded"), late: named("late"), unloaded: named("unloaded") };
   }
 
   /** `503 for 60` answers 503 for a minute. */

@@ -36,6 +36,7 @@ export class ReleaseFiles {
   readonly #oldContents: Contents[];
   readonly #pageWarnings = new Set<string>();
   #isRestorePending = false;
+  #hasReplaced = false;
 
   /** `isResumed` means that an interrupted deploy has left a backup of the last good release. */
   constructor(layout: Layout, release: War, isResumed: boolean) {
@@ -130,9 +131,15 @@ export class ReleaseFiles {
     const target =
       lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && readlinkSync(path);
     this.war.replace();
+    this.#hasReplaced = true;
     return target
       ? `Replaced the link ${path} with a file. Its target ${target} is unchanged.`
       : `Replaced ${path}`;
+  }
+
+  /** Whether the new WAR has been in place, even if it is no longer. */
+  hasReplaced(): boolean {
+    return this.#hasReplaced;
   }
 
   /** Whether a rollback in a running Tomcat could delete the context file with the release. */

@@ -6,6 +6,7 @@ import { say } from "../../host/changes.js";
 import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../local/processes.js";
 import { type Application, applicationsOf } from "../local/application.js";
+import { requireStandIns } from "./clearance.js";
 import { awaitRecovery, hasStarted, type AppObservation } from "./recovery.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
 import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
@@ -20,6 +21,7 @@ type Verb = "tomcat install" | "tomcat uninstall";
 
 interface WatchFlags {
   readonly restart?: boolean;
+  readonly alone?: boolean;
   readonly wait?: number;
   /** A progress counter. The timeout restarts whenever it changes. */
   progress?(): number;
@@ -33,6 +35,8 @@ export async function watchingRestart(
 ): Promise<void> {
   let untilBack: (() => Promise<void>) | undefined;
   const base = await command(async (running) => {
+    // An uninstalled Tomcat reports nothing, so the second `uninstall` could not see the first.
+    if (verb === "tomcat install" && !flags.alone) await requireStandIns(running, flags.wait);
     untilBack = await watchRestart(running, verb, flags);
   });
   if (untilBack) return untilBack();

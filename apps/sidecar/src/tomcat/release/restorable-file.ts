@@ -12,6 +12,7 @@ import {
   linkSync,
   lstatSync,
   openSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -25,9 +26,15 @@ const inodeOf = (path: string): bigint | undefined =>
 const beside = (path: string, ending: string): string =>
   join(dirname(path), `.${basename(path)}.${ending}`);
 
-/** The path of the previous release. All parallel versions (`shop##2.war`) share it. */
-const previousOf = (path: string): string =>
-  beside(path.replace(/##[^/]*(?=\.war$)/, ""), "previous");
+/** All parallel versions (`shop##2.war`) share the previous release, and the last outcome. */
+const unversioned = (path: string): string => path.replace(/##[^/]*(?=\.war$)/, "");
+const previousOf = (path: string): string => beside(unversioned(path), "previous");
+
+/** How the last deploy has ended: with which content, and whether that is the earlier content. */
+interface Outcome {
+  readonly sha256: string;
+  readonly isUndone: boolean;
+}
 
 /** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
 export class RestorableFile {
@@ -40,6 +47,7 @@ export class RestorableFile {
   readonly #old: string;
   readonly #staged: string;
   readonly #worked: string;
+  readonly #last: string;
 
   /** All writes go through `folder`, which is the result of `openFolder`. */
   constructor(path: string, folder: string) {
@@ -50,6 +58,7 @@ export class RestorableFile {
     this.#old = beside(this.#file, "old");
     this.#staged = beside(this.#file, "new");
     this.#worked = beside(this.#file, "worked");
+    this.#last = beside(unversioned(this.#file), "last");
   }
 
   /** Whether there is a file to go back to. */
@@ -123,6 +132,28 @@ export class RestorableFile {
     const original = beside(this.#file, "original");
     if (inodeOf(original) === undefined) linkSync(this.#old, original);
     return beside(this.path, "original");
+  }
+
+  /** Writes one line to `.last`: the format's number, `deployed` or `undone`, and the digest. */
+  noteOutcome({ sha256, isUndone }: Outcome): void {
+    rmSync(this.#last, { force: true });
+    const file = openSync(this.#last, "wx");
+    try {
+      fchmodSync(file, 0o644);
+      writeFileSync(file, `1 ${isUndone ? "undone" : "deployed"} ${sha256}\n`);
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  /** Undefined if the last deploy was that of a version up to 0.19. */
+  readOutcome(): (Outcome & { readonly atMs: number }) | undefined {
+    const stats = lstatSync(this.#last, { throwIfNoEntry: false });
+    const line = stats?.isFile() ? readFileSync(this.#last, "utf8") : "";
+    const [, word, sha256] = /^1 (deployed|undone) (\w{64})$/m.exec(line) ?? [];
+    return stats && sha256
+      ? { sha256, isUndone: word === "undone", atMs: stats.mtimeMs }
+      : undefined;
   }
 
   discardBackup(): void {

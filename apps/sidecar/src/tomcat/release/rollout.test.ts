@@ -104,6 +104,15 @@ describe.each([false, true])("with restart: %s", (restart) => {
     ["old", "halts", {}, /Tomcat has ended.*ROLLED_BACK/, "old", 25],
     ["old", "other-files", {}, /loaded other files.*ROLLED_BACK/, "old", 10],
     ["old", "superseded", {}, /later version.*ROLLED_BACK/, "old", 10],
+    ["api loaded", "api unloaded", {}, /servlet has failed.*ROLLED_BACK/, "api loaded", 10],
+    ["api loaded", "api unloaded", { force: true }, /ROLLED_BACK/, "api loaded", 10],
+    ["api loaded", "new unloaded", {}, /servlet has failed.*ROLLED_BACK/, "api loaded", 10],
+    ["api loaded", "new unloaded", { force: true }, SERVES, "new unloaded", 5],
+    ["api unloaded", "api unloaded too", {}, SERVES, "api unloaded too", 5],
+    ["api late", "api unloaded", {}, SERVES, "api unloaded", 5],
+    ["api loaded", "api late", {}, SERVES, "api late", 5],
+    ["throws", "api unloaded", {}, SERVES, "api unloaded", 5],
+    [undefined, "api unloaded", {}, /Removed.*ROLLED_BACK/s, undefined, 10],
     ["old", "500", { force: true }, /ROLLED_BACK/, "old", 20],
     [undefined, "500", {}, /Removed.*ROLLED_BACK/s, undefined, 20],
     ["throws", "500", {}, /SM_RELEASE_DOWN/, "throws", 20],
@@ -266,13 +275,11 @@ test.each<[string, Options, RegExp]>([
 );
 
 test.each([
-  { isLast: true, restart: false, hasOldJar: false, staysReady: true },
-  { isLast: false, restart: false, hasOldJar: false, staysReady: false },
-  { isLast: true, restart: true, hasOldJar: false, staysReady: false },
-  { isLast: true, restart: false, hasOldJar: true, staysReady: false },
+  { isLast: true, restart: false, staysReady: true },
+  { isLast: false, restart: false, staysReady: false },
+  { isLast: true, restart: true, staysReady: false },
 ])("a Tomcat stays ready, and the command says so, only if it can and must: %j", async (row) => {
   const { tomcat, deploy } = machineWith("old");
-  tomcat.hasOldJar = row.hasOldJar;
   const output = await deploy("500", { restart: row.restart, askIsLast: async () => row.isLast });
   expect(output).toContain("SM_RELEASE_ROLLED_BACK");
   expect(tomcat.offered.has("500")).toBe(row.staysReady);

@@ -93,7 +93,7 @@ function entriesIn({ file, bytes }: War, names = /./): [string, Uint8Array][] {
 }
 
 /** Decodes an entry's name as Java does: as UTF-8, even if the ZIP does not mark it so. */
-function asJavaReads(name: string): string {
+export function asJavaReads(name: string): string {
   const bytes = Buffer.from(name, "latin1");
   return bytes.toString("latin1") === name && isUtf8(bytes) ? bytes.toString() : name;
 }

@@ -54,7 +54,7 @@ test.each([
   ["apache --notice soon", "--notice needs a duration"],
   ["logout --user --json", "--user needs a value"],
   ["tomcat deploy a.war --force=false", "--force takes no value"],
-  ["tomcat deploy", "WAR is missing"],
+  ["deploy", "WAR is missing"],
   ["verify http://a --expect Log out -- true", "quotes around a text"],
   ["confirm yes", "moved or copy"],
 ])("refuses %s", (line, message) => {

@@ -1,4 +1,4 @@
-/** The errors of `deploy`, `roll`, `tomcat check` and `tomcat deploy`. */
+/** The errors of `deploy`, `rollback`, `roll`, `tomcat check` and `tomcat deploy`. */
 export const RELEASE_ERRORS = {
   SM_SITE_HOSTS: {
     problem: "No hosts are named.",
@@ -18,6 +18,14 @@ export const RELEASE_ERRORS = {
   SM_SITE_NAME: {
     problem: "{place} is not a setting of the site.",
     remedy: "Write one NAME=VALUE on each line, with one of these names: {names}.",
+  },
+  SM_SITE_LINE: {
+    problem: "{place} has several settings.",
+    remedy: "Write each NAME=VALUE on its own line.",
+  },
+  SM_SITE_COMMAND: {
+    problem: "The roll's command is empty.",
+    remedy: "Name one, as in `session-mesh roll systemctl restart tomcat10`.",
   },
   SM_SITE_TWICE: {
     problem: "{place} sets `{name}` again.",
@@ -73,7 +81,13 @@ export const RELEASE_ERRORS = {
   SM_RELEASE_LAST_MACHINE: {
     problem: "Nothing was deployed, because no other Tomcat is known to be ready to serve {app}.",
     remedy:
-      "Start it on another, reconnect the sidecars, let the deploy there end, or run `tomcat check` and then pass --force, which gives its users an untested release and can interrupt them.",
+      "Start it on another, reconnect the sidecars, let the deploy there end, or pass --alone, which gives its users an untested release and can interrupt them.",
+  },
+  SM_RELEASE_LAST_RESTART: {
+    problem:
+      "Tomcat was not restarted, because no other Tomcat is known to be ready to serve {app}.",
+    remedy:
+      "Start it on another, reconnect the sidecars, or pass --alone, which interrupts its users.",
   },
   SM_RELEASE_BUSY: {
     problem: "Another deploy, survey or installation is running in {base}.",

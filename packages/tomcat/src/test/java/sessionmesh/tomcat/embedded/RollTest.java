@@ -29,7 +29,7 @@ import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.tomcat.internal.drain.ServerReadiness;
 
-/** What the readiness route tells roll.sh. */
+/** What the readiness route tells a roll. */
 @ExtendWith(Cleanup.class)
 class RollTest {
   private static final String ROLL = "Session-Mesh-Roll";
@@ -215,8 +215,49 @@ class RollTest {
     assertEquals(1, values(server, "?app=/shop", "serving").size());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"conf/context.xml", "webapps/shop/WEB-INF/web.xml"})
+  void rollHeaderListsAnApplicationAsStartingIfAFileThatTomcatWatchesHasChanged(String name)
+      throws Exception {
+    Server server = site.start();
+    Path file = server.base.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "old");
+    Path directory = Files.createDirectories(server.base.resolve("webapps/shop"));
+    HostConfig deployer =
+        new HostConfig() {
+          {
+            DeployedApplication noted = new DeployedApplication("/shop", false);
+            noted.redeployResources.put(directory.toString(), 1L);
+            (name.startsWith("conf") ? noted.redeployResources : noted.reloadResources)
+                .put(file.toString(), file.toFile().lastModified());
+            deployed.put("/shop", noted);
+          }
+
+          @Override
+          protected void check() {}
+        };
+    server.tomcat.getHost().addLifecycleListener(deployer);
+    server.tomcat.getEngine().setBackgroundProcessorDelay(10);
+    server.add("/shop");
+    assertEquals(List.of(), values(server, "", "starting"));
+    assertTrue(file.toFile().setLastModified(1_000));
+    assertEquals(values(server, "?app=/shop", "serving"), values(server, "", "starting"));
+  }
+
   @Test
-  void rollHeaderReportsLoadBalancerChecksButIgnoresRollScriptRequests() throws Exception {
+  void rollHeaderTellsThatHaproxyHasOnlyOneServerLeft() throws Exception {
+    Server server = site.start();
+    for (String weights : List.of("1/2", "1/1")) {
+      assertEquals(List.of(), values(server, "", "balancer"));
+      String state = "UP; name=shop/one; node=lb; weight=" + weights + "; scur=0/0; qcur=0";
+      new Browser().get(server.url(Server.READY), "X-Haproxy-Server-State", state);
+    }
+    assertEquals(List.of("alone"), values(server, "", "balancer"));
+  }
+
+  @Test
+  void rollHeaderReportsLoadBalancerChecksButIgnoresARollsRequests() throws Exception {
     Server server = site.start();
     for (int i = 0; i < 8; i++) assertEquals(List.of("unknown"), values(server, "", "checks"));
     assertEquals(-1, ServerReadiness.of(server.context("")).facts().indexOf("checkedAgoMs"));

@@ -135,11 +135,11 @@ public final class StartResultListener implements LifecycleListener {
     return new DeployFile(((Host) context.getParent()).getAppBaseFile());
   }
 
-  /** Whether Tomcat has yet to notice that the application's WAR has changed. */
+  /** Whether Tomcat has yet to notice that the application's WAR or configuration has changed. */
   static boolean awaitsDeploy(Context context) {
     StartResultListener listener = of(context);
     WatchedWar war = listener == null ? null : listener.watchedWar;
-    return war != null && war.awaitsDeploy();
+    return WatchedFiles.haveChanged(context) || (war != null && war.awaitsDeploy());
   }
 
   static Map<String, Boolean> servletsAtStartOf(Context context) {

@@ -1,4 +1,4 @@
-/** deploy/roll.sh behind proxies that answer in different ways. */
+/** `session-mesh roll` behind proxies that answer in different ways. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,14 +7,14 @@ import { createServer as createTlsServer } from "node:https";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort, listen, Program, tempFolder } from "../../kit/index.js";
-import { ROOT } from "../../kit/sources.js";
-import { atTerminal, writeTools } from "../../kit/sites/shipped-scripts.js";
+import { BUILT } from "../../kit/sidecars/sidecars.js";
+import { atTerminal, TOOL_PAUSES, writeTools } from "../../kit/sites/shipped-scripts.js";
 
 const SITE = "shop.example.com";
 const asked: string[] = [];
 
 /**
- * A status, or several for one request after the other. `off` has no open port, `hangs` never
+ * A status, or several for one request after the other, where 0 resets the connection. `off` has no open port, `hangs` never
  * answers, `drops` closes each connection, and `named` serves only as `SITE`.
  */
 async function hostThat(manner: string): Promise<string> {
@@ -23,6 +23,7 @@ async function hostThat(manner: string): Promise<string> {
   const server = createServer(({ headers, socket, url = "" }, response) => {
     asked.push(url);
     if (manner === "drops") socket.destroy();
+    else if (statuses[0] === 0 && statuses.shift() === 0) socket.resetAndDestroy();
     else if (manner === "named") response.writeHead(headers.host === SITE ? 200 : 404).end();
     else if (manner !== "hangs")
       response.writeHead(statuses.length > 1 ? statuses.shift()! : statuses[0]!).end();
@@ -30,14 +31,19 @@ async function hostThat(manner: string): Promise<string> {
   return new URL(await listen(server)).host;
 }
 
+/** The command line for these settings. A name such as http_proxy is a variable instead. */
+function commandOf(settings: Record<string, string | boolean>, words: string[]): string[] {
+  const flags = Object.entries<string | boolean>({
+    page: "/META-INF/session-mesh/ready",
+    ...settings,
+  })
+    .filter(([name, value]) => value !== false && /^[a-z]+$/.test(name))
+    .map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
+  return [...BUILT, "roll", ...flags, ...words];
+}
+
 /** Returns the exit code, the calls of `ssh` and the pauses, and the message. Hosts are a, b and c. */
-async function roll(
-  site: string,
-  variables: object = {},
-  words = ["restart", "it"],
-  tools = {},
-  shell = "sh",
-) {
+async function roll(site: string, variables: object = {}, words = ["restart", "it"], tools = {}) {
   const hosts = await Promise.all(site.split(" ").map(hostThat));
   const folder = tempFolder();
   const PATH = writeTools(folder, {
@@ -48,9 +54,12 @@ async function roll(
     ...tools,
   });
   writeFileSync(join(folder, ".curlrc"), "fail");
-  const env = { PATH, HOME: folder, hosts: hosts.join(" "), ...variables };
-  const program = new Program(shell, [join(ROOT, "deploy/roll.sh"), ...words], { env });
-  const text = `${await program.exited} ${program.output}`.replaceAll("\n", " ").trim();
+  const env = { PATH, HOME: folder, ...TOOL_PAUSES, ...variables };
+  const command = commandOf({ hosts: hosts.join(" "), ...variables }, words);
+  const program = new Program(process.execPath, command, { env });
+  const text = `${await program.exited} ${program.stdout}${program.stderr}`
+    .replaceAll("\n", " ")
+    .trim();
   return hosts.reduce((all, host, index) => all.replaceAll(host, "abc"[index]!), text);
 }
 
@@ -64,13 +73,10 @@ test.each([
   ["503>502>503>200 200", BOTH],
   // Apache's ErrorDocument is a URL.
   ["200>302>302>200 200", BOTH],
+  // A host that starts.
+  ["200>0>0>404>200 200", BOTH],
 ])("with hosts that answer %s, it runs the command on each", async (site, expected) => {
   expect(await roll(site)).toBe(expected);
-});
-
-test.each(["mksh", "bash"])("runs and refuses under %s as under sh", async (shell) => {
-  expect(await roll("200 200", {}, undefined, {}, shell)).toBe(BOTH);
-  expect(await roll("200 503", {}, undefined, {}, shell)).toMatch(/^1 Stopped, because only a/);
 });
 
 test.each(["200", "503>200"])("with one host that answers %s, it warns, and runs", async (site) => {
@@ -93,7 +99,7 @@ test.each([
   ["404", /\S+ answers 404/],
   ["200 200 404", /http:\/\/c\S+ answers 404/],
   ["429 200", /\S+ answers 429/],
-  ["drops 200", /curl fails with exit code (52|56)/],
+  ["200 drops", /only a serves.*ends the connection/],
 ])("with hosts that answer %s, it runs nothing", async (site, reason) => {
   expect(await roll(site)).toMatch(new RegExp(`^1 Stopped, because ${reason.source}`));
 });
@@ -101,7 +107,7 @@ test.each([
 test.each([
   ["200>503 200", /^1 a: restart it; Stopped, because a does not serve after.*503\. Raise wait/],
   ["200>302 200", /^1 a: restart it; Stopped, because a does not serve after.*302/],
-  ["200>404 200", /^1 a: restart it; Stopped, because \S+ answers 404/],
+  ["200>404 200", /^1 a: restart it; Stopped, because a does not serve after.*404\. Set site/],
   ["200>200>503 200", /^1 a: restart it; pause 6; Stopped, because only b serves/],
 ])("with hosts that answer %s, it leaves the second alone", async (site, expected) => {
   expect(await roll(site)).toMatch(expected);
@@ -118,10 +124,17 @@ test("does not wait out the time for an application that Tomcat reports as faile
   expect(count).toBeLessThan(20);
 });
 
-test("stops at a command that fails", async () => {
-  expect(await roll("200 200", {}, ["fail"])).toMatch(
-    /^1 a: fail; Stopped.*failed on a\..*off out of hosts.*its users are interrupted/,
-  );
+test.each([
+  ["Unit tomcat1.service not found.", 5, /The exit code is 5\.$/],
+  ["sudo: a password is required", 1, /sudo has refused.* password\.$/],
+  ["ada@a: Permission denied (publickey).", 255, /refused the login.* key\.$/],
+  ["Host key verification failed.", 255, /known_hosts\.$/],
+  ["ssh: connect to host a port 22: No route to host", 255, /off out of hosts.*interrupted\.$/],
+  ["Connection to a closed by remote host.", 255, /lost its connection.*still be running there\.$/],
+])("names the cause if the command fails with %j", async (message, code, cause) => {
+  const output = await roll("200 200", {}, ["it"], { ssh: `echo '${message}' >&2; exit ${code}` });
+  expect(output).toContain(`1 ${message} Stopped, because the command failed on a.`);
+  expect(output).toMatch(cause);
 });
 
 test("names the site, and uses no proxy", async () => {
@@ -146,12 +159,6 @@ test("counts the time of a slow answer towards wait", async () => {
   );
 });
 
-test("without wait, it does not count that time, as in 0.14", async () => {
-  // Each look at the clock finds it 100 s later.
-  const date = 'echo >>"$HOME/looks"; echo "$(wc -l <"$HOME/looks")00"';
-  expect(await roll("200>503>503>503>200 200", {}, undefined, { date })).toBe(BOTH);
-});
-
 test("waits longer than two minutes only with wait", async () => {
   const slow = `200>${"503>".repeat(125)}200 200`;
   expect(await roll(slow)).toMatch(/^1 a: restart it; Stopped.*Raise wait/);
@@ -164,17 +171,9 @@ test("gives the whole command to sudo, as it is", async () => {
     sudo: '[ "$1" = -n ] && shift && WHO=root exec "$@"',
   };
   const words = [`echo "it's $WHO" && echo "$WHO;"`];
-  expect(await roll("200 200", { sudo: "yes" }, words, tools)).toBe(
+  expect(await roll("200 200", { sudo: true }, words, tools)).toBe(
     `0${" it's root root; pause 6;".repeat(2)}`,
   );
-});
-
-test("passes its input on to the command", async () => {
-  const page = `:${(await hostThat("200")).split(":")[1]}/`;
-  const PATH = writeTools(tempFolder(), { ssh: "cat", sleep: ":" });
-  const script = `echo input | sh '${join(ROOT, "deploy/roll.sh")}' cat`;
-  const program = new Program("sh", ["-c", script], { env: { PATH, page, hosts: "127.0.0.1" } });
-  expect([await program.exited, program.stdout]).toEqual([0, "input\n"]);
 });
 
 test("asks the address that ssh's configuration has for a name that DNS lacks", async () => {
@@ -190,7 +189,7 @@ test("asks the address that ssh's configuration has for a name that DNS lacks", 
     "0 web-1: restart; pause 6; ada@web-2: restart; pause 6;",
   );
   expect(await roll("off", { hosts: "web-1 other", page }, ["restart"], tools)).toMatch(
-    /^1 Stopped, because curl fails with exit code 6 for http:..other/,
+    /^1 Stopped, because the name in http:..other\S+ cannot be resolved/,
   );
 });
 
@@ -242,29 +241,31 @@ describe("with reboots", () => {
   test.each([0, 255])(
     "it waits for a new boot id after exit code %i, and for the page",
     async (code) => {
-      expect(await roll("200>503>200 200", { reboots: "yes" }, ["reboot"], rebooting(code))).toBe(
+      expect(await roll("200>503>200 200", { reboots: true }, ["reboot"], rebooting(code))).toBe(
         "0 a: reboot; .....pause 6; b: reboot; ....pause 6;",
       );
     },
   );
 
   test("it leaves the second host alone if the first keeps its boot id", async () => {
-    const variables = { reboots: "yes", wait: "8" };
+    const variables = { reboots: true, wait: "8" };
     expect(await roll("200 200", variables, ["reboot"], rebooting(0, "100"))).toMatch(
       /^1 a: reboot; \.{8}Stopped, because a is not back from a reboot after 8 s/,
     );
   });
 
   test("it stops at a command that fails", async () => {
-    expect(await roll("200 200", { reboots: "yes" }, ["reboot"], rebooting(1))).toBe(
-      "1 a: reboot; Stopped, because the command failed on a.",
+    expect(await roll("200 200", { reboots: true }, ["reboot"], rebooting(1))).toBe(
+      "1 a: reboot; Stopped, because the command failed on a. The exit code is 1.",
     );
   });
 
   test("it runs nothing on a host that does not tell its boot id", async () => {
-    expect(await roll("200 200", { reboots: "yes" }, ["reboot"], { ssh: "exit 255" })).toMatch(
-      /^1 Stopped, because a does not tell its boot id.*its users are interrupted/,
-    );
+    expect(
+      await roll("200 200", { reboots: true }, ["reboot"], {
+        ssh: "echo ssh: No route to host >&2; exit 255",
+      }),
+    ).toMatch(/^1 .*Stopped, because a does not tell its boot id.*its users are interrupted/);
   });
 });
 
@@ -283,7 +284,7 @@ describe("with Tomcats that tell their state", () => {
    */
   async function rollOver(
     site: string[],
-    strict: string,
+    isStrict: boolean,
     terminal?: Record<string, string>,
     variables = {},
   ) {
@@ -307,13 +308,14 @@ describe("with Tomcats that tell their state", () => {
     const PATH = writeTools(cwd, { ssh: 'touch "$1"', sleep: ":", ...terminal });
     const options = {
       cwd,
-      env: { PATH, hosts: hosts.join(" "), strict, wait: "20", ...variables },
+      env: { PATH, ...TOOL_PAUSES },
     };
-    const script = join(ROOT, "deploy/roll.sh");
-    writeFileSync(join(cwd, "input"), "the input\n");
+    const settings = { hosts: hosts.join(" "), force: !isStrict, wait: "20", ...variables };
+    const command = commandOf(settings, ["it"]);
+    const line = [process.execPath, ...command].map((word) => `'${word}'`).join(" ");
     const program = terminal
-      ? new Program("script", atTerminal(`sh '${script}' it <input`), options)
-      : new Program("sh", [script, "it"], options);
+      ? new Program("script", atTerminal(line), options)
+      : new Program(process.execPath, command, options);
     const code = await program.exited;
     if (!terminal) expect(program.stdout).toBe("");
     const ran = hosts.filter((host) => existsSync(join(cwd, host))).join(" ");
@@ -327,6 +329,10 @@ describe("with Tomcats that tell their state", () => {
     ["a rollback to that jar", [`${WELL}|`, `${WELL}|`]],
     ["two Tomcats with one sidecar", [`${CUT} node=1`, `${CUT} node=1`]],
     ["a link that returns", [`${WELL}|${CUT}>${CUT}>${CUT}>${WELL}`, WELL]],
+    [
+      "a balancer that takes a host back late",
+      [WELL, `${WELL}>${`${WELL} balancer=alone>`.repeat(20)}${WELL}`],
+    ],
     ["health checks that return", [WELL, `${OUT}>${OUT}>${WELL}`]],
     ["a site whose checks have all stopped", [OUT, OUT]],
     ["one of three hosts in maintenance", [WELL, OUT, WELL]],
@@ -341,11 +347,10 @@ describe("with Tomcats that tell their state", () => {
       "a repair that leaves a servlet failed, as it is on the other host",
       [`${FAILED} loaded=3|${WELL} loaded=3 unloaded=2`, `${WELL} loaded=3 unloaded=2`],
     ],
-    ["a servlet that always starts only at its first request", [LATE_AGAIN, LATE_AGAIN]],
     ["a copied WAR that starts", [`${WELL}|${COPIED}>${COPIED}>${WELL}`, WELL]],
     ["an application that starts slowly", [`${WELL}|${STARTING}>${STARTING}>${WELL}`, WELL]],
-  ])("strict passes %s in silence", async (_, site) => {
-    expect(await rollOver(site, "yes")).toBe(site.length === 2 ? "0 [a b]" : "0 [a b c]");
+  ])("it passes %s in silence", async (_, site) => {
+    expect(await rollOver(site, true)).toBe(site.length === 2 ? "0 [a b]" : "0 [a b c]");
   });
 
   test.each([
@@ -354,8 +359,8 @@ describe("with Tomcats that tell their state", () => {
     ["when Tomcat tries a copied WAR", `${`${COPIED}>`.repeat(10)}${FAILED}`],
     ["during the pause", `${WELL}>${FAILED}`],
     ["and so does the page", `${FAILED} 503`],
-  ])("it stops even without strict if an application fails %s", async (_, after) => {
-    expect(await rollOver([`${WELL}|${after}`, WELL, WELL], "")).toMatch(
+  ])("it stops even with --force if an application fails %s", async (_, after) => {
+    expect(await rollOver([`${WELL}|${after}`, WELL, WELL], false)).toMatch(
       /^1 \[a\] Stopped, because an application that served on a has failed.*\n.*run on: a$/,
     );
   });
@@ -364,19 +369,23 @@ describe("with Tomcats that tell their state", () => {
     ["at once", FAILED],
     ["during the pause", `${WELL}>${FAILED}`],
   ])("it fails if an application on the last host fails %s", async (_, after) => {
-    expect(await rollOver([WELL, `${WELL}|${after}`], "")).toMatch(/^1 \[a b\] .*on b has failed/);
+    expect(await rollOver([WELL, `${WELL}|${after}`], false)).toMatch(
+      /^1 \[a b\] .*on b has failed/,
+    );
   });
 
   test("it stops if a servlet fails, even beside one that has always failed", async () => {
     const site = [`${WELL} loaded=2 unloaded=3|${WELL} unloaded=2 unloaded=3`, WELL];
-    expect(await rollOver(site, "")).toMatch(/^1 \[a\] Stopped, because a servlet that ran on a/);
+    expect(await rollOver(site, false)).toMatch(
+      /^1 \[a\] Stopped, because a servlet that ran on a/,
+    );
   });
 
   test.each([
     ["fails after the command", [LATE_AGAIN, LATE_AGAIN, LATE_AGAIN], "a"],
     ["has failed on the other host", [LATE_AGAIN, `${WELL} unloaded=2`], ""],
-  ])("`session-mesh roll` stops if a servlet that started late %s", async (_, site, ran) => {
-    expect(await rollOver(site, "yes", undefined, { _SESSION_MESH_CALLER: "roll" })).toMatch(
+  ])("it stops if a servlet that started late %s", async (_, site, ran) => {
+    expect(await rollOver(site, true)).toMatch(
       new RegExp(`^1 \\[${ran}\\] Stopped, because a servlet.*--force`),
     );
   });
@@ -384,18 +393,13 @@ describe("with Tomcats that tell their state", () => {
   test("a repeated roll stops at a failed servlet that the other host's release lacks", async () => {
     const page = { page: "/META-INF/session-mesh/ready?app=/shop" };
     const site = [`${WELL} unloaded=3`, `${WELL} loaded=2`];
-    expect(await rollOver(site, "yes", undefined, page)).toMatch(/^1 \[a\] .*failed to start on a/);
+    expect(await rollOver(site, true, undefined, page)).toMatch(/^1 \[a\] .*failed to start on a/);
     const always = [`${WELL} unloaded=3`, `${WELL} unloaded=3`];
-    expect(await rollOver(always, "yes", undefined, page)).toBe("0 [a b]");
+    expect(await rollOver(always, true, undefined, page)).toBe("0 [a b]");
   });
 
   test("it passes if the last host answers 404 only after its pause", async () => {
-    expect(await rollOver([WELL, `${WELL}|${WELL}>404`], "yes")).toBe("0 [a b]");
-  });
-
-  test("it reads True and False, which Ansible makes of yes and no", async () => {
-    expect(await rollOver([CUT, CUT], "True")).toMatch(/^1 \[\] Stopped.*no peer/);
-    expect(await rollOver([CUT, CUT], "False")).toMatch(/^0 \[a b\] Warning/);
+    expect(await rollOver([WELL, `${WELL}|${WELL}>404`], true)).toBe("0 [a b]");
   });
 
   test.each([
@@ -405,6 +409,7 @@ describe("with Tomcats that tell their state", () => {
     ["a maintenance of the second host", [WELL, OUT], "", "checks only a"],
     ["a maintenance of the first host", [OUT, WELL], "", "checks only b"],
     ["a maintenance of two hosts", [OUT, WELL, OUT], "", "stopped on: a c."],
+    ["a drain in HAProxy", [`${WELL} balancer=alone`, WELL], "", "uses only one of a b"],
     ["a host that the balancer does not take back", [`${WELL}|${OUT}`, WELL], "a", "only b"],
     ["an application that stays failed", [FAILED, WELL], "a", "has failed on a"],
     ["a servlet that stays failed", [`${WELL} unloaded=2`, `${WELL} loaded=2`], "a", "failed on a"],
@@ -416,54 +421,51 @@ describe("with Tomcats that tell their state", () => {
     ],
     ["a failed servlet elsewhere", [`${WELL} loaded=2`, `${WELL} unloaded=2`], "", "failed on b"],
     ["a start that hangs", [`${WELL}|${STARTING}`, WELL], "a", "still starting on a"],
-  ])("at %s, it stops with strict, and otherwise warns once", async (_, site, ran, cause) => {
+  ])("at %s, it stops, and with --force it warns once", async (_, site, ran, cause) => {
     const finished = ran ? `on: ${ran}` : "on no host.";
-    expect(await rollOver(site, "yes")).toMatch(
-      new RegExp(`^1 \\[${ran}\\] Stopped, because .*${cause}.*strict=no\\.\\s.*run ${finished}$`),
+    expect(await rollOver(site, true)).toMatch(
+      new RegExp(
+        `^1 \\[${ran}\\] Stopped, because .*${cause}.*--force COMMAND\\.\\s.*run ${finished}$`,
+      ),
     );
-    expect(await rollOver(site, "")).toMatch(
+    expect(await rollOver(site, false)).toMatch(
       new RegExp(`^0 \\[a b( c)?\\] Warning: .*${cause}.*$`),
     );
   });
 
   test("at a terminal, it shows each step and the result", async () => {
-    expect(await rollOver([WELL, WELL], "", {})).toMatch(
+    expect(await rollOver([WELL, WELL], false, {})).toMatch(
       /^0 \[a b\] (\[1.2\] a: .*\n){4}(\[2.2\] b: .*\n){4}Done\. The command has run on: a b$/,
     );
   });
 
-  test("at a terminal, it counts down once, and leaves the input to the command", async () => {
+  test("at a terminal, it counts down once, and gives the terminal to the command", async () => {
     const site = [`${CUT} failed=2`, `${CUT} serving=2`];
-    const output = await rollOver(site, "", { ssh: 'touch "$1"; cat' });
+    const output = await rollOver(site, false, { ssh: 'touch "$1"; [ ! -t 0 ] || echo the input' });
     expect(output).toMatch(/^0 \[a b\].*Warning.*in 20 s.*the input.*Warning.*Done, with warn/s);
     expect(output.match(/Going on in/g)).toHaveLength(20);
   });
 
   test("Ctrl-C during the countdown runs nothing", async () => {
-    const sleep = 'echo >>naps; [ "$(wc -l <naps)" != 12 ] || kill -INT $PPID';
-    expect(await rollOver([CUT, CUT], "", { sleep })).toMatch(/^130 \[\].*in 19 s.*\nInterrupted/s);
+    const sleep = 'echo >>naps; [ "$(wc -l <naps)" != 12 ] || kill -INT 0';
+    expect(await rollOver([CUT, CUT], false, { sleep })).toMatch(
+      /^130 \[\].*in 19 s.*\nInterrupted/s,
+    );
   });
 
   test("it notices a host that has stopped during the countdown", async () => {
     const site = [CUT, `${`${CUT}>`.repeat(11)}503`];
-    expect(await rollOver(site, "", {})).toMatch(/^1 \[\].*in 1 s.*only a serves/s);
+    expect(await rollOver(site, false, {})).toMatch(/^1 \[\].*in 1 s.*only a serves/s);
   });
 });
 
-test("answers --help without hosts, and passes a later --help on", async () => {
-  expect(await roll("off", { hosts: "" }, ["--help"])).toMatch(/^0 Runs a command.*strict/);
-  expect(await roll("200 200", {}, ["it", "--help"])).toMatch(/^0 a: it --help;/);
-});
-
 test.each([
-  [{ strict: "maybe" }, ["restart"], 'strict is "maybe"'],
-  [{ wait: "5m" }, ["restart"], 'wait is "5m"'],
-  [{ reboots: "maybe" }, ["restart"], 'reboots is "maybe"'],
-  [{ sudo: "-u ada" }, ["restart"], 'sudo is "-u ada"'],
-  [{ hosts: " " }, ["restart"], "hosts is not set"],
-  [{ pause: "6s" }, ["restart"], 'pause is "6s"'],
-  [{ page: "shop/" }, ["restart"], 'page is "shop/"'],
-  [{}, [], "no command is named"],
-])("refuses %j with %j before it runs anything", async (variables, words, reason) => {
-  expect(await roll("200 200", variables, words)).toMatch(`1 Stopped, because ${reason}.`);
+  [{ wait: "soon" }, ["restart"], "--wait"],
+  [{ hosts: " " }, ["restart"], "--hosts has no valid value"],
+  [{ pause: "long" }, ["restart"], "--pause has no valid value"],
+  [{ page: "shop/" }, ["restart"], "--page has no valid value"],
+  [{}, [], "COMMAND is missing"],
+  [{}, [" "], "SM_SITE_COMMAND"],
+])("refuses %j with %j before it runs anything", async (settings, words, reason) => {
+  expect(await roll("200 200", settings, words)).toMatch(new RegExp(`^78 .*${reason}`));
 });

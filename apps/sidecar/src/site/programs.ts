@@ -1,0 +1,94 @@
+/** Runs the system's `ssh`, `scp` and `curl`, and explains why a command on a host has failed. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isatty } from "node:tty";
+import { survivesHangUp } from "./progress.js";
+
+/** Only the end of a program's output is kept. */
+const OUTPUT_LENGTH_MAX = 1_000_000;
+
+/** A master connection of ssh can outlive it, and hold its output open. */
+const OUTPUT_MS = 1_000;
+
+/** The exit code of ssh for its own failures, and that of a shell for a missing program. */
+export const SSH_FAILED = 255;
+export const NOT_FOUND = 127;
+
+/** A host that goes down may leave its connections open. */
+export const BRIEF: readonly string[] = ["-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=10"];
+
+/** How a program has ended. */
+export interface Result {
+  /** As in a shell, it is above 128 if a signal has ended the program. */
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** The output that the user sees as it comes. With `all`, the program also gets a terminal's input. */
+type Shown = "nothing" | "stdout" | "both" | "all";
+
+export async function run(words: readonly string[], shown: Shown = "nothing"): Promise<Result> {
+  // In a job that is piped to a shell, the input is the rest of that job.
+  const input = shown === "all" && isatty(0) ? "inherit" : "ignore";
+  const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
+  const child = spawn("sh", ["-c", script, "sh", ...words], {
+    stdio: [input, shown === "all" ? "inherit" : "pipe", "pipe"],
+  });
+  const output = { stdout: "", stderr: "" };
+  for (const name of ["stdout", "stderr"] as const) {
+    const isShown = name === "stdout" ? shown !== "nothing" : shown === "both" || shown === "all";
+    child[name]?.setEncoding("utf8").on("data", (text: string) => {
+      if (isShown) process[name].write(text);
+      output[name] = (output[name] + text).slice(-OUTPUT_LENGTH_MAX);
+    });
+  }
+  const closed = new Promise((resolve) => child.on("close", resolve));
+  const [code, signal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
+  await Promise.race([closed, once(AbortSignal.timeout(OUTPUT_MS), "abort")]);
+  child.stdout?.destroy();
+  child.stderr?.destroy();
+  // Ctrl-C reaches the program and this process together. Let our own handler report it.
+  if (code === null || code === SSH_FAILED) await sleep(50);
+  return { code: code ?? 128 + constants.signals[signal], ...output };
+}
+
+/** ssh gives its words to the host's shell. */
+export const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+export const addressOf = (host: string): string => host.replace(/.*@/, "");
+
+export const bracketed = (address: string): string =>
+  /:.*:/.test(address) ? `[${address}]` : address;
+
+/** What only ssh itself prints before a login, in the words of OpenSSH. */
+const LOGIN_FAILURES: readonly [RegExp, string | undefined][] = [
+  [
+    /Permission denied \(|Too many authentication failures/,
+    "It has refused the login. Check the account and its key.",
+  ],
+  [/Host key verification failed/, "ssh does not trust its host key. Check known_hosts."],
+  [/Could not resolve hostname/, "ssh cannot resolve that name. Check hosts."],
+  [/^ssh: .*Connection refused/m, "It refuses the connection. Check that its sshd runs."],
+  [/^ssh: .*(No route to host|timed out|unreachable|Host is down)/m, undefined],
+];
+
+const SUDO_REFUSAL =
+  /^sudo: .*(is required|have a tty)|not allowed to (execute|run sudo)|not in the sudoers/m;
+
+/** Whether the failure shows that nothing has run on the host. */
+export function hasNotRun({ code, stderr }: Result): boolean {
+  return code === SSH_FAILED && LOGIN_FAILURES.some(([pattern]) => pattern.test(stderr));
+}
+
+/** The cause of a failure and its remedy. `ifOff` is the advice for a machine that is off. */
+export function causeOf({ code, stderr }: Result, ifOff: string): string {
+  const login = LOGIN_FAILURES.find(([pattern]) => pattern.test(stderr));
+  if (login && code === SSH_FAILED) return login[1] ?? `ssh cannot reach it. ${ifOff}`;
+  if (SUDO_REFUSAL.test(stderr))
+    return "sudo has refused the command. Allow it there without a password.";
+  if (code === SSH_FAILED) return "ssh has failed, or has lost its connection.";
+  return `The exit code is ${code}.`;
+}

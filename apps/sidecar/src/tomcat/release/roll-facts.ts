@@ -1,0 +1,30 @@
+/** Reads what the readiness route tells a request that has the header `Session-Mesh-Roll`. */
+import type { Server } from "session-mesh/internal";
+
+export const ROLL_HEADER = "session-mesh-roll";
+
+/** Applications, servlets and sidecars appear as digests of their names. */
+export interface RollFacts extends Pick<Server, "checks" | "balancer"> {
+  /** The sidecar and the number of its peers. Tomcat tells them only while it is ready. */
+  readonly node: string | undefined;
+  readonly peers: number | undefined;
+  /** An application whose files have changed is `starting` too, until Tomcat has tried them. */
+  readonly applications: Readonly<Record<"serving" | "starting" | "failed", readonly string[]>>;
+  /** The `load-on-startup` servlets. A `late` one failed at the start, and started at a request. */
+  readonly servlets: Readonly<Record<"loaded" | "late" | "unloaded", readonly string[]>>;
+}
+
+/** The header has words such as `checks=regular peers=1 serving=0a1b2c3d`. */
+export function readRollFacts(header: string): RollFacts {
+  const words = header.split(/\s+/).map((word) => word.split("="));
+  const all = (wanted: string): string[] =>
+    words.flatMap(([name, value]) => (name === wanted && value ? value : []));
+  return {
+    checks: (["regular", "stopped"] as const).find((each) => all("checks").includes(each)),
+    balancer: (["alone", "unused"] as const).find((each) => all("balancer").includes(each)),
+    node: all("node")[0],
+    peers: all("peers").map(Number)[0],
+    applications: { serving: all("serving"), starting: all("starting"), failed: all("failed") },
+    servlets: { loaded: all("loaded"), late: all("late"), unloaded: all("unloaded") },
+  };
+}

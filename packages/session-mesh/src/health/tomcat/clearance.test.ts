@@ -1,0 +1,94 @@
+import { expect, test } from "vitest";
+import { clearanceOf, type Server, type Situation } from "./clearance.js";
+
+const KINDS: Record<string, Omit<Server, "name">> = {
+  well: { state: "serving", checks: "regular" },
+  plain: { state: "serving" },
+  unchecked: { state: "serving", checks: "stopped" },
+  alone: { state: "serving", checks: "regular", balancer: "alone" },
+  unused: { state: "serving", checks: "regular", balancer: "unused" },
+  isolated: { state: "serving", checks: "regular", isIsolated: true },
+  lacking: { state: "serving", checks: "regular", lacksServlet: true },
+  deploying: { state: "serving", checks: "regular", isDeploying: true },
+  unready: { state: "unready" },
+  unreachable: { state: "unreachable" },
+  down: { state: "down" },
+};
+
+/** The servers are a, b and c, and the command will take all of them out in that order. */
+function situationOf(site: string): Situation {
+  const [here, ...others] = site
+    .split(" ")
+    .map((kind, at) => ({ name: "abc"[at]!, ...KINDS[kind]! }));
+  return { here: here!, others, later: others.map(({ name }) => name) };
+}
+
+const actionOf = (situation: Situation, waitedMs: number, isForced = false): string =>
+  clearanceOf(situation, { waitedMs, deployMs: 120_000, isForced }).action;
+
+test.each([
+  ["well", "go go go", ""],
+  ["well well", "go go go", ""],
+  ["down well", "go go go", ""],
+  ["down alone", "go go go", ""],
+  ["plain unchecked", "go go go", ""],
+  ["unchecked unchecked", "go go go", ""],
+  ["well unchecked plain", "go go go", ""],
+  ["well lacking well", "go go go", ""],
+  ["well down", "stop stop stop", "last a"],
+  ["well unready unreachable", "stop stop stop", "last a"],
+  ["well deploying", "wait stop stop", "deploying a"],
+  ["well deploying unchecked", "wait stop stop", "deploying a"],
+  ["well unchecked", "wait stop warn", "maintenance a"],
+  ["unchecked well", "wait stop warn", "maintenance b"],
+  ["alone well", "wait stop warn", "drained a"],
+  ["well alone", "wait stop warn", "drained b"],
+  ["well unused", "wait stop warn", "drained a"],
+  ["well well isolated", "wait stop warn", "partition a"],
+  ["well lacking", "stop stop warn", "servlet a"],
+  ["well lacking unchecked", "stop stop warn", "servlet a"],
+])("with %s, at first, after the wait, and if forced: %s", (site, actions, obstacles) => {
+  const situation = situationOf(site);
+  const seen = [actionOf(situation, 0), actionOf(situation, 1e6), actionOf(situation, 1e6, true)];
+  const found = clearanceOf(situation, { waitedMs: 0 }).obstacles;
+  expect(seen.join(" ")).toBe(actions);
+  expect(found.map(({ kind, server }) => `${kind} ${server}`).join()).toBe(obstacles);
+});
+
+test("a machine outside the list excuses stopped checks, but not the balancer's own word", () => {
+  const beside = (site: string): string =>
+    actionOf({ ...situationOf(site), hasUnlisted: true }, 1e6);
+  expect(["well unchecked", "alone unchecked", "well down"].map(beside)).toEqual([
+    "go",
+    "stop",
+    "stop",
+  ]);
+});
+
+const names = Object.keys(KINDS);
+const SITES = names.flatMap((a) =>
+  names.flatMap((b) => ["", ...names].map((c) => `${a} ${b} ${c}`.trim())),
+);
+
+test("of all sites of two and three servers, none may lose the last one that takes users", () => {
+  const wrong = SITES.filter((site) => {
+    const [here = "", ...others] = site.split(" ");
+    const isUsed = ["well", "alone", "isolated", "lacking"].includes(here);
+    const hasStandIn =
+      here !== "alone" && others.some((kind) => ["well", "plain", "alone"].includes(kind));
+    return isUsed && !hasStandIn && [0, 1e6].some((ms) => actionOf(situationOf(site), ms) === "go");
+  });
+  expect(wrong).toEqual([]);
+});
+
+test("of those sites, each with a healthy stand-in and no warning sign goes on at once", () => {
+  const healthy = SITES.filter((site) => / well/.test(site) && !/alone|isolated/.test(site));
+  const refused = healthy.filter(
+    (site) => actionOf({ ...situationOf(site), later: [] }, 0) !== "go",
+  );
+  expect([healthy.length > 100, refused]).toEqual([true, []]);
+});
+
+test("of those sites, none waits for ever", () => {
+  expect(SITES.filter((site) => actionOf(situationOf(site), 120_000) === "wait")).toEqual([]);
+});

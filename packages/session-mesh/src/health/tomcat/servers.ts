@@ -1,0 +1,95 @@
+/** Turns what the sidecars know of an application into the servers that `clearanceOf` judges. */
+import type { Millis } from "@session-mesh/core";
+import type { ClusterReport } from "../cluster-view.js";
+import {
+  type ApplicationRow,
+  applicationRows,
+  placeOf,
+  UNCHECKED_MS_MIN,
+} from "./application-view.js";
+import { isLastServer, type Server, type Situation } from "./clearance.js";
+
+/** How many failed health checks make most load balancers take a server out. */
+const FAILURES = 3;
+
+/** The cluster, as one sidecar sees it. */
+export interface ClusterState {
+  /** The state of every application on every Tomcat. */
+  readonly rows: readonly ApplicationRow[];
+  /** The nodes that have answered. */
+  readonly answering: readonly string[];
+  /** Those of them that are not ready, and so fail the health checks of their Tomcats. */
+  readonly unready: readonly string[];
+}
+
+/** A Tomcat, and the name of one of its applications. */
+export type Place = Pick<ApplicationRow, "name" | "node" | "tomcat">;
+
+/** Takes from the answer of `/cluster` what decides whether a Tomcat serves. */
+export function clusterStateOf(cluster: ClusterReport): ClusterState {
+  const { members } = cluster;
+  return {
+    rows: applicationRows(cluster),
+    answering: members.flatMap(({ node, report }) => (report ? node : [])),
+    unready: members.flatMap(({ node, report }) => (report?.isReady === false ? node : [])),
+  };
+}
+
+/** That Tomcat, and the application's others, except on machines that answer and do not report it. */
+export function situationOf({ rows, answering, unready }: ClusterState, place: Place): Situation {
+  const named = rows.filter(({ name }) => name === place.name);
+  const own = named.find((row) => placeOf(row) === placeOf(place) && row.state === "serving");
+  // Earlier checks may have come from a script, so a gap is measured against checks that go on.
+  const intervalsMs = named.flatMap(({ checkIntervalMs }) => checkIntervalMs ?? []);
+  const missedMs = Math.max(FAILURES * Math.max(0, ...intervalsMs), UNCHECKED_MS_MIN);
+  const serverOf = (row: ApplicationRow): Server => ({
+    name: placeOf(row),
+    state:
+      row !== own && row.state === "serving" && unready.includes(row.node)
+        ? "unready"
+        : STATES[row.state],
+    isDeploying: row.isDeploying,
+    checks: checksOf(row, missedMs),
+    balancer: row.balancer,
+    // Only the same release is sure to have the same servlets.
+    lacksServlet:
+      row.release === own?.release &&
+      row.failedServlets?.some((servlet) => !own?.failedServlets?.includes(servlet)),
+  });
+  return {
+    here: own ? serverOf(own) : { name: placeOf(place), state: "down" },
+    others: named
+      .filter((row) => placeOf(row) !== placeOf(place))
+      .filter((row) => !(row.state === "unknown" && answering.includes(row.node)))
+      .map(serverOf),
+  };
+}
+
+const STATES: Readonly<Record<ApplicationRow["state"], Server["state"]>> = {
+  serving: "serving",
+  starting: "unready",
+  draining: "unready",
+  unknown: "unreachable",
+  failed: "down",
+  gone: "down",
+};
+
+function checksOf(row: ApplicationRow, missedMs: Millis): Server["checks"] {
+  if (row.checkIntervalMs !== undefined) return "regular";
+  return (row.uncheckedMs ?? 0) > missedMs ? "stopped" : undefined;
+}
+
+/** Whether no other Tomcat passes its health checks now. One whose deploy has just ended does. */
+export function isLastTomcat(state: ClusterState, place: Place): boolean {
+  const rows = state.rows.map((row) => (row.hasDeployed ? { ...row, isDeploying: false } : row));
+  return isLastServer(situationOf({ ...state, rows }, place));
+}
+
+/** The applications that serve on a ready node, and that no other machine would take over. */
+export function servedOnlyBy(state: ClusterState, node: string): string[] {
+  if (state.unready.includes(node)) return [];
+  const own = state.rows.filter((row) => row.node === node && row.state === "serving");
+  const elsewhere = state.rows.filter((row) => row.node !== node);
+  const last = own.filter((row) => isLastTomcat({ ...state, rows: [row, ...elsewhere] }, row));
+  return [...new Set(last.map(({ name }) => name))];
+}
