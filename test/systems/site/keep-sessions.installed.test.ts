@@ -124,17 +124,19 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
   });
 
   test("uninstall refuses while a user has a session, and not for an empty one", async () => {
-    const uninstall = `session-mesh tomcat uninstall ${BASE} --restart`;
+    const uninstall = `session-mesh tomcat uninstall ${BASE} --restart --wait 5`;
+    // On a plain Tomcat, the command cannot see that an application with a servlet at /* has started.
+    const removed = /Stopped Tomcat.*Removed \S+\.jar.*Started Tomcat/s;
     const refusal = /^exit 1.*--discard-sessions.*SM_SETUP_LIVE_SESSIONS/s;
     const pid = await tomcat.pid();
     expect(await run(uninstall)).toMatch(refusal);
     expect([await tomcat.pid(), await tomcat.get("/shop/")]).toEqual([pid, "ada book"]);
-    expect(await run(`${uninstall} --discard-sessions`)).toMatch(/^exit 0.*Stopped Tomcat/s);
+    expect(await run(`${uninstall} --discard-sessions`)).toMatch(removed);
 
     await tomcat.start("10");
     expect(await run(INSTALL)).toMatch(/^exit 0(?!.*load balancer)/s);
-    expect(await tomcat.get("/shop/")).toBe("null null");
-    expect(await run(uninstall)).toMatch(/^exit 0.*Stopped Tomcat/s);
+    expect(await tomcat.get("/shop/empty")).toBe("null null");
+    expect(await run(uninstall)).toMatch(removed);
   });
 
   test("refuses to lose an unserializable value, and Tomcat runs as it was", async () => {
