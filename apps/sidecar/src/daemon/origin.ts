@@ -82,8 +82,8 @@ function dialable(address: string, { listen }: Config): string | undefined {
 /** The problem that stands until `session-mesh confirm` has run. */
 export function originProblems(mesh: Mesh, { doubt }: Origin): Finding[] {
   if (doubt === undefined) return [];
-  const { node, apartness = "joined" } = mesh.health();
-  const outcome = OUTCOMES[apartness];
+  const { node, isolationReason = "joined" } = mesh.health();
+  const outcome = OUTCOMES[isolationReason];
   return [finding({ id: "machine-copied", node }, "SM_MACHINE_COPIED", { doubt, outcome })];
 }
 

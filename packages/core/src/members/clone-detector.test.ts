@@ -6,7 +6,7 @@ import { connect, settle, TestNode } from "../model/node.suite.js";
 const ORIGINAL = { node: "o" as NodeId, address: "o:1" };
 
 const copied = (name = "a") => new TestNode(name, { original: ORIGINAL });
-const apartnessOf = (node: TestNode) => node.replica.health().apartness;
+const isolationReasonOf = (node: TestNode) => node.replica.health().isolationReason;
 
 /** Node b says whether it reaches the original, and two seconds pass. */
 function ask(node: TestNode, isReached: boolean): void {
@@ -21,7 +21,7 @@ function ask(node: TestNode, isReached: boolean): void {
 test("joins once a peer has given up the link to its former address", () => {
   const node = copied();
   ask(node, true);
-  expect(apartnessOf(node)).toBe("original-runs");
+  expect(isolationReasonOf(node)).toBe("original-runs");
   ask(node, false);
   expect(node.meet("b").stateOf("b")).toBe("alive");
 });
@@ -30,17 +30,17 @@ test("stays apart while an original restarts that has run beside it", () => {
   const node = copied();
   for (let i = 0; i < 7; i++) ask(node, true);
   ask(node, false);
-  expect(apartnessOf(node)).toBe("original-runs");
+  expect(isolationReasonOf(node)).toBe("original-runs");
 });
 
 test.each([
   ["b", undefined],
   ["o", "original-runs"],
   ["a", "original-runs"],
-])("P11: after only a hello from %s, its apartness is %s", (peer, end) => {
+])("P11: after only a hello from %s, its isolationReason is %s", (peer, end) => {
   const node = copied().meet(peer);
   node.pass(2_000);
-  expect([node.dials[0], apartnessOf(node)]).toEqual([ORIGINAL.address, end]);
+  expect([node.dials[0], isolationReasonOf(node)]).toEqual([ORIGINAL.address, end]);
 });
 
 test("joins another node that has moved too", () => {
@@ -48,11 +48,11 @@ test("joins another node that has moved too", () => {
   connect(...nodes);
   settle(nodes);
   for (const node of nodes) node.pass(2_000);
-  expect(nodes.map(apartnessOf)).toEqual([undefined, undefined]);
+  expect(nodes.map(isolationReasonOf)).toEqual([undefined, undefined]);
 });
 
 test("P6: stays behind for as long as it reaches no other node", () => {
   const node = copied();
   node.pass(700_000);
-  expect([apartnessOf(node), node.replica.isBehind]).toEqual(["undecided", true]);
+  expect([isolationReasonOf(node), node.replica.isBehind]).toEqual(["undecided", true]);
 });

@@ -22,12 +22,14 @@ describe("a starting node", () => {
     node.open("b");
     node.pass(500);
     node.open("c");
-    expect([..."bc"].map((peer) => node.take(peer, "hello")[0]?.filledForMs)).toEqual([1, 500]);
+    expect([..."bc"].map((peer) => node.take(peer, "hello")[0]?.bootstrappedForMs)).toEqual([
+      1, 500,
+    ]);
   });
 
   test("is filled after an audit with every filled peer, and tells them", () => {
     const node = joined("ab");
-    expect(node.take("a", "hello")).toMatchObject([{ filledForMs: 0 }]);
+    expect(node.take("a", "hello")).toMatchObject([{ bootstrappedForMs: 0 }]);
     expect(node.replica.status().filling.share).toBe(0);
     while (node.answerAudit("a"));
     expect(node.replica.status().filling).toMatchObject({ isFilled: false, share: 0.95 });
@@ -68,7 +70,7 @@ describe("a starting node", () => {
     node.hear("a", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
     expect(node.take("a", "ack")).toMatchObject([{ seq: 1 }]);
     node.open("a");
-    node.hello("a", { member: memberInfoOf("a", { writer: writerOf("A") }), filledForMs: 0 });
+    node.hello("a", { member: memberInfoOf("a", { writer: writerOf("A") }), bootstrappedForMs: 0 });
     expect(node.take("a", "heartbeat")).toMatchObject([{ isBootstrapped: true, haveSeq: 0 }]);
   });
 

@@ -60,7 +60,7 @@ export class Bootstrap {
   }
 
   /** The time since the bootstrap ended, at least 1 ms. It is 0 during the bootstrap. */
-  get filledForMs(): Millis {
+  get bootstrappedForMs(): Millis {
     if (this.#bootstrappedAtMs === undefined) return 0;
     return Math.max(1, Math.floor(this.#context.elapsedMs() - this.#bootstrappedAtMs));
   }

@@ -31,7 +31,7 @@ export function findProblems(state: NodeState): Finding[] {
   // A node that cannot run or dial loses its links, through no fault of its peers.
   const isBlind = ailments.starvedShare !== undefined || ailments.filesCode !== undefined;
   // A clone has no links on purpose.
-  const isClone = health.apartness === "original-runs";
+  const isClone = health.isolationReason === "original-runs";
   const withPeers = isBlind || isClone ? [] : [...linkProblems(state), ...seedProblems(state)];
   const found = [
     ...ownProblems(state),

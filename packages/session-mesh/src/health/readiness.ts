@@ -42,7 +42,7 @@ type ReadinessStatus = Pick<
   | ("hasJoined" | "refusals" | "isClockSafe" | "clockOffsetMs" | "isDraining" | "members")
   | "filling"
 > &
-  Partial<Pick<ReplicaStatus, "stampsAheadMs" | "apartness">>;
+  Partial<Pick<ReplicaStatus, "stampsAheadMs" | "isolationReason">>;
 
 interface Obstacle {
   readonly reason: string;
@@ -91,7 +91,7 @@ export function judgeReadiness(status: ReadinessStatus, facts: ReadinessFacts): 
       remedy: LOG_LINES.SM_FUTURE_STAMPS.remedy,
     });
   }
-  if (status.apartness === "original-runs") {
+  if (status.isolationReason === "original-runs") {
     obstacles.push({
       reason: "this machine is a copy of one that is running",
       remedy: LOG_LINES.SM_MACHINE_COPIED.remedy,
