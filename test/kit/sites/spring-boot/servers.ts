@@ -22,7 +22,8 @@ export async function startServers(builder: Builder, site: Site, boot: string): 
   const jar = await builder.build(boot, { sources: ["histories", "password"] });
   const [plain, [a, b]] = await Promise.all([
     site.start(plainJar, 0, PROPERTIES),
-    site.startBoth(jar, () => PROPERTIES),
+    // A history holds a request at a gate, which outlasts any wait for a turn.
+    site.startBoth(jar, () => ({ ...PROPERTIES, "session-mesh.hand-over-ms": 0 })),
   ]);
   return { plain: [plain.url], one: [a.url], two: [a.url, b.url] };
 }
