@@ -22,6 +22,11 @@ const HOOKS = {
     server.close();
   },
   "waits for the handover": () => void awaitHandover(),
+  async "delays before it closes its server"() {
+    await sleep(3_000);
+    if (server.listening) console.log("work done");
+    server.close();
+  },
   "never finishes": () => void sleep(600_000),
   throws() {
     throw new Error("the hook's own");
@@ -65,11 +70,15 @@ const deadlineMs = /never finishes|the handover/.test(process.argv[3]) ? 4_000 :
 const mesh = await createMesh({ seeds: [process.argv[2]], log() {} });
 const server = createServer((_, res) => res.end()).listen(0, "127.0.0.1");
 process.on("SIGTERM", hook);
-drainOnSignal(mesh, { readinessDelayMs: 200, deadlineMs });
+// Bun does not report its servers.
+const known = process.versions.bun && process.argv[3].includes("delays") ? server : undefined;
+drainOnSignal(mesh, known, { readinessDelayMs: 200, deadlineMs });
 process.once("SIGTERM", () => console.log("later hook"));
 process.on("SIGTERM", console.error);
 process.on("exit", () => console.log("drained:", mesh.status().isDraining));
 await mesh.sessions.create().commit({ acks: 0 });
 while (!mesh.readiness().ready || !mesh.sessions.hasPeers) await sleep(20);
+// Without a request, drainOnSignal would not know the server.
+if (process.argv[3].includes("delays")) await fetch(`http://127.0.0.1:${server.address().port}`);
 process.off("SIGTERM", console.error);
 console.log("ready");

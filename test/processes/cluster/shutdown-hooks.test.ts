@@ -28,6 +28,7 @@ test.each([
   ["works for three seconds", /work done/, /^$/],
   ["works after its server has closed", /work done/, /^$/],
   ["works with a callback", /work done/, /^$/],
+  ["delays before it closes its server", /work done/, /^$/],
   ["saves a session later", /work done/, /^$/],
   ["saves a session after older work", /work done/, /^$/],
   ["leaves a promise that nothing settles", /^(?!.*work done)/s, /^$/],
@@ -50,6 +51,7 @@ test.runIf(hasBun).each([
   ["works for three seconds", true],
   ["works after its server has closed", true],
   ["saves a session after older work", true],
+  ["delays before it closes its server", true],
   ["only closes its server", false],
   ["leaves a watchdog and an older interval", false],
 ])("under Bun, the process ends when a hook that %s is done", async (hook, hasWork) => {

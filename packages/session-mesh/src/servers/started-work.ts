@@ -111,12 +111,9 @@ function watchContexts(collect: () => void): Watch {
   for (const [name, start] of Object.entries(originals)) {
     Reflect.set(globalThis, name, new Proxy(start, { apply }));
   }
-  const hasTimer = (): boolean => {
-    timers = timers.filter((timer) => !timer._destroyed);
-    return timers.some((timer) => timer.hasRef());
-  };
   const isPending = (): boolean => {
-    if (hasTimer()) return true;
+    timers = timers.filter((timer) => !timer._destroyed);
+    if (timers.some((timer) => timer.hasRef())) return true;
     const startedAtMs = performance.now();
     if (contexts.length > 0 && startedAtMs >= collectsAtMs) {
       collect();
@@ -125,5 +122,7 @@ function watchContexts(collect: () => void): Watch {
     }
     return contexts.length > 0;
   };
-  return { isPending, hasTimer, run, stop: () => void Object.assign(globalThis, originals) };
+  const stop = (): void => void Object.assign(globalThis, originals);
+  // The timers of node:timers/promises cannot be told from other work here.
+  return { isPending, hasTimer: isPending, run, stop };
 }
