@@ -103,8 +103,8 @@ describe.each<[string, (mesh: MeshOrPromise, cookie?: object) => RequestHandler]
   });
 
   test.each([
-    [90, 1],
-    [30, 0],
+    [401, 1],
+    [90, 0],
   ])("with a cookie of %i days, logs %i line about absoluteMs", async (days, expected) => {
     const lines: string[] = [];
     const { nodes } = await startCluster({ nodes: 1, mesh: { log: (line) => lines.push(line) } });
