@@ -21,6 +21,8 @@ const accounts = {
 
 const withoutGroup = (code: string): string => code.replace(/, together: \[\[.*\]\]/, "");
 const withoutRegenerate = (code: string): string => code.replaceAll(/.*regenerate.*/g, "");
+const withoutRule = (code: string): string => code.replace(/\[\[.*\]\]/, '"nothing"');
+const withNeither = withoutGroup(withoutRegenerate(SAMPLE));
 
 /** Ada is logged in, and has a book in her cart from before the login. */
 async function startShop(sample = SAMPLE) {
@@ -67,7 +69,8 @@ describe.each([
   ["as printed", SAMPLE, true],
   ["with only regenerate", withoutGroup(SAMPLE), true],
   ["with only the group", withoutRegenerate(SAMPLE), true],
-  ["with neither, as a control", withoutGroup(withoutRegenerate(SAMPLE)), false],
+  ["with neither, by the rule for outdated requests", withNeither, true],
+  ["without that rule too, as a control", withoutRule(withoutRegenerate(SAMPLE)), false],
 ])("the login sample %s", (_, sample, isSafe) => {
   const verb = isSafe ? "never mixes" : "mixes";
 

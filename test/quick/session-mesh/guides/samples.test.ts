@@ -123,7 +123,7 @@ test.each(["meshSession", "MeshStore"])(
       expect.stringMatching(/^e[gh]$/),
       "xy",
     ]);
-    const plain = "hits = results";
+    const plain = "hits = req.session.hits?.concat(results) ?? results";
     await overlap(control, [a, search("ab", plain)], [b, search("cd", plain)]);
     expect(await b(control, page)).toHaveLength(4);
   },
