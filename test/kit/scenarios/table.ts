@@ -19,10 +19,12 @@ const THREE = ["n1", "n2", "n3"];
 
 const ada = new User("ada");
 const bob = new User("bob");
+const cy = new User("cy");
 const adaAtN1 = new User("ada at n1");
 const adaAtN2 = new User("ada at n2");
 
 const FLAT = { Redis: "a field of a hash is one string, without nested objects or lists" };
+const M18 = "in a Node app, a deleted object does not come back (M18)";
 
 const WRITES: readonly Row[] = [
   {
@@ -68,10 +70,10 @@ const WRITES: readonly Row[] = [
     nodes: TWO,
     except: FLAT,
     steps: [
-      ada.sets("n1", { user: "ada" }),
+      ada.sets("n1", { user: "ada", theme: {} }),
       partition,
-      ada.sets("n1", { theme: { dark: true } }),
-      ada.sets("n2", { theme: { size: "large" } }),
+      ada.sets("n1", { "theme.dark": true }),
+      ada.sets("n2", { "theme.size": "large" }),
       heal,
       ada.sees(TWO, { user: "ada", theme: { dark: true, size: "large" } }),
     ],
@@ -80,22 +82,27 @@ const WRITES: readonly Row[] = [
     name: "M2, M3: the later of two writes to one attribute is kept, and so is a later deletion",
     nodes: TWO,
     steps: [
-      ada.sets("n1", { colour: "red", size: 1, note: "old" }),
+      ada.sets("n1", { size: 1 }),
+      bob.sets("n1", { user: "bob", colour: "red" }),
+      cy.sets("n1", { user: "cy", note: "old" }),
       partition,
-      ada.sets("n2", { colour: "blue", size: 2 }),
-      ada.deletes("n1", "note"),
+      ada.sets("n2", { size: 2 }),
+      bob.sets("n2", { colour: "blue" }),
+      cy.deletes("n1", "note"),
       waitMinutes(0.1),
-      ada.deletes("n1", "colour"),
       ada.sets("n1", { size: 3 }),
-      ada.sets("n2", { note: "new" }),
+      bob.deletes("n1", "colour"),
+      cy.sets("n2", { note: "new" }),
       heal,
-      ada.sees(TWO, { size: 3, note: "new" }),
+      ada.sees(TWO, { size: 3 }),
+      bob.sees(TWO, { user: "bob" }),
+      cy.sees(TWO, { user: "cy", note: "new" }),
     ],
   },
   {
     name: "M4: a basket is emptied, and keeps what was added at the same time",
     nodes: TWO,
-    except: FLAT,
+    except: { ...FLAT, Express: M18, processes: M18 },
     steps: [
       ada.sets("n1", { basket: { tea: 1 } }),
       partition,
