@@ -143,7 +143,8 @@ export class BrowserNode {
     const stored = this.#snapshotOf(name);
     const { base, value } = stored ?? this.runtime.run((replica) => replica.blank());
     change(value);
-    const limits = { bytesMax: this.#limits.sessionBytesMax, rules: ASSIGNMENTS_ONLY };
+    const { sessionBytesMax: bytesMax, sessionEntriesMax: entriesMax } = this.#limits;
+    const limits = { bytesMax, entriesMax, rules: ASSIGNMENTS_ONLY };
     const { operations, isGrowth } = differenceOf(base, value, limits);
     // A peer may hold the session, or it may have expired here.
     const birth = stored ? undefined : { isStandIn: true };

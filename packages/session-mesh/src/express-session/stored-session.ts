@@ -5,7 +5,7 @@
  * as in JSON. Each cookie attribute merges on its own. `expires` is stored only if it is a fixed
  * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
-import { asCopyOf, type Millis } from "@session-mesh/core";
+import { asCopyOf, DEPTH_MAX, type Millis } from "@session-mesh/core";
 import { setOwn } from "../sessions/counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
@@ -66,9 +66,10 @@ export function attributesOf(
   session: object,
   onStoredAsJson: (name: string, type: string) => void,
 ): [string, unknown][] {
+  const budget = { partsLeft: CONVERTED_PARTS_MAX };
   return Object.entries(session)
     .filter(([name, value]) => name !== COOKIE && !name.startsWith(INTERNAL) && !isLeftOut(value))
-    .map(([name, value]) => [name, asInJson(value, (type) => onStoredAsJson(name, type))]);
+    .map(([name, value]) => [name, asInJson(value, (type) => onStoredAsJson(name, type), budget)]);
 }
 
 /** The stored names that the session object does not show. */
@@ -204,6 +205,12 @@ function timeOf(expires: unknown): Millis | undefined {
 const SCALAR_TYPES: ReadonlySet<string> = new Set(["ArrayBuffer", "Number", "String", "Boolean"]);
 
 /**
+ * Beyond this many parts, a session's values are passed on unconverted. That is far more than the
+ * default limits allow, so the write refuses them, without a walk through a huge sparse list first.
+ */
+const CONVERTED_PARTS_MAX = 2 ** 20;
+
+/**
  * `value` with each part that the mesh would refuse turned into what JSON makes of it. Other parts
  * stay the same objects, and copies count as their originals, because identity tells a change from
  * an assignment.
@@ -211,16 +218,17 @@ const SCALAR_TYPES: ReadonlySet<string> = new Set(["ArrayBuffer", "Number", "Str
 function asInJson(
   value: unknown,
   onOddType: (type: string) => void,
+  budget: { partsLeft: number },
   within: readonly object[] = [],
 ): unknown {
   // Apps that use Prisma often define `BigInt.prototype.toJSON`.
   if (typeof value === "bigint") return (value as { toJSON?(): unknown }).toJSON?.() ?? value;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  // A cycle is refused later, with its path.
-  if (within.includes(value)) return value;
+  // A cycle, or a value that is nested too deeply, is refused later, with its path.
+  if (within.includes(value) || within.length > 2 * DEPTH_MAX || budget.partsLeft < 0) return value;
   const inside = [...within, value];
   const convert = (part: unknown): unknown =>
-    isLeftOut(part) ? undefined : asInJson(part, onOddType, inside);
+    isLeftOut(part) ? undefined : asInJson(part, onOddType, budget, inside);
   const { toJSON } = value as { toJSON?: unknown };
   if (typeof toJSON === "function") {
     const data: unknown = toJSON.call(value, "");
@@ -230,11 +238,18 @@ function asInJson(
     if (Object.is(converted, data)) return value;
     return typeof converted === "object" && converted ? asCopyOf(value, converted) : converted;
   }
+  budget.partsLeft -= partCountOf(value);
+  if (budget.partsLeft < 0) return value;
   if (Array.isArray(value)) {
     const items = value.map(convert);
     return items.every((item, index) => item === value[index]) ? value : asCopyOf(value, items);
   }
   return fieldsAsInJson(value, convert, onOddType);
+}
+
+function partCountOf(value: object): number {
+  const isIndexed = Array.isArray(value) || ArrayBuffer.isView(value) || value instanceof String;
+  return isIndexed ? ((value as { length?: number }).length ?? 0) : Object.keys(value).length;
 }
 
 function withoutToJson(value: object): object {

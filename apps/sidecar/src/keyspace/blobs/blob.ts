@@ -18,8 +18,8 @@ export type BlobFields = ReadonlyMap<string, Uint8Array>;
 interface Codec {
   /** The format's name in stored documents. */
   readonly tag: string;
-  /** Returns undefined if the text does not have this format. */
-  split(text: string): Map<string, string> | undefined;
+  /** Returns undefined if the text does not have this format, or has more than `fieldsMax` fields. */
+  split(text: string, fieldsMax: number): Map<string, string> | undefined;
   join(fields: ReadonlyMap<string, string>): string;
 }
 
@@ -34,10 +34,10 @@ const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 
 /** Splits `bytes` into fields. Returns undefined if the value must be stored whole. */
-export function splitBlob(bytes: Uint8Array, format: BlobFormat): BlobFields | undefined {
+export function splitBlob(bytes: Uint8Array, format: BlobFormat, fieldsMax = Infinity): BlobFields | undefined {
   const { split, join } = CODECS[format];
   const text = latin1(bytes);
-  const fields = split(text);
+  const fields = split(text, fieldsMax);
   if (!fields || join(fields) !== text) return undefined;
   return new Map([...fields].map(([name, value]) => [name, Buffer.from(value, "latin1")]));
 }

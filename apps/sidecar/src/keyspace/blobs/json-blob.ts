@@ -4,16 +4,17 @@
  */
 
 /** The attributes by their names without quotes. Undefined if the text is not a JSON object. */
-export function splitJson(text: string): Map<string, string> | undefined {
-  if (text[0] !== "{" || !isJson(text)) return undefined;
+export function splitJson(text: string, fieldsMax: number): Map<string, string> | undefined {
+  if (text[0] !== "{") return undefined;
   const fields = new Map<string, string>();
   for (let at = 1; text[at] === '"';) {
+    if (fields.size >= fieldsMax) return undefined;
     const nameEnd = stringEnd(text, at);
     const valueEnd = endOfValue(text, nameEnd + 1);
     fields.set(text.slice(at + 1, nameEnd - 1), text.slice(nameEnd + 1, valueEnd));
     at = valueEnd + 1;
   }
-  return fields;
+  return isJson(text) ? fields : undefined;
 }
 
 /** Joins attributes into a JSON object. */

@@ -47,9 +47,9 @@ const SIZED: Readonly<Record<number, readonly [lengthBytes: number, more: number
 };
 
 /** A map's entries by the bytes of their keys. Returns undefined if the text is not a map. */
-export function splitMsgpack(text: string): Map<string, string> | undefined {
+export function splitMsgpack(text: string, fieldsMax: number): Map<string, string> | undefined {
   const head = headOf(text, 0);
-  if (!head || !isMap(text.charCodeAt(0))) return undefined;
+  if (!head || !isMap(text.charCodeAt(0)) || head.items > 2 * fieldsMax) return undefined;
   const fields = new Map<string, string>();
   let at = head.end;
   for (let i = 0; i < head.items; i += 2) {

@@ -13,11 +13,11 @@ const COUNT = /(\d{1,10}):/y;
 const SCALAR = /(?:N|[bi]:-?\d+|d:[-+.\deEINFA]+);/y;
 
 /** The session's variables by name. Returns undefined if the text is not a PHP session. */
-export function splitPhp(text: string): Map<string, string> | undefined {
+export function splitPhp(text: string, fieldsMax: number): Map<string, string> | undefined {
   const fields = new Map<string, string>();
   for (let at = 0; at < text.length;) {
     const bar = text.indexOf("|", at);
-    if (bar <= at || text[at] === "!") return undefined;
+    if (bar <= at || text[at] === "!" || fields.size >= fieldsMax) return undefined;
     const end = endOfValue(text, bar + 1, 0);
     if (end === undefined) return undefined;
     fields.set(text.slice(at, bar), text.slice(bar + 1, end));
@@ -32,9 +32,9 @@ export function joinPhp(fields: ReadonlyMap<string, string>): string {
 }
 
 /** An array's elements by the text of their keys. Returns undefined if the text is not an array. */
-export function splitPhpArray(text: string): Map<string, string> | undefined {
+export function splitPhpArray(text: string, fieldsMax: number): Map<string, string> | undefined {
   const open = openingOf(text, "a:", 0);
-  if (!open) return undefined;
+  if (!open || open.count > fieldsMax) return undefined;
   const fields = new Map<string, string>();
   let { at } = open;
   for (let i = 0; i < open.count; i++) {
