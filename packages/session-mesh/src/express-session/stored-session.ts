@@ -5,7 +5,7 @@
  * as in JSON. Each cookie attribute merges on its own. `expires` is stored only if it is a fixed
  * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
-import { asCopyOf, DEPTH_MAX, type Millis } from "@session-mesh/core";
+import { asCopyOf, AttributeSelection, DEPTH_MAX, type Millis } from "@session-mesh/core";
 import { setOwn } from "../sessions/counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
@@ -25,6 +25,9 @@ export const MIRRORED = "\0mirrored";
 
 /** Where the cookie is stored; null for a session that has none. */
 export const COOKIE = "cookie";
+
+/** All that `isOfStore` and `hasLapsed` read. */
+export const MARK_AND_COOKIE: AttributeSelection = new AttributeSelection([MARK, COOKIE]);
 
 /** Whether a stored session belongs to the store with this prefix. */
 export function isOfStore(value: StoredValue, prefix: string): boolean {
