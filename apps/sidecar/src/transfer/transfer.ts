@@ -47,6 +47,7 @@ export async function transfer(
         ? {
             from: redis,
             to: sidecar,
+            isEmptySidecar: options.force !== true,
             bytesMax: await bulkBytesMaxOf(sidecar),
             // The command and the key are arguments too.
             partsMax: config.redis.argumentsMax - 2,
