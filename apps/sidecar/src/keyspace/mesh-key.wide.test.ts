@@ -62,3 +62,12 @@ test("sets merge beyond the limit, and can then be read, shrunk and deleted", as
   expect(await a("DEL", "k")).toBe(1);
   expect(await a("SADD", "k", "x")).toBe(1);
 });
+
+test("a union may be wider than a key, but not without bound", async () => {
+  const client = (await createRig(1, limitedTo(100))).client();
+  for (const key of ["a", "b", "c"]) await client("SADD", key, ...namesOf(100, key));
+  expect(await client("SUNION", "a", "b")).toHaveLength(200);
+  expect(await client("SUNION", "a", "b", "c")).toMatchObject({
+    text: expect.stringMatching(/^TOOLARGE The union .*sessionEntriesMax/),
+  });
+});

@@ -21,7 +21,10 @@ test("a session with too many deleted names gets no new ones until those are dis
     count += 1;
   }
   expect(count).toBeGreaterThan(200);
-  expect(write((value) => (value["new"] = 1))).toEqual({ status: "full", limit: "sessionEntriesMax" });
+  expect(write((value) => (value["new"] = 1))).toEqual({
+    status: "full",
+    limit: "sessionEntriesMax",
+  });
   expect(node.eventsOf("limit-refused").at(-1)).toMatchObject({ limit: "sessionEntriesMax" });
   expect(write((value) => (value["kept"] = 2)).status).toBe("committed");
   expect(write((value) => delete value["other"]).status).toBe("committed");

@@ -40,7 +40,8 @@ export class ReplayPrecedence {
   /** Returns whether it has kept the message for `takeDue`. */
   hold(peer: NodeId, message: Message): boolean {
     if (!isComparison(message) || !this.#pusher.isReplaying(peer)) return false;
-    const untilMs = this.#context.elapsedMs() + this.#context.limits.auditDeadlineMs * DEADLINE_SHARE;
+    const untilMs =
+      this.#context.elapsedMs() + this.#context.limits.auditDeadlineMs * DEADLINE_SHARE;
     const held = this.#held.get(peer) ?? { untilMs, messages: [] };
     if (held.messages.length >= HELD_PER_PEER_MAX) return false;
     held.messages.push(message);

@@ -34,7 +34,11 @@ const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 
 /** Splits `bytes` into fields. Returns undefined if the value must be stored whole. */
-export function splitBlob(bytes: Uint8Array, format: BlobFormat, fieldsMax = Infinity): BlobFields | undefined {
+export function splitBlob(
+  bytes: Uint8Array,
+  format: BlobFormat,
+  fieldsMax: number = Infinity,
+): BlobFields | undefined {
   const { split, join } = CODECS[format];
   const text = latin1(bytes);
   const fields = split(text, fieldsMax);

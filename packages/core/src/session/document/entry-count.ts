@@ -16,7 +16,7 @@ const ELEMENT_NAME_LENGTH = 16;
 export function checkEntryCount(
   { root, identities }: Base,
   change: { readonly contents: ReadonlyMap<string, Content>; readonly deleted: readonly string[] },
-  entriesMax = Infinity,
+  entriesMax: number = Infinity,
 ): void {
   const views = root?.fields ?? Fields.EMPTY;
   let added = 0;
@@ -25,7 +25,9 @@ export function checkEntryCount(
   for (const name of change.deleted) added -= entriesOfView(views.get(name), name.length);
   for (const [name, content] of change.contents) {
     const before = views.get(name);
-    const growth = entriesOfContent(content, before, name.length, identities) - entriesOfView(before, name.length);
+    const growth =
+      entriesOfContent(content, before, name.length, identities) -
+      entriesOfView(before, name.length);
     added += growth;
     if (growth <= widestGrowth) continue;
     widest = name;

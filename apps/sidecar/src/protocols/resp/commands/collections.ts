@@ -1,5 +1,5 @@
 /** What hashes and sets share: commands that are long enough to run in slices. */
-import { type Field, type Key, keyIdOf } from "../../../keyspace/key.js";
+import { type Field, type Key, keyIdOf, NO_VALUE } from "../../../keyspace/key.js";
 import { inSlices, type Steps, takeOver } from "../../../runtime/slices.js";
 import type { CommandContext } from "../command.js";
 import { array, type Deferred, type Outcome, type Reply } from "../../reply.js";
@@ -7,7 +7,7 @@ import { array, type Deferred, type Outcome, type Reply } from "../../reply.js";
 const FIELDS_PER_STEP = 64;
 
 /** The most fields of one commit. Other clients wait while it is written. */
-export const FIELDS_PER_WRITE = 2_048;
+const FIELDS_PER_WRITE = 2_048;
 
 /** Whether a key exists with another type. */
 export function isOtherThan(type: Key["type"], key: Key): boolean {
@@ -43,6 +43,34 @@ export function* visitAll<T>(items: Iterable<T>, visit: (item: T) => unknown): S
   }
 }
 
+/**
+ * The distinct members (`width` 1), or fields with values (2), that a command writes. A write in
+ * parts is checked first, so that a refusal changes nothing. It is also checked each time that it
+ * has doubled, because a million fields would take too much memory.
+ */
+export function* fieldsToWrite(
+  key: Key,
+  args: readonly Buffer[],
+  width: 1 | 2,
+): Steps<Map<string, Uint8Array>> {
+  const fields = new Map<string, Uint8Array>();
+  let checkedAtSize = 16 * FIELDS_PER_WRITE;
+  for (let at = 2; at < args.length; at += width) {
+    fields.set(fieldNameOf(args[at]), width === 1 ? NO_VALUE : (args[at + 1] as Buffer));
+    if (at % FIELDS_PER_WRITE === 0) yield;
+    if (fields.size < checkedAtSize) continue;
+    key.checkSpace(fields);
+    checkedAtSize *= 2;
+  }
+  if (fields.size > FIELDS_PER_WRITE) key.checkSpace(fields);
+  return fields;
+}
+
+/** Removes the fields or members that a command names, and returns how many there were. */
+export function deleteNamed(key: Key, args: readonly Buffer[]): Steps<number> {
+  return writeInParts(args.slice(2), (names) => key.deleteFields(names.map(fieldNameOf)));
+}
+
 /** Writes `items` part by part, and adds up what `write` returns. */
 export function* writeInParts<T>(items: readonly T[], write: (part: T[]) => number): Steps<number> {
   let count = 0;
@@ -53,15 +81,18 @@ export function* writeInParts<T>(items: readonly T[], write: (part: T[]) => numb
   return count;
 }
 
-/** Runs a command of several steps on its keys, isolated like a transaction. */
+/**
+ * Runs a command of several steps on its keys, isolated like a transaction. Each pass through `keys`
+ * reads them anew, so that the command need not keep many wide keys unpacked at once.
+ */
 export function isolated(
   context: CommandContext,
   names: readonly Buffer[],
-  work: (keys: Key[]) => Steps<Reply>,
+  work: (keys: Iterable<Key>) => Steps<Reply>,
 ): Outcome {
   const { db, keyspace } = context;
   function* run(): Steps<Reply | Deferred> {
-    return yield* takeOver(keyspace.each(context, names, (keys) => work([...keys])));
+    return yield* takeOver(keyspace.each(context, names, work));
   }
   const ids = names.map((name) => keyIdOf(db, name));
   return keyspace.atomically(context, ids, run());

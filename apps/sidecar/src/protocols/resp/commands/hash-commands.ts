@@ -22,8 +22,9 @@ import {
   ZERO,
 } from "../../reply.js";
 import {
-  FIELDS_PER_WRITE,
+  deleteNamed,
   fieldNameOf,
+  fieldsToWrite,
   isOtherThan,
   listFields,
   onCollection,
@@ -57,12 +58,7 @@ function setMany(name: "hset" | "hmset"): Command {
     if (args.length % 2 === 1) return wrongArity(name);
     return onCollection(context, args, function* (key) {
       if (isOtherThan("hash", key)) return WRONG_TYPE;
-      const fields = new Map<string, Uint8Array>();
-      for (let at = 2; at < args.length; at += 2) {
-        fields.set(fieldNameOf(args[at]), args[at + 1] as Buffer);
-        if (at % FIELDS_PER_WRITE === 0) yield;
-      }
-      if (fields.size > FIELDS_PER_WRITE) key.checkSpace(fields);
+      const fields = yield* fieldsToWrite(key, args, 2);
       const newCount = yield* writeInParts([...fields], (part) => key.setFields(new Map(part)));
       return name === "hset" ? integer(newCount) : OK;
     });
@@ -73,8 +69,7 @@ function setMany(name: "hset" | "hmset"): Command {
 function deleteMany(args: Args, context: CommandContext): Outcome {
   return onCollection(context, args, function* (key) {
     if (isOtherThan("hash", key)) return WRONG_TYPE;
-    const remove = (names: Buffer[]): number => key.deleteFields(names.map(fieldNameOf));
-    return integer(yield* writeInParts(args.slice(2), remove));
+    return integer(yield* deleteNamed(key, args));
   });
 }
 

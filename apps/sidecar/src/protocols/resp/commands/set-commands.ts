@@ -1,5 +1,5 @@
 /** Commands about sets, which merge member by member. */
-import { type Key, NO_VALUE } from "../../../keyspace/key.js";
+import { type Key, NO_VALUE, RefusedWrite } from "../../../keyspace/key.js";
 import type { Steps } from "../../../runtime/slices.js";
 import { type Command, command, type CommandContext, type CommandFlag } from "../command.js";
 import {
@@ -16,9 +16,10 @@ import {
   ZERO,
 } from "../../reply.js";
 import {
+  deleteNamed,
   draw,
-  FIELDS_PER_WRITE,
   fieldNameOf,
+  fieldsToWrite,
   isolated,
   isOtherThan,
   listFields,
@@ -31,7 +32,10 @@ import { parseInteger } from "./numbers.js";
 type Args = readonly Buffer[];
 
 /** Computes a set from others. */
-type Combine = (keys: readonly Key[]) => Steps<Set<string>>;
+type Combine = (keys: Iterable<Key>, entriesMax: number) => Steps<Set<string>>;
+
+/** A union is built in memory, so it may have only this many times the members of one key. */
+const UNION_FACTOR_MAX = 2;
 
 const WRITES: readonly CommandFlag[] = ["write", "fast"];
 const GROWS: readonly CommandFlag[] = ["write", "denyoom", "fast"];
@@ -62,25 +66,19 @@ function reading(
 function writing(
   name: string,
   flags: readonly CommandFlag[],
-  write: (key: Key, names: string[]) => Steps<number>,
+  write: (key: Key, args: Args) => Steps<number>,
 ): Command {
   const run = (args: Args, context: CommandContext): Outcome =>
     onCollection(context, args, function* (key) {
       if (isNoSet(key)) return WRONG_TYPE;
-      const names = new Set<string>();
-      yield* visitAll(args.slice(2), (member) => names.add(fieldNameOf(member)));
-      return integer(yield* write(key, [...names]));
+      return integer(yield* write(key, args));
     });
   return command(name, -3, { flags, keys: [1, 1, 1], fieldWidth: 1, run });
 }
 
-function* add(key: Key, names: string[]): Steps<number> {
-  if (names.length > FIELDS_PER_WRITE) key.checkSpace(names.map((name) => [name, NO_VALUE]));
+function* add(key: Key, args: Args): Steps<number> {
+  const names = [...(yield* fieldsToWrite(key, args, 1)).keys()];
   return yield* writeInParts(names, (part) => key.addMembers(part));
-}
-
-function remove(key: Key, names: string[]): Steps<number> {
-  return writeInParts(names, (part) => key.deleteFields(part));
 }
 
 function move(args: Args, context: CommandContext): Outcome {
@@ -103,46 +101,85 @@ function pop(args: Args, context: CommandContext): Outcome {
   if (count === undefined || count < 0n) {
     return error("ERR value is out of range, must be positive");
   }
-  return isolated(context, args.slice(1, 2), function* (keys) {
-    if (keys.some(isNoSet)) return WRONG_TYPE;
-    const drawn = draw([...(yield* union(keys))], count);
-    yield* remove(keys[0] as Key, drawn);
+  return isolated(context, args.slice(1, 2), function* ([key]) {
+    if (!key || isNoSet(key)) return WRONG_TYPE;
+    const drawn = draw([...(yield* membersOf(key))], count);
+    yield* writeInParts(drawn, (part) => key.deleteFields(part));
     const items = drawn.map(bulkName);
     return args[2] ? asSet(items) : (items[0] ?? NULL);
   });
 }
 
-function* union(keys: readonly Key[]): Steps<Set<string>> {
-  const names = new Set<string>();
-  for (const key of keys) yield* visitAll(key.fields(), ([name]) => names.add(name));
+function* membersOf(key: Key | undefined, names = new Set<string>()): Steps<Set<string>> {
+  yield* visitAll(key?.fields() ?? [], ([name]) => names.add(name));
   return names;
 }
 
-function* intersection(keys: readonly Key[]): Steps<Set<string>> {
-  const [smallest, ...others] = keys.toSorted((a, b) => a.fieldCount - b.fieldCount);
-  return yield* filtered(smallest, (name) => others.every((key) => has(key, name)));
-}
-
-function* difference([first, ...others]: readonly Key[]): Steps<Set<string>> {
-  return yield* filtered(first, (name) => !others.some((key) => has(key, name)));
-}
-
-function* filtered(key: Key | undefined, isKept: (name: string) => boolean): Steps<Set<string>> {
+function* union(keys: Iterable<Key>, entriesMax: number): Steps<Set<string>> {
   const names = new Set<string>();
-  yield* visitAll(key?.fields() ?? [], ([name]) => isKept(name) && names.add(name));
+  for (const key of keys) {
+    yield* membersOf(key, names);
+    if (names.size <= Math.max(key.fieldCount, UNION_FACTOR_MAX * entriesMax)) continue;
+    throw new RefusedWrite(
+      `TOOLARGE The union has more than ${UNION_FACTOR_MAX} times \`sessionEntriesMax\` ` +
+        `(${entriesMax}) members; read the sets one by one, or raise it`,
+    );
+  }
   return names;
+}
+
+function* intersection(keys: Iterable<Key>): Steps<Set<string>> {
+  const names = yield* membersOf(smallestOf(keys));
+  for (const key of keys) yield* visitAll(names, (name) => has(key, name) || names.delete(name));
+  return names;
+}
+
+function smallestOf(keys: Iterable<Key>): Key | undefined {
+  let smallest: Key | undefined;
+  for (const key of keys) if (!smallest || key.fieldCount < smallest.fieldCount) smallest = key;
+  return smallest;
+}
+
+function* difference(keys: Iterable<Key>): Steps<Set<string>> {
+  let first: Set<string> | undefined;
+  for (const key of keys) {
+    const names = first;
+    if (names) yield* visitAll(names, (name) => has(key, name) && names.delete(name));
+    else first = yield* membersOf(key);
+  }
+  return first ?? new Set();
+}
+
+function* areAllSets(keys: Iterable<Key>): Steps<boolean> {
+  for (const key of keys) {
+    if (isNoSet(key)) return false;
+    yield;
+  }
+  return true;
+}
+
+function withoutFirst(keys: Iterable<Key>): Iterable<Key> {
+  return {
+    *[Symbol.iterator]() {
+      let count = 0;
+      for (const key of keys) if (count++ > 0) yield key;
+    },
+  };
 }
 
 /** A command that answers with a computed set, and its form that stores it. */
 function combining(name: string, combine: Combine): Command[] {
   const answer = (args: Args, context: CommandContext): Outcome =>
     isolated(context, args.slice(1), function* (keys) {
-      return keys.some(isNoSet) ? WRONG_TYPE : asSet([...(yield* combine(keys))].map(bulkName));
+      if (!(yield* areAllSets(keys))) return WRONG_TYPE;
+      const names = yield* combine(keys, context.keyspace.mesh.limits.sessionEntriesMax);
+      return asSet(Array.from(names, bulkName));
     });
   const store = (args: Args, context: CommandContext): Outcome =>
-    isolated(context, args.slice(1), function* ([target, ...keys]) {
-      if (!target || keys.some(isNoSet)) return WRONG_TYPE;
-      const names = [...(yield* combine(keys))];
+    isolated(context, args.slice(1), function* (all) {
+      const [[target], keys] = [all, withoutFirst(all)];
+      if (!target || !(yield* areAllSets(keys))) return WRONG_TYPE;
+      const names = [...(yield* combine(keys, context.keyspace.mesh.limits.sessionEntriesMax))];
       target.checkSpace(
         names.map((member) => [member, NO_VALUE]),
         "instead",
@@ -158,7 +195,7 @@ function combining(name: string, combine: Combine): Command[] {
 
 export const setCommands: readonly Command[] = [
   writing("sadd", GROWS, add),
-  writing("srem", WRITES, remove),
+  writing("srem", WRITES, deleteNamed),
   reading("scard", 2, (key) => integer(key.fieldCount)),
   reading("sismember", 3, (key, args) => membership(key, args[2])),
   reading("smismember", -3, (key, args) => array(args.slice(2).map((one) => membership(key, one)))),
