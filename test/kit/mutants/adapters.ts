@@ -159,7 +159,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "MeshStore lists and clears sessions of other prefixes",
     file: "packages/session-mesh/src/express-session/mesh-store.ts",
-    find: " && isOfStore(found.value, this.#settings.prefix)",
+    find: " && isOfStore(value, this.#settings.prefix)",
     replace: "",
     tests: ["test/quick/session-mesh/express-session/mesh-store.test.ts"],
   },

@@ -196,7 +196,9 @@ describe("expired sessions", () => {
   const KEEPING = { collectIntervalMs: 1e9 };
 
   test.each([3, 3_000])("are no work where %i differ or are missing", (count) => {
-    const { a, b, pass, thorough } = pair(count, { ...SHORT, ...KEEPING });
+    // The lost pushes must fit the window, or the round waits for them.
+    const limits = { ...SHORT, ...KEEPING, pushWindowBytesMax: 1e9 };
+    const { a, b, pass, thorough } = pair(count, limits);
     for (let i = 0; i < count; i++) {
       a.write(i, { changed: true });
       a.write(count + i);
