@@ -35,6 +35,21 @@ test.each(["a", "b", "ab"])(
   },
 );
 
+test("a node whose first 1,500 changes fall into a partition sends them as changes too", () => {
+  const nodes = ["a", "b"].map((name) => new TestNode(name, { limits: { auditIntervalMs: 1e9 } }));
+  const [a, b] = nodes as [TestNode, TestNode];
+  connect(a, b);
+  settle(nodes);
+  for (let n = 0; n < 1_500; n++) a.write(n);
+  settle(nodes);
+  a.lose("b");
+  b.lose("a");
+  for (let n = 0; n < 1_500; n++) b.write(n, { b: 1 });
+  connect(a, b);
+  expect(settle(nodes).filter(({ type }) => type === "sync")).toHaveLength(0);
+  expect(a.fingerprint).toBe(b.fingerprint);
+});
+
 test("a replay that never ends delays the round, which still repairs everything", () => {
   const { a, b, nodes } = healing("ab");
   for (let ms = 0; ms < 15_000; ms += 250) {
