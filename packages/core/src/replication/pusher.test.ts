@@ -542,10 +542,11 @@ describe("a pusher", () => {
     a.lose("b");
     b.lose("a");
     for (let i = 0; i < 1_200; i++) a.write(i);
-    connect(a, b);
-    expect(itemsOf(settle([a, b])).length).toBeLessThan(100);
+    const c = new TestNode("c");
+    connect(a, c);
+    expect(itemsOf(settle([a, c])).length).toBeLessThan(100);
     expect(a.eventsOf("catch-up-started")).toMatchObject([{ rung: "audit" }]);
-    expect([b.fingerprint, isAcked(a, 1), isAcked(a, 1_200)]).toEqual([a.fingerprint, false, true]);
+    expect([c.fingerprint, isAcked(a, 1), isAcked(a, 1_200)]).toEqual([a.fingerprint, false, true]);
   });
 
   test("P1: audits changes that fell out of the log, and never counts them as acknowledged", () => {
