@@ -1,7 +1,13 @@
 /** Reads a few top-level attributes of many sessions. Each of those merges without the others. */
 import { SESSION_MARKER_KEY } from "./assignments.js";
 import { afterVarint, ARRAY, encodeUtf8, TEXT } from "./bytes.js";
-import { locateEntries, readValue, type StoredEntry, type UpdateFormat, type WriterSpan } from "./codec.js";
+import {
+  locateEntries,
+  readValue,
+  type StoredEntry,
+  type UpdateFormat,
+  type WriterSpan,
+} from "./codec.js";
 import { fieldKey, ROOT_KEY } from "./keys.js";
 import type { JsonObject } from "./values.js";
 import { Fields, readSnapshot, type View } from "./view.js";
