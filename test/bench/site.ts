@@ -138,7 +138,8 @@ export class Site {
     const startMs = performance.now();
     const page = await (this.options.browse?.(ask, action, user) ?? ask(`/${action}`));
     const shown = Number(WRITES.exec(page)?.[1] ?? -Infinity);
-    if (shown < user.writes + Number(action !== "login" && action !== "read")) this.wrongCount += 1;
+    const isWrite = !/^(login|read|list\/read\/\d+)$/.test(action);
+    if (shown < user.writes + Number(isWrite)) this.wrongCount += 1;
     user.writes = Math.max(0, shown);
     return performance.now() - startMs;
   }
