@@ -1,6 +1,5 @@
 package sessionmesh.tomcat.internal.handover;
 
-import sessionmesh.tomcat.internal.request.Exchange;
 import sessionmesh.tomcat.internal.sidecar.Version;
 
 /** What the {@link HandOver} needs of this Tomcat's copy of a session. */
@@ -10,14 +9,14 @@ public interface SessionCopy {
   Turns turns();
 
   /** Whether no other Tomcat can know the session yet. */
-  boolean isUnsaved();
+  boolean isPrivate();
 
   /** Loads the session unless the copy has this version. Returns false if the sidecar is down. */
-  boolean load(Version latest, Exchange exchange);
+  boolean load(Version latest);
 
   /** Whether a Tomcat of 0.19, which takes no turns, has marked the session as held. */
   boolean hasMark();
 
   /** Waits until that mark is gone, and loads the session. Returns false if it has given up. */
-  boolean awaitMark(Exchange exchange, long waitMs);
+  boolean awaitMark(long waitMs);
 }

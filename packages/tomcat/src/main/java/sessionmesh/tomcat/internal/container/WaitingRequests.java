@@ -1,4 +1,4 @@
-package sessionmesh.tomcat.internal.drain;
+package sessionmesh.tomcat.internal.container;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,8 +18,7 @@ public final class WaitingRequests {
   private final AtomicInteger count = new AtomicInteger();
 
   /** Returns whether another request may wait. If so, the caller must call {@link #release}. */
-  public boolean tryAcquire(Connector connector) {
-    int max = maxOf(connector);
+  public boolean tryAcquire(int max) {
     return count.getAndUpdate(now -> now < max ? now + 1 : now) < max;
   }
 
@@ -31,7 +30,7 @@ public final class WaitingRequests {
    * Returns how many requests may wait at once: half of the Connector's threads. The rest stay free
    * for other requests and for health checks.
    */
-  static int maxOf(Connector connector) {
+  public static int maxOf(Connector connector) {
     ProtocolHandler protocol = connector.getProtocolHandler();
     Executor shared = protocol.getExecutor();
     if (shared instanceof ResizableExecutor)
