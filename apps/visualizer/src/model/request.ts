@@ -1,10 +1,13 @@
 /** Reconstructs a session's latest request from the nodes' events. */
-import type { Millis } from "@session-mesh/core";
+import { ADAPTIVE_DEADLINE_MS_MAX, type Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import type { SessionPicture } from "./picture.js";
 
-/** Every request is answered within this time of its write. */
+/** A write reaches the nodes that it can reach within this time. */
 export const SETTLED_MS: Millis = 1_000;
+
+/** Every request is answered within this time of its write, even on a slow network. */
+export const ANSWERED_MS: Millis = ADAPTIVE_DEADLINE_MS_MAX + SETTLED_MS;
 
 /** One request that changed a session. */
 export interface Request {
@@ -29,9 +32,11 @@ export function requestOf({ id, writes }: SessionPicture, trail: Trail): Request
   if (!write) return undefined;
   const { atMs, node: server } = write;
   const events = trail(FACTS_MAX, (fact) => {
-    if (fact.type !== "event" || fact.atMs < atMs || fact.atMs > atMs + SETTLED_MS) return false;
+    if (fact.type !== "event" || fact.atMs < atMs || fact.atMs > atMs + ANSWERED_MS) return false;
     const { event } = fact;
-    if (event.type === "session-integrated") return event.session === id;
+    if (event.type === "session-integrated") {
+      return event.session === id && fact.atMs <= atMs + SETTLED_MS;
+    }
     // The event names no session, but its wait began with this write.
     return (
       event.type === "acks-settled" &&

@@ -1,7 +1,7 @@
 /** The headline of a cluster that the visitor controls: what is true now, and what to try next. */
 import type { Idea } from "../../first-visit.js";
 import type { DatedAction } from "../../simulation/plan.js";
-import { areEqual, holdersOf, type Moment, upNodes } from "../../sources/moment.js";
+import { areEqual, holdersOf, listText, type Moment, upNodes } from "../../sources/moment.js";
 import { type Chapter, cutBetweenRunning, sidesOf } from "../parts/chapter.js";
 import { mergeText } from "./merge-outcome.js";
 import { absentText, ALL_DOWN, copiesText } from "./state.js";
@@ -22,6 +22,8 @@ export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Sub
   if (first === undefined) return `${ALL_DOWN} Click a node to start it.`;
   if (up.length === 1) return `Only ${first} is up, so no session has a second copy.`;
   const absent = absentText(picture);
+  const lacking = lackingText(moment);
+  if (lacking) return `${absent}${lacking}`;
   switch (chapter) {
     case "whole":
       if (session && holdersOf(moment).length === 0) return `${absent}${copiesText(moment)}`;
@@ -30,12 +32,12 @@ export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Sub
       return `${absent}Try to lose a session: crash a server, or cut ${first} off from the others.`;
     case "leaky": {
       const { a, b } = cutBetweenRunning(picture) ?? {};
-      return `The link between ${a} and ${b} is cut, but links through other nodes still connect them. Cut those too.`;
+      return `${absent}The link between ${a} and ${b} is cut, but links through other nodes still connect them. Cut those too.`;
     }
     case "parted": {
       const side = sidesOf(picture).find((each) => each.includes(first));
       const second = others.find((node) => !side?.includes(node));
-      return `${first} and ${second} are cut off from each other. Change the session on both.`;
+      return `${absent}${first} and ${second} are cut off from each other. Change the session on both.`;
     }
     case "one-sided":
       return "One side has changed. Change the session on the other side too.";
@@ -46,6 +48,24 @@ export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Sub
     case "one":
       return `${absent}${areEqual(moment) ? outcomeText(moment, requests) : copiesText(moment)}`;
   }
+}
+
+/** In a partition, names the nodes that have no copy to change. A logout is a change. */
+function lackingText(moment: Moment): string | undefined {
+  const { picture, session } = moment;
+  const sides = sidesOf(picture);
+  if (!session || sides.length < 2) return undefined;
+  if (holdersOf(moment).length === 0) return `The network is cut. ${copiesText(moment)}`;
+  const side = sides.find((each) => each.every((node) => session.copies.get(node) === undefined));
+  if (!side) return undefined;
+  return `The session is not on ${listText(side)}, and no copy can cross the cut. Heal the network.`;
+}
+
+/** Whether there are several copies, and they are equal. */
+export function doCopiesAgree(moment: Moment): boolean {
+  const { picture, session } = moment;
+  const copies = upNodes(picture).filter(({ name }) => session?.copies.get(name) !== undefined);
+  return copies.length > 1 && areEqual(moment);
 }
 
 /** What has become of the changes since the network failed. The copies are equal. */

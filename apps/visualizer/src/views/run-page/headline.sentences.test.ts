@@ -1,6 +1,7 @@
 /** Each sentence that states a result is compared with the replicas, for as long as it is shown. */
 import { expect, test } from "vitest";
 import { FIRST_VISIT, type Idea } from "../../first-visit.js";
+import { requestOf, SETTLED_MS } from "../../model/request.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { addressOf, planIn } from "../../simulation/run-address.js";
 import type { Fields, Moment } from "../../sources/moment.js";
@@ -9,7 +10,7 @@ import { STORIES } from "../../stories/stories.js";
 import { planOf, type Story } from "../../stories/story.js";
 import { verdictOn } from "../panels/session/verdict.js";
 import { chapterOf } from "../parts/chapter.js";
-import { guidance } from "./guidance.js";
+import { doCopiesAgree, guidance } from "./guidance.js";
 import { outcomeForUser } from "./outcome.js";
 import { storyText } from "./state.js";
 import { Visit } from "./visit.suite.js";
@@ -18,7 +19,7 @@ const NODES = ["n1", "n2", "n3", "n4"];
 const READ_CHARACTERS_PER_S = 32;
 
 type Table = Record<string, Fields>;
-type Claim = (table: Table, words: string[], up: string[]) => unknown;
+type Claim = (table: Table, words: string[], up: string[], running: string[]) => unknown;
 
 const namesIn = (text = ""): string[] => text.match(/n\d/g) ?? [];
 const having = (table: Table, isMet: (fields: Fields) => unknown): string[] =>
@@ -33,15 +34,21 @@ const isEverywhere = (table: Table, up: string[], isMet: (fields: Fields) => unk
 
 /** What the table must show while the page says these words. */
 const CLAIMS: readonly [RegExp, Claim][] = [
-  [/copies are equal|same everywhere|same on the nodes/, (t, _, up) => versionsOn(t, up) === 1],
+  [/copies are equal|same everywhere/, (t, _, up) => versionsOn(t, up) === 1],
+  [/same on the nodes/, (t, _, __, running) => versionsOn(t, running) === 1],
   [/The (\d) copies are equal/, (t, [count]) => Object.keys(t).length === Number(count)],
   [/All nodes are down/, (_, __, up) => up.length === 0],
   [/No running node has the session|The logout holds/, (t) => Object.keys(t).length === 0],
   [/Only (n\d) has the session/, (t, [node]) => Object.keys(t).join() === node],
+  [/session is not on (.*?), and no/, (t, [on]) => namesIn(on).every((node) => !t[node])],
+  [
+    /each side keeps working|Change the session on/,
+    (t, _, up) => up.length > 1 && Object.keys(t).length > 0,
+  ],
   [/That is the last copy/, (t) => Object.keys(t).length === 1],
   [/(n\d) has crashed/, (_, [node], up) => !up.includes(node!)],
   [/logged in: (n\d) has the session/, (t, [node]) => t[node!]?.["user"]],
-  [/(n\d) [a-z ]+, and has all sessions/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
+  [/(n\d) [a-z ]+, and has every session/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
   [/carries on at (n\d), with all (\d)/, (t, [node, n]) => itemsOf(t[node!]) === Number(n)],
   [/new n1 started empty, and has received/, (t) => t["n1"]],
   [/has been replaced/, (t) => isEverywhere(t, NODES, (fields) => itemsOf(fields) === 5)],
@@ -57,9 +64,10 @@ function expectTrue(said: string, visit: Visit, { picture }: Moment): void {
   const up = [...picture.nodes.values()].flatMap(({ name, state }) =>
     state === "down" ? [] : name,
   );
+  const running = up.filter((name) => picture.nodes.get(name)?.state !== "paused");
   for (const [pattern, holds] of CLAIMS) {
     const match = pattern.exec(said);
-    if (!match || holds(visit.table, match.slice(1), up)) continue;
+    if (!match || holds(visit.table, match.slice(1), up, running)) continue;
     expect.fail(`At ${picture.nowMs} ms, "${said}" stands beside ${JSON.stringify(visit.table)}`);
   }
   expect(said).not.toMatch(/undefined|NaN/);
@@ -154,7 +162,7 @@ test("a deployed server has all sessions only when its copy shows them", () => {
   const said = play("deploy", 20_000, deploy);
   expect(said[1]).toMatch(/^n2 stops for the deploy\. .* has the session, with coffee/);
   expect(said.at(-2)).toMatch(/^n2 runs the new version\. Ada is still/);
-  expect(said.at(-1)).toMatch(/^n2 runs the new version, and has all sessions again/);
+  expect(said.at(-1)).toMatch(/^n2 runs the new version, and has every session that the others/);
 });
 
 const CUT = at(4_000, ...cutOff("n1"));
@@ -242,6 +250,52 @@ test("the headline names two nodes that are really cut off from each other", () 
   expect(play("cut", 5_000, CUT.slice(0, 1)).at(-1)).toMatch(
     /n1 and n2 is cut, but .* still connect/,
   );
+});
+
+const visitWith = (...actions: DatedAction[][]): Visit =>
+  new Visit({ nodes: 4, seed: 1, actions: [...FIRST_VISIT, ...actions.flat()] }, "ada");
+
+test("a side without a copy is not said to work, or offered for a change", () => {
+  const restart = [...at(6_000, kill("n1")), ...at(7_000, { do: "start", node: "n1" })];
+  expect(play("cut", 20_000, CUT, restart).at(-1)).toMatch(/^The session is not on n1,/);
+  const logout = at(3_500, { do: "log-out", node: "n1", session: "ada" });
+  expect(play("cut", 5_000, logout, CUT).at(-1)).toMatch(/No running node has the session/);
+});
+
+test("the headline says that the only node between two others is paused", () => {
+  const pause = at(4_500, { do: "pause", node: "n4" });
+  expect(play("cut", 5_000, CUT.slice(0, 2), pause).at(-1)).toMatch(/^n4 is paused\. The link/);
+});
+
+test("a user who logged in after all sessions were lost is not said to be still logged in", () => {
+  const visit = visitWith(
+    at(4_000, ...NODES.map(kill)),
+    at(5_000, { do: "start", node: "n1" }, { do: "start", node: "n2" }),
+    at(12_000, set("n1", { user: "Bob" })),
+  );
+  const moment = visit.at(14_000);
+  expect(visit.table["n2"]).toEqual({ user: "Bob" });
+  expect(outcomeForUser(moment, visit.done, "crash")).toBeUndefined();
+});
+
+test("the copies do not agree while they differ, or after all nodes have crashed", () => {
+  const visit = visitWith(CUT, ROME_THEN_OSLO, HEAL, at(24_000, ...NODES.map(kill)));
+  const moments = [16_900, 23_000, 25_000];
+  expect(moments.map((atMs) => doCopiesAgree(visit.at(atMs)))).toEqual([false, true, false]);
+});
+
+test("on the slowest network, a request that was answered no longer waits", () => {
+  const slow = at(4_000, { do: "network", latencyMs: 500, lossRate: 0 });
+  const visit = visitWith(
+    slow,
+    at(5_000, { do: "deploy", node: "n3" }),
+    at(40_000, set("n3", { page: "/cart" })),
+  );
+  const { session } = visit.at(45_000);
+  const request = requestOf(session!, (count, isWanted) =>
+    visit.facts.filter(isWanted).slice(-count),
+  );
+  expect(request?.answer?.waitedMs).toBeGreaterThan(SETTLED_MS);
 });
 
 test.each([1, 2, 3, 4, 5, 6])(

@@ -1,5 +1,5 @@
 /** What a crash or a deploy has meant for the user, read from the copy that the server really has. */
-import type { JsonValue } from "@session-mesh/core";
+import { beyond, type JsonValue, type Millis } from "@session-mesh/core";
 import type { Idea } from "../../first-visit.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { textOf } from "../../sources/changes.js";
@@ -45,6 +45,7 @@ export function outcomeForUser(
   }
   const { action, atMs } = latest;
   if (action.do !== "kill" && action.do !== "deploy" && action.do !== "start") return undefined;
+  if (!hasWriteUntil(moment, server, atMs)) return undefined;
   const { node } = action;
   const { state, startedAtMs = 0 } = picture.nodes.get(node) ?? {};
   const stays = `${user} is still logged in: ${server} has the session${withCart(cart)}.`;
@@ -58,8 +59,17 @@ export function outcomeForUser(
   }
   const runs = `${node} ${action.do === "start" ? "has started empty" : "runs the new version"}`;
   return hasEverySession(picture, node) && knowing.includes(node) && areEqual(moment)
-    ? `${runs}, and has all sessions again. ${user} is still logged in.`
+    ? `${runs}, and has every session that the others have. ${user} is still logged in.`
     : `${runs}. ${stays}`;
+}
+
+/** A copy without a write from before an event has not survived that event. */
+function hasWriteUntil({ session, copies }: Moment, node: string, untilMs: Millis): boolean {
+  const revisions = copies.find((copy) => copy.node === node)?.revisions ?? [];
+  return (session?.writes ?? []).some(
+    ({ atMs, stamp, rev }) =>
+      atMs <= untilMs && beyond([stamp.writer, rev], revisions).length === 0,
+  );
 }
 
 function withCart(cart: JsonValue | undefined): string {

@@ -3,6 +3,7 @@ import type { Launcher } from "../../launcher.js";
 import type { Player } from "../../player.js";
 import { chapterOf } from "../parts/chapter.js";
 import { CartNote } from "./cart-note.js";
+import { doCopiesAgree } from "./guidance.js";
 import { Headline } from "./headline.js";
 import { BuildNote, openLesson } from "./ideas.js";
 import { Matrix } from "../panels/matrix/matrix.js";
@@ -23,7 +24,7 @@ interface Properties {
 
 export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
   const { picture, story, source } = player;
-  const { session, nodes } = selection;
+  const { session, nodes, copies } = selection;
   const chapter = chapterOf(picture, session);
   const request = useRequest(player, session);
   // A shared run, a recording and a room have no single idea.
@@ -41,7 +42,7 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
         {followsRequests && !story && session && request && (
           <RequestControls player={player} session={session} server={request.server} idea={idea} />
         )}
-        {isFree && chapter === "one" && (
+        {isFree && chapter === "one" && doCopiesAgree({ picture, session, copies }) && (
           <button type="button" class="primary why" onClick={() => openLesson(launcher)}>
             See why they agree
           </button>

@@ -2,7 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { Idea } from "../../../first-visit.js";
 import type { SessionPicture } from "../../../model/picture.js";
-import { type Request, requestOf, SETTLED_MS } from "../../../model/request.js";
+import { ANSWERED_MS, type Request, requestOf } from "../../../model/request.js";
 import type { Player } from "../../../player.js";
 import { hasEndedSince } from "../../../sources/moment.js";
 import type { Action } from "../../../sources/source.js";
@@ -35,7 +35,7 @@ export function useRequest(
   session: SessionPicture | undefined,
 ): UsersRequest | undefined {
   const write = player.source.kind === "simulated" ? session?.writes.at(-1) : undefined;
-  const untilMs = write && Math.min(player.picture.nowMs, write.atMs + SETTLED_MS);
+  const untilMs = write && Math.min(player.picture.nowMs, write.atMs + ANSWERED_MS);
   const request = useMemo(
     () =>
       write && session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),

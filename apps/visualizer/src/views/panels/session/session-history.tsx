@@ -44,7 +44,7 @@ export function SessionHistory(properties: {
       </div>
       <div>
         <h3>Merged</h3>
-        {session.merges.length === 0 && <p class="quiet">No concurrent writes so far.</p>}
+        {session.merges.length === 0 && <p class="quiet">No node has reported a merge.</p>}
         <ol>
           {meetingsOf(session)
             .slice(-SHOWN_MAX)

@@ -108,7 +108,7 @@ function columnOf(node: string, { session, copies }: Selection, { nodes }: Pictu
 }
 
 function titleOf(player: Player, session: SessionPicture | undefined, isPlain: boolean): string {
-  if (!session) return "No session yet";
+  if (!session) return "No session";
   return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
 }
 

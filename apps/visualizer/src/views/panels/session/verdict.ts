@@ -14,7 +14,8 @@ export function verdictOn(moment: Moment): string {
   // The copy of a node that the page cannot read is older than the others. `isDiverged` covers it.
   const read = up.filter(({ known }) => known !== "none");
   if (areEqual(moment, read)) {
-    return up.length === nodes.size ? "same everywhere" : "same on the nodes in reach";
+    const isAll = up.length === nodes.size && up.every(({ state }) => state !== "paused");
+    return isAll ? "same everywhere" : "same on the nodes in reach";
   }
   const settled = read.filter((node) => !isInTransit(node));
   if (settled.length === 0 || !areEqual(moment, settled)) return "diverged";
