@@ -13,8 +13,8 @@ import javax.crypto.spec.SecretKeySpec;
  * Signs serialized values, to prove that a Tomcat with the key wrote a value for this field of this
  * application.
  *
- * <p>The MAC follows the object stream. A reader stops at the end of the object, so older jars that
- * do not check MACs can still read signed values.
+ * <p>The MAC follows the object stream. A reader stops at the end of the object, so it can read a
+ * signed value without checking the MAC.
  */
 public final class ValueSigner {
   public static final int MAC_BYTES = 32;
