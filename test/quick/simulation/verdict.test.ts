@@ -48,6 +48,7 @@ test("each promise has its own count of allowed cases", () => {
   const evidence = { faults: {}, checks: { P1: 50, P2: 60, P9: 70 } };
   const text = verdictOf({ checks, evidence }).text();
   expect(text).toMatch(/^PASS +P1 .* 50 +4$.*^PASS +P2 .* 60 +0$.*^PASS +P9 .* 70 +2$/ms);
+  expect(text).toMatch(/PASS does not cover these known exceptions/);
   expect(text).toMatch(/^Passed: .*except in the allowed\scases/m);
 });
 

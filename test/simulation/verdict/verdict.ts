@@ -51,7 +51,7 @@ export class Verdict {
     const exceptions =
       total === 0
         ? "Allowed cases: none. No check had to accept an exception."
-        : `Allowed cases: ${numberText(total)}. PASS means kept apart from these known exceptions, such as a write that was lost because all nodes that held it crashed. --allowed lists them.`;
+        : `Allowed cases: ${numberText(total)}. PASS does not cover these known exceptions. Some are harmless, and some are losses, such as a write whose nodes all crashed. --allowed lists them.`;
     const isMissed = SUBJECTS.some((subject) => this.#statusOf(subject) === "missed");
     const missed = "Missed: these runs had no case to check, but other runs can. ";
     return [
@@ -61,7 +61,9 @@ export class Verdict {
       ...SUBJECTS.map((subject) => this.#row(subject)),
       "",
       paragraph(exceptions),
-      paragraph(`${isMissed ? missed : ""}Cannot check: no seed does, so other tests cover it.`),
+      paragraph(
+        `${isMissed ? missed : ""}Cannot check: no run of the simulator checks this promise, but other tests do.`,
+      ),
       paragraph(NOT_SHOWN),
       paragraph(this.#result(missingCount)),
     ].join("\n");
