@@ -20,6 +20,9 @@ const OBSERVATIONS = {
   "is silent": seen("silent"),
   "serves without the route": seen("unknown", 404, 200),
   "shows nothing": seen("unknown", 404),
+  "serves at /*": { ...seen("serving", 200, 200), isMapped: false },
+  "serves at /* without the route": { ...seen("unknown", 404, 200), isMapped: false },
+  "answers 404": { ...seen("unknown", 404, 404), isMapped: false },
   "has ended": undefined,
 };
 type Kind = keyof typeof OBSERVATIONS;
@@ -43,6 +46,8 @@ test.each<[verb: string, before: Kind, after: Kind, lastLine: RegExp, seconds: n
   ["install", "is silent", "serves", /^Cannot tell/, 0],
   ["install", "shows nothing", "has failed", /^Cannot tell/, 30],
   ["uninstall", "serves", "serves without the route", SERVES, 30],
+  ["uninstall", "serves at /*", "serves at /* without the route", /^Cannot tell/, 30],
+  ["uninstall", "serves at /*", "answers 404", /TOMCAT_DOWN/, 120],
   ["uninstall", "has no front page", "shows nothing", /TOMCAT_DOWN/, 120],
 ])("%s, where it %s before and %s after, says %s", async (verb, before, after, line, seconds) => {
   const lines: string[] = [];

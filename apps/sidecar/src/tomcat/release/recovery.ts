@@ -40,7 +40,7 @@ type RecoveryOutcome =
   | { readonly kind: "serves" | "unknown" }
   | { readonly kind: "late" | "failed"; readonly reason: string };
 
-export const hasStarted = ({ appStatus, isMapped }: AppObservation): boolean =>
+const hasStarted = ({ appStatus, isMapped }: AppObservation): boolean =>
   appStatus.state === "serving" || (appStatus.state === "unknown" && isMapped);
 
 function outcomeOf(

@@ -7,7 +7,7 @@ import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../local/processes.js";
 import { type Application, applicationsOf } from "../local/application.js";
 import { requireStandIns } from "./clearance.js";
-import { awaitRecovery, hasStarted, type AppObservation } from "./recovery.js";
+import { awaitRecovery, type AppObservation } from "./recovery.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
 import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { WAIT_SECONDS } from "./rollout.js";
@@ -125,10 +125,9 @@ async function observeByHttp(app: Application, timeoutMs: number): Promise<AppOb
   const { state, status } = seen.appStatus;
   if (state !== "serving" && state !== "unknown") return seen;
   if (app.path !== "/") {
-    const mapped = { ...seen, isMapped: await addsSlash(app) };
-    // Otherwise the root application would answer.
-    if (!hasStarted(mapped)) return mapped;
-    return { ...mapped, answer: await askPage(app, seen.path, timeoutMs) };
+    // The page alone proves no start, because the root application may be the one that answers.
+    const isMapped = await addsSlash(app);
+    return { ...seen, isMapped, answer: await askPage(app, seen.path, timeoutMs) };
   }
   const answer = await askPage(app, seen.path, timeoutMs);
   // A plain Tomcat answers the route with 404, unless a valve answers all requests.
