@@ -124,9 +124,8 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
   });
 
   test("uninstall refuses while a user has a session, and not for an empty one", async () => {
-    const uninstall = `session-mesh tomcat uninstall ${BASE} --restart --wait 5`;
-    // On a plain Tomcat, the command cannot see that an application with a servlet at /* has started.
-    const removed = /Stopped Tomcat.*Removed \S+\.jar.*Started Tomcat/s;
+    const uninstall = `session-mesh tomcat uninstall ${BASE} --restart`;
+    const removed = /^exit 0.*Stopped Tomcat.*Removed \S+\.jar.*Started Tomcat/s;
     const refusal = /^exit 1.*--discard-sessions.*SM_SETUP_LIVE_SESSIONS/s;
     const pid = await tomcat.pid();
     expect(await run(uninstall)).toMatch(refusal);
@@ -282,11 +281,28 @@ describe.skipIf(whyNot)("--keep-sessions", { timeout: 6 * MINUTES }, () => {
     expect(await tomcat.leftovers()).toBe("");
   });
 
+  test.each(["9", "11"] as const)(
+    "keeps the logins of Tomcat %s without autoDeploy",
+    async (release) => {
+      await tomcat.start(release, { host: 'autoDeploy="false"' });
+      await tomcat.get("/shop/login");
+      expect(await run(INSTALL)).toMatch(/^exit 0.*adopted 1 of 1 session\.\n$/s);
+      expect(await tomcat.get("/shop/")).toBe("ada book");
+      expect(await tomcat.leftovers()).toBe("");
+    },
+  );
+
   test.each([
-    ['autoDeploy="false"', /no Host of this Tomcat has autoDeploy/],
-    ['deployIgnore="session.*"', /has not started \S+keeper\S+ within 5 s/],
-  ])("refuses on a Host with %s, and Tomcat runs as it was", async (host, reason) => {
-    await tomcat.start("10", { host });
+    [
+      {
+        host: 'autoDeploy="false"',
+        prepare: "export JAVA_TOOL_OPTIONS=-XX:+DisableAttachMechanism",
+      },
+      /no Host has autoDeploy, and Java accepts no agent/,
+    ],
+    [{ host: 'deployIgnore="session.*"' }, /has not started \S+keeper\S+ within 5 s/],
+  ])("refuses with %j, and Tomcat runs as it was", async (setup, reason) => {
+    await tomcat.start("10", setup);
     await expectUntouched(async () => {
       const output = await run(`${KEEP} --wait 5`);
       expect(output).toMatch(/^exit 1.*SM_SETUP_KEEP_TOMCAT/s);

@@ -52,12 +52,13 @@ vi.mock("./keeper.js", async (original) => ({
 }));
 
 /** What the command prints, and then its error. */
-async function install(flags = {}): Promise<string> {
+async function install(flags = {}, beforeStop = async () => {}): Promise<string> {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   write.mockClear();
   const { signal } = new AbortController();
-  const stopping = { base: "/srv/tomcat", jar: Buffer.of(), signal, hasSignOn: site.hasSignOn };
+  const { hasSignOn } = site;
+  const stopping = { base: "/srv/tomcat", jar: Buffer.of(), signal, hasSignOn, beforeStop };
   const error = await keepingSessions(flags, async (kept) => {
     await kept.saveAt(async () => process.stdout.write("Stopped\n"), stopping);
   }).catch(String);
@@ -68,6 +69,13 @@ test("install warns of the load balancer while Ctrl-C still prevents the stop", 
   expect(await install()).toMatch(
     /Warning: .*another Tomcat.*logged out.*TOMCAT-LIVE-SITE\.md.*\n.*17 sessions\.\nStopped\n$/,
   );
+});
+
+test("install does not take its own request of the front page for a user", async () => {
+  site = { ...USUAL, knowsMembers: false, app: { ...SHOP, sessions: 0, hasValues: false } };
+  const visit = vi.fn(async () => void (site = { ...site, app: SHOP }));
+  expect(await install({}, visit)).toMatch(/^(?!.*(will save|SM_SETUP)).*Stopped/s);
+  expect(visit).toHaveBeenCalledOnce();
 });
 
 const DELTA = { ...SHOP, manager: "org.apache.catalina.ha.session.DeltaManager" };

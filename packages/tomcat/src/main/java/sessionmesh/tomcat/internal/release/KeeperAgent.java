@@ -1,0 +1,38 @@
+package sessionmesh.tomcat.internal.release;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.URL;
+import java.net.URLClassLoader;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+
+/**
+ * Starts the {@link Keeper} in a Tomcat that deploys no application while it runs. The command
+ * loads this class alone, as a Java agent, so it can use only the JDK.
+ */
+public final class KeeperAgent {
+  private KeeperAgent() {}
+
+  /** The folder has {@code keeper.jar} and {@code keeper.properties}. */
+  @SuppressWarnings("PMD.CloseResource") // reason: the keeper's thread goes on using the loader
+  public static void agentmain(String folder)
+      throws IOException, JMException, ReflectiveOperationException {
+    URL[] path = {new File(folder).toURI().toURL(), new File(folder, "keeper.jar").toURI().toURL()};
+    ClassLoader loader = new URLClassLoader(path, findServer().getClass().getClassLoader());
+    loader.loadClass("sessionmesh.tomcat.internal.release.Keeper").getConstructor().newInstance();
+  }
+
+  /** Public, because the keeper has another class loader. */
+  public static Object findServer() throws JMException {
+    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+    for (ObjectName name : beans.queryNames(new ObjectName("*:type=Server"), null)) {
+      if (beans.getMBeanInfo(name).getClassName().startsWith("org.apache.")) {
+        return beans.getAttribute(name, "managedResource");
+      }
+    }
+    throw new JMException("Tomcat has registered no MBean for its Server");
+  }
+}
