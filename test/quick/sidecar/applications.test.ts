@@ -143,6 +143,21 @@ test("status fails exactly if a Tomcat cannot read what another writes", async (
   expect(await a.status()).toMatch(/^0 /);
 });
 
+test("MESH.HASKEY denies only while a running Tomcat of the application lacks the key", async () => {
+  const [a, b] = await twoMachines();
+  const answerWith = async (digests: string, state: "serving" | "gone" = "serving") => {
+    await b.report("/shop", state);
+    await b.redis.call("MESH.FACTS", "/shop", "keyDigests", digests, "keyRequired", "false");
+    return Promise.all(
+      ["/shop", "/wiki"].map((name) => a.redis.call("MESH.HASKEY", name, "11111111")),
+    );
+  };
+  expect(await answerWith("")).toEqual([0, 1]);
+  expect(await answerWith("22222222")).toEqual([0, 1]);
+  expect(await answerWith("11111111,22222222")).toEqual([1, 1]);
+  expect(await answerWith("", "gone")).toEqual([1, 1]);
+});
+
 test("a Tomcat's facts stay on its machine, and end with its application", async () => {
   const [a, b] = await twoMachines();
   const facts = "war /srv/shop.war later 1 connector http://[::1]:80 connector x startMs 70";

@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
+import sessionmesh.kit.Patience;
+import sessionmesh.tomcat.MeshManager;
 
 /** What a program with access to the sidecar can read and grant, and what keys change. */
 @ExtendWith(Cleanup.class)
@@ -23,6 +29,7 @@ class SealingTest {
 
   private final Site site = new Site();
   private final Browser user = new Browser();
+  private final String name = UUID.randomUUID().toString();
 
   private Server start(boolean isSealed, String... keys) throws Exception {
     Path file = Files.write(Cleanup.directory().resolve("key"), List.of(keys));
@@ -119,20 +126,64 @@ class SealingTest {
 
   @Test
   void keyAloneEncryptsAndLogsNobodyOutInAnUpgradeOrItsRollback() throws Exception {
-    Path file = Files.writeString(Cleanup.directory().resolve("key"), KEY);
-    Server byDefault = site.start(manager -> manager.setKeyFile(file.toString()));
-    Server unsealed = start(false, KEY);
-    Browser unsigned = start(false).logIn("bob");
+    Server byDefault = startNamed(this::setKey);
+    Server unsealed =
+        startNamed(
+            manager -> {
+              setKey(manager);
+              manager.setSealed(false);
+            });
+    Browser unsigned = startNamed(manager -> {}).logIn("bob");
     Browser ada = unsealed.logIn("ada");
     unsealed.set(ada, "x", "an old secret");
     byDefault.set(ada, "y", "a new secret");
 
-    String stored = byDefault.sidecar.ask("HGETALL", site.keyOf(ada)).toString();
+    String stored = storedOf(byDefault, ada);
     assertTrue(stored.contains("an old secret"), stored);
     assertFalse(stored.contains("a new secret"), stored);
     for (Server each : List.of(byDefault, unsealed)) {
       assertEquals("ada bob", each.who(ada) + " " + each.who(unsigned));
       assertEquals("an old secret, a new secret", each.get(ada, "x") + ", " + each.get(ada, "y"));
     }
+  }
+
+  @Test
+  void keyThatARollingRestartAddsEncryptsOnlyOnceEveryTomcatHasIt() throws Exception {
+    Logs logs = new Logs();
+    Server keyless = startNamed(manager -> {});
+    Patience.until(
+        "it has reported that it has no key",
+        () -> "0".equals(keyless.sidecar.ask("MESH.HASKEY", name, "00000000").toString()));
+    Server keyed = startNamed(this::setKey);
+    Browser ada = keyed.logIn("ada");
+    keyed.set(ada, "x", "a secret");
+    assertEquals("ada a secret", keyless.who(ada) + " " + keyless.get(ada, "x"));
+    logs.await("SM_TOMCAT_KEY_NOT_SHARED");
+
+    keyless.context("").stop();
+    Patience.until(
+        "it encrypts",
+        () -> {
+          keyed.set(ada, "x", "a secret " + UUID.randomUUID());
+          return !storedOf(keyed, ada).contains("a secret");
+        });
+  }
+
+  /** The Tomcats of other tests have other keys, so this application needs a name of its own. */
+  private Server startNamed(Consumer<MeshManager> options) throws Exception {
+    return site.start(options.andThen(manager -> manager.setApplication(name)));
+  }
+
+  private void setKey(MeshManager manager) {
+    try {
+      manager.setKeyFile(Files.writeString(Cleanup.directory().resolve("key"), KEY).toString());
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  private String storedOf(Server server, Browser browser) throws Exception {
+    String key = site.keyOf(browser).replace(":/:", ":" + name + ":");
+    return server.sidecar.ask("HGETALL", key).toString();
   }
 }

@@ -78,12 +78,29 @@ public final class ReportClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Asks whether every running Tomcat of the application has the keys with these digests. Returns
+   * empty if the sidecar does not answer. A sidecar of 0.19 cannot tell, which counts as yes.
+   */
+  public Optional<Boolean> isKeyShared(String digests) {
+    try {
+      Object reply = pool.call(bytesOf(Arrays.asList("MESH.HASKEY", application, digests)));
+      return Optional.of(Replies.number(reply) == 1);
+    } catch (MeshUnavailableException error) {
+      boolean isOld = Replies.isErrorReply(error, RespPool.UNKNOWN_COMMAND);
+      return isOld ? Optional.of(true) : Optional.empty();
+    }
+  }
+
+  private static List<byte[]> bytesOf(List<?> words) {
+    return words.stream()
+        .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
+        .collect(Collectors.toList());
+  }
+
   private Object call(List<?> words) {
     try {
-      return pool.call(
-          words.stream()
-              .map(word -> word.toString().getBytes(StandardCharsets.UTF_8))
-              .collect(Collectors.toList()));
+      return pool.call(bytesOf(words));
     } catch (MeshUnavailableException error) {
       // Warn here: requests may still work with an older sidecar, so nothing else would log this.
       if (Replies.isErrorReply(error, RespPool.UNKNOWN_COMMAND)) {

@@ -23,8 +23,12 @@ public final class KeyDigests {
    * @param isRequired whether this Tomcat's sessions depend on a shared key
    */
   public static List<Object> facts(List<String> keys, boolean isRequired) {
-    String digests = keys.stream().map(KeyDigests::of).collect(Collectors.joining(","));
-    return Arrays.asList("keyDigests", digests, "keyRequired", isRequired && !keys.isEmpty());
+    return Arrays.asList("keyDigests", textOf(keys), "keyRequired", isRequired && !keys.isEmpty());
+  }
+
+  /** Returns the digests, separated by commas. */
+  public static String textOf(List<String> keys) {
+    return keys.stream().map(KeyDigests::of).collect(Collectors.joining(","));
   }
 
   private static String of(String key) {

@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -30,7 +31,7 @@ public final class Sealer {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final List<String> keys;
-  private final boolean isSealing;
+  private final BooleanSupplier isSealing;
 
   /**
    * Creates a sealer.
@@ -39,6 +40,11 @@ public final class Sealer {
    * @param isSealing if false, values are decrypted but never encrypted
    */
   public Sealer(List<String> keys, boolean isSealing) {
+    this(keys, () -> isSealing);
+  }
+
+  /** Creates a sealer that can begin to encrypt later. */
+  public Sealer(List<String> keys, BooleanSupplier isSealing) {
     this.keys = keys;
     this.isSealing = isSealing;
   }
@@ -49,11 +55,11 @@ public final class Sealer {
   }
 
   public boolean isSealing() {
-    return isSealing;
+    return isSealing.getAsBoolean();
   }
 
   public byte[] seal(String sessionKey, String field, byte[] value) {
-    if (!isSealing || UnsealedFields.ALL.contains(field) || isSealed(value)) return value;
+    if (!isSealing() || UnsealedFields.ALL.contains(field) || isSealed(value)) return value;
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
     byte[] sealed = new byte[HEADER_BYTES + value.length + TAG_BYTES];
