@@ -84,11 +84,12 @@ public final class ReportClient implements AutoCloseable {
    */
   public Optional<Boolean> isKeyShared(String digests) {
     try {
+      if (!Replies.isKnown(pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", "MESH.HASKEY")))))
+        return Optional.of(true);
       Object reply = pool.call(bytesOf(Arrays.asList("MESH.HASKEY", application, digests)));
       return Optional.of(Replies.number(reply) == 1);
     } catch (MeshUnavailableException error) {
-      boolean isOld = Replies.isErrorReply(error, RespPool.UNKNOWN_COMMAND);
-      return isOld ? Optional.of(true) : Optional.empty();
+      return Optional.empty();
     }
   }
 
