@@ -71,3 +71,21 @@ test("a union may be wider than a key, but not without bound", async () => {
     text: expect.stringMatching(/^TOOLARGE The union .*sessionEntriesMax/),
   });
 });
+
+test.each([
+  ["RENAME", "k", "target"],
+  ["COPY", "k", "target", "REPLACE"],
+])("%s of a set that is too wide leaves its target as it was", async (...words) => {
+  const rig = await createRig(2, limitedTo(100));
+  const [a, b] = [rig.client(0), rig.client(1)];
+  await a("SADD", "k", "first");
+  await a("SADD", "target", "x");
+  await rig.cut();
+  await a("SADD", "k", ...namesOf(99, "a"));
+  await b("SADD", "k", ...namesOf(99, "b"));
+  await rig.heal();
+  await expect.poll(() => a("SCARD", "k"), { timeout: 20_000 }).toBe(199);
+  expect(await a(...words)).toMatchObject(REFUSAL);
+  expect(await a("SMEMBERS", "target")).toEqual(["x"]);
+  expect(await a("SCARD", "k")).toBe(199);
+});

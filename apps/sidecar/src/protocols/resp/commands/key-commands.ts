@@ -87,6 +87,8 @@ function copyTo(target: Key, source: Key): void {
     return;
   }
   const fields = new Map(source.fields());
+  // A merge can make the source larger than a write may be, and a refusal must keep the target.
+  target.checkSpace(fields, "instead");
   target.remove();
   if (source.type === "set") target.addMembers([...fields.keys()]);
   else target.setFields(fields);
