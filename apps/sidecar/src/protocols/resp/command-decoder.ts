@@ -32,7 +32,7 @@ const LINE_BYTES_MAX = 64 * 1024;
 /** How many arguments are kept of a command with too many: enough to identify it. */
 const CUT_ARGUMENTS = 8;
 /** The measured memory of an argument, without its bytes. */
-const ARGUMENT_BYTES = 107;
+export const ARGUMENT_BYTES = 107;
 const PEEKED_BYTES_MAX = 256;
 /** `*1\r\n` or `$3\r\n` */
 const HEADER_BYTES = 4;
@@ -45,6 +45,7 @@ const STAR = 42;
 /** Takes bytes with `push`, gives commands with `next`. */
 export class CommandDecoder {
   limits: FrameLimits;
+  readonly #hasRoomFor: (argumentCount: number) => boolean;
   #bytes: Buffer = EMPTY;
   #at = 0;
   /** Chunks that arrived while the command in `#bytes` was incomplete. */
@@ -64,8 +65,15 @@ export class CommandDecoder {
   /** How many arguments the last command had, those that were not kept included. */
   argumentCount = 0;
 
-  constructor(limits: FrameLimits) {
+  /** Of a command for whose arguments `hasRoomFor` finds no memory, only the first few are kept. */
+  constructor(limits: FrameLimits, hasRoomFor: (argumentCount: number) => boolean = () => true) {
     this.limits = limits;
+    this.#hasRoomFor = hasRoomFor;
+  }
+
+  /** How many arguments the incomplete command will have kept once it is complete. */
+  get expectedCount(): number {
+    return this.#argsLeft > 0 ? this.#keptMax : 0;
   }
 
   /** How many bytes are held that `next` has not given out. */
@@ -160,7 +168,7 @@ export class CommandDecoder {
     }
     if (count <= 0) return "nothing";
     const { argumentsKeptMax = count } = this.limits;
-    this.#keptMax = count > argumentsKeptMax ? CUT_ARGUMENTS : count;
+    this.#keptMax = count > argumentsKeptMax || !this.#hasRoomFor(count) ? CUT_ARGUMENTS : count;
     this.#argsLeft = count;
     this.argumentCount = count;
     return "array";

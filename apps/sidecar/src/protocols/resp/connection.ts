@@ -24,7 +24,7 @@ import type { RedisSettings } from "./redis-settings.js";
 import type { ReplyCache } from "./reply-cache.js";
 import type { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
-import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
+import { error, type Outcome, type Protocol, refusal, type Reply } from "../reply.js";
 import { type Route, routeOf, runRouted } from "./routing.js";
 import type { Transaction } from "./transaction.js";
 
@@ -39,6 +39,10 @@ const READ_BYTES = 64 * 1024;
 
 const NOT_AUTHENTICATED = error("NOAUTH Authentication required.");
 const BROKEN = error("ERR internal error, see the log of session-mesh");
+const NO_ROOM = refusal(
+  "ERR too little memory for this many arguments beside those of other commands; " +
+    "send fewer at a time, or give the sidecar more memory",
+);
 
 /** How many pipelined commands have their keys fetched while one waits for the peers. */
 const PREFETCHED_MAX = 64;
@@ -52,6 +56,7 @@ export interface RedisDoor extends SocketDoor<Connection, RedisSettings> {
   readonly replyCache: ReplyCache;
   readonly scripts: ScriptCache;
   readonly interpreter: Interpreter;
+  hasRoomFor(argumentCount: number): boolean;
   callOf(caller: Caller, args: readonly Buffer[]): Call | Reply;
   noteNotExclusive(what: string, caller: Caller): void;
   noteRefusal(reply: Reply, commandName: string, client: string): void;
@@ -86,6 +91,8 @@ export class Connection {
   #isAuthenticated = false;
   /** A command has not taken effect yet, so the next one must wait. */
   #isBlocked = false;
+  /** The arguments of that command. For EXEC, they include those of its transaction. */
+  #runningArgumentCount = 0;
   #isClosing = false;
   #hasEnded = false;
   #isResumeDue = false;
@@ -102,7 +109,7 @@ export class Connection {
   ) {
     this.#socket = socket;
     this.keyspace = door.keyspace;
-    this.#decoder = new CommandDecoder(UNAUTHENTICATED);
+    this.#decoder = new CommandDecoder(UNAUTHENTICATED, (count) => door.hasRoomFor(count));
     this.#replies = this.#createReplies();
     this.connectedAt = Date.now();
     this.lastCommandAt = this.connectedAt;
@@ -151,6 +158,12 @@ export class Connection {
   /** Bytes in and out together. */
   get heldBytes(): number {
     return this.receivedBytes + this.backlogBytes + (this.transaction?.heldBytes ?? 0);
+  }
+
+  /** The arguments of its commands that are being received, are queued or are running. */
+  get heldArgumentCount(): number {
+    const queuedCount = this.transaction?.argumentCount ?? 0;
+    return this.#decoder.expectedCount + Math.max(queuedCount, this.#runningArgumentCount);
   }
 
   /**
@@ -243,6 +256,7 @@ export class Connection {
 
   #unblock(): void {
     this.#isBlocked = false;
+    this.#runningArgumentCount = 0;
     this.#resume();
   }
 
@@ -280,11 +294,12 @@ export class Connection {
       return this.#reject(args, found);
     }
     this.lastCommandName = found.name;
-    const refusal =
+    const refused =
       this.#isAuthenticated || found.flags.includes("no_auth")
         ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
         : NOT_AUTHENTICATED;
-    if (refusal) return this.#reject(args, refusal);
+    if (refused) return this.#reject(args, refused);
+    if (args.length < this.#decoder.argumentCount) return this.#reject(args, NO_ROOM);
     this.#noteUse(found.name, found.firstKey > 0 || found.name.startsWith("eval"));
     const queued = this.transaction?.queue({
       command: found,
@@ -293,11 +308,14 @@ export class Connection {
     });
     if (queued) this.#replies.add(queued, this.protocol);
     else {
+      const argumentCount = args.length + (this.transaction?.argumentCount ?? 0);
       const route = routeOf(this, found, args);
       const outcome = this.#call(found, args, route);
       this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
-      if (this.#isBlocked) this.#prefetch();
-      else if (frame !== undefined && found.isCacheable && !route) {
+      if (this.#isBlocked) {
+        this.#runningArgumentCount = argumentCount;
+        this.#prefetch();
+      } else if (frame !== undefined && found.isCacheable && !route) {
         this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
       }
     }
@@ -315,16 +333,16 @@ export class Connection {
   }
 
   /** A refused command fails the open transaction, and a refused EXEC ends it. */
-  #reject(args: readonly Buffer[], refusal: Reply): void {
+  #reject(args: readonly Buffer[], refused: Reply): void {
     const isExec = args[0]?.toString("latin1", 0, 5).toLowerCase() === "exec";
-    if (isExec && refusal.kind === "error") {
+    if (isExec && refused.kind === "error") {
       this.transaction?.end();
-      const reason = refusal.text.replace(/^ERR /, "");
+      const reason = refused.text.replace(/^ERR /, "");
       const reply = error(`EXECABORT Transaction discarded because of: ${reason}`);
       return this.#replies.add(reply, this.protocol);
     }
     this.transaction?.abort();
-    this.#replies.add(refusal, this.protocol);
+    this.#replies.add(refused, this.protocol);
   }
 
   /** Lets a pipeline of misses cost one exchange with the peers instead of one each. */

@@ -66,6 +66,8 @@ export class Transaction {
   /** Whether MULTI was sent. */
   isOpen = false;
   heldBytes = 0;
+  /** The arguments of all queued commands. */
+  argumentCount = 0;
   readonly queued: Call[] = [];
   readonly #connection: TransactionCaller;
   readonly #watch = new Watch();
@@ -128,6 +130,7 @@ export class Transaction {
     }
     if (command.name === "select") this.#db = databaseOf(args[1], settings) ?? this.#db;
     this.queued.push({ ...next, args: args.map((arg) => Buffer.from(arg)) });
+    this.argumentCount += args.length;
     return QUEUED;
   }
 
