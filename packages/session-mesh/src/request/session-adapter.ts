@@ -3,7 +3,7 @@
  * the answer to a failed write.
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
-import { type MergeRules, UnsupportedValueError } from "@session-mesh/core";
+import { AttributeSelection, type MergeRules, UnsupportedValueError } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
@@ -15,6 +15,7 @@ import { STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
 import {
   type CookieAttributes,
+  cookieFromStored,
   DEFAULT_COOKIE,
   IS_VALID,
   SessionCookie,
@@ -320,6 +321,11 @@ export class SessionAdapter<Incoming> {
     const reason = whyRejected(name, cookie);
     if (reason !== undefined) mesh.warn(logLine("SM_COOKIE_REJECTED", { reason }));
     checkCookieLife(mesh, cookie.maxAge);
+    mesh.sessions.undated.watch(`meshSession ${cookie.maxAge}`, {
+      idleMs: mesh.limits.idleMs,
+      selection: new AttributeSelection(["cookie"]),
+      matches: (value) => cookieFromStored(value["cookie"], cookie).originalMaxAge === null,
+    });
     mesh.noteCookieSecrets(secrets);
   }
 

@@ -2,7 +2,7 @@
 import express, { type RequestHandler } from "express";
 import expressSession from "express-session";
 import { describe, expect, test } from "vitest";
-import { Browser, dataOf, SECRET, startApps } from "../../../../test/kit/index.js";
+import { Browser, dataOf, SECRET, startApps, until } from "../../../../test/kit/index.js";
 import { meshSession } from "../adapters/express.js";
 import { MeshStore } from "../express-session/mesh-store.js";
 import type { Mesh } from "../node/mesh.js";
@@ -45,8 +45,8 @@ describe.each(Object.entries(DOORS))("%s", (_, door) => {
       cookie = browser.cookieHeader;
     };
     /** Visits every `step` days, and returns the first day on which the user is logged out. */
-    const lastDay = async (step: number, until: number) => {
-      for (let day = step; day <= until; day += step) {
+    const lastDay = async (step: number, dayMax: number) => {
+      for (let day = step; day <= dayMax; day += step) {
         await cluster.clock.advance(step * DAY);
         if ((await user()) !== "ada") return day;
       }
@@ -82,6 +82,39 @@ describe.each(Object.entries(DOORS))("%s", (_, door) => {
     expect(await lastDay(0.875, 40)).toBe(30.625);
     await cluster.clock.advance(10 * 60_000);
     expect(expired).toHaveLength(1);
+  });
+
+  test("without a request, day 30 ends only the session whose cookie has no lifetime", async () => {
+    const { a, cluster } = await start();
+    const { sessions } = a.mesh;
+    const expired: unknown[] = [];
+    sessions.onExpire(({ name }) => void expired.push(name));
+    const idOfLogin = async (query: string) => {
+      const browser = new Browser();
+      await browser.get(`${a.origin}/login${query}`);
+      return /=s%3A([^.]+)/.exec(browser.cookieHeader)?.[1] ?? "";
+    };
+    // The second cookie lasts exactly as long as the first session's idle time.
+    const [undated, dated] = [await idOfLogin(""), await idOfLogin("?days=1")];
+    const [undatedName, datedName] = [sessions.nameOf(undated), sessions.nameOf(dated)];
+    // As a socket does, until six hours before the end.
+    for (let step = 0; step < 34; step += 1) {
+      await cluster.clock.advance(0.875 * DAY);
+      for (const id of [undated, dated]) {
+        const opened = await sessions.load(id);
+        expect(opened.status).toBe("found");
+        if (opened.status === "found") opened.session.touch();
+      }
+    }
+    await cluster.clock.advance(0.25 * DAY + 60_000);
+    await until("the session has ended", async () => {
+      await cluster.clock.advance(30_000);
+      return sessions.ofUser("ada").length === 1;
+    });
+    expect(sessions.ofUser("ada")).toMatchObject([{ name: datedName }]);
+    expect((await sessions.load(undated)).status).not.toBe("found");
+    await cluster.clock.advance(10 * 60_000);
+    expect(expired).toEqual([undatedName]);
   });
 
   test("an absoluteMs that the app has set holds, with a warning", async () => {
