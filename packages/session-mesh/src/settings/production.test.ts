@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
+import { whenOver } from "../../../../test/kit/index.js";
 import { checkOptions } from "./options.js";
-import { signOfProduction } from "./production.js";
+import { isBuild, signOfProduction } from "./production.js";
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -22,4 +23,18 @@ test.each([
     vi.stubEnv(name, value);
   }
   expect(signOfProduction(checkOptions(options), isWorker)).toBe(sign);
+});
+
+test.each([
+  ["/app/node_modules/.bin/vite build", true],
+  ["/app/node_modules/.pnpm/astro@5.0.0/node_modules/astro/astro.js build", true],
+  ["C:\\app\\node_modules\\@react-router\\dev\\bin.js build", true],
+  ["/app/node_modules/.bin/vite preview", false],
+  ["/app/node_modules/.bin/remix-serve build", false],
+  ["/app/server.js build", false],
+])("for `node %s`, isBuild is %s", (command, expected) => {
+  const { argv } = process;
+  whenOver(() => void (process.argv = argv));
+  process.argv = ["node", ...command.split(" ")];
+  expect(isBuild()).toBe(expected);
 });

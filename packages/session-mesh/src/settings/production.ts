@@ -6,14 +6,21 @@ export function isNextBuild(): boolean {
   return process.env["NEXT_PHASE"] === "phase-production-build";
 }
 
+/** The command of a build tool, as npm links it or as pnpm and Yarn start it. */
+const BUILD_TOOL = new RegExp(
+  "/node_modules/(\\.bin/)?(vite|astro|nux[ti]|nitro(pack)?|vinxi|remix|react-router|" +
+    "@nuxt/cli|@(remix-run|react-router)/dev)(/|$)",
+);
+
 /**
  * A build runs the app's modules with NODE_ENV=production, to prerender pages. Next and SvelteKit do
  * that in other processes and threads. The rest do it in their command, such as `vite build`.
+ * The argument alone is no sign: `remix-serve build` serves the folder of that name.
  */
 export function isBuild(): boolean {
-  return (
-    isNextBuild() || process.env["SVELTEKIT_FORK"] !== undefined || process.argv[2] === "build"
-  );
+  if (isNextBuild() || process.env["SVELTEKIT_FORK"] !== undefined) return true;
+  const [, script = "", command] = process.argv;
+  return command === "build" && BUILD_TOOL.test(script.replaceAll("\\", "/"));
 }
 
 /** Says what shows that a node runs in production. Undefined if it does not. */

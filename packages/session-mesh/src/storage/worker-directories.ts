@@ -20,7 +20,7 @@ export interface LockedDirectory {
   readonly unlock: Unlock;
 }
 
-/** The directories that hold a store, the newest first. A single process stores in `root` itself. */
+/** The directories that hold a store, the newest first. `root` itself can be one of them. */
 export async function storesIn(root: string): Promise<string[]> {
   const names = existsSync(root) ? await readdir(root) : [];
   return ["", ...names.filter((name) => /^worker-\d+$/.test(name))]
@@ -29,6 +29,11 @@ export async function storesIn(root: string): Promise<string[]> {
     .map((directory) => ({ directory, atMs: writtenAtMs(directory) }))
     .sort((a, b) => b.atMs - a.atMs)
     .map(({ directory }) => directory);
+}
+
+/** Where a single process stores: in `root`, unless workers have left a newer store. */
+export async function newestIn(root: string): Promise<string> {
+  return (await storesIn(root))[0] ?? root;
 }
 
 function writtenAtMs(directory: string): number {
@@ -47,7 +52,12 @@ export function lockWorkerDirectory(root: string, app: string): Promise<LockedDi
       await mkdir(directory, { recursive: true, mode: 0o700 });
       const unlock = await tryLock(directory, app);
       if (unlock) return { directory, unlock };
-      if (![app, ""].includes(await holderOf(directory))) break;
+      const holder = await holderOf(directory);
+      if (holder === app) continue;
+      if (holder !== "") break;
+      // A holder of 0.19 gives no name, but neither does one that has just ended.
+      const unlockFreed = await tryLock(directory, app);
+      if (unlockFreed) return { directory, unlock: unlockFreed };
     }
     return undefined;
   });

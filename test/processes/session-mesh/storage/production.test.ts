@@ -50,7 +50,15 @@ test("without the variable the app does not start, unless it is off or this is a
   expect(refused.stderr).toMatch(/SESSION_MESH_STORAGE_DATA_DIR.*SM_STORAGE_REQUIRED/);
   await (await start({ SESSION_MESH_STORAGE_DATA_DIR: "off" })).stop("SIGKILL");
   await (await start({ NEXT_PHASE: "phase-production-build" })).stop("SIGKILL");
-  await (await start({}, [process.execPath, APP, "build"])).stop("SIGKILL");
+});
+
+test("a server whose argument is a folder named build keeps its storage", async () => {
+  const { start, logIn } = await site();
+  const app = await start({}, [process.execPath, APP, "build"]);
+  const ada = await logIn();
+  await app.stop("SIGTERM");
+  await start();
+  expect(await ada()).toBe("ada");
 });
 
 test("a build leaves the directory of the running app alone", async () => {
@@ -111,6 +119,20 @@ test("workers take over the directory of a single process", async () => {
   // PM2's variables: without a secret or seeds, such an app would get a cluster of its own.
   await start({ WORKERS: "2", pm_id: "0", name: "shop" });
   expect([await ada(), await ada()]).toEqual(["ada", "ada"]);
+});
+
+test("a single process continues the newest directory of the workers", async () => {
+  const { start, logIn } = await site();
+  const single = await start();
+  const leaving = await logIn();
+  await single.stop("SIGTERM");
+  const workers = await start({ WORKERS: "1" });
+  await reload(workers);
+  await leaving("/logout");
+  const staying = await logIn();
+  await workers.stop("SIGTERM");
+  await start();
+  expect([await leaving(), await staying()]).toEqual(["nobody", "ada"]);
 });
 
 test("another app does not get a subdirectory beside the workers", async () => {
