@@ -40,6 +40,8 @@ interface Hosts {
   readonly one?: readonly object[];
   readonly two?: readonly object[];
   readonly isCurrent?: boolean;
+  /** The package manager fails. */
+  readonly isDamaged?: boolean;
   /** The exit code of `status`. */
   readonly statusCode?: number;
   /** The host whose Tomcat's unit has the file of `tomcat install`. */
@@ -87,8 +89,9 @@ async function upgrade(flags = "", hosts: Hosts = {}) {
     PATH: writeTools(join(folder, "tools"), {
       "apt-get": hosts.isCurrent
         ? "echo session-mesh is already the newest version"
-        : `[ "$2" = --simulate ] || echo "$HOST" >>'${folder}/installed'`,
-      systemctl: "echo LoadState=loaded; echo ActiveState=active",
+        : `[ "$2" = --simulate ] || echo "$HOST" >>'${folder}/installed'; ${!hosts.isDamaged}`,
+      systemctl: `case $1 in start | stop) echo "$*" >>'${folder}/installed' ;; esac
+        echo LoadState=loaded; echo ActiveState=active`,
       "session-mesh": `[ "$1" != join ] || cat >/dev/null; [ "$1" != status ] || { cd '${folder}'; head -n 1 $HOST; sed -i '1{$!d}' $HOST; exit ${hosts.statusCode ?? 0}; }`,
     }),
     HOME: folder,
@@ -209,6 +212,37 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
   ])("goes on if %s", async (_, flags, hosts) => {
     const { code, output, installed } = await upgrade(`--limit one ${flags}`, hosts);
     expect([code, installed], output).toEqual([0, "one\n"]);
+  });
+
+  const both = statusOf("one", READY, "one serving", "two serving");
+  const failed = statusOf("one", READY, "one failed", "two serving");
+  const RESTARTED = "stop tomcat10.service\none\nstart tomcat10.service\n";
+
+  test.each<[string, Hosts, number, string]>([
+    ["is stopped during the upgrade of its package", { one: [both] }, 0, `${RESTARTED}two\n`],
+    ["ends the play if it does not serve again", { one: [both, both, failed] }, 2, RESTARTED],
+    ["is started again if the package fails", { one: [both], isDamaged: true }, 2, RESTARTED],
+    [
+      "keeps running if it is the site's only one",
+      { one: [statusOf("one", READY, "one serving", "two unknown")] },
+      0,
+      "one\ntwo\n",
+    ],
+    [
+      "keeps running once the package is a later one",
+      { one: [{ ...both, servedOnlyHere: [] }] },
+      0,
+      "one\ntwo\n",
+    ],
+  ])("a Tomcat of 0.19 %s", async (_, hosts, exit, steps) => {
+    const two = [statusOf("two", READY, "one serving", "two serving")];
+    const { code, output, installed } = await upgrade("", { two, connected: "one", ...hosts });
+    expect([code, installed], output).toEqual([exit, steps]);
+  });
+
+  test("refuses if the sidecar names an application that only this host serves", async () => {
+    const one = [{ ...both, servedOnlyHere: ["/shop"] }];
+    expect(await upgrade("", { one })).toMatchObject({ code: 2, installed: "" });
   });
 
   test("goes on under the last Tomcat if the package would not change", async () => {
