@@ -11,13 +11,14 @@ import {
 } from "../../kit/sites/shipped-scripts.js";
 
 const ODD_WAR = "-it's a:shop##2 $HOME.war";
-const HOSTS = ["a", "b", "refuses", "new", "swapped", "slow", "sudoless", "old"];
+const HOSTS = ["a", "b", "refuses", "new", "swapped", "slow", "sudoless", "old", "tty"];
 
 /**
  * What `session-mesh` does on a host. Only `new` and `swapped` name their releases, and on `swapped`
  * another job replaces the file. On `slow`, the user presses Ctrl-C. Only `b` has /shop-2.
  */
 const ON_HOST = `
+  [ "$host" != tty ] || [ -t 0 ] || { echo "sudo: sorry, you must have a tty" >&2; exit 1; }
   if [ "$3" = --releases ]; then
     [ "$host" != old ] || { echo "unknown option '--releases'" >&2; exit 78; }
     exec cat releases
@@ -41,7 +42,7 @@ async function run(file: string, words: string[], isAtTerminal = false): Promise
   for (const name of [...HOSTS, "target"]) mkdirSync(join(cwd, name));
   const wars = ["shop", "shop-1.6", "shop-2", "shop-admin"].map((name) => `target/${name}.war`);
   for (const name of [...wars, ODD_WAR]) writeFileSync(join(cwd, name), "release");
-  for (const [host, current, previous] of ["a32", "b21"]) {
+  for (const [host, current, previous] of ["a32", "b21", ["tty", "2", "1"]]) {
     const release = (name?: string) => ({ name, sha256: name, file: "previous" });
     const history = { current: release(current), previous: release(previous), changedAtMs: 1 };
     const all = [{ name: "/shop", app: "/shop", ...history }];
@@ -109,6 +110,14 @@ test("shows each step and the result at a terminal", async () => {
     /^0 \[1.2\] a: copying shop\.war.*\[2.2\] new: deploying.*Done\.; a: unknown.*; new: 1 -> 2$/,
   );
 });
+
+test.each([[SHOP], [["rollback"]]])(
+  "%j gives ssh the terminal that sudo can require",
+  async (words) => {
+    expect(await run("hosts=tty", words, true)).toMatch(/^0 /);
+    expect(await run("hosts=tty", words)).toMatch(/^1 .*sudo has refused/);
+  },
+);
 
 test.each([
   ["hosts=new b\npause=99", /is on: new; new: 1 -> 2; b: not changed$/],

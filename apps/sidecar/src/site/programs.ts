@@ -27,19 +27,22 @@ export interface Result {
   readonly stderr: string;
 }
 
-/** The output that the user sees as it comes. With `all`, the program also gets a terminal's input. */
-type Shown = "nothing" | "stdout" | "both" | "all";
+/**
+ * The output that the user sees as it comes. With `all`, the program writes to our stdout itself.
+ * Except with `nothing`, it gets a terminal's input, which ssh needs for sudo's `requiretty`.
+ */
+type Shown = "nothing" | "input" | "stdout" | "both" | "all";
 
 export async function run(words: readonly string[], shown: Shown = "nothing"): Promise<Result> {
   // In a job that is piped to a shell, the input is the rest of that job.
-  const input = shown === "all" && isatty(0) ? "inherit" : "ignore";
+  const input = shown !== "nothing" && isatty(0) ? "inherit" : "ignore";
   const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
   const child = spawn("sh", ["-c", script, "sh", ...words], {
     stdio: [input, shown === "all" ? "inherit" : "pipe", "pipe"],
   });
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const) {
-    const isShown = name === "stdout" ? shown !== "nothing" : shown === "both" || shown === "all";
+    const isShown = [name, "both", "all"].includes(shown);
     child[name]?.setEncoding("utf8").on("data", (text: string) => {
       if (isShown) process[name].write(text);
       output[name] = (output[name] + text).slice(-OUTPUT_LENGTH_MAX);

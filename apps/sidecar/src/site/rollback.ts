@@ -39,7 +39,7 @@ async function askHistories(host: string, site: Site, given: SiteDeployFlags): P
   stepsAt(host, site.hosts)("asking for its releases");
   const tomcat = given.tomcat ?? site.tomcat;
   const words = ["--releases", ...(tomcat ? ["--tomcat", tomcat] : [])];
-  const result = await run(["ssh", host, deployCommand(site, words)]);
+  const result = await run(["ssh", host, deployCommand(site, words)], "input");
   const json = valueAfter(HISTORY_LINE, result);
   if (result.code === 0 && json) return JSON.parse(json) as History[];
   if (result.stderr.includes("unknown option '--releases'")) {
