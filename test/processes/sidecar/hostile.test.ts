@@ -259,6 +259,39 @@ describe("clients that do not read", () => {
     expect(await answers()).toBe("+PONG\r\n");
   });
 
+  test.each(["being received", "queued", "running"])(
+    "a long command is refused while another one that is %s takes the memory",
+    async (state) => {
+      let release = (): void => undefined;
+      const gate = new Promise<void>((resolve) => (release = resolve));
+      const slow = command<Connection>("slow", -1, { flags: [], run: () => gate.then(() => OK) });
+      door = await openDoor({}, [slow]);
+      Object.assign(door.server, { heldArgumentsMax: 3_000 });
+      const names = Array.from({ length: 2_000 }, (_, n) => `m${n}`);
+      const [first, second] = [await join(), await join()];
+      const long = frame("SLOW", ...names);
+      const [before = "", after = ""] = {
+        "being received": [long.slice(0, 100), long.slice(100)],
+        queued: [frame("MULTI") + long, frame("DISCARD")],
+      }[state] ?? [long, ""];
+      first.send(before);
+      const begun = { "being received": 0, queued: 2, running: 1 }[state];
+      await vi.waitFor(() => {
+        expect(door.server.counts.commandCount).toBe(begun);
+        expect(begun || door.server.clientsBytes()).toBeGreaterThan(0);
+      });
+
+      second.send(frame("SADD", "k", ...names) + frame("SCARD", "k") + frame("PING"));
+      expect(await second.until("+PONG\r\n")).toMatch(/^-ERR too little memory.*\r\n:0\r\n/);
+
+      release();
+      first.send(after + frame("ECHO", "done"));
+      expect(await first.until("done\r\n")).not.toContain("-ERR");
+      second.send(frame("SADD", "k", ...names) + frame("ECHO", "done"));
+      expect(await second.until("done\r\n")).toContain(":2000\r\n");
+    },
+  );
+
   test("a pipeline pauses for earlier replies when `repliesWaitingMax` is reached", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
