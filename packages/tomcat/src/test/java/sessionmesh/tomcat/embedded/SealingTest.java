@@ -2,6 +2,7 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Logs;
+import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.tomcat.MeshManager;
 
@@ -153,7 +155,7 @@ class SealingTest {
     Server keyless = startNamed(manager -> {});
     Patience.until(
         "it has reported that it has no key",
-        () -> "0".equals(keyless.sidecar.ask("MESH.HASKEY", name, "00000000").toString()));
+        () -> "0".equals(String.valueOf(keyless.sidecar.ask("MESH.HASKEY", name, "00000000"))));
     Server keyed = startNamed(this::setKey);
     Browser ada = keyed.logIn("ada");
     keyed.set(ada, "x", "a secret");
@@ -167,6 +169,24 @@ class SealingTest {
           keyed.set(ada, "x", "a secret " + UUID.randomUUID());
           return !storedOf(keyed, ada).contains("a secret");
         });
+  }
+
+  @Test
+  void silentPeerDoesNotCountAsHavingTheKey() throws Exception {
+    Pair pair = new Pair();
+    Server keyless = startNamed(manager -> manager.setPort(pair.far.port));
+    pair.cut();
+    assertNull(pair.near.ask("MESH.HASKEY", name, "00000000"));
+    Logs logs = new Logs();
+    Server keyed =
+        startNamed(
+            ((Consumer<MeshManager>) this::setKey)
+                .andThen(manager -> manager.setPort(pair.near.port)));
+    pair.heal();
+    logs.await("SM_TOMCAT_KEY_NOT_SHARED");
+    Browser ada = new Browser();
+    keyed.set(ada, "x", "a secret");
+    assertEquals("a secret", keyless.get(ada, "x"));
   }
 
   /** The Tomcats of other tests have other keys, so this application needs a name of its own. */

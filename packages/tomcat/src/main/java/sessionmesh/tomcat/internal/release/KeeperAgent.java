@@ -13,15 +13,27 @@ import javax.management.ObjectName;
  * Starts the {@link Keeper} in a Tomcat that deploys no application while it runs. The command
  * loads this class alone, as a Java agent, so it can use only the JDK.
  */
-public final class KeeperAgent {
-  private KeeperAgent() {}
+public final class KeeperAgent extends URLClassLoader {
+  private KeeperAgent(URL[] path, ClassLoader tomcat) {
+    super(path, tomcat);
+  }
+
+  /** Prefers the command's classes, because Tomcat's {@code lib} may have our jar already. */
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (!name.startsWith("sessionmesh.")) return super.loadClass(name, resolve);
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> loaded = findLoadedClass(name);
+      return loaded == null ? findClass(name) : loaded;
+    }
+  }
 
   /** The folder has {@code keeper.jar} and {@code keeper.properties}. */
   @SuppressWarnings("PMD.CloseResource") // reason: the keeper's thread goes on using the loader
   public static void agentmain(String folder)
       throws IOException, JMException, ReflectiveOperationException {
     URL[] path = {new File(folder).toURI().toURL(), new File(folder, "keeper.jar").toURI().toURL()};
-    ClassLoader loader = new URLClassLoader(path, findServer().getClass().getClassLoader());
+    ClassLoader loader = new KeeperAgent(path, findServer().getClass().getClassLoader());
     loader.loadClass("sessionmesh.tomcat.internal.release.Keeper").getConstructor().newInstance();
   }
 

@@ -80,14 +80,14 @@ public final class ReportClient implements AutoCloseable {
 
   /**
    * Asks whether every running Tomcat of the application has the keys with these digests. Returns
-   * empty if the sidecar does not answer. A sidecar of 0.19 cannot tell, which counts as yes.
+   * empty if the sidecar does not answer, or cannot tell.
    */
   public Optional<Boolean> isKeyShared(String digests) {
     try {
       if (!Replies.isKnown(pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", "MESH.HASKEY")))))
-        return Optional.of(true);
+        return Optional.empty();
       Object reply = pool.call(bytesOf(Arrays.asList("MESH.HASKEY", application, digests)));
-      return Optional.of(Replies.number(reply) == 1);
+      return Optional.ofNullable(reply).map(answer -> Replies.number(answer) == 1);
     } catch (MeshUnavailableException error) {
       return Optional.empty();
     }
