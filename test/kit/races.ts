@@ -136,6 +136,26 @@ export const RIGHTS: Readonly<Record<string, Race>> = {
     switchRole(2),
     when("org", 0, set({ role: "admin" })),
   ],
+  "a switch that returns to lastUrl, and a page that refreshes the role": [
+    { org: 1, role: "admin", lastUrl: "/" },
+    all(switchRole(2), (s) => s.lastUrl),
+    all(refreshRole, url("/page")),
+  ],
+  "a switch of lists that returns to lastUrl, and a page that refreshes them": [
+    { org: 1, roles: rolesOf(1), lastUrl: "/" },
+    all(switchRoles(2), flash("switched"), (s) => s.lastUrl),
+    all(url("/page"), (s) => (s.roles = rolesOf(s.org))),
+  ],
+  "a switch, and a list that is filled after its assignment": [
+    { org: 1, roles: ["read"] },
+    switchRoles(2),
+    all(set({ roles: [] }), (s) => s.roles.push(...rolesOf(s.org))),
+  ],
+  "a switch, and a lazy load that fills its list afterwards": [
+    { org: 1 },
+    switchLazily(2),
+    (s) => (s.roles ??= []).push(...rolesOf(s.org)),
+  ],
   "a new address and the check of a code": [
     { email: "a", code: 1, verified: false },
     set({ email: "b", code: 2, verified: false }),

@@ -21,6 +21,13 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
     tests: [RACES],
   },
   {
+    name: "M17: a read that follows a write outdates it",
+    file: RULE,
+    find: "later.some((names) => !names.includes(name))",
+    replace: "later.length > 0",
+    tests: [RACES],
+  },
+  {
     name: "M18: a repair is dated when it is made, and undoes a logout",
     file: CROSSINGS,
     find: "{ operations, fields, datedAt, isVital: true }",
