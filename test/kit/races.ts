@@ -156,6 +156,14 @@ export const RIGHTS: Readonly<Record<string, Race>> = {
     switchLazily(2),
     (s) => (s.roles ??= []).push(...rolesOf(s.org)),
   ],
+  "a switch, and a lazy load that has read the organization first": [
+    { org: 1 },
+    switchLazily(2),
+    (s) => {
+      const { org } = s;
+      s.roles ??= rolesOf(org);
+    },
+  ],
   "a new address and the check of a code": [
     { email: "a", code: 1, verified: false },
     set({ email: "b", code: 2, verified: false }),
