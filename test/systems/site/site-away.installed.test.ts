@@ -183,7 +183,11 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("says so if a run finds Tomcat stopped, and starts nothing", async () => {
     await two.run("systemctl kill -s KILL tomcat10; systemctl stop tomcat10");
-    for (const words of ["install --restart", "install", "uninstall --restart"]) {
+    for (const words of [
+      "install --restart",
+      "install",
+      "uninstall --restart --discard-sessions",
+    ]) {
       expect(await two.run(`session-mesh tomcat ${words}`)).toContain(
         "Tomcat is stopped, and this command has not started it. Start it with `systemctl start tomcat10.service`.",
       );
