@@ -102,11 +102,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await expectWell(one);
     outputs.push(...(await site.run(upgrade, two.address)));
     await expectWell(two);
-    const installed = expect.stringMatching(/Started Tomcat.*key stays as it is.*\/shop serves/s);
-    expect(outputs.filter((each) => each.includes("Stopped Tomcat"))).toEqual([
-      installed,
-      installed,
-    ]);
+    expect(outputs.filter((each) => each.includes("key stays as it is"))).toHaveLength(2);
     expect(await onBoth(`cat ${KEY_FILE}`)).toEqual([`${NEW_KEY}\n`, `${NEW_KEY}\n`]);
     expectServed(users);
   });

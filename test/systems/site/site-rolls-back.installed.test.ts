@@ -113,8 +113,9 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
 
   test("has customers who notice a restart without session-mesh", async () => {
     const { faults } = await arrive();
+    // The rollback has left the previous package, which needs no flag for that.
     await one.run(
-      "systemctl stop tomcat10; session-mesh tomcat uninstall --discard-sessions; systemctl start tomcat10",
+      "systemctl stop tomcat10; session-mesh tomcat uninstall; systemctl start tomcat10",
     );
     await untilPasses(one, "curl -fs localhost/shop/cart");
     // Plain Tomcat has no readiness route, so the front page answers the health check.
