@@ -135,7 +135,6 @@ class SealingTest {
               setKey(manager);
               manager.setSealed(false);
             });
-    Browser unsigned = startNamed(manager -> {}).logIn("bob");
     Browser ada = unsealed.logIn("ada");
     unsealed.set(ada, "x", "an old secret");
     byDefault.set(ada, "y", "a new secret");
@@ -143,6 +142,8 @@ class SealingTest {
     String stored = storedOf(byDefault, ada);
     assertTrue(stored.contains("an old secret"), stored);
     assertFalse(stored.contains("a new secret"), stored);
+    // Only now, because a Tomcat without the key suspends the encryption.
+    Browser unsigned = startNamed(manager -> {}).logIn("bob");
     for (Server each : List.of(byDefault, unsealed)) {
       assertEquals("ada bob", each.who(ada) + " " + each.who(unsigned));
       assertEquals("an old secret, a new secret", each.get(ada, "x") + ", " + each.get(ada, "y"));
