@@ -188,7 +188,8 @@ describe("incoming version cookies", () => {
     const from = slots();
     const many = Array.from(
       { length: 1_000 },
-      (_, i) => `sid-0${i.toString(36).padStart(4, "0")}00=x`,
+      // No hash begins with "z", so none of these is a slot of this process.
+      (_, i) => `sid-0z${i.toString(36).padStart(3, "0")}00=x`,
     );
     expect(versionCookiesOf(many.join("; "), from).seenBeyond(ID, [])).toEqual([]);
     expect(versionCookiesOf(many.join("; "), from).issue(ID, showing([OWN, 1])).isWhole).toBe(
