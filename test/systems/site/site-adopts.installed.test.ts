@@ -149,7 +149,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     const { file } = await site.save(RESTART);
     const verify = runNode([...BUILT, "verify", `${url}/shop/`, ...flags, "--", "sh", file]);
     expect.soft(await verify.exited, verify.output).toBe(0);
-    expectShown("TOMCAT-RESTARTS", "Verify", verify.output);
+    expectShown("TOMCAT-DEPLOYS", "Verify", verify.output);
 
     for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));

@@ -25,7 +25,7 @@ import {
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
-const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");
+const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a WAR");
 const [ALONE = ""] = blocks("TOMCAT-DEPLOYS", "While a machine is off");
 const [TAKE_BACK = ""] = blocks("TOMCAT-DEPLOYS", "Roll back");
 const CONFIG = "/etc/session-mesh.json";

@@ -32,8 +32,8 @@ const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The life of the guide's site is not tested: ${whyNot}\n`);
 if (!hasHistory) process.stderr.write("The site is not upgraded: the repository has no history\n");
 
-const RESTART = /-- (session-mesh roll .*)/.exec(blocks("TOMCAT-RESTARTS", "Verify").join(""))![1]!;
-const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a new version");
+const RESTART = /-- (session-mesh roll .*)/.exec(blocks("TOMCAT-DEPLOYS", "Verify").join(""))![1]!;
+const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a WAR");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
 const site = new GuideSite();
