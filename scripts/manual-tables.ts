@@ -6,7 +6,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import { CONFIG_KEYS, type ConfigKey } from "../apps/sidecar/src/config/keys.js";
+import { CONFIG_KEYS, type ConfigKey } from "../packages/sidecar/src/config/keys.js";
 import { DEFAULT_LIMITS, type Limits } from "../packages/core/src/config.js";
 import { type MessageText, VALUE_ERRORS } from "../packages/core/src/errors.js";
 import { COMMAND_ERRORS } from "../packages/session-mesh/src/messages/errors/command.js";

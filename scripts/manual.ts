@@ -1,5 +1,5 @@
 /** The table of commands as a man page, as the completion of bash, and as the sections of CLI.md. */
-import { CONFIG_KEYS } from "../apps/sidecar/src/config/keys.js";
+import { CONFIG_KEYS } from "../packages/sidecar/src/config/keys.js";
 import {
   allCommands,
   type Command,

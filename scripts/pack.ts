@@ -25,7 +25,7 @@ const USAGE = `Usage: npm run pack -- [OPTIONS]
   --gzip LEVEL            from 1 (fast) to 9 (small); default: 6
   --out DIRECTORY         where to write; default: the root of the clone`;
 
-const SIDECAR = join(ROOT, "apps/sidecar/dist/package");
+const SIDECAR = join(ROOT, "apps/cli/dist/package");
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   version: string;

@@ -25,7 +25,7 @@ export function buildPortableLmdb(runtime: Runtime, stage: string): string {
     );
   }
   installToolchain();
-  const source = realpathSync(join(ROOT, "apps/sidecar/node_modules/lmdb"));
+  const source = realpathSync(join(ROOT, "apps/cli/node_modules/lmdb"));
   const copy = join(stage, "lmdb");
   cpSync(source, copy, { recursive: true });
   // pnpm keeps the dependencies of a package beside it.

@@ -56,7 +56,7 @@ export function writeTree(tree: string, { sidecar, maven, runtime, lmdb }: Stand
   cpSync(maven, join(tree, "maven"), { recursive: true });
   cpSync(runtime.path, join(tree, "runtime/node"));
   cpSync(realpathSync(runtime.licence), join(tree, "runtime/LICENSE"));
-  copyInstalled("lmdb", join(ROOT, "apps/sidecar"), join(tree, "node_modules"));
+  copyInstalled("lmdb", join(ROOT, "apps/cli"), join(tree, "node_modules"));
   if (lmdb !== undefined) {
     // The sidecar stores plain bytes, and so needs no native part of msgpackr either.
     for (const name of ["@lmdb", "@msgpackr-extract", "msgpackr-extract"]) {

@@ -15,10 +15,10 @@ const SAMPLES = [
 
 /** It leaves the slowest units to the gate, so that it takes about two minutes. */
 export const SLOW_UNITS = [
-  "apps/sidecar/src/daemon/warm-up.test.ts",
-  "apps/sidecar/src/keyspace/mesh-keys.deletions.test.ts",
-  "apps/sidecar/src/keyspace/sessions.test.ts",
-  "apps/sidecar/src/tomcat/install/install.test.ts",
+  "packages/sidecar/src/daemon/warm-up.test.ts",
+  "packages/sidecar/src/keyspace/mesh-keys.deletions.test.ts",
+  "packages/sidecar/src/keyspace/sessions.test.ts",
+  "apps/cli/src/tomcat/install/install.test.ts",
   "apps/visualizer/src/simulation/world.test.ts",
   "apps/visualizer/src/stories/stories.test.ts",
   "apps/visualizer/src/views/run-page/headline.sentences.test.ts",
@@ -73,7 +73,7 @@ export const END_TO_END = [
   // P7 on Tomcat behind Apache; `tomcat deploy` takes a bad release back.
   "test/systems/tomcat/deploy/deploy.test.ts",
   // `session-mesh deploy` stops at the first host that fails.
-  "test/systems/repo/deploy.test.ts",
+  "test/systems/rollout/deploy.test.ts",
   // `npm run demo`.
   "test/processes/demo/demo.alone.test.ts",
   // The live page, in a browser.
@@ -100,7 +100,7 @@ export const PARTS: Readonly<Record<string, string[]>> = {
     "test/systems/repo/package/examples.*",
     "test/systems/session-mesh/login-libraries/**",
   ],
-  deploys: ["test/systems/tomcat/deploy/**", "test/systems/repo/**"],
+  deploys: ["test/systems/tomcat/deploy/**", "test/systems/{rollout,repo}/**"],
   proxies: ["test/systems/tomcat/proxies/**", "test/systems/demo/**"],
   tomcat: ["test/systems/tomcat/**"],
   spring: ["test/systems/spring-boot/**"],

@@ -12,7 +12,9 @@ export function sidecarOf(checkout: string): string[] {
   const launcher = join(checkout, "scripts/launcher.sh");
   const text = existsSync(launcher) ? readFileSync(launcher, "utf8") : "";
   const young = text.match(/--max-semi-space-size=\d+/) ?? [];
-  return [...young, join(checkout, "apps/sidecar/dist/main.js")];
+  // Up to 0.19, the command was in the sidecar's folder.
+  const folder = existsSync(join(checkout, "apps/cli/package.json")) ? "apps/cli" : "apps/sidecar";
+  return [...young, join(checkout, folder, "dist/main.js")];
 }
 
 /** The sources of its Tomcat manager. */

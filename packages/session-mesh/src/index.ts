@@ -31,8 +31,12 @@ export { createMesh } from "./node/create-mesh.js";
 export { meshFromEnv } from "./node/mesh-from-env.js";
 export type { MeshOrPromise } from "./node/require-mesh.js";
 export type { DiscoveryOptions } from "./transports/discovery.js";
-export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./deploy/drain-on-signal.js";
-export { liveness, type ProbeHandler, readiness } from "./deploy/http-probes.js";
+export {
+  type Door,
+  type DrainOnSignalOptions,
+  drainOnSignal,
+} from "./lifecycle/drain-on-signal.js";
+export { liveness, type ProbeHandler, readiness } from "./lifecycle/http-probes.js";
 export type { CloseOptions, Mesh } from "./node/mesh.js";
 export { MeshError, type MeshErrorCode } from "./messages/mesh-error.js";
 export type { Problem, ProblemId } from "./messages/finding.js";

@@ -2,7 +2,7 @@
  * Sessions as PHP and msgpack write them: blobs, with the fields that a reader must find in them.
  */
 import type { Prng } from "@session-mesh/core";
-import type { BlobFormat } from "../../../apps/sidecar/src/keyspace/blobs/blob.js";
+import type { BlobFormat } from "../../../packages/sidecar/src/keyspace/blobs/blob.js";
 
 /** A blob and its fields, as text with a unit for each byte. */
 export interface HonestBlob {

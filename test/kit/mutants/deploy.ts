@@ -1,7 +1,7 @@
 /** Saved defects in `tomcat deploy`. */
 import type { Mutant } from "./mutant.js";
 
-const RELEASE = "apps/sidecar/src/tomcat/release";
+const RELEASE = "apps/cli/src/tomcat/release";
 
 export const DEPLOY_MUTANTS: readonly Mutant[] = [
   {
@@ -16,14 +16,14 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     file: `${RELEASE}/page.ts`,
     find: "(status < 400 || status === 401",
     replace: "(status < 400 || status === 500 || status === 401",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "a rollback does not restore the context file",
     file: `${RELEASE}/release-files.ts`,
     find: "context?.restore();",
     replace: "",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "a front page may turn into a 404",
@@ -34,31 +34,31 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "old code that answers counts as the new release",
-    file: `${RELEASE}/rollout.ts`,
+    file: `${RELEASE}/war-replacement.ts`,
     find: 'findings?.includes("other-files")',
     replace: "false",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "Tomcat deletes a folder that still has its links",
     file: `${RELEASE}/unpacked-folder.ts`,
     find: "own.detach();",
     replace: "",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "uploads between the copy and the stop are lost",
-    file: `${RELEASE}/rollout.ts`,
+    file: `${RELEASE}/war-replacement.ts`,
     find: 'this.#tomcat.at("stop", prepareForDeletion)',
     replace: "prepareForDeletion()",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "a release gets users before its page has passed",
-    file: `${RELEASE}/rollout.ts`,
+    file: `${RELEASE}/war-replacement.ts`,
     find: "this.#tomcat.failHealthChecks(before.startId);",
     replace: "true;",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
   {
     name: "a machine that is off counts as serving",
@@ -76,9 +76,9 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a Tomcat stays ready although another takes the users",
-    file: `${RELEASE}/rollout.ts`,
+    file: `${RELEASE}/war-replacement.ts`,
     find: "if (isLast) this",
     replace: "this",
-    tests: [`${RELEASE}/rollout.test.ts`],
+    tests: [`${RELEASE}/war-replacement.test.ts`],
   },
 ];

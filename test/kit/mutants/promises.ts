@@ -4,10 +4,10 @@ import type { Mutant } from "./mutant.js";
 export const PROMISE_MUTANTS: readonly Mutant[] = [
   {
     name: "P3: Tomcat's logout waits for one peer",
-    file: "apps/sidecar/src/keyspace/sessions.ts",
+    file: "packages/sidecar/src/keyspace/sessions.ts",
     find: 'this.#keys.seq, acks: "all"',
     replace: "this.#keys.seq, acks: 1",
-    tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
+    tests: ["packages/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
   {
     name: "P3: regenerate forgets the writes that are under way",

@@ -1,14 +1,17 @@
 /** A Redis server over a node of its own, in this process. */
 import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
-import { Keyspace, type KeyspaceOptions } from "../../../apps/sidecar/src/keyspace/keyspace.js";
-import { type Command, CommandTable } from "../../../apps/sidecar/src/protocols/resp/command.js";
-import { createCommandTable } from "../../../apps/sidecar/src/protocols/resp/commands/table.js";
+import { Keyspace, type KeyspaceOptions } from "../../../packages/sidecar/src/keyspace/keyspace.js";
+import {
+  type Command,
+  CommandTable,
+} from "../../../packages/sidecar/src/protocols/resp/command.js";
+import { createCommandTable } from "../../../packages/sidecar/src/protocols/resp/commands/table.js";
 import {
   DEFAULT_REDIS_SETTINGS,
   type RedisSettings,
-} from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import type { Connection } from "../../../apps/sidecar/src/protocols/resp/connection.js";
-import { RedisServer } from "../../../apps/sidecar/src/protocols/resp/server.js";
+} from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
+import type { Connection } from "../../../packages/sidecar/src/protocols/resp/connection.js";
+import { RedisServer } from "../../../packages/sidecar/src/protocols/resp/server.js";
 import { untilLinked } from "../nodes/links.js";
 
 /** An open front door. */

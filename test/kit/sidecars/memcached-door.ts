@@ -2,8 +2,8 @@
 import {
   type MemcachedSettings,
   MemcachedServer,
-} from "../../../apps/sidecar/src/protocols/memcached/server.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/protocols/resp/redis-settings.js";
+} from "../../../packages/sidecar/src/protocols/memcached/server.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
 import type { FrontDoor } from "./front-door.js";
 import { type Place, RawClient } from "./raw-client.js";
 

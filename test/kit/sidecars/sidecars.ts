@@ -1,7 +1,7 @@
 /** `session-mesh serve` as a process, alone or in a mesh. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ServingPlaces } from "../../../apps/sidecar/src/daemon/serve.js";
+import type { ServingPlaces } from "../../../packages/sidecar/src/daemon/serve.js";
 import { ROOT } from "../sources.js";
 import { bundled } from "../processes/bundled.js";
 import { scratchDirectory } from "../folders.js";
@@ -31,7 +31,7 @@ export type SidecarConfig = Readonly<Record<string, unknown>>;
 
 /** Node's arguments for the output of `npm run build`. `.ci/run` names its bundle, which starts faster. */
 export const BUILT: readonly string[] = [
-  process.env["TEST_SIDECAR"] ?? join(ROOT, "apps/sidecar/dist/main.js"),
+  process.env["TEST_SIDECAR"] ?? join(ROOT, "apps/cli/dist/main.js"),
 ];
 
 /** The environment of a program that must not see the test's own. */
@@ -60,7 +60,7 @@ export class SidecarProcess extends Program {
     // A warm-up would cost each test a second for each sidecar.
     const text = typeof config === "string" ? config : JSON.stringify({ warmUpMs: 0, ...config });
     writeFileSync(file, text);
-    const main = program ?? [bundled("apps/sidecar", "src/main.ts")];
+    const main = program ?? [bundled("apps/cli", "src/main.ts")];
     super(process.execPath, [...main, "serve", "--config", file, ...flags], {
       cwd: directory,
       env: { ...BARE_ENVIRONMENT, ...environment },

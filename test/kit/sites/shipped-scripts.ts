@@ -44,7 +44,7 @@ export function siteCommand(folder: string, siteFile: string): string {
   mkdirSync(join(folder, "etc/session-mesh"), { recursive: true });
   writeFileSync(join(folder, "etc/session-mesh/site.conf"), siteFile);
   const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc`;
-  const main = join(ROOT, "apps/sidecar/dist/main.js");
+  const main = join(ROOT, "apps/cli/dist/main.js");
   return `exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
 }
 

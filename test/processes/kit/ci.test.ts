@@ -16,7 +16,7 @@ const COMPLAINT = "[ERROR]   CartTest.keepsItems:12 expected: <1> but was: <0>";
 
 function run(line: string, FAILING = "nothing") {
   const cwd = tempFolder();
-  for (const folder of ["bin", "test/kit", "apps/sidecar/dist/package"])
+  for (const folder of ["bin", "test/kit", "apps/cli/dist/package"])
     mkdirSync(join(cwd, folder), { recursive: true });
   for (const path of [".ci/all", ".ci/names", ".ci/run", "test/runs.ts"])
     cpSync(join(ROOT, path), join(cwd, path));

@@ -1,8 +1,8 @@
 /** P12: nothing that a client sends crashes the sidecar, or makes it grow without bound. */
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { command } from "../../../apps/sidecar/src/protocols/resp/command.js";
-import { bulk, OK } from "../../../apps/sidecar/src/protocols/reply.js";
-import type { Connection } from "../../../apps/sidecar/src/protocols/resp/connection.js";
+import { command } from "../../../packages/sidecar/src/protocols/resp/command.js";
+import { bulk, OK } from "../../../packages/sidecar/src/protocols/reply.js";
+import type { Connection } from "../../../packages/sidecar/src/protocols/resp/connection.js";
 import { type FrontDoor, openDoor } from "../../kit/sidecars/front-door.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
 import { frame, RawClient } from "../../kit/sidecars/raw-client.js";

@@ -3,8 +3,8 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type {
   MemcachedServer,
   MemcachedSettings,
-} from "../../../apps/sidecar/src/protocols/memcached/server.js";
-import { packet } from "../../kit/sidecars/draws/memcached-commands.js";
+} from "../../../packages/sidecar/src/protocols/memcached/server.js";
+import { packet } from "../../kit/sidecars/generators/memcached-commands.js";
 import { scratchDirectory } from "../../kit/folders.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork } from "../../kit/index.js";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { findBase } from "../../../apps/sidecar/src/tomcat/local/find.js";
+import { findBase } from "../../../apps/cli/src/tomcat/local/find.js";
 import { Program, tempFolder, whenOver } from "../../kit/index.js";
 
 test("a CATALINA_HOME is refused if its Tomcat runs from another base", async () => {

@@ -1,8 +1,11 @@
 /** Lua scripts: their replies beside Redis, their isolation, and their bounds. */
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { Interpreter } from "../../../apps/sidecar/src/protocols/lua/interpreter.js";
-import { parseScript, type Script } from "../../../apps/sidecar/src/protocols/lua/script-cache.js";
-import { OK, type Reply } from "../../../apps/sidecar/src/protocols/reply.js";
+import { Interpreter } from "../../../packages/sidecar/src/protocols/lua/interpreter.js";
+import {
+  parseScript,
+  type Script,
+} from "../../../packages/sidecar/src/protocols/lua/script-cache.js";
+import { OK, type Reply } from "../../../packages/sidecar/src/protocols/reply.js";
 import { startRedis } from "../../kit/sidecars/redis.js";
 import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { until } from "../../kit/index.js";

@@ -70,7 +70,7 @@ test.each(["setup", "build", "demo"])(
   },
 );
 
-const SIDECAR = "apps/sidecar/dist/main.js";
+const SIDECAR = "apps/cli/dist/main.js";
 const COMMAND = "packages/session-mesh/dist/command/bin.js";
 
 test.each(["20.18.0", "21.7.3", "22.1.0"])(

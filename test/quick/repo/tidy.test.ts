@@ -19,6 +19,7 @@ const ENTRIES = new Set([
   ...Object.values(ENTRY_POINTS).map((module) => `packages/session-mesh/src/${module}.ts`),
   "packages/core/src/index.ts",
   "packages/sim/src/index.ts",
+  "packages/sidecar/src/index.ts",
   "packages/tomcat/src/index.ts",
   "packages/tomcat/src/build.ts",
   "packages/session-mesh/src/command/bin.ts",
@@ -29,8 +30,8 @@ const ENTRIES = new Set([
   "apps/visualizer/src/simulation/worker.ts",
   "apps/visualizer/src/room/worker.ts",
   "apps/demo/src/app-server.ts",
-  "apps/sidecar/src/main.ts",
-  "apps/sidecar/src/protocols/lua/lua-worker.ts",
+  "apps/cli/src/main.ts",
+  "packages/sidecar/src/protocols/lua/lua-worker.ts",
   "apps/visualizer/src/main.tsx",
   "apps/demo/src/tomcat/main.ts",
   "apps/demo/src/tomcat/reaper-process.ts",
@@ -60,11 +61,25 @@ describe("architecture", () => {
   });
   test("a folder of the sidecar imports only those below it", () => {
     expect(rules.sidecarLayers(code)).toEqual([]);
-    const path = "apps/sidecar/src/keyspace/blobs/bad.ts";
+    const path = "packages/sidecar/src/keyspace/blobs/bad.ts";
     const text = 'import { x } from "../../protocols/resp/server.js";';
     expect(rules.sidecarLayers([{ path, text }])).toHaveLength(1);
-    const memcached = "apps/sidecar/src/protocols/memcached/bad.ts";
+    const memcached = "packages/sidecar/src/protocols/memcached/bad.ts";
     expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(1);
+  });
+  test("a folder of the command imports only those below it", () => {
+    expect(rules.cliLayers(code)).toEqual([]);
+    const bad = { path: "apps/cli/src/machine/bad.ts", text: 'import "../rollout/roll.js";' };
+    expect(rules.cliLayers([bad])).toHaveLength(1);
+  });
+  test("the command uses only the server's entry module, and the server nothing of the command", () => {
+    expect(rules.serverBoundary(code)).toEqual([]);
+    const check = (folder: string, target: string): string[] =>
+      rules.serverBoundary([{ path: `${folder}/src/bad.ts`, text: `import "${target}";` }]);
+    expect(check("apps/cli", "../../../packages/sidecar/src/config/load.js")).toHaveLength(1);
+    expect(check("apps/cli", "@session-mesh/sidecar/dist/config/load.js")).toHaveLength(1);
+    expect(check("packages/sidecar", "../../../apps/cli/src/host/unit.js")).toHaveLength(1);
+    expect(check("packages/sidecar", "session-mesh/command")).toHaveLength(1);
   });
 });
 

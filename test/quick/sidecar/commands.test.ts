@@ -1,7 +1,7 @@
 /** The table in docs/reference/REDIS-AND-MEMCACHED.md is the command table, neither more nor less. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { createCommandTable } from "../../../apps/sidecar/src/protocols/resp/commands/table.js";
+import { createCommandTable } from "../../../packages/sidecar/src/protocols/resp/commands/table.js";
 
 const DOCUMENT = readFileSync(
   new URL("../../../docs/reference/REDIS-AND-MEMCACHED.md", import.meta.url),

@@ -1,7 +1,7 @@
 /** P15 for a transaction whose key owner fails after it has run it. */
 import { expect, test, vi } from "vitest";
-import { decide } from "../../../apps/sidecar/src/protocols/resp/forwarding.js";
-import { decideTransaction } from "../../../apps/sidecar/src/protocols/resp/transaction.js";
+import { decide } from "../../../packages/sidecar/src/protocols/resp/forwarding.js";
+import { decideTransaction } from "../../../packages/sidecar/src/protocols/resp/transaction.js";
 import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
 import { untilJoined, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";

@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import type { Mesh, MeshOptions, SessionId } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
-import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
 import { largeDisk } from "../../kit/nodes/large-disk.js";
 import { startRedis } from "../../simulation/apps/doors/connections.js";

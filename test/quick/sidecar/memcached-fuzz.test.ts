@@ -1,10 +1,10 @@
 /** Seeded streams of valid and damaged commands. SESSION_MESH_FUZZ_SEED chooses other streams. */
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { binaryRequests } from "../../../apps/sidecar/src/protocols/memcached/binary.js";
-import { Input } from "../../../apps/sidecar/src/protocols/memcached/input.js";
-import { textRequests } from "../../../apps/sidecar/src/protocols/memcached/text.js";
-import { BINARY, META, TEXT } from "../../kit/sidecars/draws/memcached-commands.js";
+import { binaryRequests } from "../../../packages/sidecar/src/protocols/memcached/binary.js";
+import { Input } from "../../../packages/sidecar/src/protocols/memcached/input.js";
+import { textRequests } from "../../../packages/sidecar/src/protocols/memcached/text.js";
+import { BINARY, META, TEXT } from "../../kit/sidecars/generators/memcached-commands.js";
 import { openDoor } from "../../kit/sidecars/front-door.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
 import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";

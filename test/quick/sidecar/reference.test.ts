@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { CONFIG_KEYS } from "../../../apps/sidecar/src/config/keys.js";
-import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
-import { registerDoorMetrics } from "../../../apps/sidecar/src/protocols/door/door-metrics.js";
+import { CONFIG_KEYS } from "../../../packages/sidecar/src/config/keys.js";
+import { loadConfig } from "../../../packages/sidecar/src/config/load.js";
+import { registerDoorMetrics } from "../../../packages/sidecar/src/protocols/door/door-metrics.js";
 import { openDoor } from "../../kit/sidecars/front-door.js";
 import { ROOT } from "../../kit/sources.js";
 

@@ -1,7 +1,7 @@
 /** A command that the sidecar refuses shows in its log, its metrics and its problems. */
 import { createAdmin } from "session-mesh/admin";
 import { expect, onTestFinished, test } from "vitest";
-import { registerDoorMetrics } from "../../../apps/sidecar/src/protocols/door/door-metrics.js";
+import { registerDoorMetrics } from "../../../packages/sidecar/src/protocols/door/door-metrics.js";
 import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";

@@ -2,7 +2,7 @@
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
-import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { recordEvents, whenOver } from "../../kit/index.js";
 import { startRedis } from "../../simulation/apps/doors/connections.js";
 

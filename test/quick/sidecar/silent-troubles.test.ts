@@ -1,7 +1,7 @@
 /** Troubles that leave an app server without sessions while the cluster looks well. */
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { watchCrashes } from "../../../apps/sidecar/src/daemon/crashes.js";
+import { watchCrashes } from "../../../packages/sidecar/src/daemon/crashes.js";
 import { openDoorOf } from "../../kit/sidecars/front-door.js";
 import { CuttableNetwork, startNode, tempFolder } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";

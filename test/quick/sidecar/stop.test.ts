@@ -1,8 +1,8 @@
 /** Which clients a stopping sidecar waits for, and what it does meanwhile. */
 import { createMemoryNetwork, drainOnSignal } from "session-mesh";
 import { expect, test, vi } from "vitest";
-import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
-import { defaultReadinessDelayMs } from "../../../packages/session-mesh/src/deploy/drain-on-signal.js";
+import { loadConfig } from "../../../packages/sidecar/src/config/load.js";
+import { defaultReadinessDelayMs } from "../../../packages/session-mesh/src/lifecycle/drain-on-signal.js";
 import { createMemoryStorage } from "../../../packages/session-mesh/src/storage/memory.js";
 import {
   type FrontDoor,

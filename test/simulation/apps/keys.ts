@@ -16,8 +16,8 @@ import {
   type NodeRun,
   type Simulator,
 } from "@session-mesh/sim";
-import type { Key } from "../../../apps/sidecar/src/keyspace/key.js";
-import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
+import type { Key } from "../../../packages/sidecar/src/keyspace/key.js";
+import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { Server } from "./server.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 

@@ -9,7 +9,7 @@ import type { Canary, Edit } from "./patch.js";
 
 const CORE = "packages/core/src";
 const LIBRARY = "packages/session-mesh/src";
-const SIDECAR = "apps/sidecar/src";
+const SIDECAR = "packages/sidecar/src";
 const KEYSPACE = `${SIDECAR}/keyspace`;
 
 const OLDER = "an unmarked read is older than its cookies";

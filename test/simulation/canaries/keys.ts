@@ -4,7 +4,7 @@ import type { AppsOptions } from "../apps/draw.js";
 import type { Canary, Edit } from "./patch.js";
 
 const SESSION = "packages/core/src/session";
-const KEYSPACE = "apps/sidecar/src/keyspace";
+const KEYSPACE = "packages/sidecar/src/keyspace";
 
 const LOST = "a write to a key is lost";
 const DELETED = "a deleted key is read";

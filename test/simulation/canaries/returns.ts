@@ -43,7 +43,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
     '=== "left" && false',
   ]),
   canary("short-proof", "a deletion is kept only for the shortened lifetime", REVIVED, [
-    "apps/sidecar/src/keyspace/key-session.ts",
+    "packages/sidecar/src/keyspace/key-session.ts",
     "isHere && record.hasFirstExpiry",
     "isHere",
   ]),

@@ -12,7 +12,7 @@ import {
   addOperations,
   deleteFieldOperations,
   setFieldOperations,
-} from "../../../apps/sidecar/src/keyspace/layout.js";
+} from "../../../packages/sidecar/src/keyspace/layout.js";
 import { factsIn, textOf, type Tools, type Value } from "./data.js";
 import { ABSENT, type Copy, END_MS, IDLE_MS } from "./engine.js";
 import type { Scope } from "./scopes.js";

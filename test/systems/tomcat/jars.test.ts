@@ -77,7 +77,7 @@ describe("without a Tomcat to compile against", () => {
 });
 
 function run(...words: string[]): { status: number | null; stdout: string; stderr: string } {
-  const main = join(ROOT, "apps/sidecar/src/main.ts");
+  const main = join(ROOT, "apps/cli/src/main.ts");
   const node = ["--conditions=session-mesh-source", "--import", "tsx", main];
   return spawnSync(process.execPath, [...node, ...words], { encoding: "utf8" });
 }

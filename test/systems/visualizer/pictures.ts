@@ -134,7 +134,7 @@ async function live(): Promise<void> {
     };
     const file = join(scratch.path, `${node}.json`);
     writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
-    const sidecar = start("apps/sidecar/dist/main.js", "serve", "--config", file);
+    const sidecar = start("apps/cli/dist/main.js", "serve", "--config", file);
     cleanUps.push(() => sidecar.stop());
     await sidecar.untilAnswers(`http://127.0.0.1:${ports.admin}/readyz`, 200);
     nodes.push({ ...ports, sidecar });

@@ -3,7 +3,7 @@
  *
  *   export const { withSession, start, readyz } = nextSession({ secret: process.env.SESSION_SECRET });
  */
-import { type DrainOnSignalOptions, drainOnSignal } from "../deploy/drain-on-signal.js";
+import { type DrainOnSignalOptions, drainOnSignal } from "../lifecycle/drain-on-signal.js";
 import { createMesh } from "../node/create-mesh.js";
 import { meshFromEnv } from "../node/mesh-from-env.js";
 import type { Mesh } from "../node/mesh.js";

@@ -26,7 +26,7 @@ import type { Bytes, Event } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import type { Registry } from "prom-client";
 import { isLoopbackHost } from "../values/addresses.js";
-import { liveness, readiness } from "../deploy/http-probes.js";
+import { liveness, readiness } from "../lifecycle/http-probes.js";
 import type { Mesh } from "../node/mesh.js";
 import { requireMesh } from "../node/require-mesh.js";
 import { meshError } from "../messages/mesh-error.js";

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { afterAll, describe, expect, test } from "vitest";
 import { meshSession } from "../adapters/express.js";
 import { createMesh } from "../node/create-mesh.js";
-import { drainOnSignal } from "../deploy/drain-on-signal.js";
+import { drainOnSignal } from "../lifecycle/drain-on-signal.js";
 import type { Mesh } from "../node/mesh.js";
 import { MeshError } from "../messages/mesh-error.js";
 import { createAdmin } from "../observe/admin.js";

@@ -12,7 +12,7 @@ import { ROOT } from "../../../kit/sources.js";
 import { startNode, stored, whenOver } from "../../../kit/index.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
-const SIDECAR = join(ROOT, "apps/sidecar/dist/main.js");
+const SIDECAR = join(ROOT, "apps/cli/dist/main.js");
 const SHARED = { secret: "0123456789abcdef".repeat(4), listen: { host: "127.0.0.1", port: 0 } };
 const PATIENT = { timeout: 15_000 };
 let folder: string;

@@ -34,13 +34,17 @@ const CORE_LAYERS = `
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `
   messages values runtime servers transports webrtc sessions storage health settings
-  node deploy request adapters express-session observe command browser testing records internal index`;
+  node lifecycle request adapters express-session observe command browser testing records internal index`;
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
   runtime keyspace protocols/reply protocols/door protocols/lua protocols/resp protocols/memcached
-  host config daemon machine transfer
-  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat site doctor cli main`;
+  host config daemon index`;
+
+/** The folders and files of the command, from the bottom up. */
+const CLI_LAYERS = `
+  host machine transfer
+  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat rollout doctor commands cli main`;
 
 /** The folders and files of the visualizer, from the bottom up. */
 const VISUALIZER_LAYERS = `
@@ -92,7 +96,7 @@ export function visualizerLayers(files: readonly Source[]): Findings {
  * each other.
  */
 export function sidecarLayers(files: readonly Source[]): Findings {
-  const root = "apps/sidecar/src/";
+  const root = "packages/sidecar/src/";
   return files
     .filter(({ path }) => path.startsWith(root) && !isTest(path))
     .flatMap((file) => [
@@ -101,6 +105,28 @@ export function sidecarLayers(files: readonly Source[]): Findings {
         .filter((target) => file.path.includes("/memcached/") && target.includes("/resp/"))
         .map((target) => `${file.path}: imports ${target}, which belongs to the other port`),
     ]);
+}
+
+/** Invariant 2: a folder of the command imports only the folders below it. */
+export function cliLayers(files: readonly Source[]): Findings {
+  return layers(files, "apps/cli/src/", CLI_LAYERS);
+}
+
+/** The command imports only the server's entry module, and the server nothing of the command. */
+export function serverBoundary(files: readonly Source[]): Findings {
+  const report = (root: string, forbidden: RegExp, reason: string): Findings =>
+    files
+      .filter(({ path }) => path.startsWith(root))
+      .flatMap((file) =>
+        importsOf(file)
+          .filter((target) => forbidden.test(target))
+          .map((target) => `${file.path}: imports ${target}, ${reason}`),
+      );
+  const command = /^(apps\/|@session-mesh\/cli|session-mesh\/command)/;
+  return [
+    ...report("apps/cli/", /^(packages|@session-mesh)\/sidecar\//, "instead of the entry module"),
+    ...report("packages/sidecar/", command, "which belongs to the command"),
+  ];
 }
 
 const COLUMNS_MAX = 110;

@@ -10,15 +10,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPrng, type Prng } from "@session-mesh/core";
 import { afterAll, describe, expect, test } from "vitest";
-import { ConfigError } from "../../../../apps/sidecar/src/config/config-error.js";
-import { loadConfig } from "../../../../apps/sidecar/src/config/load.js";
-import { joinBlob, splitBlob } from "../../../../apps/sidecar/src/keyspace/blobs/blob.js";
+import { ConfigError } from "../../../../packages/sidecar/src/config/config-error.js";
+import { loadConfig } from "../../../../packages/sidecar/src/config/load.js";
+import { joinBlob, splitBlob } from "../../../../packages/sidecar/src/keyspace/blobs/blob.js";
 import {
   CommandDecoder,
   type FrameLimits,
   ProtocolError,
-} from "../../../../apps/sidecar/src/protocols/resp/command-decoder.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
+} from "../../../../packages/sidecar/src/protocols/resp/command-decoder.js";
+import { createCommandTable } from "../../../../packages/sidecar/src/protocols/resp/commands/table.js";
 import { writeConfig } from "./config-texts.js";
 import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
 import { changeBytes } from "../../../kit/fuzz/hostile-frames.js";

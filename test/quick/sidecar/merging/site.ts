@@ -1,7 +1,7 @@
 /** Two sidecars with `keys.merge`, and connections to either port as session modules use them. */
-import { keyIdOf, MEMCACHED_DB } from "../../../../apps/sidecar/src/keyspace/key.js";
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import { createRig } from "../../../../apps/sidecar/src/keyspace/model/rig.suite.js";
+import { keyIdOf, MEMCACHED_DB } from "../../../../packages/sidecar/src/keyspace/key.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
+import { createRig } from "../../../../packages/sidecar/src/keyspace/model/rig.suite.js";
 import { PATIENT } from "../../../kit/index.js";
 import { startMemcached, startRedis } from "../../../simulation/apps/doors/connections.js";
 

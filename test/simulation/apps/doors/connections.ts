@@ -1,11 +1,11 @@
 /** Connections to the sidecar's Redis and memcached servers, over streams in memory. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import type { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
+import type { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
+import { MemcachedServer } from "../../../../packages/sidecar/src/protocols/memcached/server.js";
+import { createCommandTable } from "../../../../packages/sidecar/src/protocols/resp/commands/table.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../../packages/sidecar/src/protocols/resp/redis-settings.js";
+import { RedisServer } from "../../../../packages/sidecar/src/protocols/resp/server.js";
 
 export type Command = readonly (string | number)[];
 

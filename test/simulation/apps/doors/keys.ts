@@ -1,5 +1,5 @@
 /** The app with its sessions in keys of the sidecar: in a hash, a string or a memcached item. */
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import type { Server } from "../server.js";
 import { type App, type AppOptions, marksOf, NO_SESSION, type SentRequest } from "./app.js";
 import { type Command, startMemcached, startRedis } from "./connections.js";

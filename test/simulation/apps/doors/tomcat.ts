@@ -1,6 +1,6 @@
 /** The app behind Tomcat's manager. It sends the manager's commands to the sidecar. */
 import type { Millis } from "@session-mesh/core";
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import type { Server } from "../server.js";
 import { type App, type AppOptions, isWrite, marksOf, NO_SESSION } from "./app.js";
 import { type Command, startRedis } from "./connections.js";

@@ -1,8 +1,8 @@
 /** One thing that lives or has ended, as a session of the library, a Redis key or a Tomcat's session. */
 import type { Millis } from "@session-mesh/core";
-import { keyIdOf } from "../../../../apps/sidecar/src/keyspace/key.js";
-import type { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import type { Key } from "../../../../apps/sidecar/src/keyspace/key.js";
+import { keyIdOf } from "../../../../packages/sidecar/src/keyspace/key.js";
+import type { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
+import type { Key } from "../../../../packages/sidecar/src/keyspace/key.js";
 
 export type Seen = "found" | "marked" | "gone";
 

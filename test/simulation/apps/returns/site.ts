@@ -4,7 +4,7 @@
  */
 import type { Limits, Millis, Prng } from "@session-mesh/core";
 import { Cluster, Network, type NodeRun, type Simulator } from "@session-mesh/sim";
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import type { AppsOptions } from "../draw.js";
 import { Server } from "../server.js";
 import type { VirtualProcesses } from "../virtual-process.js";

@@ -17,9 +17,10 @@ export type Release = typeof import("session-mesh") &
   };
 
 /** The parts of a sidecar that make a Redis port. */
-export type SidecarRelease = typeof import("../../../../apps/sidecar/src/keyspace/keyspace.js") &
-  typeof import("../../../../apps/sidecar/src/protocols/resp/commands/table.js") &
-  typeof import("../../../../apps/sidecar/src/protocols/resp/server.js");
+export type SidecarRelease =
+  typeof import("../../../../packages/sidecar/src/keyspace/keyspace.js") &
+    typeof import("../../../../packages/sidecar/src/protocols/resp/commands/table.js") &
+    typeof import("../../../../packages/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
 export const PREVIOUS = "cdf91434";

@@ -1,6 +1,6 @@
 /** P4, P11: renewals between a node of this version and one of the previous release. */
 import { describe, expect, test } from "vitest";
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import { createMeshOn } from "../../../../packages/session-mesh/src/node/create-mesh.js";
 import { CuttableNetwork } from "../../../../packages/session-mesh/src/testing/cuttable-network.js";
 import { MovableClock } from "../../../../packages/session-mesh/src/testing/movable-clock.js";

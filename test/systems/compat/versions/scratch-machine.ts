@@ -30,7 +30,7 @@ rm -rf /run/etc/session-mesh*
 mount --bind /run/etc /etc
 mount -t tmpfs -o mode=755 tmpfs /var/lib
 mount -t tmpfs -o mode=755 tmpfs /var/log
-printf '#!/bin/sh\\nexec node /run/checkout/apps/sidecar/dist/main.js "$@"' >/run/bin/session-mesh
+printf '#!/bin/sh\\nexec node /run/checkout/apps/cli/dist/main.js "$@"' >/run/bin/session-mesh
 chmod +x /run/bin/session-mesh
 hostname web1
 ip link set lo up

@@ -1,10 +1,10 @@
 /** P11, P15: sidecars of the previous release and of this one decide each other's commands. */
 import { createMemoryNetwork, createMesh } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
-import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
-import { createCommandTable } from "../../../../apps/sidecar/src/protocols/resp/commands/table.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../../apps/sidecar/src/protocols/resp/redis-settings.js";
-import { RedisServer } from "../../../../apps/sidecar/src/protocols/resp/server.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
+import { createCommandTable } from "../../../../packages/sidecar/src/protocols/resp/commands/table.js";
+import { DEFAULT_REDIS_SETTINGS } from "../../../../packages/sidecar/src/protocols/resp/redis-settings.js";
+import { RedisServer } from "../../../../packages/sidecar/src/protocols/resp/server.js";
 import { untilJoined } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { buildPrevious } from "./build-release.js";

@@ -57,7 +57,7 @@ async function startSidecar(): Promise<Program> {
     peersFile: inScratch("peers.json"),
   };
   writeFileSync(inScratch("sidecar.json"), JSON.stringify(config), { mode: 0o600 });
-  const sidecar = run("apps/sidecar/dist/main.js", "serve", "--config", inScratch("sidecar.json"));
+  const sidecar = run("apps/cli/dist/main.js", "serve", "--config", inScratch("sidecar.json"));
   await sidecar.untilPrinted(/^.*\n/);
   return sidecar;
 }

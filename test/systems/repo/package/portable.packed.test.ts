@@ -36,7 +36,7 @@ test(
       return sidecar;
     };
 
-    const control = serve(join(ROOT, "apps/sidecar/dist/main.js"));
+    const control = serve(join(ROOT, "apps/cli/dist/main.js"));
     expect(await control.exited).toBe(78);
     expect(control.output).toContain("SM_CONFIG_GLIBC_TOO_OLD");
     for (const count of ["1\n", "2\n"]) {

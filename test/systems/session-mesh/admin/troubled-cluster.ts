@@ -4,8 +4,8 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { configText } from "../../../../apps/sidecar/src/machine/config-text.js";
-import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/sidecar/src/host/layout.js";
+import { configText } from "../../../../apps/cli/src/machine/config-text.js";
+import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/cli/src/host/layout.js";
 import { Program, scratchDirectory } from "../../../kit/index.js";
 import { PortBlock } from "../../../kit/networks/port-block.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";

@@ -9,7 +9,7 @@ import { missing } from "../../../kit/processes/debian.js";
 import { campaign } from "./differential/campaign.js";
 import { DIFFERENCES } from "./differential/differences.js";
 import { shrink } from "./differential/shrink.js";
-import { streamOf } from "../../../kit/sidecars/draws/streams.js";
+import { streamOf } from "../../../kit/sidecars/generators/streams.js";
 import { compare, type TwoServers } from "./differential/two-servers.js";
 import { printSteps, readSteps, type Step } from "../../../kit/sidecars/transcript.js";
 import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";

@@ -6,7 +6,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { MemcachedServer } from "../../../../apps/sidecar/src/protocols/memcached/server.js";
+import type { MemcachedServer } from "../../../../packages/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
 import { type FrontDoor, openPatientDoors } from "../../../kit/sidecars/front-door.js";
 import { Program } from "../../../kit/processes/program.js";
@@ -18,7 +18,7 @@ import {
   type Command,
   META,
   TEXT,
-} from "../../../kit/sidecars/draws/memcached-commands.js";
+} from "../../../kit/sidecars/generators/memcached-commands.js";
 import { FUZZ_SEED } from "../../../kit/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { Redis } from "ioredis-5";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { CheckResult } from "../../../../apps/sidecar/src/tomcat/release/check-process.js";
+import type { CheckResult } from "../../../../apps/cli/src/tomcat/release/check-process.js";
 import { Browser, whenOver } from "../../../kit/index.js";
 import { portOf } from "../cluster.js";
 import { answerOf, type Machine, managerWith, PATIENCE_MS } from "./machine.js";

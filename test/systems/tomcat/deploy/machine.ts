@@ -2,8 +2,8 @@
 import { execFileSync, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { runningTomcats } from "../../../../apps/sidecar/src/tomcat/local/processes.js";
-import { findRunningTomcat } from "../../../../apps/sidecar/src/tomcat/local/running-tomcat.js";
+import { runningTomcats } from "../../../../apps/cli/src/tomcat/local/processes.js";
+import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";
 import { freePort } from "../../../kit/networks/ports.js";
 import { Program } from "../../../kit/processes/program.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";

@@ -330,7 +330,7 @@ function operation(started: () => MeshSite): void {
     const redis = await connectTo(sidecars[1]);
     const [, node] = (await redis.call("MESH.INFO")) as string[];
     const run = async (...words: string[]): Promise<string> => {
-      const main = bundled("apps/sidecar", "src/main.ts");
+      const main = bundled("apps/cli", "src/main.ts");
       const command = new Program(process.execPath, [main, ...words, `--node=${node}`]);
       command.child.stdin?.end(`JSESSIONID=${user.id}\n`);
       await command.exited;

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { withLateBinding } from "../../../../apps/sidecar/src/tomcat/local/server-xml.js";
+import { withLateBinding } from "../../../../apps/cli/src/tomcat/local/server-xml.js";
 import { freePort, until, whenOver } from "../../../kit/index.js";
 import {
   type Sidecar,

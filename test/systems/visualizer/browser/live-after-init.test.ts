@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configText } from "../../../../apps/sidecar/src/machine/config-text.js";
+import { configText } from "../../../../apps/cli/src/machine/config-text.js";
 import { freePort, runNode, tempFolder, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";

@@ -4,7 +4,7 @@
  */
 import type { Difference } from "./differences.js";
 import { shrink } from "./shrink.js";
-import { streamOf } from "../../../../kit/sidecars/draws/streams.js";
+import { streamOf } from "../../../../kit/sidecars/generators/streams.js";
 import { compare, printFailure, type TwoServers } from "./two-servers.js";
 
 /** How long one stream is. */

@@ -6,8 +6,8 @@
  */
 import type { Frame } from "../../../../kit/sidecars/resp-frame.js";
 import type { CommandStep } from "../../../../kit/sidecars/transcript.js";
-import { nameOf } from "../../../../kit/sidecars/draws/comparison.js";
-import { ABSENT } from "../../../../kit/sidecars/draws/other-commands.js";
+import { nameOf } from "../../../../kit/sidecars/generators/comparison.js";
+import { ABSENT } from "../../../../kit/sidecars/generators/other-commands.js";
 
 /** One known difference. */
 export interface Difference {

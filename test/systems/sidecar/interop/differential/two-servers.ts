@@ -14,7 +14,7 @@ import {
   quoted,
   type Step,
 } from "../../../../kit/sidecars/transcript.js";
-import { isSame } from "../../../../kit/sidecars/draws/comparison.js";
+import { isSame } from "../../../../kit/sidecars/generators/comparison.js";
 import { DIFFERENCES, type Difference } from "./differences.js";
 
 /** A real redis-server, and a sidecar. */

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** The built sidecar, as a process. None of its deadlines passes on a busy machine. */
 public final class Sidecar {
   /** From the folder of a module, where Maven and IDEs run tests. */
-  private static final String BUILT = "../../apps/sidecar/dist/main.js";
+  private static final String BUILT = "../../apps/cli/dist/main.js";
 
   /** `.ci/run` names a bundle, which starts faster. */
   private static final Path MAIN =

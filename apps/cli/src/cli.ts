@@ -1,0 +1,60 @@
+/**
+ * The sidecar's binary, and the exit codes of its errors. 78 means a wrong configuration or damaged
+ * storage, which no restart mends. Every other failure is 1.
+ */
+import { existsSync } from "node:fs";
+import { CONFIG_KEYS, ConfigError } from "@session-mesh/sidecar";
+import { TomcatJarError } from "@session-mesh/tomcat";
+import { MeshError } from "session-mesh";
+import { runCommand } from "session-mesh/command";
+import { errorMessage, mendVariables } from "session-mesh/internal";
+import { examine } from "./doctor/examine.js";
+import { CONFIG_FILE } from "./host/layout.js";
+import { SetupError } from "./host/setup-error.js";
+import { disableIfRetired } from "./machine/machine.js";
+import { sidecarHandlers } from "./commands/handlers.js";
+
+/** `EX_CONFIG` of sysexits.h. */
+const WRONG_CONFIGURATION = 78;
+
+const log = (line: string): void => {
+  process.stderr.write(`${line}\n`);
+};
+
+// If the log's disk is full or its reader has gone, lines are lost, but the process goes on.
+for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
+
+await run(process.argv.slice(2)).catch(fail);
+
+async function run(args: readonly string[]): Promise<void> {
+  for (const line of mendVariables(process)) log(`session-mesh: ${line}`);
+  process.exitCode = await runCommand(args, {
+    handlers: sidecarHandlers(log),
+    settings: CONFIG_KEYS,
+    usualFile: existsSync(CONFIG_FILE) ? CONFIG_FILE : undefined,
+    examine: (file) => examine(file, log),
+  });
+  if (args[0] === "leave" && process.exitCode === 0) disableIfRetired(log);
+}
+
+function fail(error: unknown): void {
+  if (error instanceof ConfigError) {
+    for (const problem of error.problems) log(`session-mesh: ${problem}`);
+    process.exitCode = WRONG_CONFIGURATION;
+    return;
+  }
+  log(describe(error as Error));
+  const isLasting =
+    error instanceof MeshError && (error.code === "option" || error.id === "SM_STORAGE_UNKNOWN");
+  process.exitCode = isLasting ? WRONG_CONFIGURATION : 1;
+}
+
+/** Only a bug gets a stack trace. */
+function describe(error: Error): string {
+  if (error instanceof MeshError) return error.message;
+  if (error instanceof SetupError || error instanceof TomcatJarError) {
+    return error.message.replace(/^/gm, "session-mesh: ");
+  }
+  if (!("syscall" in error)) return `session-mesh: ${String(error.stack)}`;
+  return `session-mesh: ${errorMessage("SM_SETUP_SYSTEM", { reason: error.message })}`;
+}

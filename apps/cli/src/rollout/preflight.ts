@@ -1,0 +1,95 @@
+/**
+ * Checks all hosts before a deploy changes the first, without a login. It refuses only what a later
+ * host is known to refuse. Each host still decides for itself at its turn.
+ */
+import { lookup } from "node:dns/promises";
+import {
+  askCluster,
+  type ClusterReport,
+  clusterStateOf,
+  findLocalNodes,
+  type Obstacle,
+  placeOf,
+  type Situation,
+  situationOf,
+} from "session-mesh/internal";
+import { awaitTurn, textOf } from "./obstacles.js";
+import { addressOf } from "./ssh.js";
+import { Stop } from "./progress.js";
+import type { Site } from "./site-file.js";
+import { askHost, questionOf, situationAt } from "./survey.js";
+
+/** A site before a deploy. */
+interface View {
+  readonly situation: Situation;
+  /** The hosts that are known to be off, or to have no Tomcat running. */
+  readonly off: readonly string[];
+}
+
+/** `app` is the application's path. With `isAlone`, a host needs no other to take its users. */
+export async function requireWholeSite(site: Site, app: string, isAlone: boolean): Promise<void> {
+  if (site.hosts.length === 1) return;
+  const look = async (): Promise<Situation> => {
+    const { situation, off } = (await viewOfSidecar(site, app)) ?? (await viewByHttp(site, app));
+    // If the first host fails, nothing has changed yet.
+    const later = off.filter((host) => host !== site.hosts[0]);
+    if (later.length > 0) {
+      throw new Stop(
+        `the deploy could not finish: ${later.join(" ")} is off, cut off, or has no Tomcat running. Repair it, or name only the other machines with --hosts. If that leaves one, add --alone.`,
+      );
+    }
+    return isAlone ? { here: situation.here, others: [] } : situation;
+  };
+  const { obstacles } = await awaitTurn(look, false, (each) => !isBalancers(each));
+  const obstacle = obstacles.find(isBalancers);
+  if (obstacle) throw new Stop(`${textOf(obstacle)} To go on anyway, add --alone.`);
+}
+
+/** The other obstacles depend on how each host deploys. */
+const isBalancers = ({ kind }: Obstacle): boolean => kind === "maintenance" || kind === "drained";
+
+/** Undefined unless this machine has a sidecar that knows all hosts, and the application. */
+async function viewOfSidecar({ hosts }: Site, name: string): Promise<View | undefined> {
+  const [local] = (await findLocalNodes()).nodes;
+  const cluster = local && (await askCluster(local.target).catch(() => undefined));
+  if (!cluster) return undefined;
+  const state = clusterStateOf(cluster);
+  const nodes = await Promise.all(hosts.map((host) => nodeOf(host, cluster)));
+  const rows = nodes.flatMap(
+    (node) => state.rows.find((row) => row.name === name && row.node === node) ?? [],
+  );
+  // A sidecar of 0.19 does not tell whether health checks are regular.
+  const isTold = rows.some(({ checkIntervalMs }) => checkIntervalMs !== undefined);
+  const [first, ...later] = rows;
+  // Only a request tells a stopped application, which a deploy replaces, from a stopped Tomcat.
+  const hasGone = rows.some((row) => row.state === "gone");
+  if (!first || rows.length < hosts.length || !isTold || hasGone) return undefined;
+  return {
+    situation: { ...situationOf(state, first), later: later.map(placeOf) },
+    off: hosts.filter((_, index) => !state.answering.includes(rows[index]!.node)),
+  };
+}
+
+async function nodeOf(host: string, { members }: ClusterReport): Promise<string | undefined> {
+  const name = addressOf(host);
+  const found = await lookup(name, { all: true }).catch(() => []);
+  const names = [name, ...found.map(({ address }) => address)];
+  const matching = members.filter(
+    ({ node, address }) =>
+      node === name || names.includes(address.replace(/^\w+:\/\/|:\d+\/?$|[[\]]/g, "")),
+  );
+  return matching.length === 1 ? matching[0]!.node : undefined;
+}
+
+/** A host that does not answer may only be behind a firewall, so silence alone proves nothing. */
+async function viewByHttp({ hosts, site, port }: Site, app: string): Promise<View> {
+  const question = questionOf({ app, ...(site && { site }), ...(port && { port }) });
+  const states = await Promise.all(hosts.map((host) => askHost(host, question)));
+  const peers = states.flatMap(({ main }) => main.peers ?? []);
+  const lacksMachine = peers.length > 0 && Math.max(...peers) < hosts.length - 1;
+  const silent = states.filter(({ hasFacts, verdict }) => !hasFacts && verdict === "down");
+  const off = silent.filter(({ status }) => (status ? peers.length > 0 : lacksMachine));
+  const situation = situationAt(hosts[0]!, states, hosts.slice(1));
+  const hasUnlisted = situation.hasUnlisted === true || states.some(({ hasFacts }) => !hasFacts);
+  return { situation: { ...situation, hasUnlisted }, off: off.map(({ host }) => host) };
+}

@@ -1,0 +1,165 @@
+/** Asks a host over HTTP whether it serves. curl knows the system's certificate authorities. */
+import type { Server, Situation } from "session-mesh/internal";
+import { readRollFacts, ROLL_HEADER, type RollFacts } from "../tomcat/release/roll-facts.js";
+import { addressOf, bracketed, NOT_FOUND, run } from "./ssh.js";
+import type { Site } from "./site-file.js";
+
+const ROUTE = "/META-INF/session-mesh/ready";
+const CURL = ["curl", "-q", "-gs", "--noproxy", "*", "--connect-timeout", "5", "-m", "30"];
+const ANSWER = ["-D", "-", "-o", "/dev/null", "-w", "|%{http_code} %{time_namelookup}"];
+
+/** curl's exit codes for a connection that ends early, as it does while a server starts or stops. */
+const BROKEN_OFF = [16, 18, 35, 52, 55, 56, 92];
+
+/** What to ask each host for. */
+export interface Question {
+  /** A path, `:PORT/PATH`, or a URL. */
+  readonly page: string;
+  /** The `Host` header, or empty. */
+  readonly site: string;
+}
+
+/** A host's answer. */
+export interface HostState {
+  readonly host: string;
+  /** `unclear`: the answer does not depend on whether the host serves, as with a wrong setting. */
+  readonly verdict: "serves" | "down" | "unclear";
+  /** Undefined without a response. */
+  readonly status: number | undefined;
+  /** What was seen, as a sentence without its period. */
+  readonly seen: string;
+  /** What to do about an unclear answer. */
+  readonly remedy: string;
+  /** Whether Tomcat's readiness route has answered. */
+  readonly hasFacts: boolean;
+  /** The facts about the applications that the page names, and those about all applications. */
+  readonly main: RollFacts;
+  readonly all: RollFacts;
+}
+
+/** Without `app` and `page`, it asks for the readiness of the whole Tomcat. */
+export function questionOf({ app, page, site = "", port }: Omit<Site, "hosts">): Question {
+  const query = app ? `?app=${encodeURIComponent(app).replaceAll("%2F", "/")}` : "";
+  const path = page ?? ROUTE + query;
+  const [, scheme, name = "", portOfSite] = /^(https?:\/\/)?([^:]*)(?::(\d+))?/.exec(site) ?? [];
+  const host = site.slice(scheme?.length);
+  // Such a page has its own port or origin.
+  if (!path.startsWith("/")) return { page: path, site: host };
+  const chosenPort = port ?? (scheme && portOfSite);
+  const origin = `${scheme ? scheme + name : ""}${chosenPort ? `:${chosenPort}` : ""}`;
+  return { page: origin + path, site: host };
+}
+
+export const namesApplication = ({ page }: Question): boolean => /[?&]app=/.test(page);
+
+export async function askHost(host: string, { page, site }: Question): Promise<HostState> {
+  let address = addressOf(host);
+  let answer = await request(address, page, site);
+  if (answer.isUnresolved) {
+    // Such a name may be an alias of ssh's configuration.
+    const alias = /^hostname (.+)/m.exec((await run(["ssh", "-G", host])).stdout)?.[1];
+    if (alias && alias !== address) answer = await request((address = alias), page, site);
+  }
+  const hasFacts = answer.header !== undefined;
+  const isAboutSome = hasFacts && page.includes(`${ROUTE}?`);
+  const second = isAboutSome ? await request(address, page.replace(/\?.*/, ""), site) : undefined;
+  return {
+    host,
+    // A deploy may have begun between the two requests.
+    ...judge(second?.status === 503 ? { ...answer, status: 503 } : answer),
+    hasFacts,
+    main: readRollFacts(answer.header ?? ""),
+    all: readRollFacts(`${answer.header ?? ""} ${second?.header ?? ""}`),
+  };
+}
+
+interface Answer {
+  readonly asked: string;
+  /** The exit code of curl. */
+  readonly code: number;
+  readonly status: number | undefined;
+  readonly header: string | undefined;
+  /** DNS lacks the name, or was too slow to deny it. */
+  readonly isUnresolved: boolean;
+}
+
+async function request(name: string, page: string, site: string): Promise<Answer> {
+  const address = bracketed(name);
+  const isUrl = !/^[/:]/.test(page);
+  const url = isUrl ? page : `http://${address}${page}`;
+  // An empty port in the target means that of the URL.
+  const target = /:\d+$/.test(address) ? `::${address}` : `::${address}:`;
+  const { code, stdout } = await run([
+    ...CURL,
+    "-H",
+    `${ROLL_HEADER}: 1`,
+    ...(site ? ["-H", `Host: ${site}`] : []),
+    ...(isUrl ? ["--connect-to", target] : []),
+    ...ANSWER,
+    url,
+  ]);
+  const [status, lookup = ""] = stdout.slice(stdout.lastIndexOf("|") + 1).split(" ");
+  return {
+    asked: isUrl ? `${page} on ${address}` : url,
+    code,
+    status: code === 0 ? Number(status) : undefined,
+    header: new RegExp(`^${ROLL_HEADER}:(.*)`, "im").exec(stdout)?.[1],
+    isUnresolved: code === 6 || (code === 28 && !/[1-9]/.test(lookup)),
+  };
+}
+
+function judge({ asked, code, status }: Answer) {
+  const down = (seen: string) => ({ verdict: "down" as const, status, seen, remedy: "" });
+  const unclear = (seen: string, remedy: string) =>
+    ({ verdict: "unclear", status, seen, remedy }) as const;
+  if (status !== undefined) {
+    const seen = `${asked} answers ${status}`;
+    if (status >= 200 && status < 300) return { ...down(seen), verdict: "serves" as const };
+    if (status >= 500) return down(seen);
+    // A proxy answers so with or without its Tomcat.
+    if (status < 400 || status === 401 || status === 403)
+      return unclear(seen, "Exempt that path, or give site as an https URL.");
+    return unclear(seen, "Set site to the site's name, or page to a page that it has.");
+  }
+  if (code === 7) return down(`${asked} accepts no connection`);
+  if (code === 28) return down(`${asked} does not answer in time`);
+  if (BROKEN_OFF.includes(code)) return down(`${asked} ends the connection without an answer`);
+  if (code === 6) return unclear(`the name in ${asked} cannot be resolved`, "Check hosts.");
+  if (code === NOT_FOUND) return unclear("curl is missing", "Install it on this machine.");
+  if (code === 60) {
+    const seen = `curl does not trust the certificate of ${asked}`;
+    return unclear(seen, "Check the name in site, or set CURL_CA_BUNDLE.");
+  }
+  return unclear(`curl fails with exit code ${code} for ${asked}`, "Check hosts and page.");
+}
+
+/** The site as `clearanceOf` judges it, before the turn of `host`. */
+export function situationAt(
+  host: string,
+  states: readonly HostState[],
+  later: readonly string[],
+): Situation {
+  const own = states.find((each) => each.host === host)!;
+  const serving = states.filter(({ verdict }) => verdict === "serves");
+  // Tomcats that all use one sidecar need no peer.
+  const hasSeveralSidecars = new Set(serving.flatMap(({ main }) => main.node ?? [])).size > 1;
+  const working = [...own.all.servlets.loaded, ...own.all.servlets.late];
+  const serverOf = ({ host: name, verdict, main }: HostState): Server =>
+    verdict === "serves"
+      ? {
+          name,
+          state: "serving",
+          checks: main.checks,
+          balancer: main.balancer,
+          isIsolated: hasSeveralSidecars && main.peers === 0,
+          // A host passes the readiness route even if the servlet behind all its pages has failed.
+          lacksServlet: main.servlets.unloaded.some((each) => working.includes(each)),
+        }
+      : { name, state: "down" };
+  return {
+    here: serverOf(own),
+    others: states.filter((each) => each !== own).map(serverOf),
+    later,
+    hasUnlisted: serving.some(({ main }) => (main.peers ?? 0) >= states.length),
+  };
+}

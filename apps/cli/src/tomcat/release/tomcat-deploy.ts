@@ -1,0 +1,234 @@
+/** `tomcat deploy`: runs the preflight checks, and then the replacement. */
+import { existsSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isLastTomcat, type Situation, situationOf } from "session-mesh/internal";
+import { say } from "../../host/changes.js";
+import { catchInterrupts } from "../../host/interrupts.js";
+import { setupError } from "../../host/setup-error.js";
+import { appBasesOf, type Application, findApplication } from "../local/application.js";
+import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
+import type { RestorableFile } from "./restorable-file.js";
+import { backupSummary, layoutOf } from "./layout.js";
+import { localTomcat } from "./local-tomcat.js";
+import { lock } from "../local/lock.js";
+import { requireDiskSpace } from "./extra-files.js";
+import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
+import { askPage, askAppStatus, type AppStatus } from "./probe.js";
+import { refuseImpossible, refuseRisky } from "./refusals.js";
+import { fileAtRiskInOldVersion, type Layout, ReleaseFiles } from "./release-files.js";
+import { WarReplacement, type ReplacementFlags, WAIT_SECONDS } from "./war-replacement.js";
+import { findRunningTomcat } from "../local/running-tomcat.js";
+import type { CheckResult } from "./check-process.js";
+import { askClusterState, awaitClearance, waiterFor } from "./clearance.js";
+import {
+  appFlagOf,
+  type Attempt,
+  DIGEST_LINE,
+  recordAttempt,
+  releaseIn,
+  sha256Of,
+} from "./history.js";
+import { readWar, type War } from "./war.js";
+
+/** Tomcat reports every two seconds, and its first report may come before its ports are bound. */
+const REPORT_MS = 5_000;
+const POLL_MS = 250;
+
+type DeployFlags = CheckFlags & ReplacementFlags & { readonly alone?: boolean };
+
+export async function deployVerb(file: string, flags: DeployFlags): Promise<void> {
+  const { signal } = catchInterrupts();
+  const war = readWar(file);
+  const app = await awaitApplication(file, flags, signal);
+  lock(app.tomcat.base);
+  const layout = layoutOf(app);
+  const before = releaseIn(app, app.current);
+  const attempt: Attempt = {
+    isWayBack: [layout.war.previous, layout.war.old].includes(resolve(file)),
+    hasReplaced: false,
+    isDeployed: false,
+  };
+  try {
+    await deploy(app, war, layout, flags, signal, attempt);
+    attempt.isDeployed = true;
+  } finally {
+    recordAttempt(app, layout.war, before, attempt);
+  }
+  say(DIGEST_LINE + sha256Of(war.bytes));
+  sayRollbackCommand(app, keepPrevious(app, layout.war), flags);
+}
+
+async function deploy(
+  app: Application,
+  war: War,
+  layout: Layout,
+  flags: DeployFlags,
+  signal: AbortSignal,
+  attempt: Attempt,
+): Promise<void> {
+  const appStatus = await askAppStatus(app);
+  refuseImpossible(app, appStatus, flags);
+  requireDiskSpace(dirname(app.war), war.bytes.length + war.unpackedBytes);
+  const fileAtRisk = flags.force ? undefined : fileAtRiskInOldVersion(app, layout.user);
+  if (fileAtRisk) throw setupError("SM_RELEASE_OLD_VERSION", { file: JSON.stringify(fileAtRisk) });
+
+  // If an earlier deploy was killed, its backup WAR is the last good release.
+  const isResumed =
+    layout.war.hasBackup() && !(await servesItsWar(app, layout.war, appStatus, flags));
+  const lastGood = isResumed ? layout.war.old : app.current;
+  const checkResult = await tryCheck({ ...app, current: lastGood }, war, flags, signal);
+  // The page may create a session, which the check must not count.
+  const page = await choosePage(app, appStatus, flags);
+  // Deploying a new parallel version does not stop the running one.
+  const stopsApp = flags.restart === true || app.current === app.war;
+  const turnsUsersAway = flags.restart === true || app.facts?.checkIntervalMs !== undefined;
+  if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
+  refuseRisky({ page, checkResult }, flags);
+  // Check the other Tomcats last, because one may have stopped during the session check.
+  const needsClearance = stopsApp && !flags.force && !flags.alone;
+  if (needsClearance) await requireClearance(app, page, flags, signal);
+
+  const beforeChange = async (hasExtraFiles: boolean): Promise<void> => {
+    // Copying uploads can take minutes, in which another deploy may have begun.
+    if (needsClearance && hasExtraFiles) await requireClearance(app, page, flags, signal);
+    signal.addEventListener("abort", () => say("Going on until one release serves."));
+  };
+  const holdsRequests = stopsApp && !turnsUsersAway;
+  const lastStartMs = app.facts?.startMs;
+  const askIsLast = async (): Promise<boolean> => {
+    // A new application has no users yet.
+    if (app.current === undefined) return false;
+    // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
+    const cluster = await askClusterState(app).catch(() => undefined);
+    return cluster !== undefined && isLastTomcat(cluster.state, cluster.place);
+  };
+  // The load balancer has time to take this Tomcat out only if the application stops first.
+  const isShielded = stopsApp && app.facts?.checkIntervalMs !== undefined;
+  const isExposedToUsers = app.current !== undefined && !isShielded;
+  const known = { app: app.name, page, flags, holdsRequests, isExposedToUsers, lastStartMs };
+  const plan = { ...known, beforeChange, askIsLast };
+  // What this command unpacks gets the permissions that Tomcat would give it.
+  process.umask(app.tomcat.launch.umask);
+  const files = new ReleaseFiles(layout, war, isResumed);
+  const tomcat = localTomcat(app);
+  try {
+    await new WarReplacement(tomcat, files, plan, say)
+      .run()
+      .finally(() => backupSummary(app).forEach((line) => say(line)));
+  } finally {
+    attempt.hasReplaced = files.hasReplaced();
+    tomcat.close();
+    layout.war.unstage();
+  }
+}
+
+/**
+ * Finds the application. Waits for Tomcat's report if its files do not show Hosts or Connectors.
+ */
+async function awaitApplication(
+  file: string,
+  flags: DeployFlags,
+  signal: AbortSignal,
+): Promise<Application> {
+  for (const untilMs = performance.now() + REPORT_MS; ; await sleep(POLL_MS)) {
+    if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
+    const isLastPoll = performance.now() >= untilMs;
+    const tomcat = await findRunningTomcat(flags.tomcat, "tomcat deploy");
+    if (appBasesOf(tomcat).length === 0 && !isLastPoll) continue;
+    const app = findApplication(tomcat, file, flags.app);
+    if (app.connectors.length > 0 || isLastPoll) return app;
+  }
+}
+
+/** Waits for deploys on other Tomcats. Throws if stopping this one would leave users no server. */
+async function requireClearance(
+  app: Application,
+  page: Page,
+  flags: DeployFlags,
+  signal: AbortSignal,
+): Promise<void> {
+  // If the page gives a server error already, a wait or a refusal would help nobody.
+  if (((page.before?.target ?? page.before)?.status ?? 0) >= 500) return;
+  const holdsRequests = !flags.restart && app.facts?.checkIntervalMs === undefined;
+  const poll = async (): Promise<Situation | undefined> => {
+    const cluster = await askClusterState(app);
+    return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests };
+  };
+  const isFree = await awaitClearance(waiterFor(poll, signal), flags.wait ?? WAIT_SECONDS);
+  if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
+  if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
+}
+
+async function choosePage(
+  app: Application,
+  { state }: AppStatus,
+  flags: DeployFlags,
+): Promise<Page> {
+  const path = pathOfPage(app.path, flags.path);
+  const hasOtherVersion = app.current !== undefined && app.current !== app.war;
+  // Otherwise the root application would answer.
+  const isServed = state === "serving" || hasOtherVersion || (state === "unknown" && app.current);
+  const before = isServed ? await askPage(app, path, OLD_PAGE_MS) : undefined;
+  return { path, isNamed: flags.path !== undefined, before };
+}
+
+async function servesItsWar(
+  app: Application,
+  war: RestorableFile,
+  appStatus: AppStatus,
+  flags: DeployFlags,
+): Promise<boolean> {
+  if (appStatus.findings?.includes("other-files")) return false;
+  const { before, isNamed } = await choosePage(app, appStatus, flags);
+  return war.hasWorked() && !isNamed ? works(before) : !isError(before?.status);
+}
+
+/** Undefined if the release could not be checked. */
+async function tryCheck(
+  app: Application,
+  war: War,
+  flags: DeployFlags,
+  signal: AbortSignal,
+): Promise<CheckResult | undefined> {
+  try {
+    const result = await check(app, war, flags, signal);
+    say(report(app, result));
+    return result;
+  } catch (error) {
+    if (!signal.aborted) say(whyUnchecked(error));
+    return undefined;
+  }
+}
+
+/**
+ * Keeps the replaced WAR for a manual rollback, and returns its path. An older parallel version
+ * needs a backup too, because Tomcat may delete it later.
+ */
+function keepPrevious({ current }: Application, war: RestorableFile): string | undefined {
+  if (current === war.path) return war.previous;
+  const isBeside = current?.endsWith(".war") && dirname(current) === dirname(war.path);
+  if (!current || !isBeside || !existsSync(current)) return current;
+  try {
+    war.keepAsPrevious(basename(current));
+    return war.previous;
+  } catch (error) {
+    say(`No copy of ${current} was kept: ${(error as Error).message}`);
+    return current;
+  }
+}
+
+function sayRollbackCommand(
+  app: Application,
+  previous: string | undefined,
+  flags: DeployFlags,
+): void {
+  if (!previous || !/\.war(\.previous)?$/i.test(previous) || !existsSync(previous)) return;
+  const words = [previous, "--app", appFlagOf(app, flags.app)];
+  if (flags.tomcat !== undefined) words.push("--tomcat", app.tomcat.base);
+  if (flags.restart) words.push("--restart");
+  say(`To go back: session-mesh tomcat deploy ${words.map(forShell).join(" ")}`);
+}
+
+const forShell = (word: string): string =>
+  /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
