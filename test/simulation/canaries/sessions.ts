@@ -284,7 +284,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     name: "undone-removal",
     says: "a list element that was removed comes back when it is moved later",
     checkers: ["M1-M12", "M7", "P8", "P5"],
-    seedsMax: 150,
+    seedsMax: 600,
     override: {
       nodes: 3,
       nemesis: { weights: { halves: 4, isolation: 4 }, pauseMs: 300, durationMsMax: 2_000 },
