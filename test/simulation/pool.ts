@@ -128,7 +128,7 @@ export class Pool implements AsyncDisposable {
 /** The report of a run of which nothing else is known. */
 function broken(seed: number, detail: string): Report {
   const failure = { checker: RUNS, detail, atMs: 0 };
-  const nothing = { virtualMs: 0, convergenceMs: undefined, hash: "", happenings: 0, nodes: 0 };
+  const nothing = { virtualMs: 0, convergenceMs: undefined, hash: "", eventCount: 0, nodes: 0 };
   const counts = { faults: {}, network: {}, workload: {}, ledger: {}, checks: {}, events: {} };
   return { seed, failure, ...nothing, ...counts, evidence: noEvidence() } as unknown as Report;
 }

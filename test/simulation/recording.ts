@@ -31,7 +31,7 @@ export class Recording implements Disposable {
     this.#write({ recording: "session-mesh", version: RECORDING_VERSION, ...header });
   }
 
-  readonly record: Recorder = (happening) => this.#write(happening);
+  readonly record: Recorder = (traceEvent) => this.#write(traceEvent);
 
   [Symbol.dispose](): void {
     this.#flush();

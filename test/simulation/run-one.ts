@@ -19,9 +19,9 @@ export async function replay(command: Command & { kind: "seed" }): Promise<boole
   using lines = new Lines();
   lines.write(`seed ${seed} draws ${JSON.stringify(options)}`);
   const report = runSeed(seed, { override, log: lines.write, record: recording?.record });
-  const { failure, hash, happenings, virtualMs, convergenceMs } = report;
+  const { failure, hash, eventCount, virtualMs, convergenceMs } = report;
   const virtualS = (virtualMs / 1_000).toFixed(1);
-  lines.write(`${happenings} events in ${virtualS} s of virtual time, trace hash ${hash}`);
+  lines.write(`${eventCount} events in ${virtualS} s of virtual time, trace hash ${hash}`);
   if (convergenceMs !== undefined) {
     lines.write(`all nodes were equal ${(convergenceMs / 1_000).toFixed(1)} s after the heal`);
   }

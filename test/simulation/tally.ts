@@ -41,7 +41,7 @@ export class Tally {
   readonly #convergencesMs: number[] = [];
   #seeds = 0;
   #virtualMs = 0;
-  #happenings = 0;
+  #eventCount = 0;
 
   /** `sometimes`: what must happen, and the total that proves it. */
   constructor(sometimes: Readonly<Record<string, string>>) {
@@ -60,7 +60,7 @@ export class Tally {
   add(report: Report): void {
     this.#seeds += 1;
     this.#virtualMs += report.virtualMs;
-    this.#happenings += report.happenings;
+    this.#eventCount += report.eventCount;
     if (report.failure) this.failures.push(report);
     if (report.convergenceMs !== undefined) this.#convergencesMs.push(report.convergenceMs);
     this.#addCounts("fault", report.faults);
@@ -87,7 +87,7 @@ export class Tally {
       virtualSeconds: Math.round(this.#virtualMs / 1_000),
       wallSeconds: Math.round(wallMs / 100) / 10,
       cpuSeconds: Math.round(cpuMs / 100) / 10,
-      events: this.#happenings,
+      events: this.#eventCount,
       faults: Object.fromEntries(faults.map(([name, count]) => [name.slice(6), count])),
       paths: Object.fromEntries(paths) as Record<string, number>,
       checks: Object.fromEntries(checks.map(([name, count]) => [name.slice(6), count])),

@@ -16,7 +16,7 @@ export type { Dialect } from "./world/dialect.js";
 export { Network, type NetworkOptions } from "./world/network.js";
 export type { NodeRun } from "./world/node-run.js";
 export type { Fault } from "./faults/fault.js";
-export type { Happening, Recorder } from "./trace/happening.js";
+export type { TraceEvent, Recorder } from "./trace/trace-event.js";
 export type { Report, SeedResult } from "./trace/report.js";
 export { type ColdStart, type Idle, MembershipScale } from "./membership-scale.js";
 export type { Spread } from "./news.js";

@@ -11,7 +11,7 @@ import type { ClusterOptions, Seeding } from "./world/cluster.js";
 import type { Dialect } from "./world/dialect.js";
 import type { DiskOptions } from "./world/disk.js";
 import type { NetworkOptions } from "./world/network.js";
-import type { Recorder } from "./trace/happening.js";
+import type { Recorder } from "./trace/trace-event.js";
 import type { TraceLog } from "./trace/trace.js";
 
 const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;

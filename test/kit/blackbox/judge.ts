@@ -3,7 +3,7 @@
  * requests, the responses and the faults, and nothing of what a node holds.
  */
 import { DEFAULT_LIMITS } from "@session-mesh/core";
-import { FaultSchedule, type Happening, SETTLED_MS, UserView } from "@session-mesh/sim";
+import { FaultSchedule, type TraceEvent, SETTLED_MS, UserView } from "@session-mesh/sim";
 
 /** Real machines are slower than simulated ones, so each of the checker's margins is longer. */
 const SLOWNESS = 1.5;
@@ -100,9 +100,9 @@ export class Judge {
   }
 
   #record(
-    fault: { type: Happening["type"]; node?: string; from?: string; to?: string },
+    fault: { type: TraceEvent["type"]; node?: string; from?: string; to?: string },
     atMs = this.#nowMs,
   ): void {
-    this.#schedule.record({ ...fault, atMs } as Happening & { atMs: number });
+    this.#schedule.record({ ...fault, atMs } as TraceEvent & { atMs: number });
   }
 }

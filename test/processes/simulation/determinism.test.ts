@@ -6,7 +6,7 @@ test("the same seed gives the same trace, another seed another", () => {
   const hashes = new Set<string>();
   for (let seed = 1; seed <= 8; seed++) {
     const [first, second] = [runSeed(seed), runSeed(seed)];
-    expect(first.happenings).toBeGreaterThan(100);
+    expect(first.eventCount).toBeGreaterThan(100);
     expect(second).toEqual(first);
     hashes.add(first.hash);
   }
@@ -15,10 +15,10 @@ test("the same seed gives the same trace, another seed another", () => {
 
 test("reading the trace, or recording the run, changes nothing", () => {
   const lines: string[] = [];
-  let happenings = 0;
+  let recordedCount = 0;
   const log = (line: string): void => void lines.push(line);
-  const read = runSeed(4, { log, record: () => (happenings += 1) });
-  expect(lines.length).toBe(read.happenings);
-  expect(happenings).toBeGreaterThan(500);
+  const read = runSeed(4, { log, record: () => (recordedCount += 1) });
+  expect(lines.length).toBe(read.eventCount);
+  expect(recordedCount).toBeGreaterThan(500);
   expect(read).toEqual(runSeed(4));
 });

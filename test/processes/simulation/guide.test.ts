@@ -1,4 +1,4 @@
-/** docs/internals/SIMULATOR.md names every fault, every checker and every happening that there is. */
+/** docs/internals/SIMULATOR.md names every fault, every checker and every type of trace event. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -41,8 +41,8 @@ test("every checker is explained", () => {
 });
 
 test("every type of a recording is explained", () => {
-  const happening = readFileSync(join(SOURCES, "trace/happening.ts"), "utf8");
-  const types = [...happening.matchAll(/type: "([a-z-]+)"/g)].map(([, type]) => type ?? "");
+  const source = readFileSync(join(SOURCES, "trace/trace-event.ts"), "utf8");
+  const types = [...source.matchAll(/type: "([a-z-]+)"/g)].map(([, type]) => type ?? "");
   expect(types.length).toBeGreaterThan(10);
   expect(unnamed(types)).toEqual([]);
 });

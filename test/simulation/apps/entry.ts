@@ -104,10 +104,10 @@ class AppsRun {
     const network = new Network(simulator, options.network);
     const cluster = new Cluster(simulator, network, options);
     const schedule = new FaultSchedule();
-    simulator.recorder = (happening) => {
-      schedule.record(happening);
-      const isBack = happening.type === "node-started" || happening.type === "node-resumed";
-      if (isBack) this.#browsers.greet(happening.node);
+    simulator.recorder = (traceEvent) => {
+      schedule.record(traceEvent);
+      const isBack = traceEvent.type === "node-started" || traceEvent.type === "node-resumed";
+      if (isBack) this.#browsers.greet(traceEvent.node);
     };
     this.#processes = processes;
     this.#options = options;

@@ -1,11 +1,11 @@
 /** The events that every source emits, stamped with the source's own time. */
 import type { Millis } from "@session-mesh/core";
-import type { Happening } from "@session-mesh/sim";
+import type { TraceEvent } from "@session-mesh/sim";
 
 export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type StreamEvent = Happening | Forgetting | Unlisted | Loading | Compared;
+export type StreamEvent = TraceEvent | Forgetting | Unlisted | Loading | Compared;
 
 /** A node has compared some sessions with its peers. Those not in `peers` did not answer. */
 export interface Compared {

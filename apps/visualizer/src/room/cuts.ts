@@ -1,5 +1,5 @@
 /** The cuts in a room. Each node announces its own, and a path is cut if either end has cut it. */
-import type { Happening } from "@session-mesh/sim";
+import type { TraceEvent } from "@session-mesh/sim";
 
 /** What a node has decided. */
 export interface Decision {
@@ -17,12 +17,12 @@ export class Paths {
   }
 
   /** Applies a node's decision, or its departure if undefined. Returns the paths that changed. */
-  decide(node: string, decision: Decision | undefined): Happening[] {
+  decide(node: string, decision: Decision | undefined): TraceEvent[] {
     if (decision) this.#decisions.set(node, decision);
     else this.#decisions.delete(node);
     const nodes = [...this.#decisions.keys()];
     const cut = new Set<string>();
-    const told: Happening[] = [];
+    const told: TraceEvent[] = [];
     for (const from of nodes) {
       for (const to of nodes) {
         if (from === to || !this.areCut(from, to)) continue;

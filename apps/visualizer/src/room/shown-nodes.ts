@@ -32,21 +32,21 @@ export class ShownNodes {
   }
 
   /** Takes facts in order, and passes on those about the nodes shown. */
-  receive(happenings: Iterable<StreamEvent>): void {
-    const told = [...happenings].flatMap((happening) => this.#review(happening));
+  receive(streamEvents: Iterable<StreamEvent>): void {
+    const told = [...streamEvents].flatMap((streamEvent) => this.#review(streamEvent));
     const shown = told.map((each) => this.#names.renamed(each, (node) => this.#names.of(node)));
     if (shown.length > 0) this.#emit(shown);
   }
 
-  #review(happening: StreamEvent): StreamEvent[] {
-    if (happening.type === "node-started") this.#enter(happening.node);
-    if (happening.type === "node-ended") this.#leave(happening.node);
-    if (happening.type !== "event") return [happening];
-    const { node, event } = happening;
+  #review(streamEvent: StreamEvent): StreamEvent[] {
+    if (streamEvent.type === "node-started") this.#enter(streamEvent.node);
+    if (streamEvent.type === "node-ended") this.#leave(streamEvent.node);
+    if (streamEvent.type !== "event") return [streamEvent];
+    const { node, event } = streamEvent;
     // The mesh also reports tabs that are no longer shown, or not shown yet.
     if (![node, otherIn(event) ?? node].every((each) => this.#shown.has(each))) return [];
     const frame = this.#pushed.frameOf(node, event);
-    return frame ? [happening, frame] : [happening];
+    return frame ? [streamEvent, frame] : [streamEvent];
   }
 
   #enter(node: string): void {

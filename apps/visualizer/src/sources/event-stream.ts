@@ -3,7 +3,7 @@
  */
 
 /** One event. Its kind is `message` if the server names none. */
-export interface StreamEvent {
+export interface ServerSentEvent {
   readonly kind: string;
   readonly data: unknown;
 }
@@ -41,7 +41,7 @@ export async function ask(
 export async function readEvents(
   url: string | URL,
   access: Access,
-  emit: (told: StreamEvent) => void,
+  emit: (told: ServerSentEvent) => void,
 ): Promise<void> {
   const { body } = await ask(url, access);
   if (!body) return;
@@ -60,7 +60,7 @@ export async function readEvents(
 }
 
 /** Undefined for a keep-alive comment. */
-function parse(part: string): StreamEvent | undefined {
+function parse(part: string): ServerSentEvent | undefined {
   let kind = "message";
   let data = "";
   for (const line of part.split("\n")) {

@@ -13,7 +13,7 @@
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { DemoProgress } from "../model/demo-progress.js";
 import { DeployLog } from "../model/deploy-log.js";
-import type { Fact, StreamEvent as Happening } from "../model/fact.js";
+import type { Fact, StreamEvent } from "../model/fact.js";
 import { cutsText, healthOf, type NodeStatus, type Verdict } from "../model/health.js";
 import { Incidents } from "../model/incidents.js";
 import type { Mark } from "../model/picture.js";
@@ -144,7 +144,7 @@ class Live implements Source {
   #follow(admin: string): void {
     if (this.#nodes.has(admin)) return;
     const node = new WatchedNode(admin, {
-      emit: (happening) => this.#emit(happening),
+      emit: (streamEvent) => this.#emit(streamEvent),
       met: (met, status) => this.#met(met, status),
       changed: () => this.#assess(),
       canGiveUp: () => this.#health.members.some(({ status }) => status),
@@ -180,9 +180,9 @@ class Live implements Source {
     }
   }
 
-  #emit(happening: Happening): void {
-    if (happening.type === "event") this.#look(happening.node, happening.event);
-    this.#waiting.push({ atMs: Date.now(), ...happening });
+  #emit(streamEvent: StreamEvent): void {
+    if (streamEvent.type === "event") this.#look(streamEvent.node, streamEvent.event);
+    this.#waiting.push({ atMs: Date.now(), ...streamEvent });
     if (this.#waiting.length >= WAITING_MAX) this.#flush();
   }
 
@@ -284,7 +284,7 @@ class Live implements Source {
     const { signal } = this.#end;
     while (!signal.aborted) {
       const emit = ({ data }: { data: unknown }): void => {
-        const told = data as Happening | DemoProgress;
+        const told = data as StreamEvent | DemoProgress;
         if (told.type === "demo-progress") this.#demo = told;
         else if (told.type === "node-ended") this.#stopping.delete(told.node);
         else if (told.type === "node-draining") {
@@ -292,7 +292,7 @@ class Live implements Source {
           this.#assess();
         } else this.#emit(told);
       };
-      await readEvents(new URL("happenings", url), { token: key, signal }, emit).catch(() => {});
+      await readEvents(new URL("trace-events", url), { token: key, signal }, emit).catch(() => {});
       this.#stopping.clear();
       // A demo that was interrupted is at no step.
       if (!this.#demo?.end) this.#demo = undefined;

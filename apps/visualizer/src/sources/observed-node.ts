@@ -1,6 +1,6 @@
 /** Reads a node's event stream by HTTP, or by WebRTC through another node that relays the offer. */
 import { observe } from "session-mesh/webrtc";
-import { type Access, readEvents, Refused, type StreamEvent } from "./event-stream.js";
+import { type Access, readEvents, Refused, type ServerSentEvent } from "./event-stream.js";
 
 /** The relay for nodes that the page cannot reach. */
 export interface Via {
@@ -22,7 +22,7 @@ export function observedAt(node: string): string {
 export async function readNode(
   admin: string,
   { via, ...access }: Access & { readonly via: Via | undefined },
-  emit: (told: StreamEvent) => void,
+  emit: (told: ServerSentEvent) => void,
 ): Promise<void> {
   if (!via) return readEvents(new URL("events", admin), access, emit);
   const { token = "", signal } = access;

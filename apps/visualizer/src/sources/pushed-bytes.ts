@@ -2,9 +2,9 @@
  * Estimates the traffic between live nodes from their writes, because nodes do not report frames.
  */
 import type { Bytes, EventBody } from "@session-mesh/core";
-import type { Happening } from "@session-mesh/sim";
+import type { TraceEvent } from "@session-mesh/sim";
 
-type Frame = Extract<Happening, { type: "frame-sent" }>;
+type Frame = Extract<TraceEvent, { type: "frame-sent" }>;
 
 /** Sessions whose latest write is remembered; the oldest is forgotten first. */
 const SESSIONS_MAX = 5_000;

@@ -6,14 +6,14 @@
  *   the end    tried again at once; without an answer, the process is taken to be gone
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { StreamEvent as Happening } from "../model/fact.js";
+import type { StreamEvent } from "../model/fact.js";
 import type { NodeStatus, PeerView, Report, Observation } from "../model/health.js";
-import { ask, type Access, Refused, type StreamEvent } from "./event-stream.js";
+import { ask, type Access, Refused, type ServerSentEvent } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
 
 /** Callbacks for a node's events. */
 export interface NodeListener {
-  readonly emit: (happening: Happening) => void;
+  readonly emit: (streamEvent: StreamEvent) => void;
   /** Called with its first status. Returns false if that process is followed under another address. */
   readonly met: (node: WatchedNode, status: NodeStatus) => boolean;
   /** Called when its observation has changed. */
@@ -98,7 +98,7 @@ export class WatchedNode {
     const signal = AbortSignal.any([over, doubled.signal]);
     let waitMs: Millis = RETRY_MS.min;
     let heardAtMs = performance.now();
-    const receive = (told: StreamEvent): void => {
+    const receive = (told: ServerSentEvent): void => {
       heardAtMs = performance.now();
       waitMs = RETRY_MS.min;
       if (!this.#receive(told)) doubled.abort();
@@ -153,7 +153,7 @@ export class WatchedNode {
     }
   }
 
-  #receive({ kind, data }: StreamEvent): boolean {
+  #receive({ kind, data }: ServerSentEvent): boolean {
     if (kind === "status") {
       const status = data as NodeStatus;
       this.#isDouble = !this.#listener.met(this, status);
@@ -161,7 +161,7 @@ export class WatchedNode {
       this.#take(status);
       if (this.#isDouble) return false;
       this.#isUp = true;
-      for (const happening of beginning(status)) this.#listener.emit(happening);
+      for (const streamEvent of beginning(status)) this.#listener.emit(streamEvent);
     } else if (this.#status) {
       const event = data as EventBody;
       this.#isLeaving ||= event.type === "drain-started" || event.type === "stopped";
@@ -242,9 +242,9 @@ function unlinkedAt(member: NodeStatus["members"][number]) {
 }
 
 /** Converts a node's status to facts. */
-export function* beginning(status: NodeStatus): Iterable<Happening> {
+export function* beginning(status: NodeStatus): Iterable<StreamEvent> {
   const { node, writer, members, held = [], version = "" } = status;
-  const told = (event: EventBody): Happening => ({ type: "event", node, event });
+  const told = (event: EventBody): StreamEvent => ({ type: "event", node, event });
   yield { type: "node-started", node, as: node, version };
   if (!status.held) yield { type: "node-unlisted", node };
   yield told({ type: "started", node, writer });

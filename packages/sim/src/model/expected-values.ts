@@ -1,6 +1,6 @@
 /** Checks that a session's value has every acknowledged write, and none twice. */
 import type { JsonValue } from "@session-mesh/core";
-import type { Comparison } from "../trace/happening.js";
+import type { Comparison } from "../trace/trace-event.js";
 import type { Trace } from "./ledger.js";
 
 /** The attributes of a session in which writes leave their traces. */

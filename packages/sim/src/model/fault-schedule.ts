@@ -1,6 +1,6 @@
 /** The faults of a run and their times, as an operator would have noted them. It asks no node. */
 import type { Millis } from "@session-mesh/core";
-import type { Recorder } from "../trace/happening.js";
+import type { Recorder } from "../trace/trace-event.js";
 
 /** After a fault is over, nodes have this long to reconnect and catch up (P8). */
 export const SETTLED_MS: Millis = 4_000;
@@ -34,31 +34,31 @@ export class FaultSchedule {
   readonly #outages: Outage[] = [];
   readonly #processes: Process[] = [];
 
-  record(happening: Parameters<Recorder>[0]): void {
-    const { atMs } = happening;
-    switch (happening.type) {
+  record(traceEvent: Parameters<Recorder>[0]): void {
+    const { atMs } = traceEvent;
+    switch (traceEvent.type) {
       case "path-cut":
-        return this.#begin("cut", [happening.from, happening.to], atMs);
+        return this.#begin("cut", [traceEvent.from, traceEvent.to], atMs);
       case "path-mended": {
-        const { from, to } = happening;
+        const { from, to } = traceEvent;
         return this.#end("cut", from === undefined || to === undefined ? [] : [from, to], atMs);
       }
       case "links-reset": {
-        const machines = [happening.a, happening.b];
+        const machines = [traceEvent.a, traceEvent.b];
         return void this.#outages.push({ kind: "cut", machines, fromMs: atMs, untilMs: atMs });
       }
       case "node-paused":
-        return this.#begin("pause", [happening.node], atMs);
+        return this.#begin("pause", [traceEvent.node], atMs);
       case "node-resumed":
-        return this.#end("pause", [happening.node], atMs);
+        return this.#end("pause", [traceEvent.node], atMs);
       case "node-started":
-        return this.#started(happening.node, atMs);
+        return this.#started(traceEvent.node, atMs);
       case "node-draining":
-        this.processOn(happening.node).drainedFromMs = atMs;
+        this.processOn(traceEvent.node).drainedFromMs = atMs;
         return;
       case "node-crashed":
       case "node-ended":
-        return this.#ended(happening.node, atMs, happening.type === "node-ended");
+        return this.#ended(traceEvent.node, atMs, traceEvent.type === "node-ended");
       default:
     }
   }

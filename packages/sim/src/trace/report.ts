@@ -18,7 +18,7 @@ export interface Report {
   readonly convergenceMs: Millis | undefined;
   /** Equal for equal runs. */
   readonly hash: string;
-  readonly happenings: number;
+  readonly eventCount: number;
   readonly nodes: number;
   /** How often each fault really happened. */
   readonly faults: Readonly<Record<string, number>>;

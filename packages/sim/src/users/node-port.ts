@@ -16,7 +16,7 @@ import type {
   Ticket,
 } from "@session-mesh/core";
 import type { Subject } from "../trace/evidence.js";
-import type { Comparison } from "../trace/happening.js";
+import type { Comparison } from "../trace/trace-event.js";
 
 /** The clock, randomness and failure of a run. */
 export interface Timeline {

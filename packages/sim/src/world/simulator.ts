@@ -2,7 +2,7 @@
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { EventQueue } from "./event-queue.js";
 import { type Evidence, type FaultKind, noEvidence, type Subject } from "../trace/evidence.js";
-import type { Comparison, Happening, Recorder } from "../trace/happening.js";
+import type { Comparison, TraceEvent, Recorder } from "../trace/trace-event.js";
 import { Trace, type TraceLog } from "../trace/trace.js";
 
 /** What broke, when and where. */
@@ -65,8 +65,8 @@ export class Simulator {
   }
 
   /** Passes an event to the recorder. It does not appear in the trace. */
-  tell(happening: Happening): void {
-    this.recorder?.({ atMs: this.#nowMs, ...happening });
+  tell(traceEvent: TraceEvent): void {
+    this.recorder?.({ atMs: this.#nowMs, ...traceEvent });
   }
 
   /** Runs everything that happens until then. */

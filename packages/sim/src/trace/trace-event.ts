@@ -2,9 +2,12 @@
 import type { EventBody, Millis } from "@session-mesh/core";
 
 /** An event of a node, the network or the run. */
-export type Happening =
+export type TraceEvent =
   | { readonly type: "phase"; readonly phase: "faults" | "heal" | "quiet" | "end" }
-  /** A process begins on a machine; `as` is the node's id, `version` its program's, where it is known. */
+  /**
+   * A process begins on a machine; `as` is the node's id, `version` its program's, where it is
+   * known.
+   */
   | {
       readonly type: "node-started";
       readonly node: string;
@@ -45,4 +48,4 @@ export interface Comparison {
 }
 
 /** Receives every event of a run, with its true time. */
-export type Recorder = (happened: { readonly atMs: Millis } & Happening) => void;
+export type Recorder = (traceEvent: { readonly atMs: Millis } & TraceEvent) => void;
