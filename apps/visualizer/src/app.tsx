@@ -54,8 +54,8 @@ function Lesson({ launcher }: Pick<Properties, "launcher">): preact.JSX.Element 
 
 function Page({ player, launcher }: { readonly player: Player; readonly launcher: Launcher }) {
   const selection = useSelection(player);
-  const { live, source, picture } = player;
-  if (source.kind === "simulated" && picture.nodes.size === 0 && !player.isPast) {
+  const { live, source, viewModel } = player;
+  if (source.kind === "simulated" && viewModel.nodes.size === 0 && !player.isPast) {
     return (
       <p class="wait" role="status">
         Starting a simulated cluster in this page …

@@ -3,7 +3,7 @@ import type { Millis } from "@session-mesh/core";
 import type { Idea } from "./first-visit.js";
 import type { Fact } from "./model/fact.js";
 import { History, type Landmark } from "./model/history.js";
-import type { Picture } from "./model/picture.js";
+import type { ViewModel } from "./model/view-model.js";
 import type { DatedAction } from "./simulation/plan.js";
 import type { Batch, Action, Source } from "./sources/source.js";
 import { planOf, type Story } from "./stories/story.js";
@@ -41,7 +41,7 @@ export class Player {
   /** The id of the session on the page, for links to this run. */
   shownSession = "";
   /** What is shown now. */
-  picture: Picture;
+  viewModel: ViewModel;
   /** The present state of a live cluster, whichever moment is shown. */
   live: Batch["live"];
   /** Which theme the page has; canvases paint by it. */
@@ -71,7 +71,7 @@ export class Player {
     this.linkedSession = session;
     this.#fork = fork;
     this.#actions = [...actions];
-    this.picture = this.#history.picture();
+    this.viewModel = this.#history.viewModel();
   }
 
   /** Starts the source. */
@@ -101,7 +101,7 @@ export class Player {
 
   /** A link to the moment shown. */
   get address(): string | undefined {
-    const address = this.source.address(this.picture.nowMs);
+    const address = this.source.address(this.viewModel.nowMs);
     const scene = this.story ? `story=${this.story.id}` : this.idea && `idea=${this.idea}`;
     const session = this.shownSession && `session=${encodeURIComponent(this.shownSession)}`;
     const view = [scene, session].flatMap((part) => (part ? `${part}&` : []));
@@ -110,8 +110,8 @@ export class Player {
 
   /** Whether a story has reached its end. It runs on if the visitor has interfered. */
   get isStoryOver(): boolean {
-    const { story, picture } = this;
-    if (!story || picture.nowMs < story.endsAtMs) return false;
+    const { story, viewModel } = this;
+    if (!story || viewModel.nowMs < story.endsAtMs) return false;
     return this.#actions.length === planOf(story).actions.length;
   }
 
@@ -122,7 +122,7 @@ export class Player {
 
   /** Lets the visitor take over at the shown moment. */
   takeOver(): void {
-    this.#fork?.(this.picture.nowMs, []);
+    this.#fork?.(this.viewModel.nowMs, []);
   }
 
   /** The readable name of a session's or a path's hash. */
@@ -137,7 +137,7 @@ export class Player {
 
   /** The actions until the shown moment, oldest first. */
   get done(): readonly DatedAction[] {
-    return this.#actions.filter(({ atMs }) => atMs <= this.picture.nowMs);
+    return this.#actions.filter(({ atMs }) => atMs <= this.viewModel.nowMs);
   }
 
   /** The requests to a session until the shown moment, oldest first. */
@@ -149,12 +149,12 @@ export class Player {
   /** The last action of a kind before the shown moment. Sliders show its value. */
   lastAction<Name extends Action["do"]>(name: Name): Extract<Action, { do: Name }> | undefined {
     const done = ({ atMs, action }: DatedAction): boolean =>
-      action.do === name && atMs <= this.picture.nowMs;
+      action.do === name && atMs <= this.viewModel.nowMs;
     return this.#actions.findLast(done)?.action as Extract<Action, { do: Name }> | undefined;
   }
 
   /** How far a node's clock is ahead at a moment. */
-  clockAheadMs(node: string, whenMs: Millis = this.picture.nowMs): Millis {
+  clockAheadMs(node: string, whenMs: Millis = this.viewModel.nowMs): Millis {
     const set = this.#actions.flatMap(({ atMs, action }) =>
       action.do === "clock" && action.node === node && atMs <= whenMs ? action.aheadMs : [],
     );
@@ -173,7 +173,7 @@ export class Player {
 
   /** Applies an action. At a past moment, it starts a new run from there. */
   act(...actions: readonly Action[]): void {
-    const { nowMs } = this.picture;
+    const { nowMs } = this.viewModel;
     if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
     this.#actions.push(...actions.map((action) => ({ atMs: nowMs, action })));
     this.#actions.sort((a, b) => a.atMs - b.atMs);
@@ -192,7 +192,7 @@ export class Player {
     this.#passTime();
   }
 
-  /** Pauses the picture. A live source keeps running. */
+  /** Pauses the view. A live source keeps running. */
   pause(): void {
     this.isPlaying = false;
     if (this.isLive) this.#history.hold();
@@ -270,8 +270,8 @@ export class Player {
       if (this.isPast) this.redraw();
       else this.#passTime();
     }
-    this.picture = this.#history.picture();
-    if (this.live) this.picture = { ...this.picture, marks: this.live.marks };
+    this.viewModel = this.#history.viewModel();
+    if (this.live) this.viewModel = { ...this.viewModel, marks: this.live.marks };
     if (this.isPlaying && this.isStoryOver) this.pause();
     for (const draw of this.#drawings) draw();
     this.#emit(frameAtMs);

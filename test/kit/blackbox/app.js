@@ -30,7 +30,7 @@ const secret = "a secret of the black-box tests";
 const cookie = { sameSite: "strict" };
 const app = express();
 app.get("/readyz", readiness(mesh));
-app.get("/picture", (_req, res) => res.json(picture()));
+app.get("/snapshot", (_req, res) => res.json(snapshot()));
 app.use(express.json());
 app.use(isStore ? await expressSession() : await ownSession());
 
@@ -119,7 +119,7 @@ function show(req, res, { acks, degraded } = {}) {
 }
 
 /** All that this node holds, to compare it with the others. */
-function picture() {
+function snapshot() {
   const sessions = mesh.sessions.names().flatMap((name) => {
     const found = mesh.sessions.peek(name);
     if (!found) return [];

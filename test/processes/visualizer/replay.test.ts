@@ -43,10 +43,10 @@ describe("a recorded failure of a planted defect", () => {
       history.seek(batch.showFromMs ?? 0);
     });
     expect(history.nowMs).toBeLessThan(atMs);
-    expect(history.picture().violation).toBeUndefined();
+    expect(history.viewModel().violation).toBeUndefined();
     expect(history.jump("violation")).toBe(true);
     expect(history.nowMs).toBe(atMs);
-    const { violation, marks } = history.picture();
+    const { violation, marks } = history.viewModel();
     expect(violation).toEqual(report.failure);
     expect(marks.at(-1)).toMatchObject({ kind: "violation", atMs });
     // The seed alone does not show a defect that was built in.

@@ -1,4 +1,6 @@
-/** The picture's numbers are those that the nodes themselves report: at a scrape, and of events. */
+/**
+ * The view model's numbers are those that the nodes themselves report: at a scrape, and of events.
+ */
 import type { Fact } from "../../../apps/visualizer/src/model/fact.js";
 import { Painter } from "../../../apps/visualizer/src/model/painter.js";
 import { runSeed, scenario } from "@session-mesh/sim";

@@ -140,8 +140,8 @@ export class Lab {
   async untilEqual(): Promise<void> {
     let differing: string | undefined;
     const areEqual = async (): Promise<boolean> => {
-      const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
-      differing = difference(pictures, new Set(pictures.flatMap(({ sessions }) => sessions)));
+      const snapshots = await Promise.all(this.nodes.map((node) => node.snapshot()));
+      differing = difference(snapshots, new Set(snapshots.flatMap(({ sessions }) => sessions)));
       return differing === undefined;
     };
     await until("all nodes are equal", areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {
@@ -154,8 +154,8 @@ export class Lab {
     await until(
       "a node is regarded as down",
       async () => {
-        const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
-        const members = pictures.flatMap(({ replica }) => replica.status().members);
+        const snapshots = await Promise.all(this.nodes.map((node) => node.snapshot()));
+        const members = snapshots.flatMap(({ replica }) => replica.status().members);
         return members.some(({ state }) => state === "down");
       },
       EQUAL_WITHIN_MS,

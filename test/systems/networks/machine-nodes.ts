@@ -15,7 +15,7 @@ import type { Server } from "../../kit/blackbox/crowd.js";
 import type { Machine } from "../../kit/networks/namespaces.js";
 
 /** Everything that a node holds, in plain data. */
-interface Picture {
+interface Snapshot {
   readonly status: ReplicaStatus;
   /** What can be read, by session. */
   readonly sessions: Readonly<Record<string, unknown>>;
@@ -118,8 +118,8 @@ export class MachineNode extends ChildNode implements Server {
   }
 
   /** All that it holds, as the simulator's comparison looks at a replica. */
-  async picture(): Promise<ComparedNode & { readonly sessions: readonly SessionId[] }> {
-    const { status, sessions } = JSON.parse((await ask(this.place, "/picture")).body) as Picture;
+  async snapshot(): Promise<ComparedNode & { readonly sessions: readonly SessionId[] }> {
+    const { status, sessions } = JSON.parse((await ask(this.place, "/snapshot")).body) as Snapshot;
     const read = (session: string): unknown => sessions[session] ?? { status: "absent" };
     const replica = { status: () => status, read } as ComparedReplica;
     const ids = Object.keys(sessions) as SessionId[];

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import type { Fact } from "./fact.js";
 import { History } from "./history.js";
 import { Painter } from "./painter.js";
-import type { Picture } from "./picture.js";
+import type { ViewModel } from "./view-model.js";
 
 /** Two partitions, each with a write on both sides, each healed. */
 function twoBadDays(): { facts: Fact[]; partedAtMs: number[]; nowMs: number } {
@@ -21,8 +21,8 @@ function twoBadDays(): { facts: Fact[]; partedAtMs: number[]; nowMs: number } {
   return { facts, partedAtMs, nowMs: mesh.nowMs };
 }
 
-/** A copy of a picture as plain data, without the marks and series of the whole run. */
-function plain({ nodes, links, sessions, ...rest }: Picture): unknown {
+/** A copy of a view model as plain data, without the marks and series of the whole run. */
+function plain({ nodes, links, sessions, ...rest }: ViewModel): unknown {
   return structuredClone({
     nodes: [...nodes.values()].map((node) => ({ ...node, seenBy: [...node.seenBy].sort() })),
     links: links.map(({ a, b, isOpen, isCut, frames, messages }) => ({
@@ -70,10 +70,10 @@ describe("the visualizer's history", () => {
       painter.apply(days.facts.filter((fact) => fact.atMs <= atMs));
       history.seek(atMs);
       expect(history.isFollowing).toBe(false);
-      expect(plain(history.picture())).toEqual(plain(painter.paint(atMs)));
+      expect(plain(history.viewModel())).toEqual(plain(painter.paint(atMs)));
     }
     history.follow();
-    expect(history.picture().divergedCount).toBe(0);
+    expect(history.viewModel().divergedCount).toBe(0);
   });
 
   test("jumps from one divergence to the next, and back", () => {
@@ -82,25 +82,25 @@ describe("the visualizer's history", () => {
     for (const partedAtMs of days.partedAtMs) {
       expect(history.jump("divergence")).toBe(true);
       expect(history.nowMs).toBe(partedAtMs);
-      expect(history.picture().divergedCount).toBe(1);
+      expect(history.viewModel().divergedCount).toBe(1);
     }
     expect(history.jump("divergence")).toBe(false);
     expect(history.jump("divergence", -1)).toBe(true);
     expect(history.nowMs).toBe(days.partedAtMs[0]);
   });
 
-  test("steps to the next relevant event, and back to the same picture", () => {
+  test("steps to the next relevant event, and back to the same view model", () => {
     const history = historyOf(days);
     history.seek(days.partedAtMs[1] ?? 0);
     history.step(1);
     const [before] = history.trail(1);
-    const picture = plain(history.picture());
+    const viewModel = plain(history.viewModel());
     history.step(1);
     expect(history.trail(2)[0]).toBe(before);
     expect(history.trail(1)[0]).not.toBe(before);
     history.step(-1);
     expect(history.trail(1)[0]).toBe(before);
-    expect(plain(history.picture())).toEqual(picture);
+    expect(plain(history.viewModel())).toEqual(viewModel);
   });
 
   test("plays from the past into the present, and follows it from there", () => {
@@ -116,7 +116,7 @@ describe("the visualizer's history", () => {
     const history = historyOf(days);
     history.hold();
     history.receive({ nowMs: days.nowMs + 5_000, facts: [] });
-    expect(history.picture().nowMs).toBe(days.nowMs);
+    expect(history.viewModel().nowMs).toBe(days.nowMs);
     expect(history.span[1]).toBe(days.nowMs + 5_000);
   });
 
@@ -134,7 +134,7 @@ describe("the visualizer's history", () => {
     expect(fromMs).toBeGreaterThan(days.nowMs);
     history.seek(0);
     expect(history.nowMs).toBe(fromMs);
-    expect(history.picture().sessions.size).toBe(1);
+    expect(history.viewModel().sessions.size).toBe(1);
     expect(toMs).toBe(days.nowMs * rounds);
   });
 });

@@ -8,7 +8,7 @@ import type { Fact } from "./fact.js";
 import { FactRing, type NumberedCheckpoint, type RingBounds } from "./fact-ring.js";
 import { FRAME_SHOWN_MS } from "./mesh-scene.js";
 import { Painter } from "./painter.js";
-import type { Picture } from "./picture.js";
+import type { ViewModel } from "./view-model.js";
 import { Scene } from "./scene.js";
 
 /**
@@ -64,8 +64,8 @@ export class History {
     this.#painter.pass(nowMs);
   }
 
-  /** The picture to be drawn now. */
-  picture(): Picture {
+  /** The view model to be drawn now. */
+  viewModel(): ViewModel {
     const present = this.#painter.paint();
     return this.#past ? { ...present, ...this.#past.scene.show(this.#past.nowMs) } : present;
   }
@@ -86,7 +86,7 @@ export class History {
     this.#past = undefined;
   }
 
-  /** Freezes the picture. New facts are still recorded. */
+  /** Freezes the view. New facts are still recorded. */
   hold(): void {
     if (!this.#past) this.#goTo(this.#ring.end, this.#painter.nowMs);
   }
@@ -131,7 +131,7 @@ export class History {
     return true;
   }
 
-  /** The number of the first fact that is not in the picture yet. */
+  /** The number of the first fact that is not in the view model yet. */
   get #next(): number {
     return this.#past?.next ?? this.#ring.end;
   }

@@ -2,7 +2,7 @@
 import type { Millis } from "@session-mesh/core";
 import { alarmsOfNode } from "./alarms.js";
 import { cutsText, type Health, type Member, placeOf, sidesText, type Verdict } from "./health.js";
-import type { Mark } from "./picture.js";
+import type { Mark } from "./view-model.js";
 
 /** Nodes report one event at slightly different times; a state counts once it lasts this long. */
 const SETTLE_MS: Millis = 700;

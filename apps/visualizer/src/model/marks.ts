@@ -3,7 +3,7 @@
  * cuts of a partition, share one mark.
  */
 import type { Fact } from "./fact.js";
-import type { Mark } from "./picture.js";
+import type { Mark } from "./view-model.js";
 
 /** Older marks are dropped. */
 const MARKS_MAX = 400;

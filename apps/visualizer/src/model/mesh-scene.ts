@@ -1,10 +1,10 @@
 /**
  * Derives nodes and links from facts. A node without a source of its own is shown as its peers see
- * it. Member ids change at each restart, so a picture uses machine names.
+ * it. Member ids change at each restart, so a view model uses machine names.
  */
 import type { EventBody, MemberState, Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
-import type { LinkPicture, NodePicture } from "./picture.js";
+import type { LinkViewModel, NodeViewModel } from "./view-model.js";
 import { causeOf, withConfirmation, withMessage } from "./session-messages.js";
 
 /** How long a frame's animation lasts. */
@@ -16,25 +16,25 @@ const FRAMES_MAX = 64;
 /** How many earlier processes of a node are remembered, to attribute their writes. */
 const WRITERS_MAX = 16;
 
-interface NodeRecord extends NodePicture {
+interface NodeRecord extends NodeViewModel {
   id: string;
-  state: NodePicture["state"];
+  state: NodeViewModel["state"];
   readonly seenBy: Map<string, MemberState>;
   incarnation: number;
   writers: readonly number[];
   version: string;
-  known: NodePicture["known"];
+  known: NodeViewModel["known"];
   isAsked?: boolean;
   isLoading?: boolean;
   startedAtMs?: Millis;
 }
 
-interface LinkRecord extends LinkPicture {
+interface LinkRecord extends LinkViewModel {
   isOpen: boolean;
   readonly isCut: [boolean, boolean];
   cutAtMs?: Millis;
-  frames: LinkPicture["frames"][number][];
-  messages: LinkPicture["messages"];
+  frames: LinkViewModel["frames"][number][];
+  messages: LinkViewModel["messages"];
   /** Connections open at each end. */
   readonly opened: [number, number];
 }
@@ -227,14 +227,14 @@ export class MeshScene {
     this.#countUp();
   }
 
-  #turn(name: string, state: NodePicture["state"]): void {
+  #turn(name: string, state: NodeViewModel["state"]): void {
     const node = this.#node(name);
     if (node.state === state) return;
     node.state = state;
     this.#countUp();
   }
 
-  #know(name: string, known: NodePicture["known"]): void {
+  #know(name: string, known: NodeViewModel["known"]): void {
     this.#node(name).known = known;
     this.#countUp();
   }

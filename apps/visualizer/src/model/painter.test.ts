@@ -1,22 +1,22 @@
-/** The pictures that the painter derives from the events of real replicas. */
+/** The view models that the painter derives from the events of real replicas. */
 import { type Scenario, type ScenarioOptions, scenario } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import type { Fact } from "./fact.js";
 import { Painter } from "./painter.js";
-import type { Picture } from "./picture.js";
+import type { ViewModel } from "./view-model.js";
 
 /** How many fingerprints a session has on the nodes that run. */
-function coloursOf({ nodes, sessions }: Picture, session: string): number {
+function coloursOf({ nodes, sessions }: ViewModel, session: string): number {
   const copies = sessions.get(session)?.copies;
   return new Set([...nodes.keys()].map((node) => copies?.get(node))).size;
 }
 
 /** A simulated cluster and its painter. */
-function watched(options: ScenarioOptions): { mesh: Scenario; draw: () => Picture } {
+function watched(options: ScenarioOptions): { mesh: Scenario; draw: () => ViewModel } {
   const facts: Fact[] = [];
   const painter = new Painter();
   const mesh = scenario({ ...options, record: (fact) => facts.push(fact) });
-  const draw = (): Picture => {
+  const draw = (): ViewModel => {
     painter.apply(facts.splice(0));
     return painter.paint(mesh.nowMs);
   };

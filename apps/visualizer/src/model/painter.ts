@@ -1,14 +1,14 @@
 /**
- * Builds the picture of the present from facts. It copies only for checkpoints, so that it can
+ * Builds the view model of the present from facts. It copies only for checkpoints, so that it can
  * apply tens of thousands of facts a second.
  *
- * A picture is a view of the painter's state. Take a new one for each frame.
+ * A view model shares the painter's state. Take a new one for each frame.
  */
 import type { Millis } from "@session-mesh/core";
 import { Divergences } from "./divergences.js";
 import type { Fact } from "./fact.js";
 import { Marks } from "./marks.js";
-import { isUnheard, type Picture } from "./picture.js";
+import { isUnheard, type ViewModel } from "./view-model.js";
 import { type Checkpoint, Scene } from "./scene.js";
 import { StepSeries } from "./step-series.js";
 
@@ -23,7 +23,7 @@ export class Painter {
   }
 
   /** The marks and plots of the whole run. */
-  get timeline(): Pick<Picture, "marks" | "series"> {
+  get timeline(): Pick<ViewModel, "marks" | "series"> {
     return { marks: this.#marks.all, series: this.#series };
   }
 
@@ -44,8 +44,8 @@ export class Painter {
     this.#marks.receive(fact);
   }
 
-  /** The picture at `nowMs`, when all that happened until then was applied. */
-  paint(nowMs: Millis = this.nowMs): Picture {
+  /** The view model at `nowMs`, when all that happened until then was applied. */
+  paint(nowMs: Millis = this.nowMs): ViewModel {
     this.pass(nowMs);
     return { ...this.#scene.show(nowMs), ...this.timeline };
   }

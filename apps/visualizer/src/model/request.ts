@@ -1,7 +1,7 @@
 /** Reconstructs a session's latest request from the nodes' events. */
 import { ADAPTIVE_DEADLINE_MS_MAX, type Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
-import type { SessionPicture } from "./picture.js";
+import type { SessionViewModel } from "./view-model.js";
 
 /** A write reaches the nodes that it can reach within this time. */
 export const SETTLED_MS: Millis = 1_000;
@@ -27,7 +27,7 @@ type Trail = (count: number, isWanted: (fact: Fact) => boolean) => readonly Fact
 const FACTS_MAX = 32;
 
 /** `trail` returns the latest wanted facts, oldest first. */
-export function requestOf({ id, writes }: SessionPicture, trail: Trail): Request | undefined {
+export function requestOf({ id, writes }: SessionViewModel, trail: Trail): Request | undefined {
   const [write, former] = [writes.at(-1), writes.at(-2)];
   if (!write) return undefined;
   const { atMs, node: server } = write;

@@ -1,7 +1,7 @@
 /** What a scene makes of the events of real replicas. */
 import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
-import { isInTransit } from "./picture.js";
+import { isInTransit } from "./view-model.js";
 import { Scene } from "./scene.js";
 import { messagesAbout } from "./session-messages.js";
 

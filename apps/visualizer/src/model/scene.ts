@@ -2,7 +2,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import { MeshScene, type SavedMesh } from "./mesh-scene.js";
-import type { NodePicture, Picture } from "./picture.js";
+import type { NodeViewModel, ViewModel } from "./view-model.js";
 import { type SavedSessions, SessionScene } from "./session-scene.js";
 
 /** A checkpoint. */
@@ -10,16 +10,16 @@ export interface Checkpoint {
   readonly nowMs: Millis;
   readonly mesh: SavedMesh;
   readonly sessions: SavedSessions;
-  readonly violation: Picture["violation"];
-  readonly outage: Picture["outage"];
+  readonly violation: ViewModel["violation"];
+  readonly outage: ViewModel["outage"];
 }
 
 export class Scene {
   readonly mesh: MeshScene = new MeshScene();
   readonly sessions: SessionScene = new SessionScene();
   #up: readonly string[] = this.mesh.up;
-  #violation: Picture["violation"];
-  #outage: Picture["outage"];
+  #violation: ViewModel["violation"];
+  #outage: ViewModel["outage"];
   #nowMs: Millis = 0;
 
   get nowMs(): Millis {
@@ -54,8 +54,8 @@ export class Scene {
     if (this.#up.includes(peer)) this.sessions.equal(atMs, node, peer);
   }
 
-  /** The picture at `nowMs`. All earlier facts must have been applied. */
-  show(nowMs: Millis): Omit<Picture, "marks" | "series"> {
+  /** The view model at `nowMs`. All earlier facts must have been applied. */
+  show(nowMs: Millis): Omit<ViewModel, "marks" | "series"> {
     this.pass(nowMs);
     this.mesh.sweep(this.#nowMs);
     this.sessions.sweep(this.#nowMs);
@@ -102,7 +102,7 @@ export class Scene {
     this.#outage = { fromMs: isSame ? last.fromMs : atMs };
   }
 
-  #running(): NodePicture[] {
+  #running(): NodeViewModel[] {
     return [...this.mesh.nodes.values()].filter(({ state }) => state !== "down");
   }
 }

@@ -3,7 +3,7 @@
  * and none reveals the content of a frame.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { LinkPicture, MessagePicture } from "./picture.js";
+import type { LinkViewModel, MessageViewModel } from "./view-model.js";
 
 /** The most messages that a link remembers. */
 const MESSAGES_MAX = 64;
@@ -24,12 +24,12 @@ const LABELS = {
   join: "first copy",
 };
 
-type Messages = readonly MessagePicture[];
+type Messages = readonly MessageViewModel[];
 
 /** The message from a peer that made a node emit this event, if there was one. */
 export function causeOf(
   event: EventBody,
-): (Pick<MessagePicture, "label" | "session"> & { readonly peer: string }) | undefined {
+): (Pick<MessageViewModel, "label" | "session"> & { readonly peer: string }) | undefined {
   switch (event.type) {
     case "session-integrated":
       return { peer: event.origin, session: event.session, label: LABELS[event.path] };
@@ -43,7 +43,7 @@ export function causeOf(
 }
 
 /** Adds a message. A session's changes that arrive together are one message. */
-export function withMessage(messages: Messages, added: MessagePicture): Messages {
+export function withMessage(messages: Messages, added: MessageViewModel): Messages {
   const isRepeat = messages.some(
     ({ atMs, isFromA, session, label }) =>
       atMs === added.atMs &&
@@ -70,8 +70,8 @@ export function withConfirmation(
 }
 
 /** The messages on a link that concern a session. */
-export function messagesAbout({ messages }: LinkPicture, id: string): MessagePicture[] {
-  const isAnswered = (request: MessagePicture): boolean =>
+export function messagesAbout({ messages }: LinkViewModel, id: string): MessageViewModel[] {
+  const isAnswered = (request: MessageViewModel): boolean =>
     messages.some(
       ({ session, label, isFromA, atMs }) =>
         session === id &&

@@ -12,10 +12,10 @@ import {
   isCopyKnown,
   isInTransit,
   isLive,
-  type NodePicture,
-  type Picture,
-  type SessionPicture,
-} from "./picture.js";
+  type NodeViewModel,
+  type ViewModel,
+  type SessionViewModel,
+} from "./view-model.js";
 
 /** How many writes, and merges, a session shows; older ones are forgotten. */
 const HISTORY_MAX = 24;
@@ -26,12 +26,12 @@ const OVER_SHOWN_MS: Millis = 8_000;
 /** The interval between sweeps for ended sessions. */
 const SWEEP_MS: Millis = 5_000;
 
-interface SessionRecord extends SessionPicture {
+interface SessionRecord extends SessionViewModel {
   readonly copies: Map<string, Copy>;
   isDiverged: boolean;
   changedAtMs: Millis;
-  writes: SessionPicture["writes"];
-  merges: SessionPicture["merges"];
+  writes: SessionViewModel["writes"];
+  merges: SessionViewModel["merges"];
   /** The nodes that were asked for their copy, and had another one. */
   unequal?: readonly string[];
   /** It has expired on one node. The others will follow. */
@@ -61,9 +61,9 @@ export class SessionScene {
   /** Nodes that loaded sessions from their disk, in that order. */
   #guessed = new Set<string>();
   /** The nodes that run. */
-  #up: readonly NodePicture[] = [];
+  #up: readonly NodeViewModel[] = [];
 
-  get sessions(): ReadonlyMap<string, SessionPicture> {
+  get sessions(): ReadonlyMap<string, SessionViewModel> {
     return this.#records;
   }
 
@@ -73,7 +73,7 @@ export class SessionScene {
   }
 
   /** Sets the running nodes. Only their copies are compared. */
-  compareOn(atMs: Millis, up: readonly NodePicture[]): void {
+  compareOn(atMs: Millis, up: readonly NodeViewModel[]): void {
     this.#up = up;
     for (const { id } of this.#records.values()) this.#compare(id, atMs);
   }
@@ -116,7 +116,7 @@ export class SessionScene {
   }
 
   /** Takes the copies of the nodes that the page cannot read. Silence makes them unknown again. */
-  compared(fact: Compared & { readonly atMs: Millis }, nodes: Picture["nodes"]): void {
+  compared(fact: Compared & { readonly atMs: Millis }, nodes: ViewModel["nodes"]): void {
     const { atMs, node, peers, sessions } = fact;
     const unread = [...nodes.values()].flatMap(({ name, known }) => (known === "none" ? name : []));
     for (const silent of unread.filter((name) => !peers.includes(name))) this.empty(atMs, silent);
@@ -184,7 +184,7 @@ export class SessionScene {
     };
   }
 
-  restore(saved: SavedSessions, up: readonly NodePicture[]): void {
+  restore(saved: SavedSessions, up: readonly NodeViewModel[]): void {
     const { records, diverged, former, guessed } = saved;
     // Checkpoints stay unchanged, because each record is copied before a change.
     this.#epoch = {};
@@ -261,8 +261,8 @@ export class SessionScene {
 }
 
 /** The first session that some node holds. */
-export function firstHeld({ sessions, nodes }: Pick<Picture, "sessions" | "nodes">) {
-  const isHeld = ({ copies }: SessionPicture): boolean =>
+export function firstHeld({ sessions, nodes }: Pick<ViewModel, "sessions" | "nodes">) {
+  const isHeld = ({ copies }: SessionViewModel): boolean =>
     [...copies].some(([node, copy]) => isLive(copy) && nodes.get(node)?.state !== "down");
   return [...sessions.values()].find(isHeld)?.id;
 }
@@ -271,7 +271,7 @@ export function firstHeld({ sessions, nodes }: Pick<Picture, "sessions" | "nodes
  * A missing session and a tombstone look the same to a reader. A copy that is unknown, or on a node
  * that starts or stops, differs from none.
  */
-function differ({ copies, unequal }: SessionRecord, nodes: readonly NodePicture[]): boolean {
+function differ({ copies, unequal }: SessionRecord, nodes: readonly NodeViewModel[]): boolean {
   let first: Copy;
   for (const node of nodes) {
     const copy = copies.get(node.name);

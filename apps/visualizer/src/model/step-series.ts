@@ -6,7 +6,7 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
-import type { Series } from "./picture.js";
+import type { Series } from "./view-model.js";
 
 const STEP_MS: Millis = 250;
 

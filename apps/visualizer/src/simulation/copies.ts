@@ -1,7 +1,7 @@
 /** Reads one session directly from each simulated node, without network traffic. */
 import type { JsonValue, Millis, SessionId } from "@session-mesh/core";
 import type { Cluster, NodeRun } from "@session-mesh/sim";
-import { fingerhashOf } from "../model/picture.js";
+import { fingerhashOf } from "../model/view-model.js";
 import type { CopyLook } from "../sources/source.js";
 
 /** The session on every node. Nodes that are down or paused are unreachable. */

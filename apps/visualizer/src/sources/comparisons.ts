@@ -1,7 +1,7 @@
 /** Has one node compare the sessions on the screen with the peers that the page cannot read. */
 import type { EventBody, SessionDescription } from "@session-mesh/core";
 import type { Compared } from "../model/fact.js";
-import { fingerhashOf } from "../model/picture.js";
+import { fingerhashOf } from "../model/view-model.js";
 import { type Access, ask } from "./event-stream.js";
 import { ANSWER_MS, type WatchedNode } from "./watched-node.js";
 

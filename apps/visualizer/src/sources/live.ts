@@ -16,7 +16,7 @@ import { DeployLog } from "../model/deploy-log.js";
 import type { Fact, StreamEvent } from "../model/fact.js";
 import { cutsText, healthOf, type NodeStatus, type Verdict } from "../model/health.js";
 import { Incidents } from "../model/incidents.js";
-import type { Mark } from "../model/picture.js";
+import type { Mark } from "../model/view-model.js";
 import { Comparisons } from "./comparisons.js";
 import { ask, type Access, readEvents } from "./event-stream.js";
 import { adminAt, type LiveAddress } from "./live-address.js";

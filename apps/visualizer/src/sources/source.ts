@@ -4,7 +4,7 @@ import type { DemoProgress } from "../model/demo-progress.js";
 import type { DeployLog } from "../model/deploy-log.js";
 import type { Fact } from "../model/fact.js";
 import type { Health, Verdict } from "../model/health.js";
-import type { Mark } from "../model/picture.js";
+import type { Mark } from "../model/view-model.js";
 import type { Lookup, Query } from "./lookup.js";
 
 /** An action of the visitor. A source lists those that it supports in `actions`. */

@@ -43,7 +43,7 @@ export const KINDS: Story = {
       atMs: 24_000,
       shows: (moment) =>
         nodesWith(moment, ({ delivery }) => isEqual(delivery, ADDRESS)).length ===
-        moment.picture.nodes.size
+        moment.viewModel.nodes.size
           ? "Both servers show the type that was written last: the complete object."
           : undefined,
     },

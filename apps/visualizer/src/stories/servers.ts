@@ -1,5 +1,5 @@
 /** Stories about deploys, crashes and wrong clocks. */
-import { heldSessions } from "../model/picture.js";
+import { heldSessions } from "../model/view-model.js";
 import { isEqual } from "../sources/changes.js";
 import {
   type Fields,
@@ -31,13 +31,14 @@ const carriesOn = (node: string, count: number) => (moment: Moment) =>
     : undefined;
 
 function afterDeploy(moment: Moment): string | undefined {
-  const { picture } = moment;
+  const { viewModel } = moment;
   const keeping = nodesWith(moment, (fields) => hasCart(fields, CART.length));
   const renewed = keeping.filter(
-    (node) => (picture.nodes.get(node)?.writers.length ?? 0) > 1 && hasEverySession(picture, node),
+    (node) =>
+      (viewModel.nodes.get(node)?.writers.length ?? 0) > 1 && hasEverySession(viewModel, node),
   );
-  if (renewed.length < picture.nodes.size) return undefined;
-  return `Every server has been replaced, and each holds all ${heldSessions(picture).length} sessions. Ada is still logged in, with all ${CART.length} items in her cart.`;
+  if (renewed.length < viewModel.nodes.size) return undefined;
+  return `Every server has been replaced, and each holds all ${heldSessions(viewModel).length} sessions. Ada is still logged in, with all ${CART.length} items in her cart.`;
 }
 
 /** Every server is replaced while users go on (P7). */
@@ -66,8 +67,8 @@ export const DEPLOY: Story = {
       atMs: 15_000,
       action: deploy("n2"),
       says: "n2 is next.",
-      shows: ({ picture }) =>
-        hasEverySession(picture, "n1")
+      shows: ({ viewModel }) =>
+        hasEverySession(viewModel, "n1")
           ? "The new n1 started empty, and has received every session."
           : undefined,
     },
@@ -181,7 +182,7 @@ export const CLOCKS: Story = {
     {
       atMs: 18_000,
       shows: (moment) =>
-        nodesWith(moment, ({ theme }) => theme === "light").length === moment.picture.nodes.size
+        nodesWith(moment, ({ theme }) => theme === "light").length === moment.viewModel.nodes.size
           ? "The light theme stays. A write always replaces the value that it has read, whatever the clocks say."
           : undefined,
     },

@@ -48,7 +48,7 @@ export function isAsWritten(story: Story, done: readonly DatedAction[], nowMs: M
 /** The caption of the latest step that has one. Empty if that has only a result, which is missing. */
 export function captionOf({ title, steps }: Story, moment: Moment): string {
   const step = steps.findLast(
-    ({ atMs, says, shows }) => (says ?? shows) !== undefined && atMs <= moment.picture.nowMs,
+    ({ atMs, says, shows }) => (says ?? shows) !== undefined && atMs <= moment.viewModel.nowMs,
   );
   return step ? [step.says, step.shows?.(moment)].filter(Boolean).join(" ") : title;
 }

@@ -6,9 +6,9 @@ import {
   isCopyKnown,
   isInTransit,
   isUnheard,
-  type NodePicture,
-  type Picture,
-} from "../../model/picture.js";
+  type NodeViewModel,
+  type ViewModel,
+} from "../../model/view-model.js";
 import { sidesOf } from "../parts/chapter.js";
 import { isAnswered, type LiveAnswer } from "./live-sentence.js";
 
@@ -16,18 +16,18 @@ import { isAnswered, type LiveAnswer } from "./live-sentence.js";
 const LASTING_MS: Millis = 3_000;
 
 /** It speaks of the sessions on the screen, and only of nodes whose copies were compared. */
-export function agreementOf(picture: Picture, health: Pick<Health, "members">): LiveAnswer {
-  const { nodes, nowMs, divergedSinceMs = nowMs } = picture;
+export function agreementOf(viewModel: ViewModel, health: Pick<Health, "members">): LiveAnswer {
+  const { nodes, nowMs, divergedSinceMs = nowMs } = viewModel;
   const unheard = [...nodes.values()].filter(isUnheard);
   const read = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
   // The copies on a node that starts or stops are not compared.
   const heard = read.filter((node) => !isInTransit(node));
-  // The picture keeps what the nodes said last.
+  // The view model keeps what the nodes said last.
   if (!isAnswered(health) || heard.every(({ known }) => known === "none")) {
     return { mood: "unknown", sentence: "The sessions are unknown." };
   }
-  const held = heldSessions(picture);
-  // The picture's own count can be a frame older than its sessions.
+  const held = heldSessions(viewModel);
+  // The view model's own count can be a frame older than its sessions.
   const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;
   const differing = `The copies of ${sessionsText(divergedCount)} differ at the moment.`;
   const equal = held.filter(
@@ -51,7 +51,7 @@ export function agreementOf(picture: Picture, health: Pick<Health, "members">): 
     return { mood: "unwell", sentence: `Only ${namesOf(heard)} holds the sessions.` };
   }
   if (isLasting) return { mood: "unwell", sentence: differing };
-  if (sidesOf(picture).length > 1) {
+  if (sidesOf(viewModel).length > 1) {
     return { mood: "unwell", sentence: "New writes do not reach all nodes." };
   }
   if (equal === 0) {
@@ -68,6 +68,6 @@ function sessionsText(count: number): string {
   return count === 1 ? "1 session" : `${count} sessions`;
 }
 
-function namesOf(nodes: readonly NodePicture[]): string {
+function namesOf(nodes: readonly NodeViewModel[]): string {
   return nodes.length > 2 ? `${nodes.length} nodes` : nodes.map(({ name }) => name).join(" and ");
 }

@@ -27,8 +27,8 @@ export function LivePage(properties: {
   const { player, live, selection, hasDetails } = properties;
   const [hasFound, setFound] = useState(false);
   if (live.demo?.end?.staysUp === false) return <Demo demo={live.demo} />;
-  const { mood, sentence } = liveAnswer(live, player.picture, player.isPast);
-  const agreement = agreementOf(player.picture, live.health);
+  const { mood, sentence } = liveAnswer(live, player.viewModel, player.isPast);
+  const agreement = agreementOf(player.viewModel, live.health);
   const hasLanes = live.deploys.lanes.size > 0;
   const notes = live.verdict === "none" ? [] : (live.verdict?.notes ?? []);
   const open = (session: string): void => {

@@ -8,7 +8,7 @@ import {
   type Member,
   sidesText,
 } from "../../model/health.js";
-import type { Picture } from "../../model/picture.js";
+import type { ViewModel } from "../../model/view-model.js";
 import { observedAt } from "../../sources/observed-node.js";
 import type { Batch } from "../../sources/source.js";
 import { secondsOf } from "../parts/time.js";
@@ -16,7 +16,7 @@ import { secondsOf } from "../parts/time.js";
 /** For this long, a node that shut down is expected back. */
 const DEPLOY_MS: Millis = 60_000;
 
-type Moment = Pick<Picture, "nodes" | "sessions" | "nowMs">;
+type Moment = Pick<ViewModel, "nodes" | "sessions" | "nowMs">;
 
 /** The answer to "is it well?". */
 export interface LiveAnswer {
@@ -70,7 +70,7 @@ function justLeft({ members }: Health, { nowMs }: Moment): Member[] {
 }
 
 /** What the page sees itself, the worst first. */
-function ownSentence(health: Health, picture: Moment): string {
+function ownSentence(health: Health, viewModel: Moment): string {
   const { members, sides, cuts } = health;
   const inState = (wanted: Member["state"]) => members.filter(({ state }) => state === wanted);
   const parts: string[] = [];
@@ -87,7 +87,7 @@ function ownSentence(health: Health, picture: Moment): string {
     "Just started, and still connecting:",
     members.filter(({ name }) => health.connecting.has(name)),
   );
-  list("Shut down for a deploy or a scale-down:", justLeft(health, picture));
+  list("Shut down for a deploy or a scale-down:", justLeft(health, viewModel));
   const versions = new Set(members.flatMap(({ status }) => status?.version ?? []));
   if (versions.size > 1) parts.push(`A deploy is under way: ${[...versions].join(" and ")} run.`);
   const alarms = alarmsOf(health).filter(({ id }) => id !== "node-down" && id !== "link-cut");
@@ -102,7 +102,7 @@ function ownSentence(health: Health, picture: Moment): string {
     "This page gets no answer from",
     running.filter(({ status }) => !status),
   );
-  return [...parts, sessionsText(health, picture.sessions)].join(" ").trim();
+  return [...parts, sessionsText(health, viewModel.sessions)].join(" ").trim();
 }
 
 function silenceText({ members, failed }: Health): string {
@@ -119,7 +119,10 @@ function silenceText({ members, failed }: Health): string {
   return `No node answers at ${first.admin} (${first.failure?.text}). Check the address, and that the node runs.`;
 }
 
-function sessionsText({ members, sides, problems }: Health, sessions: Picture["sessions"]): string {
+function sessionsText(
+  { members, sides, problems }: Health,
+  sessions: ViewModel["sessions"],
+): string {
   const statuses = members.flatMap(({ status }) => status ?? []);
   if (statuses.length < 2) return "";
   let count = 0;

@@ -1,14 +1,14 @@
 /** Suggests the visitor's next step: cut, write on both sides, heal. */
-import type { LinkPicture, Picture, SessionPicture } from "../../model/picture.js";
+import type { LinkViewModel, ViewModel, SessionViewModel } from "../../model/view-model.js";
 
 /** The visitor's progress. */
 export type Chapter = "whole" | "leaky" | "parted" | "one-sided" | "diverged" | "healing" | "one";
 
 /** It depends only on the moment, so a shared link and a rewound run have the same one. */
-export function chapterOf(picture: Picture, session: SessionPicture | undefined): Chapter {
-  const { outage } = picture;
+export function chapterOf(viewModel: ViewModel, session: SessionViewModel | undefined): Chapter {
+  const { outage } = viewModel;
   if (!outage) return "whole";
-  const sides = sidesOf(picture);
+  const sides = sidesOf(viewModel);
   const writes = session?.writes.filter(({ atMs }) => atMs >= outage.fromMs) ?? [];
   const hasEndedOn = (node: string): boolean => session?.copies.get(node) === "destroyed";
   if (sides.length > 1) {
@@ -17,39 +17,39 @@ export function chapterOf(picture: Picture, session: SessionPicture | undefined)
       hasEndedOn(name) || writes.some(({ node }) => node === name);
     return sides.filter((side) => side.some(hasChanged)).length === 1 ? "one-sided" : "diverged";
   }
-  if (cutBetweenRunning(picture)) return "leaky";
+  if (cutBetweenRunning(viewModel)) return "leaky";
   const { untilMs = Infinity } = outage;
   const during = writes.filter(({ atMs }) => atMs <= untilMs);
-  if (during.length === 0 && ![...picture.nodes.keys()].some(hasEndedOn)) return "whole";
+  if (during.length === 0 && ![...viewModel.nodes.keys()].some(hasEndedOn)) return "whole";
   const isHealing = outage.untilMs !== undefined && during.length === writes.length;
   return isHealing && session?.isDiverged ? "healing" : "one";
 }
 
 /** A cut link whose two nodes are up. */
-export function cutBetweenRunning({ nodes, links }: Picture): LinkPicture | undefined {
+export function cutBetweenRunning({ nodes, links }: ViewModel): LinkViewModel | undefined {
   const isUp = (name: string): boolean => nodes.get(name)?.state !== "down";
   return links.find((link) => isCutLink(link) && isUp(link.a) && isUp(link.b));
 }
 
 /** Whether a link is cut in either direction. */
-export function isCutLink(link: LinkPicture): boolean {
+export function isCutLink(link: LinkViewModel): boolean {
   return link.isCut[0] || link.isCut[1];
 }
 
 /** Whether a node is cut off from every other one that runs. */
-export function isApart({ nodes, links }: Picture, node: string): boolean {
+export function isApart({ nodes, links }: ViewModel, node: string): boolean {
   const others = [...nodes.values()].filter(({ name, state }) => name !== node && state !== "down");
   const isCutFrom = (other: string): boolean =>
     links.some((link) => isCutLink(link) && isBetween(link, node, other));
   return others.length > 0 && others.every(({ name }) => isCutFrom(name));
 }
 
-export function isBetween({ a, b }: LinkPicture, one: string, other: string): boolean {
+export function isBetween({ a, b }: LinkViewModel, one: string, other: string): boolean {
   return (a === one && b === other) || (a === other && b === one);
 }
 
 /** Groups of running nodes that reach one another, directly or not. */
-export function sidesOf({ nodes, links }: Picture): string[][] {
+export function sidesOf({ nodes, links }: ViewModel): string[][] {
   const sides = new Map<string, string[]>();
   for (const { name, state } of nodes.values()) if (state !== "down") sides.set(name, [name]);
   for (const link of links) {

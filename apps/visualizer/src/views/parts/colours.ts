@@ -1,5 +1,5 @@
 /** One colour while nodes agree, and a fixed colour for each side while they do not. */
-import type { Picture, SessionPicture } from "../../model/picture.js";
+import type { ViewModel, SessionViewModel } from "../../model/view-model.js";
 import type { Theme } from "../../theme.js";
 import { sidesOf } from "./chapter.js";
 
@@ -39,8 +39,8 @@ export function releaseColour(index: number): string {
 }
 
 /** The sides of the network: a single one unless it is partitioned. */
-export function colouredSides(picture: Picture, theme: Theme): Side[] {
-  return sidesOf(picture).map((nodes, index, all) => ({
+export function colouredSides(viewModel: ViewModel, theme: Theme): Side[] {
+  return sidesOf(viewModel).map((nodes, index, all) => ({
     nodes,
     colour: all.length > 1 ? colourAt(index, theme) : PALETTES[theme].whole,
   }));
@@ -53,8 +53,8 @@ export function nodeColours(sides: readonly Side[]): Map<string, string> {
 
 /** A colour for each running node that holds the session. Equal copies have equal colours. */
 export function coloursOf(
-  session: SessionPicture | undefined,
-  nodes: Picture["nodes"],
+  session: SessionViewModel | undefined,
+  nodes: ViewModel["nodes"],
   theme: Theme,
 ): Map<string, string> {
   const colours = new Map<string, string>();

@@ -4,7 +4,7 @@ import { isCutLink } from "./chapter.js";
 
 /** Shown while a link is cut, where the visitor can mend it. */
 export function HealButton({ player }: { readonly player: Player }): preact.JSX.Element | null {
-  if (!player.source.actions.has("heal") || !player.picture.links.some(isCutLink)) return null;
+  if (!player.source.actions.has("heal") || !player.viewModel.links.some(isCutLink)) return null;
   const heal = (): void => {
     player.act({ do: "heal" });
     // The button is about to disappear, and the focus would be lost with it.

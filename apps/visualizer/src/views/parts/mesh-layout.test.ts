@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { LinkPicture } from "../../model/picture.js";
+import type { LinkViewModel } from "../../model/view-model.js";
 import { lineAround, linkAt, linksAcross, ringOf } from "./mesh-layout.js";
 
 const SIZE = { width: 600, height: 400 };
@@ -7,7 +7,7 @@ const SIZE = { width: 600, height: 400 };
 function mesh(count: number) {
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const links = names.flatMap((a, index) =>
-    names.slice(index + 1).map((b): LinkPicture => {
+    names.slice(index + 1).map((b): LinkViewModel => {
       return { a, b, isOpen: true, isCut: [false, false], frames: [], messages: [] };
     }),
   );

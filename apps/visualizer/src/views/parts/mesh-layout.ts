@@ -1,5 +1,5 @@
 /** Positions of nodes and links, and hit tests for clicks and drawn lines. */
-import type { LinkPicture } from "../../model/picture.js";
+import type { LinkViewModel } from "../../model/view-model.js";
 
 /** A place on the page, in CSS pixels from the drawing's upper left corner. */
 export interface Point {
@@ -60,10 +60,10 @@ export function ringOf(names: readonly string[], size: Size, top = 0): Map<strin
 /** The link near a click at `point`, if there is one. */
 export function linkAt(
   point: Point,
-  links: readonly LinkPicture[],
+  links: readonly LinkViewModel[],
   places: ReadonlyMap<string, Point>,
-): LinkPicture | undefined {
-  let nearest: LinkPicture | undefined;
+): LinkViewModel | undefined {
+  let nearest: LinkViewModel | undefined;
   let reach = REACH;
   for (const link of links) {
     const [a, b] = [places.get(link.a), places.get(link.b)];
@@ -77,9 +77,9 @@ export function linkAt(
 /** The links that a line from `from` to `to` crosses. */
 export function linksAcross(
   [from, to]: readonly [Point, Point],
-  links: readonly LinkPicture[],
+  links: readonly LinkViewModel[],
   places: ReadonlyMap<string, Point>,
-): LinkPicture[] {
+): LinkViewModel[] {
   return links.filter((link) => {
     const [a, b] = [places.get(link.a), places.get(link.b)];
     return a && b && side(from, to, a) !== side(from, to, b) && side(a, b, from) !== side(a, b, to);

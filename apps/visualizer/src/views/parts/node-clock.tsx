@@ -1,5 +1,5 @@
 /** A node's own clock, for runs in which one is wrong. */
-import type { SessionPicture } from "../../model/picture.js";
+import type { SessionViewModel } from "../../model/view-model.js";
 import { SETTLED_MS } from "../../model/request.js";
 import type { Player } from "../../player.js";
 import { textOf } from "../../sources/changes.js";
@@ -11,7 +11,7 @@ const WRITES_MAX = 4;
 /** The hand shows the seconds. */
 export function NodeClock({ player, node }: { player: Player; node: string }): preact.JSX.Element {
   const aheadMs = player.clockAheadMs(node);
-  const timeMs = Math.max(0, player.picture.nowMs + aheadMs);
+  const timeMs = Math.max(0, player.viewModel.nowMs + aheadMs);
   return (
     <span class="node-clock" data-wrong={aheadMs !== 0}>
       <svg viewBox="-10 -10 20 20" aria-hidden="true">
@@ -26,7 +26,7 @@ export function NodeClock({ player, node }: { player: Player; node: string }): p
 /** The latest writes in the order in which they happened, each with the time of its own server. */
 export function ClockedWrites(properties: {
   readonly player: Player;
-  readonly session: SessionPicture;
+  readonly session: SessionViewModel;
 }): preact.JSX.Element {
   const { player, session } = properties;
   // A node that is down or paused takes no request.

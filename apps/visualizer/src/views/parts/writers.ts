@@ -1,10 +1,10 @@
 /** Maps writer ids to node names. */
-import type { Picture, SessionPicture } from "../../model/picture.js";
+import type { ViewModel, SessionViewModel } from "../../model/view-model.js";
 
 /** The nodes of a session's writers, as far as its writes or the nodes are known. */
 export function writersOf(
-  session: SessionPicture,
-  nodes: Picture["nodes"],
+  session: SessionViewModel,
+  nodes: ViewModel["nodes"],
 ): ReadonlyMap<number, string> {
   const running = [...nodes.values()].flatMap(({ name, writers }) =>
     writers.map((writer) => [writer, name] as const),
@@ -14,7 +14,7 @@ export function writersOf(
 }
 
 /** Replaces the writer ids in a checker's message with node names. */
-export function writesNamed(text: string, nodes: Picture["nodes"]): string {
+export function writesNamed(text: string, nodes: ViewModel["nodes"]): string {
   const known = [...nodes.values()].flatMap(({ name, writers }) =>
     writers.map((writer) => [String(writer), name] as const),
   );

@@ -16,12 +16,12 @@ interface Subject {
 }
 
 export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Subject): string {
-  const { picture, session } = moment;
-  const up = upNodes(picture).map(({ name }) => name);
+  const { viewModel, session } = moment;
+  const up = upNodes(viewModel).map(({ name }) => name);
   const [first, ...others] = [...nodes.filter((node) => up.includes(node)), ...up];
   if (first === undefined) return `${ALL_DOWN} Click a node to start it.`;
   if (up.length === 1) return `Only ${first} is up, so no session has a second copy.`;
-  const absent = absentText(picture);
+  const absent = absentText(viewModel);
   const lacking = lackingText(moment);
   if (lacking) return `${absent}${lacking}`;
   switch (chapter) {
@@ -31,11 +31,11 @@ export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Sub
         return `${absent}What happens if the network fails? Cut ${first} off from the others.`;
       return `${absent}Try to lose a session: crash a server, or cut ${first} off from the others.`;
     case "leaky": {
-      const { a, b } = cutBetweenRunning(picture) ?? {};
+      const { a, b } = cutBetweenRunning(viewModel) ?? {};
       return `${absent}The link between ${a} and ${b} is cut, but links through other nodes still connect them. Cut those too.`;
     }
     case "parted": {
-      const side = sidesOf(picture).find((each) => each.includes(first));
+      const side = sidesOf(viewModel).find((each) => each.includes(first));
       const second = others.find((node) => !side?.includes(node));
       return `${absent}${first} and ${second} are cut off from each other. Change the session on both.`;
     }
@@ -52,8 +52,8 @@ export function guidance(moment: Moment, { chapter, nodes, requests, idea }: Sub
 
 /** In a partition, names the nodes that have no copy to change. A logout is a change. */
 function lackingText(moment: Moment): string | undefined {
-  const { picture, session } = moment;
-  const sides = sidesOf(picture);
+  const { viewModel, session } = moment;
+  const sides = sidesOf(viewModel);
   if (!session || sides.length < 2) return undefined;
   if (holdersOf(moment).length === 0) return `The network is cut. ${copiesText(moment)}`;
   const side = sides.find((each) => each.every((node) => session.copies.get(node) === undefined));
@@ -63,16 +63,16 @@ function lackingText(moment: Moment): string | undefined {
 
 /** Whether there are several copies, and they are equal. */
 export function doCopiesAgree(moment: Moment): boolean {
-  const { picture, session } = moment;
-  const copies = upNodes(picture).filter(({ name }) => session?.copies.get(name) !== undefined);
+  const { viewModel, session } = moment;
+  const copies = upNodes(viewModel).filter(({ name }) => session?.copies.get(name) !== undefined);
   return copies.length > 1 && areEqual(moment);
 }
 
 /** What has become of the changes since the network failed. The copies are equal. */
 function outcomeText(moment: Moment, requests: Subject["requests"]): string {
-  const { picture, session } = moment;
-  const up = upNodes(picture);
-  const isAll = up.length === picture.nodes.size;
+  const { viewModel, session } = moment;
+  const up = upNodes(viewModel);
+  const isAll = up.length === viewModel.nodes.size;
   if (up.every(({ name }) => session?.copies.get(name) === "destroyed")) {
     return `The logout holds on every ${isAll ? "node" : "node that is up"}.`;
   }

@@ -60,15 +60,15 @@ const CLAIMS: readonly [RegExp, Claim][] = [
   [/the complete object/, (t, _, up) => isEverywhere(t, up, (f) => Object(f["delivery"]).street)],
 ];
 
-function expectTrue(said: string, visit: Visit, { picture }: Moment): void {
-  const up = [...picture.nodes.values()].flatMap(({ name, state }) =>
+function expectTrue(said: string, visit: Visit, { viewModel }: Moment): void {
+  const up = [...viewModel.nodes.values()].flatMap(({ name, state }) =>
     state === "down" ? [] : name,
   );
-  const running = up.filter((name) => picture.nodes.get(name)?.state !== "paused");
+  const running = up.filter((name) => viewModel.nodes.get(name)?.state !== "paused");
   for (const [pattern, holds] of CLAIMS) {
     const match = pattern.exec(said);
     if (!match || holds(visit.table, match.slice(1), up, running)) continue;
-    expect.fail(`At ${picture.nowMs} ms, "${said}" stands beside ${JSON.stringify(visit.table)}`);
+    expect.fail(`At ${viewModel.nowMs} ms, "${said}" stands beside ${JSON.stringify(visit.table)}`);
   }
   expect(said).not.toMatch(/undefined|NaN/);
 }
@@ -146,7 +146,7 @@ function play(idea: Idea, untilMs: number, ...actions: DatedAction[][]): string[
   for (let atMs = 3_000; atMs <= untilMs; atMs += 20) {
     const moment = visit.at(atMs);
     const { done } = visit;
-    const chapter = chapterOf(moment.picture, moment.session);
+    const chapter = chapterOf(moment.viewModel, moment.session);
     const requests = done.filter(({ action }) => "session" in action);
     const said =
       outcomeForUser(moment, done, idea) ??

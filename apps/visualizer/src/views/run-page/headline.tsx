@@ -40,21 +40,21 @@ export function Headline(properties: Properties): preact.JSX.Element {
 
 /** A story speaks of its own session, even if the visitor has opened another. */
 function useMoment({ player, selection }: Properties): Moment {
-  const { picture, story } = player;
+  const { viewModel, story } = player;
   const id = story?.session === undefined ? selection.id : player.hashOf(story.session);
-  const session = picture.sessions.get(id ?? "");
+  const session = viewModel.sessions.get(id ?? "");
   const own = useCopies(player, id === selection.id ? undefined : session);
-  return { picture, session, copies: id === selection.id ? selection.copies : own };
+  return { viewModel, session, copies: id === selection.id ? selection.copies : own };
 }
 
 function sentenceOf({ player, chapter, selection, idea }: Properties, moment: Moment): string {
-  const { picture, story, source, done } = player;
+  const { viewModel, story, source, done } = player;
   if (story) return storyText(story, moment, done);
-  if (picture.nodes.size === 0) return "One moment …";
+  if (viewModel.nodes.size === 0) return "One moment …";
   if (!source.actions.has("write")) {
     return violationOf(player)
       ? "This run breaks a promise. Step through it to see why."
-      : clusterText(picture);
+      : clusterText(viewModel);
   }
   // In a room, this page knows only its own requests.
   const requests = source.ownNode ? undefined : player.requestsTo(selection.id);
@@ -66,9 +66,9 @@ function sentenceOf({ player, chapter, selection, idea }: Properties, moment: Mo
 }
 
 /** The headline for a room, where this page is a node. */
-function wordsForTab({ source, picture }: Player, chapter: Chapter): string | undefined {
+function wordsForTab({ source, viewModel }: Player, chapter: Chapter): string | undefined {
   if (source.ownNode === undefined) return undefined;
-  if (picture.nodes.size === 1) return "Open this page in another tab: each tab is a node.";
+  if (viewModel.nodes.size === 1) return "Open this page in another tab: each tab is a node.";
   return chapter === "whole"
     ? "Each tab is a node. Mute this one, and change the session on both sides."
     : undefined;

@@ -3,7 +3,7 @@
  * reports of merges would not do: a repair by whole copies makes none.
  */
 import { beyond, type JsonValue, type Millis } from "@session-mesh/core";
-import type { Picture, WritePicture } from "../../model/picture.js";
+import type { ViewModel, WriteViewModel } from "../../model/view-model.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { attributesOf, isEqual } from "../../sources/changes.js";
 import {
@@ -20,20 +20,20 @@ interface Change {
   readonly field: string;
   readonly value: JsonValue;
   readonly isItem: boolean;
-  readonly write: WritePicture;
+  readonly write: WriteViewModel;
 }
 
 /** The end of a sentence about equal copies. Undefined if they do not show the result. */
 export function mergeText(moment: Moment, all: readonly DatedAction[]): string | undefined {
-  const { picture, session, copies } = moment;
-  const { fromMs = Infinity, untilMs = Infinity } = picture.outage ?? {};
+  const { viewModel, session, copies } = moment;
+  const { fromMs = Infinity, untilMs = Infinity } = viewModel.outage ?? {};
   const requests = all.filter(({ atMs }) => atMs >= fromMs);
   const holders = holdersOf(moment);
   const merged = copies.find(({ node, revisions }) => revisions && holders.includes(node));
   if (!merged?.revisions || requests.some(({ atMs }) => atMs > untilMs)) return undefined;
   if (merged.fingerprint !== session?.copies.get(merged.node)) return undefined;
   const isLogoutLost = requests.some(
-    ({ atMs, action }) => action.do === "log-out" && hasEndedSince(picture, action.node, atMs),
+    ({ atMs, action }) => action.do === "log-out" && hasEndedSince(viewModel, action.node, atMs),
   );
   if (isLogoutLost) return ", but the logout is missing: every node that had it has stopped.";
   const changes = changesOf(requests, session?.writes.filter(({ atMs }) => atMs >= fromMs) ?? []);
@@ -47,7 +47,7 @@ export function mergeText(moment: Moment, all: readonly DatedAction[]): string |
   const losers = arrived.filter(
     (change, at) =>
       !isShown(change, fields) &&
-      !arrived.slice(at + 1).some((later) => replaces(later, change, { picture, fromMs })),
+      !arrived.slice(at + 1).some((later) => replaces(later, change, { viewModel, fromMs })),
   );
   const lostCount = changes.length - arrived.length;
   const had = `every node that had ${lostCount === 1 ? "it" : "them"} has stopped`;
@@ -60,7 +60,7 @@ export function mergeText(moment: Moment, all: readonly DatedAction[]): string |
 /** In the order of the requests. Undefined unless each request is one of the writes, and no more. */
 function changesOf(
   requests: readonly DatedAction[],
-  writes: readonly WritePicture[],
+  writes: readonly WriteViewModel[],
 ): Change[] | undefined {
   const left = [...writes];
   const changes: Change[] = [];
@@ -90,9 +90,11 @@ function isShown({ field, value, isItem }: Change, fields: Fields): boolean {
 function replaces(
   later: Change,
   earlier: Change,
-  { picture, fromMs }: { readonly picture: Picture; readonly fromMs: Millis },
+  { viewModel, fromMs }: { readonly viewModel: ViewModel; readonly fromMs: Millis },
 ): boolean {
-  const link = picture.links.find((each) => isBetween(each, later.write.node, earlier.write.node));
+  const link = viewModel.links.find((each) =>
+    isBetween(each, later.write.node, earlier.write.node),
+  );
   const isBeside = later.isItem && earlier.isItem;
   return later.field === earlier.field && !isBeside && (link?.cutAtMs ?? -1) < fromMs;
 }

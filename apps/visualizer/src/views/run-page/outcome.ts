@@ -28,13 +28,13 @@ export function outcomeForUser(
   done: readonly DatedAction[],
   idea: Idea | undefined,
 ): string | undefined {
-  const { picture, session } = moment;
+  const { viewModel, session } = moment;
   const knowing = nodesWith(moment, ({ user }) => typeof user === "string").filter(
-    (node) => picture.nodes.get(node)?.state === "running",
+    (node) => viewModel.nodes.get(node)?.state === "running",
   );
   const writer = session?.writes.at(-1)?.node;
   const server = knowing.find((node) => node === writer) ?? knowing[0];
-  if (!server || picture.links.some(isCutLink)) return undefined;
+  if (!server || viewModel.links.some(isCutLink)) return undefined;
   const { user: name = "", cart } = fieldsOn(moment, server) ?? {};
   const user = textOf(name);
 
@@ -47,7 +47,7 @@ export function outcomeForUser(
   if (action.do !== "kill" && action.do !== "deploy" && action.do !== "start") return undefined;
   if (!hasWriteUntil(moment, server, atMs)) return undefined;
   const { node } = action;
-  const { state, startedAtMs = 0 } = picture.nodes.get(node) ?? {};
+  const { state, startedAtMs = 0 } = viewModel.nodes.get(node) ?? {};
   const stays = `${user} is still logged in: ${server} has the session${withCart(cart)}.`;
   if (action.do === "kill") {
     const last = holdersOf(moment).length === 1 ? " That is the last copy." : "";
@@ -58,7 +58,7 @@ export function outcomeForUser(
     return action.do === "start" ? stays : `${node} stops for the deploy. ${stays}`;
   }
   const runs = `${node} ${action.do === "start" ? "has started empty" : "runs the new version"}`;
-  return hasEverySession(picture, node) && knowing.includes(node) && areEqual(moment)
+  return hasEverySession(viewModel, node) && knowing.includes(node) && areEqual(moment)
     ? `${runs}, and has every session that the others have. ${user} is still logged in.`
     : `${runs}. ${stays}`;
 }

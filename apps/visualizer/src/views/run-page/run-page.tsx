@@ -23,9 +23,9 @@ interface Properties {
 }
 
 export function RunPage({ player, launcher, selection }: Properties): preact.JSX.Element {
-  const { picture, story, source } = player;
+  const { viewModel, story, source } = player;
   const { session, nodes, copies } = selection;
-  const chapter = chapterOf(picture, session);
+  const chapter = chapterOf(viewModel, session);
   const request = useRequest(player, session);
   // A shared run, a recording and a room have no single idea.
   const isPlain = (story ?? player.idea) !== undefined && !hasDetails();
@@ -33,7 +33,7 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
   const isAboutCuts = story ? !story.followsRequests : idea === "cut";
   const followsRequests = source.kind === "simulated" && !isAboutCuts;
   const isInviting = chapter === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
-  const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
+  const first = nodes.find((node) => viewModel.nodes.get(node)?.state !== "down");
   const isFree = !story && source.kind === "simulated";
   const showsMergedCart = isFree && (player.idea === "cut" || chapter === "one");
   return (
@@ -42,7 +42,7 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
         {followsRequests && !story && session && request && (
           <RequestControls player={player} session={session} server={request.server} idea={idea} />
         )}
-        {isFree && chapter === "one" && doCopiesAgree({ picture, session, copies }) && (
+        {isFree && chapter === "one" && doCopiesAgree({ viewModel, session, copies }) && (
           <button type="button" class="primary why" onClick={() => openLesson(launcher)}>
             See why they agree
           </button>

@@ -1,5 +1,5 @@
 /** The headline of a run that the visitor watches: a story, or a recording. */
-import { heldSessions, type Picture } from "../../model/picture.js";
+import { heldSessions, type ViewModel } from "../../model/view-model.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { areEqual, holdersOf, listText, type Moment, upNodes } from "../../sources/moment.js";
 import { captionOf, isAsWritten, type Story } from "../../stories/story.js";
@@ -9,20 +9,20 @@ export const ALL_DOWN = "All nodes are down. Without storage, that loses the ses
 
 /** The story's caption, or what is true instead. */
 export function storyText(story: Story, moment: Moment, done: readonly DatedAction[]): string {
-  return isAsWritten(story, done, moment.picture.nowMs)
+  return isAsWritten(story, done, moment.viewModel.nowMs)
     ? captionOf(story, moment) || stateText(moment)
     : `You have changed the story. ${stateText(moment)}`;
 }
 
 function stateText(moment: Moment): string {
-  const { picture } = moment;
-  if (upNodes(picture).length === 0) return ALL_DOWN;
-  const cut = cutBetweenRunning(picture) ? "The network is cut. " : "";
-  return `${absentText(picture)}${cut}${copiesText(moment)}`;
+  const { viewModel } = moment;
+  if (upNodes(viewModel).length === 0) return ALL_DOWN;
+  const cut = cutBetweenRunning(viewModel) ? "The network is cut. " : "";
+  return `${absentText(viewModel)}${cut}${copiesText(moment)}`;
 }
 
 /** A sentence each for the nodes that are down and paused, with a space after it. */
-export function absentText({ nodes }: Picture): string {
+export function absentText({ nodes }: ViewModel): string {
   const sentences = ["down", "paused"].map((wanted) => {
     const names = [...nodes.values()].flatMap(({ name, state }) => (state === wanted ? name : []));
     if (names.length === 0) return "";
@@ -39,16 +39,16 @@ export function copiesText(moment: Moment): string {
 }
 
 /** All sessions of a recording. */
-export function clusterText(picture: Picture): string {
-  const up = upNodes(picture);
+export function clusterText(viewModel: ViewModel): string {
+  const up = upNodes(viewModel);
   if (up.length === 0) return "All nodes are down.";
-  const running = absentText(picture) || `All ${up.length} nodes run. `;
-  const differing = heldSessions(picture).filter(
-    (session) => !areEqual({ picture, session, copies: [] }),
+  const running = absentText(viewModel) || `All ${up.length} nodes run. `;
+  const differing = heldSessions(viewModel).filter(
+    (session) => !areEqual({ viewModel, session, copies: [] }),
   );
-  if (cutBetweenRunning(picture)) {
+  if (cutBetweenRunning(viewModel)) {
     return `${running}The network is cut. Sessions that differ: ${differing.length}.`;
   }
   if (differing.length > 0) return `${running}Sessions that differ: ${differing.length}.`;
-  return `${running}Every session is the same ${up.length === picture.nodes.size ? "everywhere" : "on the nodes that are up"}.`;
+  return `${running}Every session is the same ${up.length === viewModel.nodes.size ? "everywhere" : "on the nodes that are up"}.`;
 }

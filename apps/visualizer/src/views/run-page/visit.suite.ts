@@ -25,9 +25,9 @@ export class Visit {
     this.#id ||= Object.keys(names).find((id) => names[id] === this.#name) ?? "";
     this.facts.push(...facts);
     this.#painter.apply(facts);
-    const picture = this.#painter.paint(atMs);
+    const viewModel = this.#painter.paint(atMs);
     const copies = this.#id ? this.#simulation.look(this.#id) : [];
-    return { picture, session: picture.sessions.get(this.#id), copies };
+    return { viewModel, session: viewModel.sessions.get(this.#id), copies };
   }
 
   get done(): DatedAction[] {

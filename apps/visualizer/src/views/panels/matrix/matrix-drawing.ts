@@ -1,5 +1,5 @@
 /** Draws the matrix on a canvas. Only changed rows are redrawn, because 20,000 cells take too long. */
-import type { Copy, Picture, SessionPicture } from "../../../model/picture.js";
+import type { Copy, ViewModel, SessionViewModel } from "../../../model/view-model.js";
 import type { Paper } from "../../parts/canvas.js";
 import { coloursOf } from "../../parts/colours.js";
 import { shortName } from "../../parts/short-name.js";
@@ -11,7 +11,7 @@ const FRAME = 2;
 const FONT = "12px system-ui, sans-serif";
 
 /** The width of a cell above which each node's name fits. */
-export function headWidthOf({ pen }: Paper, nodes: Picture["nodes"]): number {
+export function headWidthOf({ pen }: Paper, nodes: ViewModel["nodes"]): number {
   pen.font = FONT;
   const widths = [...nodes.keys()].map((name) => pen.measureText(shortName(name, nodes)).width);
   return Math.ceil(Math.max(0, ...widths)) + 6;
@@ -19,8 +19,8 @@ export function headWidthOf({ pen }: Paper, nodes: Picture["nodes"]): number {
 
 /** What is drawn. */
 export interface MatrixScene {
-  readonly rows: readonly SessionPicture[];
-  readonly nodes: Picture["nodes"];
+  readonly rows: readonly SessionViewModel[];
+  readonly nodes: ViewModel["nodes"];
   readonly layout: MatrixLayout;
   /** The selected session. */
   readonly session: string | undefined;
@@ -77,7 +77,7 @@ function drawHead({ pen, colour }: Paper, { layout, nodes }: MatrixScene, index:
 function drawRow(
   { pen, theme, colour }: Paper,
   { layout, nodes, session, nameOf }: MatrixScene,
-  { row, index, names }: { row: SessionPicture; index: number; names: readonly string[] },
+  { row, index, names }: { row: SessionViewModel; index: number; names: readonly string[] },
 ): void {
   const { rowHeight, cellWidth, nameWidth } = layout;
   const gap = rowHeight > 5 ? 2 : rowHeight > 3 ? 1 : 0;

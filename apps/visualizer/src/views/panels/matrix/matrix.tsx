@@ -7,9 +7,9 @@ import {
   isCopyKnown,
   isInTransit,
   isUnheard,
-  type Picture,
-  type SessionPicture,
-} from "../../../model/picture.js";
+  type ViewModel,
+  type SessionViewModel,
+} from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
 import { copyColours } from "../../parts/colours.js";
@@ -28,7 +28,7 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
   const [onlyDiverged, setOnlyDiverged] = useState(false);
   const [asTable, setAsTable] = useState(false);
   const [pointed, point] = useState<string>();
-  const shown = useRef<{ rows: SessionPicture[]; layout: MatrixLayout } | null>(null);
+  const shown = useRef<{ rows: SessionViewModel[]; layout: MatrixLayout } | null>(null);
   const drawing = useMemo(() => new MatrixDrawing(), [asTable]);
   const rowUnder = ({ offsetX, offsetY }: MouseEvent): string | undefined => {
     if (!shown.current) return undefined;
@@ -36,9 +36,9 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
     return rows[rowAt({ x: offsetX, y: offsetY }, layout)]?.id;
   };
   const draw = (paper: Paper): void => {
-    const all = heldSessions(player.picture);
+    const all = heldSessions(player.viewModel);
     const rows = onlyDiverged ? all.filter(({ isDiverged }) => isDiverged) : all;
-    const nodes = columnsOf(player.picture);
+    const nodes = columnsOf(player.viewModel);
     const layout = layoutOf(rows.length, nodes.size, paper.size, headWidthOf(paper, nodes));
     shown.current = { rows, layout };
     drawing.draw(paper, { rows, nodes, layout, session, nameOf: (id) => player.nameOf(id) });
@@ -48,7 +48,7 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
       <header>
         <h2 id="matrix-title">Sessions</h2>
         <p class="quiet" aria-live="polite">
-          {pointed ? player.nameOf(pointed) : summaryOf(player.picture)}
+          {pointed ? player.nameOf(pointed) : summaryOf(player.viewModel)}
         </p>
         <label class="switch">
           <input
@@ -83,16 +83,16 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
   );
 }
 
-function columnsOf({ nodes }: Picture): Picture["nodes"] {
+function columnsOf({ nodes }: ViewModel): ViewModel["nodes"] {
   return new Map(
     [...nodes].filter(([, node]) => node.known !== "none" || node.isAsked || isUnheard(node)),
   );
 }
 
 function Legend({ player, hasHead }: { readonly player: Player; readonly hasHead: boolean }) {
-  const { picture, theme } = player;
+  const { viewModel, theme } = player;
   const { equal, different } = copyColours(theme);
-  const names = [...columnsOf(picture).keys()].map((name) => shortName(name, picture.nodes));
+  const names = [...columnsOf(viewModel).keys()].map((name) => shortName(name, viewModel.nodes));
   return (
     <>
       <ul class="matrix-legend" aria-label="Colours of the copies">
@@ -108,9 +108,9 @@ function Legend({ player, hasHead }: { readonly player: Player; readonly hasHead
   );
 }
 
-function summaryOf(picture: Picture): string {
-  const { nodes } = picture;
-  const held = heldSessions(picture);
+function summaryOf(viewModel: ViewModel): string {
+  const { nodes } = viewModel;
+  const held = heldSessions(viewModel);
   const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
   if (running.length === 0) return "no node runs";

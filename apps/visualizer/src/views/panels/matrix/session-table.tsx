@@ -3,10 +3,10 @@ import {
   heldSessions,
   isCopyKnown,
   isUnheard,
-  type NodePicture,
-  type Picture,
-  type SessionPicture,
-} from "../../../model/picture.js";
+  type NodeViewModel,
+  type ViewModel,
+  type SessionViewModel,
+} from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 
 /** More rows would slow the page down. */
@@ -20,7 +20,7 @@ interface Properties {
 
 /** The latest changed come first. */
 export function SessionTable({ player, onlyDiverged, open }: Properties): preact.JSX.Element {
-  const rows = heldSessions(player.picture)
+  const rows = heldSessions(player.viewModel)
     .filter(({ isDiverged }) => isDiverged || !onlyDiverged)
     .toSorted((a, b) => b.changedAtMs - a.changedAtMs)
     .slice(0, ROWS_MAX);
@@ -41,7 +41,7 @@ export function SessionTable({ player, onlyDiverged, open }: Properties): preact
                   {player.nameOf(row.id)}
                 </button>
               </th>
-              <td>{groupsOf(row, player.picture)}</td>
+              <td>{groupsOf(row, player.viewModel)}</td>
             </tr>
           ))}
         </tbody>
@@ -50,8 +50,8 @@ export function SessionTable({ player, onlyDiverged, open }: Properties): preact
   );
 }
 
-function groupsOf({ copies, isDiverged }: SessionPicture, { nodes }: Picture): string {
-  const isUnknown = (node: NodePicture): boolean =>
+function groupsOf({ copies, isDiverged }: SessionViewModel, { nodes }: ViewModel): string {
+  const isUnknown = (node: NodeViewModel): boolean =>
     isUnheard(node) || (node.state !== "down" && !isCopyKnown(node, copies.get(node.name)));
   if (!isDiverged) return [...nodes.values()].some(isUnknown) ? "unknown" : "all nodes";
   const groups = new Map<string, string[]>();

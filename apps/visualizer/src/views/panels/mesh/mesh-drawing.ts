@@ -1,7 +1,7 @@
 /**
  * Draws the mesh on a canvas: links, what passes over them, cuts, and the line that the visitor draws.
  */
-import { isInTransit, type LinkPicture, type Picture } from "../../../model/picture.js";
+import { isInTransit, type LinkViewModel, type ViewModel } from "../../../model/view-model.js";
 import type { Paper, Pen } from "../../parts/canvas.js";
 import { between, type Point } from "../../parts/mesh-layout.js";
 import { drawLabels } from "./message-labels.js";
@@ -21,9 +21,9 @@ const LINKS_BOLD_MAX = 50;
 
 /** What is drawn. */
 export interface MeshScene {
-  readonly picture: Pick<Picture, "nowMs" | "nodes" | "links">;
+  readonly viewModel: Pick<ViewModel, "nowMs" | "nodes" | "links">;
   readonly places: ReadonlyMap<string, Point>;
-  readonly hovered: LinkPicture | undefined;
+  readonly hovered: LinkViewModel | undefined;
   /** The line that the visitor draws to cut. */
   readonly knife: readonly [Point, Point] | undefined;
   /** A suggested line for a cut. */
@@ -48,7 +48,7 @@ export class MeshDrawing {
     pen.fillStyle = colour("traffic");
     const isStill = this.#reducedMotion.matches;
     pen.globalAlpha = TRAFFIC_OPACITY;
-    if (!isStill) for (const link of scene.picture.links) drawTraffic(pen, link, scene);
+    if (!isStill) for (const link of scene.viewModel.links) drawTraffic(pen, link, scene);
     pen.globalAlpha = 1;
     pen.lineCap = "round";
     pen.strokeStyle = colour("accent");
@@ -59,7 +59,7 @@ export class MeshDrawing {
   /** The labels have a canvas of their own, above the arrows and the buttons. */
   drawLabels(
     paper: Paper,
-    scene: Pick<MeshScene, "picture" | "places"> & { session: string },
+    scene: Pick<MeshScene, "viewModel" | "places"> & { session: string },
   ): void {
     drawLabels(paper, { ...scene, isStill: this.#reducedMotion.matches });
   }
@@ -67,7 +67,7 @@ export class MeshDrawing {
   #linksOf(paper: Paper, scene: MeshScene): ImageBitmap {
     const { canvas } = paper.pen;
     const places = [...scene.places.values()].map(({ x, y }) => `${x} ${y}`);
-    const looks = scene.picture.links.map((link) =>
+    const looks = scene.viewModel.links.map((link) =>
       Object.values(lookOf(link, scene)).map(Number).join(""),
     );
     const drawn = [paper.theme, canvas.width, canvas.height, ...places, ...looks].join();
@@ -79,16 +79,16 @@ export class MeshDrawing {
     const pen = this.#sheet.getContext("2d") as OffscreenCanvasRenderingContext2D;
     pen.setTransform(paper.pen.getTransform());
     pen.lineCap = "round";
-    for (const link of scene.picture.links) drawLink(pen, paper.colour, { link, scene });
+    for (const link of scene.viewModel.links) drawLink(pen, paper.colour, { link, scene });
     this.#links = this.#sheet.transferToImageBitmap();
     return this.#links;
   }
 }
 
 /** The state that decides how a link is drawn. */
-function lookOf(link: LinkPicture, { hovered, picture }: MeshScene) {
+function lookOf(link: LinkViewModel, { hovered, viewModel }: MeshScene) {
   const isUp = (name: string): boolean => {
-    const node = picture.nodes.get(name);
+    const node = viewModel.nodes.get(name);
     return !node || (node.state !== "down" && !isInTransit(node));
   };
   return {
@@ -102,12 +102,12 @@ function lookOf(link: LinkPicture, { hovered, picture }: MeshScene) {
 function drawLink(
   pen: Pen,
   colour: Paper["colour"],
-  { link, scene }: { readonly link: LinkPicture; readonly scene: MeshScene },
+  { link, scene }: { readonly link: LinkViewModel; readonly scene: MeshScene },
 ): void {
   const [a, b] = [scene.places.get(link.a), scene.places.get(link.b)];
   if (!a || !b) return;
   const { isHovered, isUp, isCut } = lookOf(link, scene);
-  pen.lineWidth = isHovered ? 4 : scene.picture.links.length > LINKS_BOLD_MAX ? 0.6 : 2;
+  pen.lineWidth = isHovered ? 4 : scene.viewModel.links.length > LINKS_BOLD_MAX ? 0.6 : 2;
   pen.strokeStyle = isHovered ? colour("accent") : colour(isUp ? "line-strong" : "line");
   if (isCut) drawCut(pen, [a, b], colour("accent"));
   else {
@@ -118,10 +118,10 @@ function drawLink(
 }
 
 /** Draws the frames on a link. A burst is drawn as its first frame. */
-function drawTraffic(pen: Pen, link: LinkPicture, { picture, places }: MeshScene): void {
+function drawTraffic(pen: Pen, link: LinkViewModel, { viewModel, places }: MeshScene): void {
   const [a, b] = [places.get(link.a), places.get(link.b)];
   if (!a || !b) return;
-  const { nowMs, links } = picture;
+  const { nowMs, links } = viewModel;
   const apartMs = (FLIGHT_MS * links.length) / DOTS_MAX;
   let drawnAtMs = -Infinity;
   for (const frame of link.frames) {

@@ -1,5 +1,5 @@
 /** The mesh and the controls for the whole cluster. */
-import { isInTransit, isUnheard } from "../../../model/picture.js";
+import { isInTransit, isUnheard } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { colouredSides } from "../../parts/colours.js";
 import { isApart } from "../../parts/chapter.js";
@@ -26,8 +26,8 @@ interface Properties {
 /** The drawing, its legend and its controls. */
 export function MeshPanel(properties: Properties): preact.JSX.Element {
   const { player, session, inviteAround, path, isPlain } = properties;
-  const { picture, source } = player;
-  const running = [...picture.nodes.values()].filter(({ state }) => state !== "down").length;
+  const { viewModel, source } = player;
+  const running = [...viewModel.nodes.values()].filter(({ state }) => state !== "down").length;
   const mesh = <Mesh player={player} session={session} inviteAround={inviteAround} path={path} />;
   if (isPlain) {
     return (
@@ -42,9 +42,9 @@ export function MeshPanel(properties: Properties): preact.JSX.Element {
       <header>
         <h2 id="mesh-title">Mesh</h2>
         <p class="quiet">
-          {running === picture.nodes.size
+          {running === viewModel.nodes.size
             ? `${running} ${running === 1 ? "node" : "nodes"}`
-            : `${running} of ${picture.nodes.size} nodes ${source.kind === "live" ? "in reach" : "run"}`}
+            : `${running} of ${viewModel.nodes.size} nodes ${source.kind === "live" ? "in reach" : "run"}`}
         </p>
         {player.canBeTakenOver && (
           <button
@@ -71,18 +71,18 @@ export function MeshPanel(properties: Properties): preact.JSX.Element {
 }
 
 function Legend({ player }: { readonly player: Player }): preact.JSX.Element {
-  const inTransit = [...player.picture.nodes.values()].filter(isInTransit);
+  const inTransit = [...player.viewModel.nodes.values()].filter(isInTransit);
   const isSettled = (name: string): boolean => !inTransit.some((node) => node.name === name);
-  const sides = colouredSides(player.picture, player.theme)
+  const sides = colouredSides(player.viewModel, player.theme)
     .map((side) => ({
       ...side,
-      nodes: [...player.picture.nodes.keys()].filter(
+      nodes: [...player.viewModel.nodes.keys()].filter(
         (name) => side.nodes.includes(name) && isSettled(name),
       ),
     }))
     .filter(({ nodes }) => nodes.length > 0);
   // A link stays open for some seconds after its network has failed.
-  const isInDoubt = [...player.picture.nodes.values()].some(
+  const isInDoubt = [...player.viewModel.nodes.values()].some(
     (node) =>
       node.state !== "down" &&
       (isUnheard(node) ||
@@ -116,12 +116,12 @@ function MuteButton(properties: {
   readonly node: string;
 }): preact.JSX.Element {
   const { player, node } = properties;
-  const isMute = isApart(player.picture, node);
+  const isMute = isApart(player.viewModel, node);
   return (
     <button
       type="button"
       aria-pressed={isMute}
-      disabled={player.picture.nodes.size < 2}
+      disabled={player.viewModel.nodes.size < 2}
       onClick={() => player.act({ do: isMute ? "unmute" : "mute", node })}
     >
       {isMute ? "Unmute this tab" : "Mute this tab"}

@@ -3,10 +3,10 @@ import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../../../model/failure-site.js";
 import {
   isInTransit,
-  type LinkPicture,
-  type NodePicture,
-  type Picture,
-} from "../../../model/picture.js";
+  type LinkViewModel,
+  type NodeViewModel,
+  type ViewModel,
+} from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
 import { colouredSides, nodeColours } from "../../parts/colours.js";
@@ -54,11 +54,11 @@ interface Properties {
 
 /** Nodes have the colour of their side. */
 export function Mesh({ player, inviteAround, path, session }: Properties): preact.JSX.Element {
-  const { picture } = player;
+  const { viewModel } = player;
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   const [chosen, choose] = useState<string>();
   const drawing = useMemo(() => new MeshDrawing(), []);
-  const names = [...picture.nodes.keys()];
+  const names = [...viewModel.nodes.keys()];
   const top = path ? PATH_HEIGHT : 0;
   const places = useMemo(
     () => ringOf(names, size, top),
@@ -67,22 +67,24 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
   const knife = useKnife(player, places, () => choose(undefined));
   const canCut = player.source.actions.has("cut");
   const hint = canCut && inviteAround ? lineAround(inviteAround, places) : undefined;
-  const colours = nodeColours(colouredSides(picture, player.theme));
-  const node = picture.nodes.get(chosen ?? "");
-  const cutAtHint = () => hint && cutAll(player, linksAcross(hint, picture.links, places));
+  const colours = nodeColours(colouredSides(viewModel, player.theme));
+  const node = viewModel.nodes.get(chosen ?? "");
+  const cutAtHint = () => hint && cutAll(player, linksAcross(hint, viewModel.links, places));
   const draw = (paper: Paper): void =>
     drawing.draw(paper, {
-      picture: player.picture,
+      viewModel: player.viewModel,
       places,
       hovered: knife.hovered(),
       knife: knife.line(),
       hint,
     });
+  const drawLabels = (paper: Paper): void =>
+    drawing.drawLabels(paper, { viewModel: player.viewModel, places, session });
 
   return (
     <div
       class="mesh"
-      data-many={picture.nodes.size * NODE_ROOM > size.width}
+      data-many={viewModel.nodes.size * NODE_ROOM > size.width}
       {...(canCut ? knife.handlers : {})}
       data-cuts={canCut}
       data-long={names.some((name) => name.length > DISC_NAME_MAX)}
@@ -90,7 +92,7 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
       <Canvas player={player} onSize={setSize} draw={draw} />
       {path && size.width > 0 && <RequestPath request={path.request} places={places} size={size} />}
       {size.width > 0 &&
-        [...picture.nodes.values()].map((each) => (
+        [...viewModel.nodes.values()].map((each) => (
           <NodeButton
             key={each.name}
             player={player}
@@ -107,10 +109,7 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
           cut={cutAtHint}
         />
       )}
-      <Canvas
-        player={player}
-        draw={(paper) => drawing.drawLabels(paper, { picture: player.picture, places, session })}
-      />
+      <Canvas player={player} draw={drawLabels} />
       {node && (
         <NodeMenu
           player={player}
@@ -124,7 +123,7 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
 }
 
 /** The node on which a promise is broken, if any. */
-function brokenIn({ violation }: Picture): string | undefined {
+function brokenIn({ violation }: ViewModel): string | undefined {
   return violation && failureSite(violation).node;
 }
 
@@ -144,7 +143,7 @@ function CutHere({ at, cut }: { readonly at: Point; readonly cut: () => void }) 
 
 function NodeButton(properties: {
   readonly player: Player;
-  readonly node: NodePicture;
+  readonly node: NodeViewModel;
   readonly place: Point;
   readonly colour: string | undefined;
   readonly isChosen: boolean;
@@ -162,7 +161,7 @@ function NodeButton(properties: {
       data-state={node.state}
       data-transit={isInTransit(node)}
       data-holds={colour !== undefined}
-      data-broken={node.name === brokenIn(player.picture)}
+      data-broken={node.name === brokenIn(player.viewModel)}
       aria-expanded={isChosen}
       aria-label={`${node.name}, ${state}`}
       style={{ left: `${place.x}px`, top: `${place.y}px`, "--copy": colour ?? "transparent" }}
@@ -172,7 +171,7 @@ function NodeButton(properties: {
       <span class="node-disc" />
       {!isLong && <span class="node-name">{node.name}</span>}
       <span class="node-label">
-        {isLong && <span class="node-host">{shortName(node.name, player.picture.nodes)}</span>}
+        {isLong && <span class="node-host">{shortName(node.name, player.viewModel.nodes)}</span>}
         {player.hasWrongClock && <NodeClock player={player} node={node.name} />}
         {said !== "running" && <span class="node-state">{said}</span>}
       </span>
@@ -180,7 +179,7 @@ function NodeButton(properties: {
   );
 }
 
-function stateOf(node: NodePicture, player: Player): string {
+function stateOf(node: NodeViewModel, player: Player): string {
   if (node.state === "draining") return "stopping";
   if (isInTransit(node)) return "starting";
   if (node.state === "running") return unreachedBy(node, player) ?? "running";
@@ -193,9 +192,9 @@ function stateOf(node: NodePicture, player: Player): string {
 }
 
 /** The running nodes that this node suspects or considers down, in words. */
-function unreachedBy({ name }: NodePicture, { picture, live }: Player): string | undefined {
+function unreachedBy({ name }: NodeViewModel, { viewModel, live }: Player): string | undefined {
   if (live?.health.connecting.has(name)) return "connecting";
-  const unreached = [...picture.nodes.values()].filter((other) => {
+  const unreached = [...viewModel.nodes.values()].filter((other) => {
     if (live?.health.connecting.has(other.name)) return false;
     const seen = other.seenBy.get(name);
     return other.name !== name && other.state !== "down" && (seen === "suspect" || seen === "down");
@@ -206,14 +205,14 @@ function unreachedBy({ name }: NodePicture, { picture, live }: Player): string |
   return `cannot reach ${first.name.length > DISC_NAME_MAX ? "1 node" : first.name}`;
 }
 
-function cutAll(player: Player, links: readonly LinkPicture[]): void {
+function cutAll(player: Player, links: readonly LinkViewModel[]): void {
   const whole = links.filter((link) => !isCutLink(link));
   player.act(...whole.map(({ a, b }) => ({ do: "cut", a, b }) as const));
 }
 
 /** Pointer, mouse or finger: a click on a link cuts or mends it, a line cuts all that it crosses. */
 function useKnife(player: Player, places: ReadonlyMap<string, Point>, begin: () => void) {
-  const state = useRef<{ from?: Point; to?: Point; hovered?: LinkPicture | undefined }>({});
+  const state = useRef<{ from?: Point; to?: Point; hovered?: LinkViewModel | undefined }>({});
   const isLine = (): boolean => {
     const { from, to } = state.current;
     return !!from && !!to && Math.hypot(to.x - from.x, to.y - from.y) > DRAG_MIN;
@@ -236,16 +235,16 @@ function useKnife(player: Player, places: ReadonlyMap<string, Point>, begin: () 
     onPointerMove(event: PointerEvent) {
       const point = at(event);
       if (state.current.from) state.current.to = point;
-      const hovered = linkAt(point, player.picture.links, places);
+      const hovered = linkAt(point, player.viewModel.links, places);
       state.current.hovered = isLine() ? undefined : hovered;
       (event.currentTarget as HTMLElement).dataset["over"] = String(!!hovered);
       player.redraw();
     },
     onPointerUp(event: PointerEvent) {
       const drawn = line();
-      const clicked = state.current.from && linkAt(at(event), player.picture.links, places);
+      const clicked = state.current.from && linkAt(at(event), player.viewModel.links, places);
       state.current = {};
-      if (drawn) cutAll(player, linksAcross(drawn, player.picture.links, places));
+      if (drawn) cutAll(player, linksAcross(drawn, player.viewModel.links, places));
       else if (clicked) {
         const action = isCutLink(clicked) ? "mend" : "cut";
         player.act({ do: action, a: clicked.a, b: clicked.b });

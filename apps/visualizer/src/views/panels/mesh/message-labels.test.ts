@@ -13,14 +13,14 @@ function labelsAt(nowMs: number, nodes: { a?: object; b?: object }): string[] {
   const pen = new Proxy(known, { get: (target, name) => Reflect.get(target, name) ?? (() => {}) });
   const message = { atMs: 1_000, isFromA: true, session: "s" };
   const messages = ["change", "repair"].map((label) => ({ ...message, label }));
-  const picture = {
+  const viewModel = {
     nowMs,
     nodes: new Map(Object.entries({ a: {}, b: {}, ...nodes })),
     links: [{ a: "a", b: "b", isCut: [false, false], messages }],
   };
   const places = new Map(Object.entries({ a: { x: 0, y: 0 }, b: { x: 400, y: 0 } }));
   const paper = { pen, size: { width: 400 }, colour: String };
-  drawLabels(paper as never, { picture, places, session: "s", isStill: false } as never);
+  drawLabels(paper as never, { viewModel, places, session: "s", isStill: false } as never);
   return drawn;
 }
 

@@ -1,6 +1,6 @@
 /** Draws the messages about the shown session as labels that travel along their links. */
 import type { Millis } from "@session-mesh/core";
-import type { LinkPicture, MessagePicture, Picture } from "../../../model/picture.js";
+import type { LinkViewModel, MessageViewModel, ViewModel } from "../../../model/view-model.js";
 import { CONFIRMED, messagesAbout } from "../../../model/session-messages.js";
 import { hasEndedSince } from "../../../sources/moment.js";
 import type { Paper } from "../../parts/canvas.js";
@@ -21,7 +21,7 @@ const STILL_AT = 0.3;
 const HEIGHT = 20;
 
 interface Scene {
-  readonly picture: Pick<Picture, "nowMs" | "nodes" | "links">;
+  readonly viewModel: Pick<ViewModel, "nowMs" | "nodes" | "links">;
   readonly places: ReadonlyMap<string, Point>;
   readonly session: string;
   /** For reduced motion: each link shows its latest message, which does not move. */
@@ -39,7 +39,7 @@ interface Label extends Point {
 export function drawLabels(paper: Paper, scene: Scene): void {
   paper.pen.font = "600 12px system-ui, sans-serif";
   paper.pen.textBaseline = "middle";
-  const labels = scene.picture.links.flatMap((link) => labelOn(link, paper, scene) ?? []);
+  const labels = scene.viewModel.links.flatMap((link) => labelOn(link, paper, scene) ?? []);
   labels.sort((a, b) => Number(a.text === CONFIRMED) - Number(b.text === CONFIRMED));
   const drawn: Label[] = [];
   for (const label of labels) {
@@ -51,19 +51,20 @@ export function drawLabels(paper: Paper, scene: Scene): void {
   }
 }
 
-function labelOn(link: LinkPicture, { pen, size }: Paper, scene: Scene): Label | undefined {
-  const { picture, places, session, isStill } = scene;
+function labelOn(link: LinkViewModel, { pen, size }: Paper, scene: Scene): Label | undefined {
+  const { viewModel, places, session, isStill } = scene;
   const [a, b] = [places.get(link.a), places.get(link.b)];
   const messages = messagesAbout(link, session);
-  const shown = isStill ? latestOn(link, messages) : flyingAt(messages, picture.nowMs);
+  const shown = isStill ? latestOn(link, messages) : flyingAt(messages, viewModel.nowMs);
   if (!a || !b || !shown) return undefined;
   const { label: text, isFromA, atMs } = shown.message;
   // The message arrived earlier, but its label would seem to cross a cut, or reach a dead process.
   if (link.isCut[isFromA ? 0 : 1]) return undefined;
   const [sender, receiver] = isFromA ? [link.a, link.b] : [link.b, link.a];
-  if (hasEndedSince(picture, receiver, atMs)) return undefined;
+  if (hasEndedSince(viewModel, receiver, atMs)) return undefined;
   // Only a label that set out at once may outlive its sender.
-  if (picture.nowMs - atMs >= FLIGHT_MS && hasEndedSince(picture, sender, atMs)) return undefined;
+  if (viewModel.nowMs - atMs >= FLIGHT_MS && hasEndedSince(viewModel, sender, atMs))
+    return undefined;
   const [from, to] = isFromA ? [a, b] : [b, a];
   const width = pen.measureText(text).width + 30;
   const angle = Math.atan2(to.y - from.y, to.x - from.x);
@@ -74,14 +75,14 @@ function labelOn(link: LinkPicture, { pen, size }: Paper, scene: Scene): Label |
   return { text, width, angle, x: inside, y };
 }
 
-function latestOn(link: LinkPicture, messages: readonly MessagePicture[]) {
+function latestOn(link: LinkViewModel, messages: readonly MessageViewModel[]) {
   if (!link.isOpen) return undefined;
   const message = messages.findLast(({ label }) => label !== CONFIRMED);
   return message && { message, way: STILL_AT };
 }
 
 /** The message whose turn it is, and how far it has got, from 0 to 1. */
-function flyingAt(messages: readonly MessagePicture[], nowMs: Millis) {
+function flyingAt(messages: readonly MessageViewModel[], nowMs: Millis) {
   let freeAtMs = -Infinity;
   for (const message of messages) {
     const startMs = Math.max(message.atMs, freeAtMs);

@@ -3,7 +3,7 @@
  * here.
  */
 import { useEffect, useRef } from "preact/hooks";
-import type { NodePicture } from "../../../model/picture.js";
+import type { NodeViewModel } from "../../../model/view-model.js";
 import type { Action } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
 import { isCutLink } from "../../parts/chapter.js";
@@ -13,7 +13,7 @@ const NODE_ACTIONS: readonly {
   readonly action: Extract<Action, { node: string }>["do"] &
     ("kill" | "start" | "pause" | "resume" | "deploy");
   readonly text: string;
-  readonly when: readonly NodePicture["state"][];
+  readonly when: readonly NodeViewModel["state"][];
 }[] = [
   { action: "pause", text: "Pause", when: ["running", "draining"] },
   { action: "resume", text: "Resume", when: ["paused"] },
@@ -27,7 +27,7 @@ const CLOCKS_MS = [-30_000, 0, 30_000];
 
 interface Properties {
   readonly player: Player;
-  readonly node: NodePicture;
+  readonly node: NodeViewModel;
   /** The side of the node on which the menu opens. */
   readonly isLeft: boolean;
   readonly close: () => void;
@@ -42,7 +42,7 @@ export function NodeMenu({ player, node, isLeft, close }: Properties): preact.JS
     return () => document.querySelector<HTMLElement>(`.node[aria-label^="${node.name},"]`)?.focus();
   }, [node.name]);
   useLeaving(close);
-  const links = player.picture.links.filter(({ a, b }) => a === node.name || b === node.name);
+  const links = player.viewModel.links.filter(({ a, b }) => a === node.name || b === node.name);
   return (
     <div
       ref={element}
@@ -110,7 +110,7 @@ function useLeaving(close: () => void): void {
 
 function LinkSwitch(properties: {
   readonly player: Player;
-  readonly link: Player["picture"]["links"][number];
+  readonly link: Player["viewModel"]["links"][number];
   readonly node: string;
 }): preact.JSX.Element {
   const { player, link, node } = properties;

@@ -1,7 +1,7 @@
 /** A user's latest request: its path over the mesh's drawing, its steps in words, and the next one. */
 import { useMemo } from "preact/hooks";
 import type { Idea } from "../../../first-visit.js";
-import type { SessionPicture } from "../../../model/picture.js";
+import type { SessionViewModel } from "../../../model/view-model.js";
 import { ANSWERED_MS, type Request, requestOf } from "../../../model/request.js";
 import type { Player } from "../../../player.js";
 import { hasEndedSince } from "../../../sources/moment.js";
@@ -32,17 +32,17 @@ export interface UsersRequest extends Request {
 /** The latest request of a simulated session. */
 export function useRequest(
   player: Player,
-  session: SessionPicture | undefined,
+  session: SessionViewModel | undefined,
 ): UsersRequest | undefined {
   const write = player.source.kind === "simulated" ? session?.writes.at(-1) : undefined;
-  const untilMs = write && Math.min(player.picture.nowMs, write.atMs + ANSWERED_MS);
+  const untilMs = write && Math.min(player.viewModel.nowMs, write.atMs + ANSWERED_MS);
   const request = useMemo(
     () =>
       write && session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),
     [session?.id, write?.atMs, untilMs],
   );
   if (!request || !session) return undefined;
-  const hasEnded = (node: string): boolean => hasEndedSince(player.picture, node, request.atMs);
+  const hasEnded = (node: string): boolean => hasEndedSince(player.viewModel, node, request.atMs);
   return {
     ...request,
     user: userOf(player, session),
@@ -52,7 +52,7 @@ export function useRequest(
 }
 
 /** The name of a simulated session's user. */
-export function userOf(player: Player, session: SessionPicture): string {
+export function userOf(player: Player, session: SessionViewModel): string {
   const [name = ""] = player.nameOf(session.id).split(" ");
   return name.charAt(0).toUpperCase() + name.slice(1);
 }
@@ -191,12 +191,12 @@ function Step({ at: { x, y }, number }: { at: Point; number: number }) {
 /** A crash or a deploy ends with a request of the same user, which the balancer sends elsewhere. */
 export function RequestControls(properties: {
   readonly player: Player;
-  readonly session: SessionPicture;
+  readonly session: SessionViewModel;
   readonly server: string;
   readonly idea: Idea | undefined;
 }): preact.JSX.Element {
   const { player, session, server, idea } = properties;
-  const nodes = [...player.picture.nodes.values()];
+  const nodes = [...player.viewModel.nodes.values()];
   const running = nodes.flatMap(({ name, state }) => (state === "running" ? name : []));
   const next = running.find((name) => name > server) ?? running.find((name) => name !== server);
   const isOver = [...session.copies.values()].includes("destroyed");

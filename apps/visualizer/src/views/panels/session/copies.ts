@@ -3,7 +3,7 @@
  * other past values come from the source, if it can replay.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { SessionPicture } from "../../../model/picture.js";
+import type { SessionViewModel } from "../../../model/view-model.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
 
@@ -15,14 +15,14 @@ const REST_MS = 120;
 
 export function useCopies(
   player: Player,
-  session: SessionPicture | undefined,
+  session: SessionViewModel | undefined,
 ): readonly CopyLook[] {
   const [copies, show] = useState<readonly CopyLook[]>([]);
   const seen = useRef(new Map<string, CopyLook>());
   const id = session?.id;
   const told = session ? [...session.copies].map(([node, copy]) => `${node}=${copy}`).join() : "";
   // A process that starts or ends changes what can be seen without any write.
-  const states = [...player.picture.nodes.values()].map(({ state }) => state).join();
+  const states = [...player.viewModel.nodes.values()].map(({ state }) => state).join();
 
   useEffect(() => {
     if (!id || !session) return show([]);
@@ -31,7 +31,7 @@ export function useCopies(
       show(known);
       if (known.every(({ status }) => status !== "unseen")) return;
       return soonOnce(async () => {
-        const { nowMs } = player.picture;
+        const { nowMs } = player.viewModel;
         for (const copy of (await player.source.lookBack?.(id, nowMs)) ?? []) {
           if (copy.fingerprint) seen.current.set(copy.fingerprint, copy);
         }
@@ -47,7 +47,7 @@ export function useCopies(
         isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
       );
       for (const copy of looked) {
-        // The source may be ahead of the picture.
+        // The source may be ahead of the view model.
         const fingerprint = copy.fingerprint ?? session.copies.get(copy.node);
         if (fingerprint && copy.status === "found") seen.current.set(fingerprint, copy);
       }
@@ -79,12 +79,12 @@ function soonOnce(work: () => Promise<() => void>): () => void {
 }
 
 /** A logout is visible even if values are hidden. */
-function orOver(copy: CopyLook, { copies }: SessionPicture): CopyLook {
+function orOver(copy: CopyLook, { copies }: SessionViewModel): CopyLook {
   const isOver = copy.status === "hidden" && copies.get(copy.node) === "destroyed";
   return isOver ? { ...copy, status: "destroyed" } : copy;
 }
 
-function remembered(session: SessionPicture, seen: ReadonlyMap<string, CopyLook>): CopyLook[] {
+function remembered(session: SessionViewModel, seen: ReadonlyMap<string, CopyLook>): CopyLook[] {
   return [...session.copies].map(([node, copy]) => {
     if (copy === undefined) return { node, status: "absent" };
     if (copy === "destroyed") return { node, status: "destroyed" };

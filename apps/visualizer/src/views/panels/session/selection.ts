@@ -1,7 +1,7 @@
 /** Which session the page shows, and on which nodes. */
 import { useRef, useState } from "preact/hooks";
 import { failureSite } from "../../../model/failure-site.js";
-import type { SessionPicture } from "../../../model/picture.js";
+import type { SessionViewModel } from "../../../model/view-model.js";
 import { firstHeld } from "../../../model/session-scene.js";
 import type { Player } from "../../../player.js";
 import type { CopyLook } from "../../../sources/source.js";
@@ -18,7 +18,7 @@ const COLUMNS_MAX = 4;
 /** The selected session, and the means to choose another. */
 export interface Selection {
   readonly id: string;
-  readonly session: SessionPicture | undefined;
+  readonly session: SessionViewModel | undefined;
   /** Its values on all nodes, as far as they are loaded. */
   readonly copies: readonly CopyLook[];
   /** The nodes whose copies stand side by side. */
@@ -32,31 +32,31 @@ export function useSelection(player: Player): Selection {
   const [columns, show] = useState<readonly string[]>([]);
   const faced = useRef<readonly string[]>([]);
   const followed = useRef("");
-  const lastSeen = useRef<SessionPicture | undefined>(undefined);
+  const lastSeen = useRef<SessionViewModel | undefined>(undefined);
 
-  const { picture, story, idea } = player;
+  const { viewModel, story, idea } = player;
   // A session that ends stays selected for a while, so that the visitor sees its end.
-  const isKept = player.live ? followed.current !== "" : picture.sessions.has(followed.current);
-  if (!isKept) followed.current = firstHeld(picture) ?? "";
+  const isKept = player.live ? followed.current !== "" : viewModel.sessions.has(followed.current);
+  if (!isKept) followed.current = firstHeld(viewModel) ?? "";
   const told = story?.session && player.hashOf(story.session);
   const violation = violationOf(player);
   const broken = violation && failureSite({ detail: violation.text }).session;
-  const isThere = player.live !== undefined || picture.sessions.has(chosen ?? "");
+  const isThere = player.live !== undefined || viewModel.sessions.has(chosen ?? "");
   const id = (isThere ? chosen : undefined) ?? told ?? broken ?? followed.current;
   player.shownSession = id;
   // On a live page it stays open until the operator chooses another.
   const ended = player.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
-  const session = picture.sessions.get(id) ?? ended;
+  const session = viewModel.sessions.get(id) ?? ended;
   lastSeen.current = session;
 
-  faced.current = facing(picture, faced.current, player.source.ownNode);
-  const running = [...picture.nodes.values()].flatMap(({ name, state }) =>
+  faced.current = facing(viewModel, faced.current, player.source.ownNode);
+  const running = [...viewModel.nodes.values()].flatMap(({ name, state }) =>
     state === "down" ? [] : name,
   );
   // A phone has room for two columns: one for each side of a cut.
   const showsAll = (story ?? (idea && idea !== "cut")) && window.innerWidth > PHONE_WIDTH_MAX;
-  const likely = violation ? around(violation, picture) : faced.current;
-  const there = columns.filter((node) => picture.nodes.has(node));
+  const likely = violation ? around(violation, viewModel) : faced.current;
+  const there = columns.filter((node) => viewModel.nodes.has(node));
   const nodes = there.length > 0 ? there : showsAll ? running.slice(0, COLUMNS_MAX) : likely;
   return { id, session, copies: useCopies(player, session), nodes, open, show };
 }

@@ -1,6 +1,6 @@
 /** A session's history: each write with its node and clock, and each merge with its rule. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
-import type { MergePicture, SessionPicture } from "../../../model/picture.js";
+import type { MergeViewModel, SessionViewModel } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { BOTH_STAY, LAWS } from "../../parts/laws.js";
 import { shortName } from "../../parts/short-name.js";
@@ -12,10 +12,10 @@ const SHOWN_MAX = 4;
 
 export function SessionHistory(properties: {
   readonly player: Player;
-  readonly session: SessionPicture;
+  readonly session: SessionViewModel;
 }): preact.JSX.Element {
   const { player, session } = properties;
-  const { nodes } = player.picture;
+  const { nodes } = player.viewModel;
   const writers = writersOf(session, nodes);
   const short = (name: string): string => shortName(name, nodes);
   const writerOf = ({ writer }: Stamp): string => short(writers.get(writer) ?? "another node");
@@ -72,8 +72,8 @@ export function SessionHistory(properties: {
 }
 
 /** Every node merges the same two writes, so show that once. */
-function meetingsOf({ merges }: SessionPicture): { merge: MergePicture; nodes: string[] }[] {
-  const meetings = new Map<string, { merge: MergePicture; nodes: string[] }>();
+function meetingsOf({ merges }: SessionViewModel): { merge: MergeViewModel; nodes: string[] }[] {
+  const meetings = new Map<string, { merge: MergeViewModel; nodes: string[] }>();
   for (const merge of merges) {
     const known = meetings.get(keyOf(merge));
     if (!known) meetings.set(keyOf(merge), { merge, nodes: [merge.node] });
@@ -82,6 +82,6 @@ function meetingsOf({ merges }: SessionPicture): { merge: MergePicture; nodes: s
   return [...meetings.values()];
 }
 
-function keyOf({ law, winner, loser }: MergePicture): string {
+function keyOf({ law, winner, loser }: MergeViewModel): string {
   return [law, winner.hlc, winner.writer, loser.hlc, loser.writer].join(" ");
 }

@@ -2,9 +2,9 @@
 import {
   isCopyKnown,
   isUnheard,
-  type Picture,
-  type SessionPicture,
-} from "../../../model/picture.js";
+  type ViewModel,
+  type SessionViewModel,
+} from "../../../model/view-model.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
 import { Attributes, type Write } from "./attributes.js";
@@ -38,10 +38,12 @@ export function Session({
   const { session, copies, nodes, show } = selection;
   const canWrite = player.source.actions.has("write") && (!isPlain || player.idea === "cut");
   const sideWrites = useSideWrites(player, session, copies);
-  const sides = colouredSides(player.picture, player.theme);
+  const sides = colouredSides(player.viewModel, player.theme);
   const colours =
-    sides.length > 1 ? nodeColours(sides) : coloursOf(session, player.picture.nodes, player.theme);
-  const columns = nodes.map((node) => columnOf(node, selection, player.picture));
+    sides.length > 1
+      ? nodeColours(sides)
+      : coloursOf(session, player.viewModel.nodes, player.theme);
+  const columns = nodes.map((node) => columnOf(node, selection, player.viewModel));
   const write: Write | undefined =
     session && canWrite
       ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
@@ -51,7 +53,7 @@ export function Session({
       <header>
         <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
         <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
-          {session && verdictOn({ picture: player.picture, session, copies })}
+          {session && verdictOn({ viewModel: player.viewModel, session, copies })}
         </p>
         {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
       </header>
@@ -62,7 +64,7 @@ export function Session({
               <td />
               {columns.map(({ node }) => (
                 <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
-                  {shortName(node, player.picture.nodes)}
+                  {shortName(node, player.viewModel.nodes)}
                 </th>
               ))}
             </tr>
@@ -72,7 +74,7 @@ export function Session({
             <Fingerprints session={session} columns={columns} />
           )}
           {session && !isPlain && (
-            <Keeping columns={columns} session={session} picture={player.picture} />
+            <Keeping columns={columns} session={session} viewModel={player.viewModel} />
           )}
           {session && canWrite && (
             <tfoot>
@@ -96,7 +98,7 @@ export function Session({
   );
 }
 
-function columnOf(node: string, { session, copies }: Selection, { nodes }: Picture): CopyLook {
+function columnOf(node: string, { session, copies }: Selection, { nodes }: ViewModel): CopyLook {
   const shown = nodes.get(node);
   if (shown && isUnheard(shown)) return { node, status: "unknown" };
   if (shown?.state === "down") return { node, status: "unreachable" };
@@ -107,7 +109,7 @@ function columnOf(node: string, { session, copies }: Selection, { nodes }: Pictu
   return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
 }
 
-function titleOf(player: Player, session: SessionPicture | undefined, isPlain: boolean): string {
+function titleOf(player: Player, session: SessionViewModel | undefined, isPlain: boolean): string {
   if (!session) return "No session";
   return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
 }
@@ -123,11 +125,11 @@ function Columns(properties: {
   const toggle = (node: string): void => {
     const kept = nodes.includes(node) ? nodes.filter((other) => other !== node) : [...nodes, node];
     if (kept.length > 0)
-      show([...player.picture.nodes.keys()].filter((each) => kept.includes(each)));
+      show([...player.viewModel.nodes.keys()].filter((each) => kept.includes(each)));
   };
   return (
     <div class="chips" role="group" aria-label="Nodes side by side">
-      {[...player.picture.nodes.keys()].map((node) => (
+      {[...player.viewModel.nodes.keys()].map((node) => (
         <button
           type="button"
           key={node}
@@ -136,7 +138,7 @@ function Columns(properties: {
           style={{ "--copy": colours.get(node) ?? "transparent" }}
           onClick={() => toggle(node)}
         >
-          {shortName(node, player.picture.nodes)}
+          {shortName(node, player.viewModel.nodes)}
         </button>
       ))}
     </div>
@@ -145,7 +147,7 @@ function Columns(properties: {
 
 /** Shows fingerprints if values are hidden. */
 function Fingerprints(properties: {
-  readonly session: SessionPicture;
+  readonly session: SessionViewModel;
   readonly columns: readonly CopyLook[];
 }): preact.JSX.Element {
   const { session, columns } = properties;
@@ -169,11 +171,11 @@ function Fingerprints(properties: {
 /** A copy's metadata: the number of writes by each node, and the expiry. */
 function Keeping(properties: {
   readonly columns: readonly CopyLook[];
-  readonly session: SessionPicture;
-  readonly picture: Picture;
+  readonly session: SessionViewModel;
+  readonly viewModel: ViewModel;
 }): preact.JSX.Element | null {
   const { columns, session } = properties;
-  const { nowMs, nodes } = properties.picture;
+  const { nowMs, nodes } = properties.viewModel;
   const writers = writersOf(session, nodes);
   // A recording does not hold them.
   if (columns.every(({ revisions }) => revisions === undefined)) return null;

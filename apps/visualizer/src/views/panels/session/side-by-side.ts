@@ -1,6 +1,6 @@
 /** Chooses the copies of a session to show side by side by default: those that may differ. */
 import { failureSite } from "../../../model/failure-site.js";
-import type { Mark, Picture } from "../../../model/picture.js";
+import type { Mark, ViewModel } from "../../../model/view-model.js";
 import { sidesOf } from "../../parts/chapter.js";
 
 const COLUMNS_MAX = 3;
@@ -10,14 +10,16 @@ const COLUMNS_MAX = 3;
  * node that runs in this page, if any.
  */
 export function facing(
-  picture: Picture,
+  viewModel: ViewModel,
   before: readonly string[],
   own?: string,
 ): readonly string[] {
-  const running = [...picture.nodes.values()].filter(({ state }) => state !== "down");
-  const all = (running.length > 0 ? running : [...picture.nodes.values()]).map(({ name }) => name);
+  const running = [...viewModel.nodes.values()].filter(({ state }) => state !== "down");
+  const all = (running.length > 0 ? running : [...viewModel.nodes.values()]).map(
+    ({ name }) => name,
+  );
   const names = [...all.filter((name) => name === own), ...all.filter((name) => name !== own)];
-  const sides = sidesOf(picture);
+  const sides = sidesOf(viewModel);
   const sideOf = (node: string | undefined): number =>
     sides.findIndex((side) => node !== undefined && side.includes(node));
   const [one, other] = before;
@@ -30,9 +32,9 @@ export function facing(
 }
 
 /** The nodes to show for a violation, starting with those that the checker names. */
-export function around(violation: Mark, picture: Picture): readonly string[] {
+export function around(violation: Mark, viewModel: ViewModel): readonly string[] {
   const { node } = failureSite({ detail: violation.text });
-  const names = [...picture.nodes.keys()];
+  const names = [...viewModel.nodes.keys()];
   const isNamed = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(violation.text);
   const others = names.filter((name) => name !== node);
   others.sort((one, other) => Number(isNamed(other)) - Number(isNamed(one)));

@@ -1,6 +1,6 @@
 /** What each side wrote during a partition. It stays in view for a while after the heal. */
 import { useRef } from "preact/hooks";
-import type { SessionPicture } from "../../../model/picture.js";
+import type { SessionViewModel } from "../../../model/view-model.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
 import { type Change, changesBetween, isEqual } from "../../../sources/changes.js";
@@ -28,17 +28,17 @@ interface Memory {
 /** Empty if values are hidden, or if the session was opened after its copies diverged. */
 export function useSideWrites(
   player: Player,
-  session: SessionPicture | undefined,
+  session: SessionViewModel | undefined,
   copies: readonly CopyLook[],
 ): readonly SideWrites[] {
-  const { nowMs } = player.picture;
+  const { nowMs } = player.viewModel;
   const ref = useRef<Memory>({ id: session?.id });
   if (ref.current.id !== session?.id) ref.current = { id: session?.id, outdated: copies };
   const memory = ref.current;
   if (!session || copies === memory.outdated) return [];
   if (nowMs < (memory.common?.atMs ?? 0)) delete memory.common;
 
-  const sides = colouredSides(player.picture, player.theme);
+  const sides = colouredSides(player.viewModel, player.theme);
   const known = copies.filter(({ status }) => status === "found" || status === "destroyed");
   const [first] = known;
   const { common } = memory;

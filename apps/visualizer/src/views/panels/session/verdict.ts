@@ -1,14 +1,14 @@
 /** Whether the copies of the shown session agree, in a few words. */
-import { isCopyKnown, isInTransit, isUnheard } from "../../../model/picture.js";
+import { isCopyKnown, isInTransit, isUnheard } from "../../../model/view-model.js";
 import { areEqual, listText, type Moment, upNodes } from "../../../sources/moment.js";
 import { shortName } from "../../parts/short-name.js";
 
 export function verdictOn(moment: Moment): string {
-  const { picture, session } = moment;
-  const { nodes } = picture;
+  const { viewModel, session } = moment;
+  const { nodes } = viewModel;
   if (session?.isDiverged) return "diverged";
   if ([...nodes.values()].some(isUnheard)) return "unknown on some nodes";
-  const up = upNodes(picture);
+  const up = upNodes(viewModel);
   if (up.some((node) => !isCopyKnown(node, session?.copies.get(node.name)))) return "not compared";
   if (up.every(({ name }) => session?.copies.get(name) === undefined)) return "on no node in reach";
   // The copy of a node that the page cannot read is older than the others. `isDiverged` covers it.

@@ -5,7 +5,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import type { Series } from "../../../model/picture.js";
+import type { Series } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 
 /** What one plot draws. */
@@ -57,7 +57,7 @@ export function Plots({ player }: { readonly player: Player }): preact.JSX.Eleme
         <figure key={plot.title}>
           <figcaption>
             {plot.title}
-            <span class="quiet"> {latestOf(plot, player.picture.series)}</span>
+            <span class="quiet"> {latestOf(plot, player.viewModel.series)}</span>
           </figcaption>
           <PlotCanvas player={player} plot={plot} />
         </figure>
@@ -102,7 +102,7 @@ export function PlotCanvas({
     });
     observer.observe(box);
     const stopTelling = player.onTell(() => {
-      const { series } = player.picture;
+      const { series } = player.viewModel;
       const { atMs } = plot.time?.() ?? series;
       view.setData([[...atMs], ...plot.values(series).map((values) => [...values])]);
     });
@@ -167,7 +167,7 @@ function roundAbove(max: number): number {
 /** A line marks the shown moment, if it is in the past. */
 function drawMoment(view: uPlot, player: Player, ink: string): void {
   if (!player.isPast) return;
-  const x = view.valToPos(player.picture.nowMs, "x", true);
+  const x = view.valToPos(player.viewModel.nowMs, "x", true);
   view.ctx.fillStyle = ink;
   view.ctx.fillRect(Math.round(x), view.bbox.top, window.devicePixelRatio, view.bbox.height);
 }

@@ -17,8 +17,8 @@ export function TimeBar({
   readonly player: Player;
   readonly isPlain?: boolean;
 }): preact.JSX.Element {
-  const { picture, isPlaying } = player;
-  const hasViolation = picture.marks.some(({ kind }) => kind === "violation");
+  const { viewModel, isPlaying } = player;
+  const hasViolation = viewModel.marks.some(({ kind }) => kind === "violation");
   return (
     <nav class="transport" aria-label="Time" data-plain={isPlain}>
       <button type="button" aria-label="Step back" onClick={() => player.step(-1)}>
@@ -49,7 +49,7 @@ export function TimeBar({
         </select>
       )}
       <Scrubber player={player} />
-      <output class="now">{secondsOf(picture.nowMs)}</output>
+      <output class="now">{secondsOf(viewModel.nowMs)}</output>
       <span class="quiet next" aria-hidden="true">
         next
       </span>
@@ -76,7 +76,7 @@ export function TimeBar({
 }
 
 function Scrubber({ player }: { readonly player: Player }): preact.JSX.Element {
-  const { nowMs } = player.picture;
+  const { nowMs } = player.viewModel;
   return (
     <div class="scrubber">
       <Canvas player={player} isKept draw={(paper) => drawMarks(paper, player)} />
@@ -100,7 +100,7 @@ function Scrubber({ player }: { readonly player: Player }): preact.JSX.Element {
 function drawMarks({ pen, size, colour }: Paper, player: Player): void {
   const [fromMs, toMs] = player.span;
   pen.clearRect(0, 0, size.width, size.height);
-  for (const { atMs, kind } of player.picture.marks) {
+  for (const { atMs, kind } of player.viewModel.marks) {
     const x = ((atMs - fromMs) / Math.max(1, toMs - fromMs)) * size.width;
     pen.fillStyle = colour(kind === "violation" ? "alarm" : kind === "heal" ? "quiet" : "accent");
     pen.fillRect(Math.round(x), kind === "violation" ? 0 : size.height - 6, 2, size.height);

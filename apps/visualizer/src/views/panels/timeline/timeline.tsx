@@ -10,7 +10,7 @@ export function Timeline(properties: {
   readonly hasPlots: boolean;
 }): preact.JSX.Element {
   const { player, hasPlots } = properties;
-  const marks = player.picture.marks.slice(-MARKS_MAX).toReversed();
+  const marks = player.viewModel.marks.slice(-MARKS_MAX).toReversed();
   return (
     <section class="panel timeline" data-plots={hasPlots} aria-labelledby="timeline-title">
       <header>

@@ -2,7 +2,7 @@
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../../../model/fact.js";
 import { failureSite } from "../../../model/failure-site.js";
-import type { Mark } from "../../../model/picture.js";
+import type { Mark } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { compare } from "./comparison.js";
 import { factText } from "./fact-text.js";
@@ -22,7 +22,7 @@ const DULL_EVENTS: ReadonlySet<string> = new Set([
 
 /** The run's violation, regardless of the shown moment. */
 export function violationOf(player: Player): Mark | undefined {
-  return player.picture.marks.find(({ kind }) => kind === "violation");
+  return player.viewModel.marks.find(({ kind }) => kind === "violation");
 }
 
 /** Renders nothing if the run keeps its promises. */
@@ -84,7 +84,7 @@ function Trail(properties: {
 }): preact.JSX.Element {
   const { player, session } = properties;
   const facts = player.trail(TRAIL_SEARCHED, (fact) => isAbout(fact, session));
-  const nodes = [...player.picture.nodes.values()];
+  const nodes = [...player.viewModel.nodes.values()];
   const naming = {
     machineOf: (node: string) => nodes.find(({ id }) => id === node)?.name ?? node,
     nameOf: (id: string) => player.nameOf(id),
@@ -131,7 +131,7 @@ function gathered(facts: readonly Fact[]): readonly { first: Fact; more: number 
 
 /** A checker's message, with readable names for writes, clocks and sessions. */
 function readable(text: string, player: Player): string {
-  return writesNamed(text, player.picture.nodes)
+  return writesNamed(text, player.viewModel.nodes)
     .replace(/\b\d{15,16}\b/g, (hlc) => clockText(hlcToMillis(Number(hlc) as Stamp["hlc"])))
     .replace(/(?<![\w-])[\w-]{22}(?![\w-])/g, (id) => player.nameOf(id));
 }

@@ -2,7 +2,7 @@
 import type { Law, MemberState, Millis, SessionDescription, Stamp } from "@session-mesh/core";
 
 /** One node, as it and its peers report it. */
-export interface NodePicture {
+export interface NodeViewModel {
   /** The machine's name. */
   readonly name: string;
   /** The process's name in the mesh. It may change with a restart. */
@@ -25,19 +25,19 @@ export interface NodePicture {
 }
 
 /** Whether a node is between two states, so that its copies say nothing about agreement. */
-export function isInTransit({ state, isLoading }: NodePicture): boolean {
+export function isInTransit({ state, isLoading }: NodeViewModel): boolean {
   return state === "draining" || (state !== "down" && isLoading === true);
 }
 
 /** Whether a member may hold copies of which the page hears nothing, as behind a cut. */
-export function isUnheard({ known, isAsked, state, seenBy }: NodePicture): boolean {
+export function isUnheard({ known, isAsked, state, seenBy }: NodeViewModel): boolean {
   if (known !== "none") return false;
   if (state !== "down") return !isAsked;
   return [...seenBy.values()].includes("down");
 }
 
 /** The link between two nodes; `a` sorts before `b`. */
-export interface LinkPicture {
+export interface LinkViewModel {
   readonly a: string;
   readonly b: string;
   readonly isOpen: boolean;
@@ -52,11 +52,11 @@ export interface LinkPicture {
     readonly bytes: number;
   }[];
   /** The latest messages that concern sessions, oldest first. */
-  readonly messages: readonly MessagePicture[];
+  readonly messages: readonly MessageViewModel[];
 }
 
 /** A message whose purpose is known. */
-export interface MessagePicture {
+export interface MessageViewModel {
   readonly atMs: Millis;
   readonly isFromA: boolean;
   readonly label: string;
@@ -72,7 +72,7 @@ export function isLive(copy: Copy): boolean {
 }
 
 /** Whether the page can tell what a node holds of a session, be it nothing. */
-export function isCopyKnown({ known }: Pick<NodePicture, "known">, copy: Copy): boolean {
+export function isCopyKnown({ known }: Pick<NodeViewModel, "known">, copy: Copy): boolean {
   return known === "all" || copy !== undefined;
 }
 
@@ -82,7 +82,7 @@ export function fingerhashOf({ a, b }: SessionDescription["digest"]): string {
 }
 
 /** A write, with its author and clock. */
-export interface WritePicture {
+export interface WriteViewModel {
   readonly atMs: Millis;
   readonly node: string;
   readonly stamp: Stamp;
@@ -92,7 +92,7 @@ export interface WritePicture {
 }
 
 /** Two concurrent writes, the winner, and the merge rule that chose it. */
-export interface MergePicture {
+export interface MergeViewModel {
   readonly atMs: Millis;
   readonly node: string;
   readonly law: Law;
@@ -101,18 +101,18 @@ export interface MergePicture {
 }
 
 /** One session on all nodes. */
-export interface SessionPicture {
+export interface SessionViewModel {
   readonly id: string;
   readonly copies: ReadonlyMap<string, Copy>;
   readonly isDiverged: boolean;
   readonly changedAtMs: Millis;
   /** The latest, oldest first. */
-  readonly writes: readonly WritePicture[];
-  readonly merges: readonly MergePicture[];
+  readonly writes: readonly WriteViewModel[];
+  readonly merges: readonly MergeViewModel[];
 }
 
-/** The sessions that a running node holds. Those that have ended stay in the picture for a while. */
-export function heldSessions({ sessions, nodes }: Picture): SessionPicture[] {
+/** The sessions that a running node holds. Ended ones stay in the view model for a while. */
+export function heldSessions({ sessions, nodes }: ViewModel): SessionViewModel[] {
   const heard = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
   return [...sessions.values()].filter(({ copies }) =>
     heard.some(({ name }) => (copies.get(name) ?? "destroyed") !== "destroyed"),
@@ -143,11 +143,11 @@ export interface Series {
   readonly lagP99Ms: readonly (number | null)[];
 }
 
-export interface Picture {
+export interface ViewModel {
   readonly nowMs: Millis;
-  readonly nodes: ReadonlyMap<string, NodePicture>;
-  readonly links: readonly LinkPicture[];
-  readonly sessions: ReadonlyMap<string, SessionPicture>;
+  readonly nodes: ReadonlyMap<string, NodeViewModel>;
+  readonly links: readonly LinkViewModel[];
+  readonly sessions: ReadonlyMap<string, SessionViewModel>;
   readonly divergedCount: number;
   /** When the oldest of those differences began. */
   readonly divergedSinceMs?: Millis | undefined;
