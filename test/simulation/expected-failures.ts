@@ -1,5 +1,5 @@
 /**
- * Seeds that fail for a known reason which is not mended yet. A mended one leaves this list and
+ * Seeds that fail for a known reason which is not fixed yet. A fixed one leaves this list and
  * becomes a scenario or a unit test, because a seed stops testing its fault when the draws change.
  */
 import type { SeedResult } from "@session-mesh/sim";

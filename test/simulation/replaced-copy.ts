@@ -7,7 +7,7 @@ export function withReplacedCopy(options: Partial<ScenarioOptions> = {}): Scenar
   mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
   mesh.run("20s").visit("n2", "s", { second: 1 });
   mesh.run("20s").visit("n3", "s", { third: 1 });
-  mesh.network.mend("n1", "n3");
-  mesh.network.mend("n3", "n1");
+  mesh.network.heal("n1", "n3");
+  mesh.network.heal("n3", "n1");
   return mesh.run("5s").expect("n1", "s", { third: 1 });
 }

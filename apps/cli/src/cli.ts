@@ -1,13 +1,13 @@
 /**
  * The sidecar's binary, and the exit codes of its errors. 78 means a wrong configuration or damaged
- * storage, which no restart mends. Every other failure is 1.
+ * storage, which no restart repairs. Every other failure is 1.
  */
 import { existsSync } from "node:fs";
 import { CONFIG_KEYS, ConfigError } from "@session-mesh/sidecar";
 import { TomcatJarError } from "@session-mesh/tomcat";
 import { MeshError } from "session-mesh";
 import { runCommand } from "session-mesh/command";
-import { errorMessage, mendVariables } from "session-mesh/internal";
+import { errorMessage, repairVariables } from "session-mesh/internal";
 import { examine } from "./doctor/examine.js";
 import { CONFIG_FILE } from "./host/layout.js";
 import { SetupError } from "./host/setup-error.js";
@@ -27,7 +27,7 @@ for (const stream of [process.stdout, process.stderr]) stream.on("error", () => 
 await run(process.argv.slice(2)).catch(fail);
 
 async function run(args: readonly string[]): Promise<void> {
-  for (const line of mendVariables(process)) log(`session-mesh: ${line}`);
+  for (const line of repairVariables(process)) log(`session-mesh: ${line}`);
   process.exitCode = await runCommand(args, {
     handlers: sidecarHandlers(log),
     settings: CONFIG_KEYS,

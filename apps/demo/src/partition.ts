@@ -26,7 +26,7 @@ export class Partition {
   constructor(cluster: Cluster, common: Balancer) {
     this.#cluster = cluster;
     this.#common = common;
-    // A visitor cuts and mends links too.
+    // A visitor cuts and heals links too.
     cluster.cuts.listen((_a, _b, isCut) => {
       if (!isCut && !this.#isCut) void this.#relink();
     });
@@ -78,7 +78,7 @@ export class Partition {
     for (const side of this.#sides ?? []) side.close();
   }
 
-  /** A mended link counts as cut until the servers have dialled again, or the wait runs out. */
+  /** A healed link counts as cut until the servers have dialled again, or the wait runs out. */
   async #relink(): Promise<void> {
     this.#relinkingCount += 1;
     await Promise.allSettled([this.#cluster.untilLinked()]);

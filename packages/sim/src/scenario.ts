@@ -245,7 +245,7 @@ export class Scenario {
   }
 
   heal(): this {
-    this.network.mend();
+    this.network.heal();
     return this;
   }
 

@@ -51,8 +51,8 @@ test.each(["n1", "n2"])(
     useElsewhere(30);
     mesh.write("n1", "other", { a: 1 }).expect("n1", "s", "absent");
 
-    mesh.network.mend("n1", "n2");
-    mesh.network.mend("n2", "n1");
+    mesh.network.heal("n1", "n2");
+    mesh.network.heal("n2", "n1");
     useElsewhere(5);
     mesh.expect("n1", "s", { a: 1 }).write("n1", "s", { b: 1 }).increment("n1", "s", "views");
     mesh.expect("n1", "s", { a: 1, b: 1, views: 1 }).heal();

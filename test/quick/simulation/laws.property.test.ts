@@ -1,6 +1,6 @@
 /**
  * M9, M10 and M13, which speak of whole sessions: random requests on four replicas, over links that
- * are cut, mended and broken at random, against a model that knows nothing of replicas.
+ * are cut, healed and broken at random, against a model that knows nothing of replicas.
  */
 import { scenario, type Scenario } from "@session-mesh/sim";
 import fc from "fast-check";

@@ -14,7 +14,7 @@ const DEAD_AFTER_MS = 1.1 * IDLE_MS + 2 * MARGIN_MS;
 const LIMITS = { idleMs: IDLE_MS, clockMarginMs: MARGIN_MS, goneAfterMs: 60_000 };
 
 interface Step {
-  readonly does: "write" | "wait" | "cut" | "pause" | "deploy" | "mend";
+  readonly does: "write" | "wait" | "cut" | "pause" | "deploy" | "heal";
   readonly node: (typeof NODES)[number];
   readonly seconds: number;
 }
@@ -31,7 +31,7 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
       "cut",
       "pause",
       "deploy",
-      "mend",
+      "heal",
     ),
     node: fc.constantFrom(...NODES),
     seconds: fc.nat(120),
@@ -55,7 +55,7 @@ class OneName {
   take({ does, node, seconds }: Step, i: number): void {
     const others = NODES.filter((other) => other !== node);
     if (does === "wait") this.mesh.run(`${seconds}s`);
-    else if (does === "mend") this.mend();
+    else if (does === "heal") this.heal();
     else if (this.#paused.has(node)) return;
     else if (does === "cut") this.mesh.partition([node], others);
     else if (does === "deploy") this.mesh.deploy(node);
@@ -66,7 +66,7 @@ class OneName {
     }
   }
 
-  mend(): void {
+  heal(): void {
     for (const node of this.#paused) this.mesh.resume(node);
     this.#paused.clear();
     this.mesh.heal();
@@ -98,7 +98,7 @@ test("P4: a reused id shows nothing of its expired session under random operatio
     fc.property(steps, fc.nat(1_000), (script, seed) => {
       const name = new OneName(seed);
       script.forEach((step, i) => name.take(step, i));
-      name.mend();
+      name.heal();
       name.mesh.settle({ within: "90s" });
       expect(name.shown().filter((each) => name.former.has(each))).toEqual([]);
     }),

@@ -1,6 +1,6 @@
 /**
  * A cluster of processes on a network of its own. In a trial, users roam while something breaks. Then
- * all is mended, the nodes must become equal, and the judge reads every session on every node.
+ * all is healed, the nodes must become equal, and the judge reads every session on every node.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { difference } from "@session-mesh/sim";
@@ -94,7 +94,7 @@ export class Lab {
   }
 
   /**
-   * Lets users roam while something breaks, mends everything, and says what is not kept then.
+   * Lets users roam while something breaks, heals everything, and says what is not kept then.
    * Rejects when the nodes do not become equal.
    */
   async brokenBy({ fault, bulkBytes = 20 }: Trial): Promise<string[]> {

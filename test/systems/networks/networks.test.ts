@@ -1,7 +1,7 @@
 /**
  * What real processes keep of the promises on real networks: each on a machine of its own (a
  * network namespace), cut off, unplugged, lossy and slow, while users roam; then everything is
- * mended, and the judge of the black-box tests compares what users see with what they were told.
+ * healed, and the judge of the black-box tests compares what users see with what they were told.
  *
  * Left out, with the reason printed, where the machine lets no test have namespaces.
  */

@@ -22,7 +22,7 @@ import {
   whyNoSystemd,
 } from "../../kit/sites/machines-systemd.js";
 import {
-  expectFailedRestartsMended,
+  expectFailedRestartsRepaired,
   expectLeaveToLast,
   expectUnitExamined,
 } from "./troubles.suite.js";
@@ -330,7 +330,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
   });
 
   test("learns why a sidecar cannot start, and refills a damaged store", async () => {
-    await expectFailedRestartsMended(one, two);
+    await expectFailedRestartsRepaired(one, two);
     await expectUnitExamined(two);
     await untilReady(two);
     await sleep(2_000);

@@ -8,7 +8,7 @@ const outcome = (code: number, output: RegExp) => ({ code, output: expect.string
 const CONNECTED = /2 nodes run and are connected/;
 
 /** Restarts that fail on `two`, and their remedies. The cluster is well before and after. */
-export async function expectFailedRestartsMended(one: SystemdServer, two: SystemdServer) {
+export async function expectFailedRestartsRepaired(one: SystemdServer, two: SystemdServer) {
   await two.run("session-mesh status --wait 120; chmod 600 /etc/session-mesh/secret");
   expect((await two.try("systemctl restart session-mesh")).code).not.toBe(0);
   expect(await one.try("session-mesh status")).toEqual(outcome(1, /^\S+ is restarting/));

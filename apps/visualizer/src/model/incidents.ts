@@ -61,12 +61,12 @@ export class Incidents {
       const isRestart = hadStopped || subject.toldWriter !== writerBefore;
       const wasThere =
         subject.toldKey === undefined && subject.seenAtMs - this.#openedAtMs < SETTLE_MS;
-      const isMending = subject.toldKey?.endsWith(" sides") && state.key.startsWith("cut: ");
+      const isHealing = subject.toldKey?.endsWith(" sides") && state.key.startsWith("cut: ");
       subject.toldKey = state.key;
       if (wasThere && state.kind === "heal") continue;
       const { kind, sinceMs } = state;
       let text = isRestart ? `${state.text}, after a restart` : state.text;
-      if (isMending) text = `no longer parted, but still ${text}`;
+      if (isHealing) text = `no longer parted, but still ${text}`;
       const isEarlier = wasThere && sinceMs === undefined;
       marks.push({ atMs: (wasThere && sinceMs) || subject.seenAtMs, kind, text, isEarlier });
     }

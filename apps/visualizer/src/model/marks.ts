@@ -42,7 +42,7 @@ export class Marks {
       case "path-cut":
         return this.#add({ atMs, kind: "fault", text: this.#parted(`${fact.from} – ${fact.to}`) });
       case "path-mended":
-        return this.#add({ atMs, kind: "heal", text: this.#mended(fact.from, fact.to) });
+        return this.#add({ atMs, kind: "heal", text: this.#healed(fact.from, fact.to) });
       case "note":
         // A random fault. Faults that have their own facts are marked already.
         if (fact.node !== "-" || this.all.at(-1)?.atMs === atMs) return;
@@ -70,7 +70,7 @@ export class Marks {
     return sides.length > 1 ? `parted: ${sidesText(sides)}` : `cut: ${path}`;
   }
 
-  #mended(from: string | undefined, to: string | undefined): string {
+  #healed(from: string | undefined, to: string | undefined): string {
     const sides = this.#sides();
     if (sides.length > 1) return `parted: ${sidesText(sides)}`;
     return from === undefined || to === undefined
@@ -84,7 +84,7 @@ function sidesText(sides: readonly (readonly string[])[]): string {
 }
 
 function isOfNetwork(text: string): boolean {
-  return /^(parted|cut|mended): /.test(text);
+  return /^(parted|cut): /.test(text);
 }
 
 function kindOf(text: string): Mark["kind"] {

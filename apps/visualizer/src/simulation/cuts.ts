@@ -11,9 +11,9 @@ export function cutBetween(network: Network, a: string, b: string): void {
 }
 
 /** Removes all cuts in both directions. */
-export function mendBetween(network: Network, a: string, b: string): void {
-  while (network.paths.isCut(a, b)) network.mend(a, b);
-  while (network.paths.isCut(b, a)) network.mend(b, a);
+export function healBetween(network: Network, a: string, b: string): void {
+  while (network.paths.isCut(a, b)) network.heal(a, b);
+  while (network.paths.isCut(b, a)) network.heal(b, a);
 }
 
 /** Cuts the links between groups. A node in no group is isolated. */
@@ -25,7 +25,7 @@ export function part(
   for (const [i, a] of nodes.entries()) {
     for (const b of nodes.slice(i + 1)) {
       const areTogether = groups.some((group) => group.includes(a) && group.includes(b));
-      if (areTogether) mendBetween(network, a, b);
+      if (areTogether) healBetween(network, a, b);
       else cutBetween(network, a, b);
     }
   }

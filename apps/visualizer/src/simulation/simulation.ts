@@ -15,7 +15,7 @@ import { Requests } from "./requests.js";
 import { SimulatedUsers } from "./simulated-users.js";
 import { SessionNames } from "./session-names.js";
 import { PromiseChecker } from "./promise-checker.js";
-import { cutBetween, mendBetween, part } from "./cuts.js";
+import { cutBetween, healBetween, part } from "./cuts.js";
 import { NODES_MAX, slow, worldOf } from "./world.js";
 
 /** The downtime of a node in a deploy. */
@@ -114,11 +114,11 @@ export class Simulation {
       case "cut":
         return cutBetween(network, action.a, action.b);
       case "mend":
-        return mendBetween(network, action.a, action.b);
+        return healBetween(network, action.a, action.b);
       case "part":
         return part(network, this.#cluster.names, action.groups);
       case "heal":
-        return network.mend();
+        return network.heal();
       case "network":
         return slow(network, action.latencyMs, action.lossRate);
       case "users":

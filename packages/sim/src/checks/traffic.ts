@@ -49,7 +49,7 @@ const CARRIERS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, PULLED, R
 /** The types of frames that carry many sessions, and are cut into chunks of a limited size. */
 const CHUNKS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, RANGED]);
 
-/** Types of frames by which nodes find and mend differences, or join. */
+/** Types of frames by which nodes find and repair differences, or join. */
 const REPAIR: ReadonlySet<number | undefined> = new Set([
   ...[PUSH, SYNC, PULLED],
   ...[9, 10, 11, 12, 14, 30, 31, PULL],

@@ -84,7 +84,7 @@ export class Nemesis {
     this.#simulator.note("-", "heals");
     for (const undo of this.#undos) undo();
     this.#undos.clear();
-    this.#network.mend();
+    this.#network.heal();
     for (const name of this.#cluster.names) {
       if (this.#cluster.runOn(name)?.isPaused) this.#cluster.resume(name);
       if (!this.#cluster.runOn(name)) this.#cluster.start(name);

@@ -23,7 +23,7 @@ function hasOpenLinks({ network }: FaultContext, paths: readonly Path[]): boolea
 function cut({ network }: FaultContext, paths: readonly Path[]): () => void {
   for (const [from, to] of paths) network.cut(from, to);
   return () => {
-    for (const [from, to] of paths) network.mend(from, to);
+    for (const [from, to] of paths) network.heal(from, to);
   };
 }
 
@@ -65,25 +65,25 @@ function pairOf({ cluster, random }: FaultContext): Path {
   return [a, b];
 }
 
-/** Cuts and mends the same paths again and again, and counts from the third cut on. */
+/** Cuts and heals the same paths again and again, and counts from the third cut on. */
 function flap(context: FaultContext, paths: readonly Path[]): InjectedFault | undefined {
   if (!hasOpenLinks(context, paths)) return undefined;
   const { random, simulator } = context;
-  let mend: (() => void) | undefined;
+  let heal: (() => void) | undefined;
   let cuts = 0;
   let isOver = false;
   const turn = (): void => {
     if (isOver) return;
-    if (mend) mend();
-    mend = mend ? undefined : cut(context, paths);
-    cuts += Number(mend !== undefined);
-    if (cuts === 3 && mend) context.happened("flapping");
+    if (heal) heal();
+    heal = heal ? undefined : cut(context, paths);
+    cuts += Number(heal !== undefined);
+    if (cuts === 3 && heal) context.happened("flapping");
     simulator.after(random.range(50, 700), turn);
   };
   turn();
   const undo = (): void => {
     isOver = true;
-    mend?.();
+    heal?.();
   };
   return { targets: `${paths.length} paths`, undo, isCountedLater: true };
 }
@@ -96,10 +96,10 @@ function longPartition(context: FaultContext): InjectedFault | undefined {
   const lastsMs: Millis = neededMs + random.range(200, 2_000);
   const paths = halvesOf(context);
   if (lastsMs > 60_000 || !hasOpenLinks(context, paths)) return undefined;
-  const mend = cut(context, paths);
+  const heal = cut(context, paths);
   const sinceMs = simulator.nowMs;
   const undo = (): void => {
-    mend();
+    heal();
     if (simulator.nowMs - sinceMs >= neededMs) context.happened("long-partition");
   };
   return { targets: `${paths.length} paths`, undo, lastsMs, isCountedLater: true };

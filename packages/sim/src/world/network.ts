@@ -197,12 +197,12 @@ export class Network {
   }
 
   /** Undoes one cut of a path, or everything that was done to all of them. */
-  mend(from?: string, to?: string): void {
+  heal(from?: string, to?: string): void {
     if (from !== undefined && to !== undefined) {
-      this.paths.mend(from, to);
+      this.paths.heal(from, to);
       if (!this.paths.isCut(from, to)) this.#simulator.tell({ type: "path-mended", from, to });
     } else {
-      this.paths.mendAll();
+      this.paths.healAll();
       for (const end of this.#ends.values()) {
         end.damageNext = undefined;
         this.#speedUp(end.peer);

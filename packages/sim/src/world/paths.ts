@@ -37,14 +37,14 @@ export class Paths {
   }
 
   /** Undoes one cut of a path. */
-  mend(from: string, to: string): void {
+  heal(from: string, to: string): void {
     const path = keyOf(from, to);
     const cuts = this.#cuts.get(path) ?? 0;
     if (cuts > 1) this.#cuts.set(path, cuts - 1);
     else this.#cuts.delete(path);
   }
 
-  mendAll(): void {
+  healAll(): void {
     this.#cuts.clear();
     this.#speeds.clear();
   }

@@ -39,7 +39,7 @@ export const EVENTS = {
     await site.runFor(random.pick([0, 7_000]));
     await site.flood(busy);
     if (random.chance(0.3)) await site.flood(quiet);
-    site.network.mend();
+    site.network.heal();
   },
 
   "budgets run out during a long cut": async (site, one, rest) => {
@@ -50,7 +50,7 @@ export const EVENTS = {
     await site.create([one]);
     await site.runFor(LIMITS.goneAfterMs + 8_000);
     await site.flood(rest);
-    site.network.mend();
+    site.network.heal();
   },
 
   "a machine stops, and lifetimes are shortened": async (site, one, rest) => {
@@ -118,7 +118,7 @@ export const EVENTS = {
     clock.suspendedMs += clock.elapsedMs() - fromMs;
     cluster.resume(one);
     await site.checkMarked(one, earlier);
-    site.network.mend();
+    site.network.heal();
   },
 
   "an old disk meets only an empty node": async (site, one, [empty = "", ...witnesses]) => {
@@ -136,6 +136,6 @@ export const EVENTS = {
     cluster.start(one);
     await site.runFor(4_000);
     for (const machine of [one, empty]) await site.checkMarked(machine, earlier);
-    site.network.mend();
+    site.network.heal();
   },
 } satisfies Record<string, Event>;

@@ -33,7 +33,7 @@ async function changeBesideUse(site: Site, thing: Thing): Promise<void> {
     await site.use(reader, thing, IDLE_MS);
     await site.runFor(DELAY_MS);
   }
-  network.mend();
+  network.heal();
   await site.runFor(5_000);
   await site.checkEnd(thing, endMs - TOLERANCE_MS, endMs + idleMs / 20 + TOLERANCE_MS);
 }

@@ -134,7 +134,7 @@ function strike(mesh: Scenario, random: Prng): void {
   const { cluster } = mesh;
   const node = random.pick(cluster.names);
   const others = cluster.names.filter((name) => name !== node);
-  const mend = (): void => {
+  const heal = (): void => {
     mesh.heal();
     for (const name of cluster.names) {
       if (cluster.installed(name)) mesh.crash(name).cluster.install(name, undefined);
@@ -142,9 +142,9 @@ function strike(mesh: Scenario, random: Prng): void {
     }
   };
   random.pick([
-    mend,
-    mend,
-    mend,
+    heal,
+    heal,
+    heal,
     () => cluster.drain(node),
     () => mesh.crash(node, { silent: random.chance(0.5) }),
     () => startOld(mesh, node),

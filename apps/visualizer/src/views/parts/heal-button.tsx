@@ -1,8 +1,8 @@
-/** The button that mends every cut link. */
+/** The button that heals every cut link. */
 import type { Player } from "../../player.js";
 import { isCutLink } from "./chapter.js";
 
-/** Shown while a link is cut, where the visitor can mend it. */
+/** Shown while a link is cut, where the visitor can heal it. */
 export function HealButton({ player }: { readonly player: Player }): preact.JSX.Element | null {
   if (!player.source.actions.has("heal") || !player.viewModel.links.some(isCutLink)) return null;
   const heal = (): void => {

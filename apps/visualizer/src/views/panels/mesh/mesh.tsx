@@ -210,7 +210,9 @@ function cutAll(player: Player, links: readonly LinkViewModel[]): void {
   player.act(...whole.map(({ a, b }) => ({ do: "cut", a, b }) as const));
 }
 
-/** Pointer, mouse or finger: a click on a link cuts or mends it, a line cuts all that it crosses. */
+/**
+ * Pointer, mouse or finger: a click on a link cuts or heals it, a line cuts all that it crosses.
+ */
 function useKnife(player: Player, places: ReadonlyMap<string, Point>, begin: () => void) {
   const state = useRef<{ from?: Point; to?: Point; hovered?: LinkViewModel | undefined }>({});
   const isLine = (): boolean => {
