@@ -27,7 +27,7 @@ export const SOMETIMES: Readonly<Record<string, string>> = {
   "a change of the idle time": "workload.idleChanges",
   "two drafts committed at once": "workload.drafts",
   "a burst of overwrites": "workload.bursts",
-  "a session that stands in for one which may live elsewhere": "workload.standIns",
+  "a session that stands in for one which may live elsewhere": "workload.provisionalSessions",
   "a user with the cookie of a session that is over": "workload.oldCookies",
   "a request at the end of a lifetime": "workload.boundaries",
   "a user who stays away for longer than his session lives": "workload.absences",

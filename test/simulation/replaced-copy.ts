@@ -1,7 +1,7 @@
 /** A user carries the session "s" through three sides of a cut, and then two sides meet. */
 import { type Scenario, scenario, type ScenarioOptions } from "@session-mesh/sim";
 
-/** n1 has replaced its expired copy with the stand-in of n3. Only n2 knows that they are one. */
+/** n1 has replaced its expired copy with n3's provisional one. Only n2 knows that they are one. */
 export function withReplacedCopy(options: Partial<ScenarioOptions> = {}): Scenario {
   const mesh = scenario({ nodes: 3, limits: { clockMarginMs: 2_000 }, ...options });
   mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");

@@ -127,7 +127,7 @@ export class Scenario {
   /** Commits what a request made of its draft. */
   commit(draft: Draft, change: Change, idle?: Duration): this {
     // As in the sidecar, a key that is used again hides its expired copy.
-    const birth = { isStandIn: draft.isOverExpired };
+    const birth = { isProvisional: draft.isOverExpired };
     return this.#commit(
       draft,
       change,
@@ -137,8 +137,8 @@ export class Scenario {
 
   /**
    * Serves a request with this session's id, as the library does. It assigns attributes to the
-   * session that a member holds, or to a stand-in if a missing member may hold it. If the session
-   * is absent, it writes nothing, because the visitor would get another id.
+   * session that a member holds, or to a provisional session if a missing member may hold it. If
+   * the session is absent, it writes nothing, because the visitor would get another id.
    */
   visit(
     node: string,
@@ -150,9 +150,9 @@ export class Scenario {
     if (status === "destroyed") return "absent";
     const existence = status === "found" ? status : this.pull(node, session, asked);
     if (existence === "absent") return existence;
-    const isStandIn = existence === "unknown";
+    const isProvisional = existence === "unknown";
     const change: Change = (value) => Object.assign(value, patch);
-    this.#commit(this.draft(node, session), change, { isStandIn });
+    this.#commit(this.draft(node, session), change, { isProvisional });
     return existence;
   }
 

@@ -1,4 +1,4 @@
-/** The verdicts of `.ci/run` and `.ci/all`, with stand-ins for the programs that they start. */
+/** The verdicts of `.ci/run` and `.ci/all`, with stubs for the programs that they start. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { RUNS } from "../../runs.js";
 import { ROOT } from "../../kit/sources.js";
 
 /** Fails if its environment's part, its name and its words contain FAILING. */
-const STAND_IN = `#!/bin/sh
+const STUB = `#!/bin/sh
 case "$SESSION_MESH_TESTS $0 $*" in *"$FAILING"*) echo "$COMPLAINT"; exit 1 ;; esac`;
 
 /** How Maven lists a failed test. */
@@ -22,7 +22,7 @@ function run(line: string, FAILING = "nothing") {
     cpSync(join(ROOT, path), join(cwd, path));
   const programs = ["npm", "node", "mvn", "actionlint", "shellcheck", "sh"];
   for (const path of [".ci/install", ...programs.map((name) => `bin/${name}`)])
-    writeFileSync(join(cwd, path), STAND_IN, { mode: 0o755 });
+    writeFileSync(join(cwd, path), STUB, { mode: 0o755 });
   const env = { PATH: `${cwd}/bin:${process.env["PATH"]}`, FAILING, COMPLAINT };
   const { status, stdout, stderr } = spawnSync("/bin/sh", line.split(" "), { cwd, env });
   const output = `${stdout}${stderr}`;

@@ -10,7 +10,7 @@ import { Pool } from "../../simulation/pool.js";
 const folder = mkdtempSync(join(tmpdir(), "session-mesh-pool-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A stand-in for a bundle whose seed 2 throws, 3 and 8 never end, and 9 gets no processor for 3 s. */
+/** A stub for a bundle whose seed 2 throws, 3 and 8 never end, and 9 gets no processor for 3 s. */
 const file = join(folder, "runs.mjs");
 writeFileSync(
   file,

@@ -1,4 +1,4 @@
-/** The first job of the release workflow, with a stand-in for `gh`. */
+/** The first job of the release workflow, with a stub for `gh`. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { ROOT } from "../../kit/sources.js";
 
 const WORKFLOW = readFileSync(join(ROOT, ".github/workflows/release.yml"), "utf8");
 const GATE = /run: \|\n(.*?)\n\n/s.exec(WORKFLOW)?.[1];
-const STAND_INS = `sleep() { :; }
+const STUBS = `sleep() { :; }
 gh() { read -r answer && [ "$answer" != 502 ] && echo "$answer"; }`;
 
 test.each([
@@ -18,6 +18,6 @@ test.each([
   [["", "", "", "", ""], 1],
 ])("after the answers %j, the release's gate exits with %i", (answers, code) => {
   const input = `${answers.join("\n")}\n`;
-  const { status, stdout } = spawnSync("sh", ["-ec", `${STAND_INS}\n${GATE}`], { input });
+  const { status, stdout } = spawnSync("sh", ["-ec", `${STUBS}\n${GATE}`], { input });
   expect([status, stdout.includes("::error::")]).toEqual([code, code !== 0]);
 });

@@ -283,7 +283,7 @@ describe("a session with a long lease", () => {
   });
 });
 
-test("P5: a stand-in gets a new version when a renewal shows that its original lives", async () => {
+test("P5: a provisional session gets a new version when a renewal shows that its original lives", async () => {
   const { cluster, clock, near, far } = await start();
   await near.call("MESH.SAVE s 100000 create SET 1 a 1");
   await cluster.cut(far.mesh);

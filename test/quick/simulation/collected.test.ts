@@ -61,13 +61,13 @@ test.each(["n1", "n2"])(
   },
 );
 
-test("P1: a write survives when its node begins a stand-in for a session that it wrote and collected", () => {
+test("P1: a write survives when its node begins a provisional session under an id that it wrote and collected", () => {
   const mesh = scenario({ nodes: 2, limits: { goneAfterMs: 15_000, clockMarginMs: 2_000 } });
   mesh.write("n1", "s", { first: 1 }, "30s").settle().run("15s").partition(["n1"], ["n2"]);
   for (let i = 0; i < 20; i++) mesh.touch("n2", "s").run("5s");
   mesh.expect("n1", "s", "absent");
-  const standIn = { ...mesh.draft("n1", "s"), isOverExpired: true };
-  mesh.commit(standIn, (value) => Object.assign(value, { second: 1 }));
+  const provisional = { ...mesh.draft("n1", "s"), isOverExpired: true };
+  mesh.commit(provisional, (value) => Object.assign(value, { second: 1 }));
   mesh.heal().settle().expectEverywhere("s", { first: 1, second: 1 });
 });
 
@@ -81,19 +81,19 @@ const replacedRecords = (mesh: Scenario): string[] =>
     name.startsWith("?"),
   );
 
-test("P10: an expired copy that gave way to a stand-in survives a restart of its node", () => {
+test("P10: an expired copy that gave way to a provisional session survives a restart of its node", () => {
   const mesh = withReplacedCopy({ disks: {} }).crash("n1").restart("n1").run("3s").heal();
   mesh.settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1 });
   expect(replacedRecords(mesh.run("1s"))).toEqual([]);
 });
 
-test("a logout removes the expired copy behind a stand-in from the disk", () => {
+test("a logout removes the expired copy behind a provisional session from the disk", () => {
   const mesh = withReplacedCopy({ disks: {} });
   expect(replacedRecords(mesh)).toHaveLength(1);
   expect(replacedRecords(mesh.destroy("n3", "s").run("70s"))).toEqual([]);
 });
 
-test("M8: increments add up if two nodes begin a stand-in with the same clock", () => {
+test("M8: increments add up if two nodes begin a provisional session with the same clock", () => {
   const mesh = scenario({ nodes: 3 }).partition(["n1"], ["n2"], ["n3"]).run("10s");
   for (const node of ["n1", "n2"]) {
     const draft = { ...mesh.draft(node, "ada"), isOverExpired: true };

@@ -57,7 +57,7 @@ test("all nodes recover if all clocks were ahead", () => {
   mesh.settle().expectEverywhere("s", { a: 1, b: 2 });
 });
 
-test("a stand-in from the future gives way to the session that only seemed to have expired", () => {
+test("a provisional session from the future gives way to the session that only seemed to have expired", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle();
   mesh.partition(["n3"], ["n1", "n2"]).run("10s").clock("n3", "2d");
   expect(mesh.visit("n3", "s", { b: 1 })).toBe("unknown");
@@ -123,7 +123,7 @@ test("a node that starts with a disk keeps its expired sessions until a peer con
   mesh.heal().run("20s").expectEverywhere("s", "absent");
 });
 
-test("P4: after a leap, a stand-in does not bring back the session that has expired", () => {
+test("P4: after a leap, a provisional session does not bring back the session that has expired", () => {
   const mesh = scenario({ nodes: 2 }).write("n1", "s", { user: "ada" }, "30m").settle();
   mesh.partition(["n1"], ["n2"]).run("10s").clock("n1", "1h");
   expect(mesh.visit("n1", "s", { guest: 1 })).toBe("unknown");

@@ -174,7 +174,10 @@ const LONG_CUTS: Override<AppsOptions> = {
   },
 };
 
-/** A node returns empty behind a cut. Its users have no version cookies, and write to stand-ins. */
+/**
+ * A node returns empty behind a cut. Its users have no version cookies, and write to provisional
+ * sessions.
+ */
 const DEPLOYS_IN_CUTS: Override<AppsOptions> = {
   nodes: 2,
   acks: 1,

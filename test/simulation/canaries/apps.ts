@@ -64,13 +64,13 @@ export const APP_CANARIES: readonly Canary[] = [
     replace: "mergeRulesOf()",
   }),
   canary(
-    "unmarked-stand-in",
-    "a stand-in is not marked while a member is missing",
+    "unmarked-provisional",
+    "a provisional session is not marked while a member is missing",
     OLDER,
     "adapter",
     {
       file: `${CORE}/reads/open.ts`,
-      find: "copy.isStandIn && this.#membership.view.isAnyoneMissing;",
+      find: "copy.isProvisional && this.#membership.view.isAnyoneMissing;",
       replace: "false;",
     },
   ),
@@ -335,10 +335,10 @@ export const APP_CANARIES: readonly Canary[] = [
     find: "isLasting ? this.#adapter.mesh.limits.goneAfterMs : ",
     replace: "",
   }),
-  canary("plain-stand-in", "a stand-in shows what had expired", EXPIRED, "handles", {
+  canary("plain-provisional", "a provisional session shows what had expired", EXPIRED, "handles", {
     file: `${LIBRARY}/sessions/sessions.ts`,
-    find: "isStandIn: !isNew || isUsed()",
-    replace: "isStandIn: false",
+    find: "isProvisional: !isNew || isUsed()",
+    replace: "isProvisional: false",
   }),
   canary("kept-id", "`MeshStore` keeps an id after its logout", LOGGED_OUT, "store", {
     file: `${LIBRARY}/express-session/mesh-store.ts`,

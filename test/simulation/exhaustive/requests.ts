@@ -87,13 +87,13 @@ function lifetimeOf(
     return {
       generation: { kind: "delete", keptUntilMs: copy.hasFirstExpiry ? copy.endMs : END_MS },
     };
-  const isStandIn = mode === "provisional";
+  const isProvisional = mode === "provisional";
   const birth =
     read === ABSENT
-      ? { absoluteExpiresAtMs: END_MS, isStandIn, hasEnded: copy !== ABSENT }
+      ? { absoluteExpiresAtMs: END_MS, isProvisional, hasEnded: copy !== ABSENT }
       : undefined;
   if (!scope.isKey) return { birth };
-  const generation = birth && ({ kind: "begin", endsEarlier: !isStandIn } as const);
+  const generation = birth && ({ kind: "begin", endsEarlier: !isProvisional } as const);
   if (scope.waitsMax === 0) return { birth, generation };
   const fields = new Map([[EXACT_END, { join: "last", value: nowMs + IDLE_MS } as const]]);
   return { birth, generation, idleMs: IDLE_MS, fields };

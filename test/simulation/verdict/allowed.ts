@@ -101,7 +101,7 @@ const EXCUSE_TEXTS: Readonly<Record<Excuse, readonly [Subject, string]>> = {
     "P4",
     "A session that was live by one node's clock was missing, because another node had dropped it as expired",
   ],
-  "stand-in: it shows an expired write, and a clock was beyond the margin": [
+  "provisional: it shows an expired write, and a clock was beyond the margin": [
     "P4",
     "A provisional session showed expired data, after the clocks had differed by more than `clockMarginMs`",
   ],

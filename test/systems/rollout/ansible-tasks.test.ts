@@ -1,4 +1,7 @@
-/** The turns of deploy/ansible, with the real Ansible, and stand-ins for the programs of two hosts. */
+/**
+ * The turns of deploy/ansible, with the real Ansible, and substitutes for the programs of two
+ * hosts.
+ */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

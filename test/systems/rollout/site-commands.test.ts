@@ -1,4 +1,4 @@
-/** `session-mesh deploy` and `session-mesh roll`, with stand-ins for ssh and for the Tomcats. */
+/** `session-mesh deploy` and `session-mesh roll`, with substitutes for ssh and for the Tomcats. */
 import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";

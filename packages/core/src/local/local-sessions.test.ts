@@ -243,8 +243,8 @@ describe("looking up a session", () => {
   });
 });
 
-describe("a stand-in for a locally expired session", () => {
-  const standIn = { birth: { isStandIn: true } };
+describe("a provisional session for a locally expired session", () => {
+  const provisional = { birth: { isProvisional: true } };
   const count = (by: number): Partial<LocalCommit> => ({
     operations: [{ kind: "increment", key: "/n", by }],
   });
@@ -257,7 +257,7 @@ describe("a stand-in for a locally expired session", () => {
     const it = bench();
     it.write(() => {}, count(4));
     it.node.nowMs += DEFAULT_LIMITS.idleMs * 1.05;
-    it.write(() => {}, { ...count(1), ...standIn });
+    it.write(() => {}, { ...count(1), ...provisional });
     it.write(() => {}, count(1));
     expect(shown(it)).toEqual({ n: 2 });
   });
@@ -273,7 +273,7 @@ describe("a stand-in for a locally expired session", () => {
     slow.write(S, (value) => (value["user"] = "ada"));
     add(4);
     it.node.nowMs += DEFAULT_LIMITS.idleMs * 2;
-    it.write(() => {}, { ...count(1), ...standIn });
+    it.write(() => {}, { ...count(1), ...provisional });
     add(2);
     expect(shown(it)).toEqual({ n: 1 });
   });
@@ -282,7 +282,7 @@ describe("a stand-in for a locally expired session", () => {
     const it = bench();
     it.write(() => {}, count(4));
     const endsAtMs = (it.node.nowMs += DEFAULT_LIMITS.idleMs * 1.05);
-    it.write(() => {}, { ...count(1), ...standIn });
+    it.write(() => {}, { ...count(1), ...provisional });
     const touch = { kind: "delta", session: S, commit: undefined } as const;
     it.node.table.mergeDelta({ ...touch, fields: { touchedAtMs: endsAtMs } }, 0);
     it.write(() => {}, count(2));
@@ -295,7 +295,7 @@ describe("a stand-in for a locally expired session", () => {
     it.node.nowMs += DEFAULT_LIMITS.idleMs;
     expect(shown(it)).toEqual({ old: 1 });
     const operations = diff(it.local.blank().base, { young: 1 }, { bytesMax: 1e6 });
-    it.local.commit(S, { operations, birth: { isStandIn: true, hasEnded: true } });
+    it.local.commit(S, { operations, birth: { isProvisional: true, hasEnded: true } });
     expect(shown(it)).toEqual({ young: 1 });
   });
 });

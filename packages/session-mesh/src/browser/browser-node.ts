@@ -147,7 +147,7 @@ export class BrowserNode {
     const limits = { bytesMax, entriesMax, rules: ASSIGNMENTS_ONLY };
     const { operations, isGrowth } = differenceOf(base, value, limits);
     // A peer may hold the session, or it may have expired here.
-    const birth = stored ? undefined : { isStandIn: true };
+    const birth = stored ? undefined : { isProvisional: true };
     return this.runtime.run((replica) =>
       replica.commit(name, { operations, birth, isShrinking: !isGrowth }),
     );

@@ -1,7 +1,8 @@
 /**
- * The groups of a stand-in (P9). Its requests have not seen the original's values, so they must
- * neither replace them nor mix with them (M15). Each group is therefore stored as a draft: one atomic
- * value under a hidden name, which shows only while the session has no attribute of that group.
+ * The groups of a provisional session (P9). Its requests have not seen the original's values, so
+ * they must neither replace them nor mix with them (M15). Each group is therefore stored as a
+ * draft: one atomic value under a hidden name, which shows only while the session has no attribute
+ * of that group.
  */
 import {
   atomic,
@@ -36,7 +37,7 @@ export function hasDraft(value: Attributes): boolean {
   return Object.keys(value).some((name) => name.startsWith(PREFIX));
 }
 
-/** The groups that a new stand-in keeps as drafts. */
+/** The groups that a new provisional session keeps as drafts. */
 export function groupsOf(rules: MergeRules | "fields" | undefined): readonly Group[] | undefined {
   if (rules === undefined || rules === "fields" || rules.groups.length === 0) return undefined;
   return rules.groups === "all" ? ["all"] : rules.groups;

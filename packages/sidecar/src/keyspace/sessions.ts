@@ -288,7 +288,7 @@ export class ManagerSessions {
 
   /** Leases a session that all members have. */
   #lease(key: MeshKey, { lease, versionCookies }: Load | Save): Millis {
-    if (!lease || !key.isLive || key.copy?.isStandIn) return 0;
+    if (!lease || !key.isLive || key.copy?.isProvisional) return 0;
     if (this.#open(key, versionCookies).staleness) return 0;
     return this.leases.grant(key, lease);
   }

@@ -17,7 +17,7 @@ import {
   type Ledger,
   type Regeneration,
   type SessionRecord,
-  type StandIn,
+  type ProvisionalSession,
   type Times,
   type Write,
 } from "../model/ledger.js";
@@ -269,7 +269,7 @@ export class DurabilityChecker {
     this.#lifetimes.expired(run, record, held);
     record.times.isCollected = true;
     record.collectedAtMs.set(run, this.#simulator.nowMs);
-    // It is over on every node. A late stand-in with this id has a lifetime of its own.
+    // It is over on every node. A late provisional session with this id has a lifetime of its own.
     if (reason === "absolute") {
       for (const { holders } of held) holders.clear();
     } else if (held.length > 0 && this.#mayLiveOn(run, record, reason === "room")) {
@@ -329,13 +329,13 @@ interface Shown {
  * `slackMs` earlier than its touches say.
  */
 function formerWrites(
-  { times, standIns }: SessionRecord,
+  { times, provisionals }: SessionRecord,
   writes: readonly Write[],
   { createdAtMs, revisions }: Shown,
   slackMs: Millis,
 ): ReadonlySet<Write> {
   const former = endedBefore(times, writes, createdAtMs);
-  const known = standIns.filter(({ began }) => beyond(began, revisions).length === 0);
+  const known = provisionals.filter(({ began }) => beyond(began, revisions).length === 0);
   return new Set([...former, ...hiddenBy(known, times, writes, slackMs)]);
 }
 
@@ -351,14 +351,14 @@ export function endedBefore(
 
 /** The writes that the latest life hides: those of earlier lives that do not overlap with it. */
 function hiddenBy(
-  standIns: readonly StandIn[],
+  provisionals: readonly ProvisionalSession[],
   times: Times,
   writes: readonly Write[],
   slackMs: Millis,
 ): readonly Write[] {
-  const [latest, ...earlier] = [...standIns].sort((a, b) => b.since - a.since);
+  const [latest, ...earlier] = [...provisionals].sort((a, b) => b.since - a.since);
   if (!latest) return [];
-  let first: StandIn | undefined = latest;
+  let first: ProvisionalSession | undefined = latest;
   for (const life of [...earlier, undefined]) {
     const touches = writes.filter((write) => lifeOf(write) === life);
     if (first && endOf(times, touches) - slackMs > first.atMs) first = life;
@@ -367,10 +367,10 @@ function hiddenBy(
   return writes.filter((write) => (lifeOf(write)?.since ?? 0) < since);
 }
 
-/** The stand-in that a touch belongs to: the latest one that its node knew. */
-function lifeOf({ follows }: Write): StandIn | undefined {
-  return follows.reduce<StandIn | undefined>(
-    (latest, standIn) => (latest && latest.since > standIn.since ? latest : standIn),
+/** The provisional session that a touch belongs to: the latest one that its node knew. */
+function lifeOf({ follows }: Write): ProvisionalSession | undefined {
+  return follows.reduce<ProvisionalSession | undefined>(
+    (latest, provisional) => (latest && latest.since > provisional.since ? latest : provisional),
     undefined,
   );
 }

@@ -29,7 +29,7 @@ export const EXCUSES = {
   "replaced id: it was used and ended again after its first end could be forgotten":
     "plain-regeneration",
   "collected: a node has dropped the session as expired": "hasty-collection",
-  "stand-in: it shows an expired write, and a clock was beyond the margin": "shown-past",
+  "provisional: it shows an expired write, and a clock was beyond the margin": "shown-past",
   "one name: a drain is not checked": "impatient-drain",
   "one name: readiness is not checked": "early-ready",
   "one name: the other process may have answered for a holder": "hasty-verdict",

@@ -1,6 +1,7 @@
 /**
  * Checks the verdicts on sessions that a node does not hold (P9). A user keeps the id of a live
- * session on every node, and a stand-in keeps its writes and shows nothing that had expired.
+ * session on every node, and a provisional session keeps its writes and shows nothing that had
+ * expired.
  */
 import {
   beyond,
@@ -169,14 +170,14 @@ export class ExistenceChecker {
   /** A request was shown a session. */
   found(run: NodePort, record: SessionRecord, { value, revisions }: Found): void {
     const { marks = {}, log = [] } = value as FilledValue;
-    for (const { began, ended } of record.standIns) {
+    for (const { began, ended } of record.provisionals) {
       if (beyond(began, revisions).length > 0) continue;
       const old = ended.find(({ trace }) => {
         if (trace.kind === "mark") return Object.hasOwn(marks, trace.name);
         return trace.kind === "push" && log.includes(trace.value);
       });
       if (!old) continue;
-      const excuse = "stand-in: it shows an expired write, and a clock was beyond the margin";
+      const excuse = "provisional: it shows an expired write, and a clock was beyond the margin";
       if (this.#ledger.excuses.use(excuse, !this.#lifetimes.areMarksSound)) return;
       this.#lose(run, `${record.session} shows ${JSON.stringify(old.trace)}, which had expired`);
     }
@@ -353,17 +354,17 @@ export function givenUpBy(run: NodePort, cluster: ClusterPort): NodePort[] {
 }
 
 /**
- * Whether an id's age may wrongly prove a live session absent. A session that began as a stand-in
+ * Whether an id's age may wrongly prove a live session absent. A session that began as provisional
  * is younger than its id. Also, an unreachable member may have got the session later from a member
  * that was given up.
  */
 export function mayAgeMislead(
-  { bornAtMs, standIns }: SessionRecord,
+  { bornAtMs, provisionals }: SessionRecord,
   run: NodePort,
   cluster: ClusterPort,
 ): boolean {
   if (bornAtMs === undefined) return false;
   // The age is judged by the node's own clock, or by the slowest one that it knows.
   const isOld = run.wallMs() > bornAtMs + run.config.limits.clockMarginMs;
-  return isOld && (standIns.length > 0 || givenUpBy(run, cluster).length > 0);
+  return isOld && (provisionals.length > 0 || givenUpBy(run, cluster).length > 0);
 }

@@ -73,7 +73,11 @@ export class Lifetimes {
   }
 
   /** A node touches a session, by a commit or on its own, and perhaps creates it. */
-  touched({ session, times, standIns }: SessionRecord, run: NodePort, options: Touch = {}): Mark {
+  touched(
+    { session, times, provisionals }: SessionRecord,
+    run: NodePort,
+    options: Touch = {},
+  ): Mark {
     const nowMs = meshMs(run);
     const offMs = nowMs - this.#simulator.nowMs;
     this.#offMsMin = Math.min(this.#offMsMin, offMs);
@@ -88,8 +92,8 @@ export class Lifetimes {
       times.createdAtMsMin = Math.min(times.createdAtMsMin, nowMs);
       times.createdAtMsMax = Math.max(times.createdAtMsMax, nowMs);
     }
-    const held = standIns.length > 0 ? run.replica.describe(session)?.revisions : undefined;
-    const follows = standIns.filter(({ began }) => beyond(began, held ?? []).length === 0);
+    const held = provisionals.length > 0 ? run.replica.describe(session)?.revisions : undefined;
+    const follows = provisionals.filter(({ began }) => beyond(began, held ?? []).length === 0);
     return { markedMs: nowMs, follows };
   }
 

@@ -120,7 +120,7 @@ export class MergeChecker {
   }
 }
 
-/** The clock from which a node shows a session, if that is a stand-in. */
+/** The clock from which a node shows a session, if that is a provisional session. */
 export function sinceOn(run: NodePort, session: SessionId): Hlc | undefined {
   const named = run.replica.describe(session)?.fields;
   return named && shownSince({ named });

@@ -32,7 +32,7 @@ export interface Committed {
   readonly facts: readonly Fact[];
   /** Whether the commit leaves its clock in the session. A commit that writes nothing does not. */
   readonly isClocked: boolean;
-  /** The clock from which its node showed the session then, if that was a stand-in. */
+  /** The clock from which its node showed the session then, if that was a provisional session. */
   readonly since?: Hlc | undefined;
   /** Set if it created the session. Times are those of its node. */
   readonly birth?: Birth | undefined;

@@ -106,7 +106,7 @@ export class Ledger {
       bornAtMs,
       times,
       writes: [],
-      standIns: [],
+      provisionals: [],
       incrementsTried: 0,
       isDestroyTried: false,
       isLogoutAnswered: false,
@@ -283,9 +283,10 @@ export interface Mark {
   /** When it was made, by the clock of its node. */
   readonly markedMs: Millis;
   /**
-   * The stand-ins that its node held then. The write counts as a touch only of the latest of them.
+   * The provisional sessions that its node held then. The write counts as a touch only of the
+   * latest of them.
    */
-  readonly follows: readonly StandIn[];
+  readonly follows: readonly ProvisionalSession[];
 }
 
 /** An acknowledged write. */
@@ -297,7 +298,7 @@ export interface Write extends Mark {
 }
 
 /** A session that was begun under an id that may live elsewhere (P9). */
-export interface StandIn {
+export interface ProvisionalSession {
   /** The revision that began it, and its clock. */
   readonly began: VersionVector;
   readonly since: Hlc;
@@ -314,7 +315,7 @@ export interface SessionRecord {
   readonly bornAtMs: Millis | undefined;
   readonly times: Times;
   readonly writes: Write[];
-  readonly standIns: StandIn[];
+  readonly provisionals: ProvisionalSession[];
   /** All increments that any node committed, acknowledged or not: no counter may exceed them. */
   incrementsTried: number;
   /** A logout was attempted, so its writes may be gone. */

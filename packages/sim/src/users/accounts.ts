@@ -99,7 +99,7 @@ export class Accounts {
   /** A node shows a session. */
   read(run: NodePort, session: SessionId): void {
     const login = this.#logins.get(session);
-    // A stand-in has no user until it meets its original.
+    // A provisional session has no user until it meets its original.
     if (!login || !run.replica.describe(session)?.fields.has("user")) return;
     const cutoffMs = this.#indexOf(run).revocations.index.cutoffOf(nameOf(login.account)) ?? -1;
     if (cutoffMs >= 0) this.#simulator.checked("P13");

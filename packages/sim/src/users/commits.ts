@@ -112,13 +112,13 @@ export class Commits {
       const mark = this.#parts.lifetimes.touched(record, run);
       return { seq: result.seq, wrote: NOTHING, held, mark };
     }
-    if (commit.birth?.isStandIn === true && before?.lifetime !== "live") {
+    if (commit.birth?.isProvisional === true && before?.lifetime !== "live") {
       const nowMs = meshMs(run);
       const hasEnded = hasSurelyEnded(record.times, nowMs, run.config.limits.clockMarginMs);
       const ended = hasEnded ? [...record.writes] : [];
       const began = [stamp.writer, result.rev];
-      record.standIns.push({ began, since: stamp.hlc, atMs: nowMs, ended });
-      counts.standIns += 1;
+      record.provisionals.push({ began, since: stamp.hlc, atMs: nowMs, ended });
+      counts.provisionalSessions += 1;
     }
     const isClocked = leavesClock(commit, before?.idleMs);
     this.#note(run, record, { change, stamp, rev: result.rev, held, facts, before, isClocked });
@@ -289,11 +289,14 @@ function birthAt(createdAtMs: Millis, absoluteMs: Millis): Birth {
  * (P9).
  */
 function hasJoined(
-  { standIns }: SessionRecord,
+  { provisionals }: SessionRecord,
   { snapshot }: Change,
   before: SessionDescription | undefined,
 ): boolean {
-  if (standIns.length === 0 || !before) return false;
-  const wasStandIn = "isStandIn" in snapshot && snapshot.isStandIn === true;
-  return standIns.length > 1 || wasStandIn !== (shownSince({ named: before.fields }) !== undefined);
+  if (provisionals.length === 0 || !before) return false;
+  const wasProvisional = "isProvisional" in snapshot && snapshot.isProvisional === true;
+  return (
+    provisionals.length > 1 ||
+    wasProvisional !== (shownSince({ named: before.fields }) !== undefined)
+  );
 }

@@ -20,7 +20,7 @@ export interface WorkloadCounts {
   drafts: number;
   bursts: number;
   /** Sessions begun under an id that may live elsewhere. */
-  standIns: number;
+  provisionalSessions: number;
   /** Visits with the id of a session that has ended or never existed. */
   oldCookies: number;
   boundaries: number;
@@ -51,7 +51,7 @@ export function noCounts(): WorkloadCounts {
     },
     ...{
       bursts: 0,
-      standIns: 0,
+      provisionalSessions: 0,
       oldCookies: 0,
       boundaries: 0,
       absences: 0,

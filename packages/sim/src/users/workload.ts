@@ -125,18 +125,18 @@ export class Workload {
     if (this.#random.chance(this.#options.logoutRate)) {
       this.#logout(user, { run, session });
     } else if (this.#random.chance(this.#options.unknownWriteRate)) {
-      this.#standIn(run, this.#renewed(run, record), jar);
+      this.#beginProvisional(run, this.#renewed(run, record), jar);
     }
   }
 
   /** Writes to the empty session that stands in for one which may live elsewhere. */
-  #standIn(run: NodePort, record: SessionRecord, jar: Jar): void {
+  #beginProvisional(run: NodePort, record: SessionRecord, jar: Jar): void {
     const { session } = record;
     const snapshot = run.input((replica) => replica.blank());
     const mutation = this.#actions.mutate(snapshot.value as Draft);
     const { idleMs, absoluteMs } = this.#options;
     const read = run.input((replica) => replica.describe(session))?.revisions ?? [];
-    const commit = { birth: { idleMs, absoluteMs, isStandIn: true } };
+    const commit = { birth: { idleMs, absoluteMs, isProvisional: true } };
     const change = { snapshot, read, view: undefined, mutation, commit };
     // The user was shown nothing, and gets a version cookie for the write.
     const cookies = this.#parts.requests.cookiesFor(run, jar);

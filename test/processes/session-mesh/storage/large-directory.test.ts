@@ -37,9 +37,9 @@ test("P3, P10: reads, writes and lists stored sessions before it has read them a
   const late = mesh.sessions.createUnder(destroyed, { isNew: true });
   late.value = { revived: true };
   expect(late.write().status).toBe("gone");
-  const standIn = mesh.sessions.createUnder(changed);
-  standIn.value = { more: true };
-  standIn.write();
+  const provisional = mesh.sessions.createUnder(changed);
+  provisional.value = { more: true };
+  provisional.write();
   await until("all is read", () => restored.length > 0, 100_000);
   expect(restored).toMatchObject([{ sessions: COUNT - 1, tombstones: 1, damaged: 0 }]);
   expect(mesh.sessions.open(changed)).toMatchObject({ session: { value: { n: 1, more: true } } });

@@ -446,11 +446,11 @@ test.each(["set", "touch"] as const)(
   },
 );
 
-test("P9: a stand-in gets no cookie that could replace the original's", async () => {
+test("P9: a provisional session gets no cookie that could replace the original's", async () => {
   const { mesh, stores } = await start();
-  const standIn = mesh.sessions.createUnder("sess:id");
-  standIn.value["views"] = 1;
-  await standIn.commit();
+  const provisional = mesh.sessions.createUnder("sess:id");
+  provisional.value["views"] = 1;
+  await provisional.commit();
   await stores.adopted.touch("id", (await stores.adopted.get("id"))!);
   expect(mesh.sessions.peek(mesh.sessions.nameOf("sess:id"))!.value).not.toHaveProperty("cookie");
 });

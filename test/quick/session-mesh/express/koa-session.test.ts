@@ -18,7 +18,7 @@ async function serve(mesh: Mesh): Promise<(browser: Browser, code: Code) => Prom
 const logIn: Code = ({ session }) => (session.user = "ada");
 const isNew: Code = ({ session }) => session.isNew;
 
-test("isNew is true for a stand-in, and false once the original is read", async () => {
+test("isNew is true for a provisional session, and false once the original is read", async () => {
   const cluster = await startCluster({ nodes: 2 });
   const [onA, onB] = [await serve(cluster.nodes[0]), await serve(cluster.nodes[1])];
   const ada = new Browser();

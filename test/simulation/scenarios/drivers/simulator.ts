@@ -38,7 +38,7 @@ function driverOf(mesh: Scenario): Driver {
 
   /** Reads the session, and returns the rest of the request. */
   function begin(node: string, user: string, edit: Edit): () => void {
-    // A returning user's session is fetched, or gets a stand-in.
+    // A returning user's session is fetched, or gets a provisional session.
     if (users.has(user)) mesh.visit(node, user, {});
     users.add(user);
     const draft = mesh.draft(node, user);

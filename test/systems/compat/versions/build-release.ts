@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type * as Core from "@session-mesh/core";
 import type { Dialect } from "@session-mesh/sim";
 import { build } from "esbuild";
 import { ROOT } from "../../../kit/sources.js";
@@ -80,8 +81,16 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
 
 /** Lets a simulated node run the replica of a release. */
 export function dialectOf({ core }: Pick<Release, "core">): Dialect {
+  /** 0.19 reads `birth.isProvisional` under the name `isStandIn`. */
+  class Replica extends core.Replica {
+    override commit(...[session, change]: Parameters<Core.Replica["commit"]>) {
+      if (!change.birth) return super.commit(session, change);
+      const birth = { ...change.birth, isStandIn: change.birth.isProvisional };
+      return super.commit(session, { ...change, birth });
+    }
+  }
   return {
-    Replica: core.Replica as NonNullable<Dialect["Replica"]>,
+    Replica,
     diff: core.diff as NonNullable<Dialect["diff"]>,
     said: (frame) => [frame],
     heard: (frame) => frame,

@@ -39,7 +39,10 @@ export async function askClusterState(
 }
 
 /** Throws if a restart of the Tomcat in `base` would leave one of its applications no server. */
-export async function requireStandIns(base: string, seconds: number = WAIT_SECONDS): Promise<void> {
+export async function requireSubstitutes(
+  base: string,
+  seconds: number = WAIT_SECONDS,
+): Promise<void> {
   const { nodes } = await findLocalNodes();
   for (const { target, report } of nodes) {
     const own = report.tomcatFacts?.filter((each) => realOf(each.catalinaBase) === base) ?? [];

@@ -6,7 +6,7 @@ import { say } from "../../host/changes.js";
 import { stoppedNote } from "../install/install.js";
 import { unitOf } from "../local/processes.js";
 import { type Application, applicationsOf } from "../local/application.js";
-import { requireStandIns } from "./clearance.js";
+import { requireSubstitutes } from "./clearance.js";
 import { awaitRecovery, type AppObservation } from "./recovery.js";
 import { isError, OLD_PAGE_MS, pathOfPage } from "./page.js";
 import { addsSlash, askPage, askAppStatus, type AppStatus } from "./probe.js";
@@ -36,7 +36,7 @@ export async function watchingRestart(
   let untilBack: (() => Promise<void>) | undefined;
   const base = await command(async (running) => {
     // An uninstalled Tomcat reports nothing, so the second `uninstall` could not see the first.
-    if (verb === "tomcat install" && !flags.alone) await requireStandIns(running, flags.wait);
+    if (verb === "tomcat install" && !flags.alone) await requireSubstitutes(running, flags.wait);
     untilBack = await watchRestart(running, verb, flags);
   });
   if (untilBack) return untilBack();

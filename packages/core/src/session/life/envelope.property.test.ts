@@ -84,9 +84,9 @@ describe("joining copies", () => {
     const at = (hlc: number) => ({ hlc: hlc as Hlc, writer: 1 as WriterId });
     const long = createEnvelope({ nowMs: 0, idleMs: 1_000, absoluteMs: 9_000, stamp: at(1) });
     const short = withIdle(long, 100, at(2));
-    const standIn = withExtensionFields(long, new Map([["life.0", maxField(0)]]));
-    const one = joinEnvelopes(joinEnvelopes(long, short), standIn);
-    const other = joinEnvelopes(joinEnvelopes(long, standIn), short);
+    const provisional = withExtensionFields(long, new Map([["life.0", maxField(0)]]));
+    const one = joinEnvelopes(joinEnvelopes(long, short), provisional);
+    const other = joinEnvelopes(joinEnvelopes(long, provisional), short);
     expect([one, other].map((each) => each.named.get("life.0")?.value)).toEqual([100, 1_000]);
     expect([joinEnvelopes(one, other), joinEnvelopes(other, one)]).toEqual([other, other]);
   });

@@ -34,7 +34,7 @@ const ORIGINAL = createEnvelope({
 });
 
 /** The metadata of a provisional session. `known` is the node's expired copy, if it has one. */
-function standIn(atMs: number, known: Envelope | undefined): Envelope {
+function provisionalAt(atMs: number, known: Envelope | undefined): Envelope {
   const nowMs = START_MS + atMs;
   const stamp = stampAt(atMs);
   const fields = provisionalLifeFields({ since: stamp.hlc, nowMs, idleMs: IDLE_MS }, known);
@@ -48,36 +48,36 @@ const touched = (envelope: Envelope, ...atMs: number[]): Envelope =>
 
 const hlcAt = (ms: number): Hlc => stampAt(ms).hlc;
 
-test("a stand-in hides what was written before it began", () => {
+test("a provisional session hides what was written before it began", () => {
   expect(shownSince(ORIGINAL)).toBeUndefined();
-  expect(shownSince(standIn(5_000, ORIGINAL))).toBe(hlcAt(5_000));
-  expect(shownSince(standIn(5_000, undefined))).toBe(hlcAt(5_000));
+  expect(shownSince(provisionalAt(5_000, ORIGINAL))).toBe(hlcAt(5_000));
+  expect(shownSince(provisionalAt(5_000, undefined))).toBe(hlcAt(5_000));
 });
 
-test("a copy used in the meantime merges a stand-in with the expired session, in either order", () => {
+test("a copy used in the meantime merges a provisional session with the expired session, in either order", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500);
-  const other = standIn(5_000, ORIGINAL);
+  const other = provisionalAt(5_000, ORIGINAL);
   expect(shownSince(joinEnvelopes(other, used))).toBeUndefined();
   expect(shownSince(joinEnvelopes(used, other))).toBeUndefined();
   const touch = { touchedAtMs: used.touchedAtMs };
   expect(shownSince(withFields(other, touch))).toBeUndefined();
 });
 
-test("an unused copy keeps a stand-in separate from the expired session", () => {
+test("an unused copy keeps a provisional session separate from the expired session", () => {
   const idle = touched(ORIGINAL, 900);
-  expect(shownSince(joinEnvelopes(standIn(5_000, ORIGINAL), idle))).toBe(hlcAt(5_000));
+  expect(shownSince(joinEnvelopes(provisionalAt(5_000, ORIGINAL), idle))).toBe(hlcAt(5_000));
 });
 
-test("two overlapping stand-ins are one session, and a later one hides both", () => {
-  const [first, second] = [standIn(5_000, ORIGINAL), standIn(5_500, ORIGINAL)];
+test("two overlapping provisional sessions are one session, and a later one hides both", () => {
+  const [first, second] = [provisionalAt(5_000, ORIGINAL), provisionalAt(5_500, ORIGINAL)];
   const both = joinEnvelopes(first, second);
   expect(shownSince(both)).toBe(hlcAt(5_000));
-  expect(shownSince(standIn(9_000, both))).toBe(hlcAt(9_000));
+  expect(shownSince(provisionalAt(9_000, both))).toBe(hlcAt(9_000));
 });
 
-test("a stand-in that begins before a rounded end hides the earlier life unless it was used", () => {
+test("a provisional session that begins before a rounded end hides the earlier life unless it was used", () => {
   const used = touched(ORIGINAL, 140);
-  const other = standIn(1_145, used);
+  const other = provisionalAt(1_145, used);
   expect(shownSince(other)).toBe(hlcAt(1_145));
   expect(shownSince(joinEnvelopes(used, other))).toBe(hlcAt(1_145));
   expect(shownSince(joinEnvelopes(touched(used, 900), other))).toBeUndefined();
@@ -85,12 +85,12 @@ test("a stand-in that begins before a rounded end hides the earlier life unless 
 
 test("a life in continuous use stays visible although a shorter one has ended", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500, 5_400, 6_300, 7_200, 8_100);
-  const second = standIn(8_500, standIn(2_000, ORIGINAL));
+  const second = provisionalAt(8_500, provisionalAt(2_000, ORIGINAL));
   expect(shownSince(second)).toBe(hlcAt(8_500));
   expect(shownSince(joinEnvelopes(used, second))).toBeUndefined();
 });
 
-test("a stand-in with a fast clock does not hide a life that was still in use", () => {
+test("a provisional session with a fast clock does not hide a life that was still in use", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500);
   const since = hlcAt(60_000);
   const beginning = { since, nowMs: START_MS + 5_000, idleMs: IDLE_MS };
@@ -109,23 +109,23 @@ test("a shell's exact end overrides a touch that was rounded far ahead", () => {
     return withChange(copy, change).envelope;
   };
   const ahead = endingAt(touched(ORIGINAL, 60_000), 100, 1_100);
-  const other = standIn(1_200, ahead);
+  const other = provisionalAt(1_200, ahead);
   expect(shownSince(joinEnvelopes(ahead, other))).toBe(hlcAt(1_200));
   expect(shownSince(joinEnvelopes(endingAt(ahead, 900, 1_900), other))).toBeUndefined();
 });
 
-test("a stand-in stays alive while it is used", () => {
-  const used = touched(standIn(5_000, ORIGINAL), 5_900, 6_800);
-  expect(shownSince(joinEnvelopes(used, standIn(7_000, ORIGINAL)))).toBe(hlcAt(5_000));
+test("a provisional session stays alive while it is used", () => {
+  const used = touched(provisionalAt(5_000, ORIGINAL), 5_900, 6_800);
+  expect(shownSince(joinEnvelopes(used, provisionalAt(7_000, ORIGINAL)))).toBe(hlcAt(5_000));
 });
 
-test("copies with stand-ins join to the same result in any order", () => {
+test("copies with provisional sessions join to the same result in any order", () => {
   const moments = fc.array(fc.nat(8_000), { maxLength: 3 });
   const copy = fc
     .tuple(fc.option(fc.nat(8_000), { nil: undefined }), moments, fc.boolean())
     .map(([beganMs, uses, isKnown]) => {
       const known = isKnown ? ORIGINAL : undefined;
-      const begun = beganMs === undefined ? ORIGINAL : standIn(beganMs, known);
+      const begun = beganMs === undefined ? ORIGINAL : provisionalAt(beganMs, known);
       return touched(begun, ...uses.sort((a, b) => a - b));
     });
   const property = fc.property(copy, copy, copy, (a, b, c) => {
@@ -138,8 +138,8 @@ test("copies with stand-ins join to the same result in any order", () => {
   fc.assert(property, { numRuns: 2_000 });
 });
 
-test("a peer learns the new end of a stand-in whose idle time grows without a touch", () => {
-  const before = standIn(5_000, ORIGINAL);
+test("a peer learns the new end of a provisional session whose idle time grows without a touch", () => {
+  const before = provisionalAt(5_000, ORIGINAL);
   const nowMs = START_MS + 5_000;
   const change = { idleMs: 2 * IDLE_MS, fields: undefined, nowMs, stamp: stampAt(5_001) };
   const { envelope, changed } = withChange(before, change);
@@ -157,7 +157,7 @@ test("a peer that receives every delta has the same envelope", () => {
     isTouch: fc.boolean(),
   });
   const property = fc.property(fc.array(change, { maxLength: 6 }), (changes) => {
-    let own = standIn(5_000, ORIGINAL);
+    let own = provisionalAt(5_000, ORIGINAL);
     let heard = own;
     let atMs = 5_000;
     for (const { afterMs, idleMs, isField, isTouch } of changes) {
@@ -182,11 +182,11 @@ test("a peer that receives every delta has the same envelope", () => {
   fc.assert(property, { numRuns: 1_000 });
 });
 
-test("the writer id of a blank stand-in leads back to its process", () => {
+test("the writer id of a blank provisional session leads back to its process", () => {
   const writer = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER - 1 }) as fc.Arbitrary<WriterId>;
   const property = fc.property(writer, writer, fc.nat(8_000), (process, other, beganMs) => {
     fc.pre(process !== other);
-    const began = standIn(beganMs, undefined);
+    const began = provisionalAt(beganMs, undefined);
     const author = deriveWriterId(hlcAt(beganMs), process);
     const own = { ...began, revisions: [author, 1] };
     expect(currentWriterIdIn(own, process)).toBe(author);

@@ -63,7 +63,7 @@ export function supersededCopy(
 // Provisional sessions
 //
 // A user whose session may still be live on an unreachable node gets an empty, provisional session
-// with the same id. The API calls it a stand-in.
+// with the same id.
 //
 //   here       ├─ life 0 ── expired ┄┄┄ ├─ provisional ───────┐
 //   elsewhere  ├─ life 0 ─────────── touched ── touched ──────┴─ one session

@@ -74,14 +74,16 @@ test("of all sites of two and three servers, none may lose the last one that tak
   const wrong = SITES.filter((site) => {
     const [here = "", ...others] = site.split(" ");
     const isUsed = ["well", "alone", "isolated", "lacking"].includes(here);
-    const hasStandIn =
+    const hasSubstitute =
       here !== "alone" && others.some((kind) => ["well", "plain", "alone"].includes(kind));
-    return isUsed && !hasStandIn && [0, 1e6].some((ms) => actionOf(situationOf(site), ms) === "go");
+    return (
+      isUsed && !hasSubstitute && [0, 1e6].some((ms) => actionOf(situationOf(site), ms) === "go")
+    );
   });
   expect(wrong).toEqual([]);
 });
 
-test("of those sites, each with a healthy stand-in and no warning sign goes on at once", () => {
+test("of those sites, each with a healthy substitute and no warning sign goes on at once", () => {
   const healthy = SITES.filter((site) => / well/.test(site) && !/alone|isolated/.test(site));
   const refused = healthy.filter(
     (site) => actionOf({ ...situationOf(site), later: [] }, 0) !== "go",

@@ -82,7 +82,7 @@ export function clearanceOf(situation: Situation, patience: Patience): Clearance
 
 /** Whether the users have no server while this one is out, whatever its own state is. */
 export function isLastServer({ here, others }: Situation): boolean {
-  return whyNoStandIn(here, others, { here, others }) !== undefined;
+  return whyNoSubstitute(here, others, { here, others }) !== undefined;
 }
 
 function obstaclesIn(situation: Situation): Obstacle[] {
@@ -97,20 +97,21 @@ function obstaclesIn(situation: Situation): Obstacle[] {
     // A server that does not serve has no users to lose.
     if (server.state !== "serving") continue;
     const rest = all.filter((each) => each !== server);
-    const obstacle = whyNoStandIn(server, rest, situation);
+    const obstacle = whyNoSubstitute(server, rest, situation);
     // The command may repair a server before a later one's turn, but it does not steer the balancer.
     const isBalancers = obstacle?.kind === "maintenance" || obstacle?.kind === "drained";
     if (obstacle && (server === here || isBalancers)) obstacles.push(obstacle);
   }
   if (holdsRequests) return obstacles;
-  const standIns = others.filter((each) => canServe(each) && !isLeftOut(each, here));
-  if (standIns.length > 0 && standIns.every((each) => each.lacksServlet)) add("servlet", standIns);
+  const substitutes = others.filter((each) => canServe(each) && !isLeftOut(each, here));
+  if (substitutes.length > 0 && substitutes.every((each) => each.lacksServlet))
+    add("servlet", substitutes);
   const isolated = all.filter((each) => each.isIsolated);
   if (isolated.length > 0) add("partition", isolated);
   return obstacles;
 }
 
-function whyNoStandIn(
+function whyNoSubstitute(
   server: Server,
   rest: readonly Server[],
   { holdsRequests, hasUnlisted }: Situation,

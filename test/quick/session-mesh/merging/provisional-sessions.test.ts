@@ -25,7 +25,9 @@ const DOORS: [string, Door][] = [
   ],
 ];
 
-/** The user's session begins on one side of a cut. Returns a way to send requests to either side. */
+/**
+ * The user's session begins on one side of a cut. Returns a way to send requests to either side.
+ */
 async function cutOff(door: Door, together: Together, original: Live) {
   const cluster = await startCluster({ nodes: 2, mesh: { userAttribute: "user" } });
   let handler: Handler | undefined;
