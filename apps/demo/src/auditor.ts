@@ -34,7 +34,7 @@ export class Auditor {
     for (;;) {
       await sleep(POLL_MS);
       const shape = this.#shape();
-      const isDue = shape !== audited || this.#ledgers.some(({ state }) => state === "doubted");
+      const isDue = shape !== audited || this.#ledgers.some(({ state }) => state === "suspect");
       audited = shape;
       if (shape === undefined || !isDue) continue;
       try {
@@ -71,13 +71,13 @@ export class Auditor {
     const living = this.#ledgers.filter(isLiving);
     await eachOf(living, async (ledger) => {
       const mark = ledger.mark();
-      const wasDoubted = ledger.state === "doubted";
+      const wasSuspect = ledger.state === "suspect";
       // The user goes on shopping, and may log out during the audit.
       const lacks = (shown: Shown) => isLiving(ledger) && !isWhole(ledger.compare(shown, mark));
       for (const shown of await wrongCopies(ledger.cookie, lacks)) {
         ledger.lose(ledger.compare(shown, mark));
       }
-      if (wasDoubted && ledger.state === "doubted") ledger.state = "abandoned";
+      if (wasSuspect && ledger.state === "suspect") ledger.state = "abandoned";
     });
     const ended = [...this.#ledgers.filter(({ state }) => state === "ended"), ...this.#retired];
     const unchecked = ended.filter((one) => !this.#checkedEnded.has(one));
@@ -97,5 +97,5 @@ export class Auditor {
 }
 
 function isLiving({ state }: Ledger): boolean {
-  return state === "open" || state === "doubted";
+  return state === "open" || state === "suspect";
 }

@@ -108,7 +108,7 @@ export class Balancer {
       const attempt: Attempt = { upstream, isSent: false };
       const error = await this.#attempt(req, res, { attempt, body });
       if (error === undefined || res.destroyed || res.headersSent) return;
-      upstream.doubt();
+      upstream.markUnready();
       if (isRepeatable || !attempt.isSent) continue;
       if (upstream.isKilled) res.setHeader(INTERRUPTED_HEADER, "yes");
       return answer(res, 502, `${upstream.name} broke off: ${error.message}`);

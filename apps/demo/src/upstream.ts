@@ -44,7 +44,7 @@ export class Upstream {
   }
 
   /** Takes the server out after a failed request. */
-  doubt(): void {
+  markUnready(): void {
     this.#isReady = false;
   }
 

@@ -225,8 +225,8 @@ export class MembershipScale {
       also?.(run, event);
     };
     begin();
-    const isDoubt = states.includes("suspect");
-    return this.#awaited(news, AFTERMATH_MS + (isDoubt ? this.#cluster.limits.suspicionMs : 0));
+    const isSuspicion = states.includes("suspect");
+    return this.#awaited(news, AFTERMATH_MS + (isSuspicion ? this.#cluster.limits.suspicionMs : 0));
   }
 
   #awaited(news: News, aftermathMs: Millis): Spread {

@@ -183,7 +183,7 @@ describe("moving the clock", () => {
     expect(statusesOf(other.nodes, otherId)).toEqual(["found", "found"]);
   });
 
-  test("makes no node doubt a peer or a clock, even after a year", async () => {
+  test("makes no node suspect a peer or a clock, even after a year", async () => {
     const { nodes, clock } = await startCluster({ nodes: 3 });
     const events = nodes.map(recordEvents);
     await clock.advance(365 * 24 * HOUR_MS);

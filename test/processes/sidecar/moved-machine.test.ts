@@ -120,7 +120,7 @@ describe("the old address of a machine that has moved", TIMEOUT, () => {
     return { a, b };
   }
 
-  test("causes no doubt at a later start", async () => {
+  test("causes no warning at a later start", async () => {
     const { a, b } = await pair();
     await b.stop("SIGTERM");
     const moved = await b.moved();

@@ -1,4 +1,4 @@
-/** Defects between nodes: in auditing, pushing, acknowledging, draining, asking and doubting. */
+/** Defects between nodes: in auditing, pushing, acknowledging, draining, asking and suspecting. */
 import type { Canary } from "./patch.js";
 
 const CORE = "packages/core/src";

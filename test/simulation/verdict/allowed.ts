@@ -81,7 +81,7 @@ const EXCUSE_TEXTS: Readonly<Record<Excuse, readonly [Subject, string]>> = {
     "P8",
     "Only live sessions were compared, because nodes keep expired ones while a member is missing",
   ],
-  "fingerprints: expired copies are kept while a clock is in doubt": [
+  "fingerprints: expired copies are kept while a clock is unconfirmed": [
     "P8",
     "Only live sessions were compared, because nodes keep expired ones while a clock may be wrong",
   ],

@@ -36,8 +36,8 @@ export async function confirm(
   const foreignHost =
     FOREIGN_HOST_CODES.includes(await listenProblem(host, 0)) &&
     errorMessage("SM_SETUP_FOREIGN_HOST", { host, file });
-  const { isCopy, doubt, original } = originOf(config);
-  const isNews = doubt !== undefined || isCopy !== (what === "copy");
+  const { isCopy, suspicion, original } = originOf(config);
+  const isNews = suspicion !== undefined || isCopy !== (what === "copy");
   // Ask before the restart, after which the original may refuse this machine's name.
   const running = what === "moved" && !foreignHost && (await runningAt(original, config));
   const written = isNews ? confirmOrigin(config, what === "copy") : [];

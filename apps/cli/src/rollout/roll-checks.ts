@@ -14,9 +14,11 @@ export interface Before {
   readonly namesApplication: boolean;
 }
 
-/** A `fault` always stops the roll, a `risk` does unless it is forced, and a `doubt` only warns. */
+/**
+ * A `fault` always stops the roll, a `risk` does unless it is forced, and a `warning` never does.
+ */
 export interface Finding {
-  readonly weight: "fault" | "risk" | "doubt";
+  readonly weight: "fault" | "risk" | "warning";
   /** The roll warns once for each id. */
   readonly id: string;
   readonly text: string;
@@ -72,7 +74,7 @@ export function findingsAfter(before: Before, now: HostState): Finding[] {
     overlap([...applications.failed, ...servlets.unloaded], before.ahead.flatMap(workingOn));
   if (wouldSpread(all)) {
     const text = `an application or a servlet has failed on ${host}, and the command may break it on the hosts where it still works. ${IF_FAILED}`;
-    findings.push({ weight: wouldSpread(main) ? "risk" : "doubt", id, text });
+    findings.push({ weight: wouldSpread(main) ? "risk" : "warning", id, text });
   }
   return findings;
 }

@@ -7,7 +7,7 @@ export interface Source {
   /** The other masters of its Redis Cluster, as `host:port`. */
   readonly shards: readonly string[];
   /** Why keys may be missing even so, as a sentence for the report. */
-  readonly doubt?: string;
+  readonly warning?: string;
 }
 
 export async function inspectSource(server: Redis): Promise<Source> {
@@ -15,10 +15,10 @@ export async function inspectSource(server: Redis): Promise<Source> {
   if (!/^master_link_status:down/m.test(await server.info("replication"))) {
     return { hasKeys: true, shards: [] };
   }
-  const doubt =
+  const warning =
     "The source is a replica that is cut off from its master, and may lack keys. " +
     "Copy from the master, with --force.";
-  return { hasKeys: true, shards: [], doubt };
+  return { hasKeys: true, shards: [], warning };
 }
 
 async function inspectCluster(server: Redis): Promise<Source> {

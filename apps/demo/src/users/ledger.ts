@@ -35,8 +35,8 @@ export class Ledger implements Ended {
   readonly user: string;
   /** The Cookie header that the login gave. */
   readonly cookie: string;
-  /** `doubted`: a read lacked a write, and an audit is due. `abandoned`: that audit is done. */
-  state: "open" | "unclear" | "ended" | "lost" | "doubted" | "abandoned" = "open";
+  /** `suspect`: a read lacked a write, and an audit is due. `abandoned`: that audit is done. */
+  state: "open" | "unclear" | "ended" | "lost" | "suspect" | "abandoned" = "open";
   isResurrected = false;
   /** Its user was on the other side of a partition. */
   hasCrossed = false;

@@ -150,7 +150,7 @@ export class User {
     const difference = ledger.compare(answer.body as Shown, mark);
     if (isWhole(difference)) return;
     const { isAudited, route } = this.#options;
-    if (isAudited && ledger.state === "open") ledger.state = "doubted";
+    if (isAudited && ledger.state === "open") ledger.state = "suspect";
     if (this.#isDeclared(answer, sentAtMs)) return;
     if (isAudited || route.wasCutSince(sentAtMs)) return this.#noteStale(ledger, difference);
     await this.#retryStale(browser, { ledger, mark, difference });

@@ -26,7 +26,7 @@ describe("the roster", () => {
     ...over,
   });
 
-  test("a doubt is refuted by the next incarnation", () => {
+  test("a suspicion is refuted by the next incarnation", () => {
     const roster = createRoster();
     roster.refuteIfWrong(info({ node: "self" as NodeId, incarnation: 5, state: "down" }), ACCUSER);
     expect(roster.self).toMatchObject({ state: "alive", incarnation: 6 });
@@ -194,11 +194,15 @@ describe("hearsay", () => {
 describe("refutation", () => {
   test("a node refutes a current suspicion with a higher incarnation, and ignores an old one", () => {
     const { roster, events } = rosterOf();
-    const doubt = memberInfoOf("self", { state: "suspect", incarnation: 5, writer: 9 as WriterId });
-    roster.refuteIfWrong(doubt, "n" as NodeId);
+    const suspicion = memberInfoOf("self", {
+      state: "suspect",
+      incarnation: 5,
+      writer: 9 as WriterId,
+    });
+    roster.refuteIfWrong(suspicion, "n" as NodeId);
     expect(roster.self).toMatchObject({ incarnation: 6, state: "alive" });
     expect(events).toContainEqual({ type: "refuted", incarnation: 6, accuser: "n" });
-    roster.refuteIfWrong(doubt, "n" as NodeId);
+    roster.refuteIfWrong(suspicion, "n" as NodeId);
     expect(roster.self.incarnation).toBe(6);
     expect(roster.gossipQueue.take().infos).toEqual([roster.self]);
   });

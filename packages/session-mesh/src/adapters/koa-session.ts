@@ -8,7 +8,7 @@ import { Session } from "../request/request-session.js";
  */
 export function koaSessionClass(onMaxAgeAssigned: () => void): typeof Session {
   return class KoaSession extends Session {
-    /** Apps take `false` for a login, so every doubt counts as new. */
+    /** Apps take `false` for a login, so every unclear case counts as new. */
     get isNew(): boolean {
       return !Session.wasRead(this);
     }

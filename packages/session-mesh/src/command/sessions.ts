@@ -94,8 +94,8 @@ export async function logOut(target: Target, headers: OutgoingHttpHeaders): Prom
   const names = json.unconfirmed.join(", ");
   // A user's logout also ends the logins that only the unconfirmed nodes know.
   if (json.ended === 0 && !(names && "x-session-user" in headers)) {
-    const doubt = names ? ` Not confirmed by ${names}: try there too.` : "";
-    return { code: EXIT.problem, json, lines: [`No session found.${doubt}`] };
+    const warning = names ? ` Not confirmed by ${names}: try there too.` : "";
+    return { code: EXIT.problem, json, lines: [`No session found.${warning}`] };
   }
   const rest = names
     ? `Not confirmed by ${names}: the logout takes effect there on reconnection.`

@@ -13,7 +13,7 @@ import {
 } from "jsonc-parser";
 import { logLine } from "session-mesh/internal";
 import { configError } from "./config-error.js";
-import { decodeText, hasDoubtfulPoint } from "./written-text.js";
+import { decodeText, hasAmbiguousPoint } from "./written-text.js";
 
 /** An object of the file. */
 export type Tree = { [name: string]: unknown };
@@ -49,7 +49,7 @@ export function readConfigFile(file: string, warn: (line: string) => void): Tree
       const place = `${file}:${positionOf(text, first.offset)}`;
       throw configError("SM_CONFIG_NOT_JSON", { place, ...describe(text, first) });
     }
-    warnOfDoubts(root, [], { file, text, warn });
+    warnOfSuspiciousValues(root, [], { file, text, warn });
     return getNodeValue(root) as Tree;
   } catch (error) {
     // Nested too deeply for the stack.
@@ -75,12 +75,12 @@ interface ConfigSource {
  * Warns of valid JSON that may not mean what was intended: a repeated key, or a number like
  * `100.000`.
  */
-function warnOfDoubts(node: Node, path: readonly string[], reading: ConfigSource): void {
+function warnOfSuspiciousValues(node: Node, path: readonly string[], reading: ConfigSource): void {
   const { file, text, warn } = reading;
   const placeOf = ({ offset }: Node): string => `${file}:${positionOf(text, offset)}`;
   if (
     node.type === "number" &&
-    hasDoubtfulPoint(text.slice(node.offset, node.offset + node.length))
+    hasAmbiguousPoint(text.slice(node.offset, node.offset + node.length))
   ) {
     const values = { key: path.join("."), where: placeOf(node), value: node.value as number };
     warn(logLine("SM_SETTING_DECIMAL_POINT", values));
@@ -89,7 +89,7 @@ function warnOfDoubts(node: Node, path: readonly string[], reading: ConfigSource
   for (const child of node.children ?? []) {
     const [name, value] = child.type === "property" ? (child.children ?? []) : [];
     if (!name || !value) {
-      warnOfDoubts(child, path, reading);
+      warnOfSuspiciousValues(child, path, reading);
       continue;
     }
     const key = [...path, name.value as string];
@@ -101,7 +101,7 @@ function warnOfDoubts(node: Node, path: readonly string[], reading: ConfigSource
       warn(logLine("SM_SETTING_TWICE", values));
     }
     earlier.set(name.value, value);
-    warnOfDoubts(value, key, reading);
+    warnOfSuspiciousValues(value, key, reading);
   }
 }
 

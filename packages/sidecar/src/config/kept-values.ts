@@ -1,6 +1,6 @@
 /**
  * Values that name something which exists: a cluster, its keys, a directory with sessions. Reading
- * one of them differently would lose what it names, so a doubtful one only gets a warning.
+ * one of them differently would lose what it names, so a suspicious one only gets a warning.
  */
 import { readdirSync } from "node:fs";
 import { logLine } from "session-mesh/internal";
@@ -18,7 +18,7 @@ export const KEPT_AS_WRITTEN: readonly string[] = [
 /** Matches a placeholder that was never expanded, or a comment at the end of the line. */
 const UNEXPANDED = /^~|\$[{(A-Z]|\{\{|\s#/;
 
-/** Warns of doubtful values, and chooses the data directory. */
+/** Warns of suspicious values, and chooses the data directory. */
 export function reviewKeptValues(config: Config, warn: (line: string) => void): Config {
   const { node, cluster, idKey, redis, storage } = config;
   // A Node app that shares the sidecar's variables says `off` for no storage.
@@ -28,7 +28,7 @@ export function reviewKeptValues(config: Config, warn: (line: string) => void): 
     storage && (holdsData(storage.dataDir) ? storage.dataDir : meant(storage.dataDir));
   const values = { node, cluster, idKey, "redis.user": redis.user, "storage.dataDir": dataDir };
   for (const [key, value = ""] of Object.entries(values)) {
-    const what = doubtOf(value, key === "idKey");
+    const what = warningAbout(value, key === "idKey");
     if (what !== undefined) warn(logLine("SM_SETTING_AS_WRITTEN", { key, what }));
   }
   return storage && dataDir ? { ...config, storage: { ...storage, dataDir } } : config;
@@ -36,7 +36,7 @@ export function reviewKeptValues(config: Config, warn: (line: string) => void): 
 
 const meant = (path: string): string => bare(path) || path;
 
-function doubtOf(value: string, isRandom: boolean): string | undefined {
+function warningAbout(value: string, isRandom: boolean): string | undefined {
   if (value.startsWith("\uFEFF") || value.includes("\0")) return "a byte order mark";
   if (value !== value.trim()) return "a blank or a line end";
   if (value !== bare(value)) return "quotes";

@@ -13,7 +13,7 @@ import { CONFIG_KEYS } from "./keys.js";
 import { checkPlacement, hasUnknownPort } from "./placement.js";
 import { configSchema } from "./schema.js";
 import { readSecrets } from "./secrets.js";
-import { bare, hasDoubtfulPoint } from "./written-text.js";
+import { bare, hasAmbiguousPoint } from "./written-text.js";
 
 /** What the configuration is made of. */
 export interface ConfigSources {
@@ -49,7 +49,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
       if (text === undefined) continue;
       setAt(tree, path, fromText(text));
       origins.set(name, origin);
-      if (hasDoubtfulPoint(text) && typeof fromText(text) === "number") {
+      if (hasAmbiguousPoint(text) && typeof fromText(text) === "number") {
         const value = Number(bare(text));
         warn(logLine("SM_SETTING_DECIMAL_POINT", { key: name, where: origin, value }));
       }

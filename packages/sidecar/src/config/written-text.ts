@@ -4,6 +4,6 @@ import { bare, decodeText } from "session-mesh/internal";
 export { bare, decodeText };
 
 /** Whether a number reads as thousands in much of the world, and as a fraction in JSON: `100.000`. */
-export function hasDoubtfulPoint(text: string): boolean {
+export function hasAmbiguousPoint(text: string): boolean {
   return /^[1-9]\d{0,2}\.\d{3}$/.test(bare(text));
 }

@@ -243,7 +243,7 @@ describe("a missing session", () => {
     expect(await loading).toMatchObject({ status: "unknown", isStale: true });
   });
 
-  test("is counted as stale for a request, but a doubt alone is no problem", async () => {
+  test("is counted as stale for a request, but is no problem unless a write is known to be missing", async () => {
     const { cluster, clock, a } = await start(2);
     const heard: string[] = [];
     a.mesh.on("event", ({ type }) => void heard.push(type));

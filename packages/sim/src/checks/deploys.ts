@@ -149,7 +149,7 @@ interface Start {
   /** The nodes that it was linked to and trusted, up to the last check before it became ready. */
   linked: readonly NodePort[];
   /** The nodes that it has lost or suspected. */
-  readonly doubted: Set<NodeId>;
+  readonly suspected: Set<NodeId>;
 }
 
 /**
@@ -176,9 +176,9 @@ export class ReadinessChecker {
     this.#ledger = parts.ledger;
     this.#lifetimes = parts.lifetimes;
     parts.cluster.onEvent((run, event) => {
-      const doubted = this.#starts.get(run)?.doubted;
-      if (event.type === "link-closed") doubted?.add(event.peer);
-      if (event.type === "member-changed" && event.to !== "alive") doubted?.add(event.member);
+      const suspected = this.#starts.get(run)?.suspected;
+      if (event.type === "link-closed") suspected?.add(event.peer);
+      if (event.type === "member-changed" && event.to !== "alive") suspected?.add(event.member);
       if (event.type !== "started") return;
       const others = this.#cluster.runs().filter((each) => each !== run);
       const isSettled = others.every((each) => {
@@ -194,7 +194,7 @@ export class ReadinessChecker {
         serving,
         held: new Map(serving.map((each) => [each, new Set(each.replica.held())])),
         linked: [],
-        doubted: new Set<NodeId>(),
+        suspected: new Set<NodeId>(),
       };
       this.#starts.set(run, start);
       this.#look(run, start);
@@ -223,7 +223,7 @@ export class ReadinessChecker {
       this.#ready.add(run);
       const isCalm = this.#troubles === start.troubles && !this.#network.paths.isAnyCut;
       const isInTime = this.#simulator.nowMs - start.atMs < GRACE_MS_MIN;
-      const linked = start.linked.filter(({ node }) => isInTime && !start.doubted.has(node));
+      const linked = start.linked.filter(({ node }) => isInTime && !start.suspected.has(node));
       const peers = new Set([...linked, ...(isCalm ? start.ready : [])]);
       const isAlone = start.serving.length > 0 && peers.size === 0;
       if (this.#ledger.excuses.use("readiness: no ready peer could be reached", isAlone)) return;

@@ -23,7 +23,7 @@ export const EXCUSES = {
   "older read: the node was no member when the write was shared": "forgotten-readers",
   "older read: a cookie has run out": "forgotten-readers",
   "fingerprints: expired copies are kept for a missing member": "no-audit",
-  "fingerprints: expired copies are kept while a clock is in doubt": "no-audit",
+  "fingerprints: expired copies are kept while a clock is unconfirmed": "no-audit",
   "write: the copy that it read has expired since": "forgotten-readers",
   "logout: a session is missing after its user tried to end it": "no-pull",
   "replaced id: it was used and ended again after its first end could be forgotten":

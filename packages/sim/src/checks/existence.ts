@@ -36,7 +36,7 @@ interface Opinion {
   /** Since when it has counted as a member without a break. */
   readonly knownSinceMs: Millis;
   /** Undefined while it is alive. */
-  readonly doubtedAtMs: Millis | undefined;
+  readonly suspectedAtMs: Millis | undefined;
 }
 
 /** When a pull ended with a verdict, and what its node thought of the members then. */
@@ -189,13 +189,13 @@ export class ExistenceChecker {
     const opinions = mapOf(this.#opinions, run);
     const before = opinions.get(member);
     const knownSinceMs = !before || before.state === "gone" ? nowMs : before.knownSinceMs;
-    let doubtedAtMs = to === "alive" ? undefined : (before?.doubtedAtMs ?? nowMs);
+    let suspectedAtMs = to === "alive" ? undefined : (before?.suspectedAtMs ?? nowMs);
     if (to === "gone" && reason === "heard from a peer") {
       // A restarted node takes over the verdict of a peer that has waited for longer.
       const all = this.#cluster.runs().map((each) => this.#opinions.get(each)?.get(member));
-      doubtedAtMs = Math.min(nowMs, ...all.map((opinion) => opinion?.doubtedAtMs ?? nowMs));
+      suspectedAtMs = Math.min(nowMs, ...all.map((opinion) => opinion?.suspectedAtMs ?? nowMs));
     }
-    opinions.set(member, { state: to, knownSinceMs, doubtedAtMs });
+    opinions.set(member, { state: to, knownSinceMs, suspectedAtMs });
   }
 
   /** Whether a node holds a session that is live by its own clock and by that of another node. */
@@ -215,8 +215,8 @@ export class ExistenceChecker {
   /** Whether `run` rightly does not count a member as missing, because it was silent for long. */
   #isGivenUp(run: NodePort, opinion: Opinion | undefined): boolean {
     if (opinion && opinion.state !== "gone") return false;
-    const doubtedAtMs = opinion?.doubtedAtMs ?? this.#startedAtMs.get(run) ?? 0;
-    const waitedMs = (this.#simulator.nowMs - doubtedAtMs) * CLOCK_RATE_MAX;
+    const suspectedAtMs = opinion?.suspectedAtMs ?? this.#startedAtMs.get(run) ?? 0;
+    const waitedMs = (this.#simulator.nowMs - suspectedAtMs) * CLOCK_RATE_MAX;
     return waitedMs >= run.config.limits.goneAfterMs;
   }
 

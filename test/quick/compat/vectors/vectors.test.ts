@@ -35,7 +35,9 @@ function messageOf({ message }: Vector): Message {
     if ("hex" in value) return bytesOf(String(value.hex));
     return name === "named" ? new Map(Object.entries(value)) : value;
   };
-  return JSON.parse(JSON.stringify(message), revive) as Message;
+  // Released vectors never change, so they keep the former name of this field.
+  const text = JSON.stringify(message).replace('"doubts":', '"warningFlags":');
+  return JSON.parse(text, revive) as Message;
 }
 
 describe("each vector", () => {

@@ -22,7 +22,7 @@ const FAULTS = new Map([
   ],
 ]);
 
-const DOUBTS = new Map([
+const WARNINGS = new Map([
   ["busy", "is locked, is slow to write, or keeps changing"],
   ["locks", "may take a lock within another, which could block a request"],
   ["many", "has too many objects to try"],
@@ -186,7 +186,7 @@ function subjectOf({ attribute, type, sessions }: Surveyed["activationListeners"
 function sentenceOf(finding: Finding): string {
   const { culprit, field, reason } = finding;
   const place = field === null ? "" : `, in the field ${field},`;
-  return `${subjectOf(finding)}: ${culprit}${place} ${FAULTS.get(reason) ?? DOUBTS.get(reason)}.`;
+  return `${subjectOf(finding)}: ${culprit}${place} ${FAULTS.get(reason) ?? WARNINGS.get(reason)}.`;
 }
 
 /** It claims no more than was tried. */

@@ -82,13 +82,13 @@ function Legend({ player }: { readonly player: Player }): preact.JSX.Element {
     }))
     .filter(({ nodes }) => nodes.length > 0);
   // A link stays open for some seconds after its network has failed.
-  const isInDoubt = [...player.viewModel.nodes.values()].some(
+  const isAnyoneSuspected = [...player.viewModel.nodes.values()].some(
     (node) =>
       node.state !== "down" &&
       (isUnheard(node) ||
         [...node.seenBy.values()].some((seen) => seen === "suspect" || seen === "down")),
   );
-  const whole = isInDoubt || sides[0]?.nodes.length === 1 ? "Nodes" : "Connected";
+  const whole = isAnyoneSuspected || sides[0]?.nodes.length === 1 ? "Nodes" : "Connected";
   return (
     <ul class="legend" aria-label="Colours">
       {sides.map(({ nodes, colour }, index) => {
