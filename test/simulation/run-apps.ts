@@ -14,7 +14,7 @@ const FAILURES_MAX = 5;
 export interface AppsTally {
   seeds: number;
   readonly failures: Omit<SeedResult, "evidence">[];
-  /** What was checked, and each harm by the circumstance that allowed it. */
+  /** What was checked, and each anomaly by the circumstance that allowed it. */
   readonly counts: Record<string, number>;
 }
 

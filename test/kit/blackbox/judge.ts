@@ -40,9 +40,9 @@ export class Judge {
       get nowMs() {
         return nowMs();
       },
-      fail: (harm: string, detail: string): void => {
-        if (harm === STALE_WHILE_HEALTHY) this.#staleWhileHealthyCount += 1;
-        else this.violated(harm, detail);
+      fail: (anomaly: string, detail: string): void => {
+        if (anomaly === STALE_WHILE_HEALTHY) this.#staleWhileHealthyCount += 1;
+        else this.violated(anomaly, detail);
       },
     };
     this.view = new UserView(timeline, this.#schedule, {
@@ -60,12 +60,14 @@ export class Judge {
     });
   }
 
-  /** What was checked, and which harms the contract allowed. */
+  /** What was checked, and which anomalies the contract allowed. */
   get counts(): Record<string, number> {
     return { ...this.view.counts, "stale responses while healthy": this.#staleWhileHealthyCount };
   }
 
-  /** The harms that a fault excused. A scripted test expects none where its faults allow none. */
+  /**
+   * The anomalies that a fault excused. A scripted test expects none where its faults allow none.
+   */
   get excused(): string[] {
     return Object.keys(this.view.counts).filter((name) => name.includes(": "));
   }

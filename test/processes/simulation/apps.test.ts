@@ -10,7 +10,7 @@ const SEEDS = Array.from({ length: 120 }, (_, i) => ({ seed: i + 1 }));
 
 /** From the `--report` of `--apps --seeds 120`. Explain a rise in the commit that records it. */
 const RECORDED = JSON.parse(
-  readFileSync(new URL("../../simulation/apps/harms.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../simulation/apps/anomalies.json", import.meta.url), "utf8"),
 ) as Record<string, number>;
 
 /** Any change of the protocol's timing moves the counts a little. */
@@ -19,8 +19,8 @@ const ceilingOf = (recorded = 0): number => recorded * 1.5 + 5;
 test("no user is harmed within the fault model, and no more than recorded outside it", async () => {
   const { failures, counts } = await tallyApps(SEEDS);
   expect(failures.map((result) => failureText(result, { isApps: true }))).toEqual([]);
-  const harms = Object.entries(counts).filter(([name]) => name.includes(": "));
-  expect(harms.filter(([name, count]) => count > ceilingOf(RECORDED[name]))).toEqual([]);
+  const anomalies = Object.entries(counts).filter(([name]) => name.includes(": "));
+  expect(anomalies.filter(([name, count]) => count > ceilingOf(RECORDED[name]))).toEqual([]);
   for (const checked of [
     "reads after a logout",
     "reads compared with all writes",

@@ -34,7 +34,9 @@ test("every fault is explained, and must happen", () => {
 });
 
 test("every checker is explained", () => {
-  const checkers = found(/(?:fail|#harm)\(\s*"([^"]+)"/g).filter((name) => name !== "expectation");
+  const checkers = found(/(?:fail|#noteAnomaly)\(\s*"([^"]+)"/g).filter(
+    (name) => name !== "expectation",
+  );
   expect(checkers.length).toBeGreaterThan(10);
   expect(unnamed(checkers)).toEqual([]);
   expect(checkers.filter((checker) => descriptionOf(checker) === undefined)).toEqual([]);

@@ -126,9 +126,12 @@ test("only the checkers of no promise count against the last row", () => {
 });
 
 test("the allowed cases are listed in plain words, without the counts of coverage", () => {
-  const harms = readFileSync(new URL("../../simulation/apps/harms.json", import.meta.url), "utf8");
+  const anomalies = readFileSync(
+    new URL("../../simulation/apps/anomalies.json", import.meta.url),
+    "utf8",
+  );
   const excuses = Object.keys(EXCUSES).map((excuse) => [`excused ${excuse}`, 1]);
-  const counts = { ...JSON.parse(harms), ...Object.fromEntries(excuses) };
+  const counts = { ...JSON.parse(anomalies), ...Object.fromEntries(excuses) };
   const cases = allowedIn({ ...counts, responses: 7, "requests with a full jar": 7 });
   expect(cases).toHaveLength(Object.keys(counts).length);
   expect(allowedText(cases)).not.toMatch(/\b(door|jar|excused?|stand-in|undefined)\b/);

@@ -214,9 +214,9 @@ export class KeysRun {
         const isLive = !history.expires || nowMs < history.earliestEndOf(write);
         if (write.run === run && isLive) this.#requireDeleted(run, history, write);
       } else if (history.expires && nowMs >= history.latestEndOf(write)) {
-        this.#harm("an expired key is read", run, history, write);
+        this.#noteAnomaly("an expired key is read", run, history, write);
       } else if (history.endedBy(write, (each) => each.run === run && this.#isLater(each, write))) {
-        this.#harm("a deleted key is read", run, history, write);
+        this.#noteAnomaly("a deleted key is read", run, history, write);
       }
     }
   }
@@ -234,7 +234,7 @@ export class KeysRun {
           } else if (
             history.endedBy(write, (each) => each.run.isAlive && this.#isLater(each, write))
           ) {
-            this.#harm("a deleted key is read", run, history, write);
+            this.#noteAnomaly("a deleted key is read", run, history, write);
           } else this.#count("writes to keys that were kept");
         }
         // A crash can come between a write and its count.
@@ -266,7 +266,7 @@ export class KeysRun {
     // The cluster's time lags by the delay of heartbeats, so an earlier DEL can count as later.
     const excuse = "key: a DEL came less than the network's delay before a write";
     if (this.#excuses.use(excuse, history.mayBeDeleted(write, this.#delayMs))) return;
-    this.#harm("a write to a key is lost", run, history, write);
+    this.#noteAnomaly("a write to a key is lost", run, history, write);
   }
 
   /** Whether a deletion came after a creation by the clocks of both nodes. */
@@ -279,7 +279,7 @@ export class KeysRun {
     return this.#options.network.latencyMs + this.#options.network.jitterMs;
   }
 
-  #harm(checker: string, run: NodeRun, history: History, write: Write): void {
+  #noteAnomaly(checker: string, run: NodeRun, history: History, write: Write): void {
     this.#simulator.fail(checker, `on ${run.machine}: "${write.field}" of ${history.name}`);
   }
 

@@ -153,8 +153,8 @@ const EXCUSE_TEXTS: Readonly<Record<Excuse, readonly [Subject, string]>> = {
   ],
 };
 
-/** The harms of the apps' checker that any circumstance allows. */
-const HARM_TEXTS: Readonly<Record<string, string>> = {
+/** The anomalies of the apps' checker that any circumstance allows. */
+const ANOMALY_TEXTS: Readonly<Record<string, string>> = {
   "a write is lost": "A write was lost",
   "a session is read after its logout": "A session was read after its logout",
   "a session is read after its idle time": "A session outlived its idle time",
@@ -172,10 +172,10 @@ export function allowedIn(counts: Readonly<Record<string, number>>): AllowedCase
       const [subject, text] = EXCUSE_TEXTS[name.slice("excused ".length) as Excuse];
       return { subject, text, count };
     }
-    const [harm = "", circumstance] = name.split(/: (.*)/);
+    const [anomaly = "", circumstance] = name.split(/: (.*)/);
     if (circumstance === undefined) return [];
-    const text = `${HARM_TEXTS[harm] ?? harm} ${CIRCUMSTANCES[circumstance as Circumstance]}`;
-    return { subject: subjectOf(harm), text, count };
+    const text = `${ANOMALY_TEXTS[anomaly] ?? anomaly} ${CIRCUMSTANCES[circumstance as Circumstance]}`;
+    return { subject: subjectOf(anomaly), text, count };
   });
 }
 

@@ -29,8 +29,8 @@ export async function expectFailedRestartsRepaired(one: SystemdServer, two: Syst
 
 /** What only systemd knows: the next start would fail, although the sidecar runs now. */
 export async function expectUnitExamined(server: SystemdServer) {
-  const doctorAfter = (harm: string, remedy: string) =>
-    server.try(`${harm}; trap '${remedy}' EXIT; session-mesh doctor`);
+  const doctorAfter = (fault: string, remedy: string) =>
+    server.try(`${fault}; trap '${remedy}' EXIT; session-mesh doctor`);
   expect(await doctorAfter("systemctl mask session-mesh", "systemctl unmask session-mesh")).toEqual(
     outcome(1, /^1 check failed[^]*it is masked/),
   );

@@ -101,7 +101,7 @@ const SITUATIONS: readonly Situation[] = [
   {
     alerts: ["NodeFailed"],
     name: "a bug stops the node",
-    begin: () => cluster.harm("c", { hasBug: true }),
+    begin: () => cluster.inject("c", { hasBug: true }),
   },
   {
     alerts: ["NodeRefused"],
@@ -117,7 +117,7 @@ const SITUATIONS: readonly Situation[] = [
     alerts: ["PeerBehind"],
     name: "a peer is starved",
     seenOn: "a",
-    begin: () => cluster.harm("c", { isStarved: true }),
+    begin: () => cluster.inject("c", { isStarved: true }),
   },
   {
     alerts: ["LimitNear"],
@@ -134,9 +134,9 @@ const SITUATIONS: readonly Situation[] = [
   {
     alerts: ["AcksDegraded"],
     name: "the disks of all peers hang",
-    begin: () => harmPeers("hung"),
+    begin: () => setDisksOfPeers("hung"),
     meanwhile: () => write(onC),
-    end: () => harmPeers("well").then(restartC),
+    end: () => setDisksOfPeers("well").then(restartC),
   },
   {
     alerts: ["StaleReads"],
@@ -152,7 +152,7 @@ const SITUATIONS: readonly Situation[] = [
   {
     alerts: ["StorageFailing"],
     name: "the disk is full",
-    begin: () => cluster.harm("c", { disk: "full" }),
+    begin: () => cluster.inject("c", { disk: "full" }),
     meanwhile: () => write(onC),
   },
   {
@@ -185,15 +185,15 @@ const SITUATIONS: readonly Situation[] = [
     name: "a bit of an attribute flips",
     seenOn: "a",
     begin: async () => {
-      await cluster.harm("c", { damagedWord: "customer" });
+      await cluster.inject("c", { damagedWord: "customer" });
       await new Browser().get(onC, "set?name=role&value=customer");
-      await cluster.harm("c", { damagedWord: "" });
+      await cluster.inject("c", { damagedWord: "" });
     },
   },
 ];
 
-function harmPeers(disk: "hung" | "well"): Promise<unknown> {
-  return Promise.all([cluster.harm("a", { disk }), cluster.harm("b", { disk })]);
+function setDisksOfPeers(disk: "hung" | "well"): Promise<unknown> {
+  return Promise.all([cluster.inject("a", { disk }), cluster.inject("b", { disk })]);
 }
 
 test("each alert has a situation, unless it is about Prometheus", () => {

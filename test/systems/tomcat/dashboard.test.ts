@@ -153,7 +153,7 @@ test(
     await expectFirstRow("green", "green", GREY, GREY);
 
     // A node that an internal error has stopped still answers Prometheus.
-    await cluster.harm("c", { hasBug: true });
+    await cluster.inject("c", { hasBug: true });
     await expectFirstRow("red", "red", GREY, GREY);
   },
 );

@@ -29,10 +29,10 @@ export function progressOf(stage: Stage, report: Report): object {
   const figures = [
     { title: "requests", count: report.requests },
     { title: "interrupted by the crash", count: report.interrupted },
-    { title: "others failed", count: report.failedRequests, isHarm: true },
-    { title: "sessions lost", count: report.sessionsLost, isHarm: true },
-    { title: "changes lost", count: report.writesLost, isHarm: true },
-    { title: "logouts undone", count: report.resurrected, isHarm: true },
+    { title: "others failed", count: report.failedRequests, isAnomaly: true },
+    { title: "sessions lost", count: report.sessionsLost, isAnomaly: true },
+    { title: "changes lost", count: report.writesLost, isAnomaly: true },
+    { title: "logouts undone", count: report.resurrected, isAnomaly: true },
   ];
   return { type: "demo-progress", steps: STEPS, ...stage, figures };
 }

@@ -4,8 +4,8 @@ export interface DemoProgress {
   readonly steps: readonly string[];
   readonly step: string;
   readonly sentence: string;
-  /** What the users have got so far. A harm must stay at zero. */
-  readonly figures: readonly { title: string; count: number; isHarm?: boolean }[];
+  /** What the users have got so far. An anomaly must stay at zero. */
+  readonly figures: readonly { title: string; count: number; isAnomaly?: boolean }[];
   /** The ids of the problems that this step causes, and what to say in place of their remedies. */
   readonly planned?: { readonly problems: readonly string[]; readonly remark: string };
   readonly end?: {

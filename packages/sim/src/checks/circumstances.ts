@@ -1,4 +1,4 @@
-/** The circumstances in which the contract allows a harm to a user, each with its plain words. */
+/** The circumstances in which the contract allows an anomaly, each with its plain words. */
 export const CIRCUMSTANCES = {
   "a cut": "during a partition",
   "a cut has delayed the heartbeats that tell the time":

@@ -2,8 +2,8 @@
  * The checker that sees only what users see: requests, responses and the schedule of faults. It
  * knows nothing of what a node holds or believes, so a wrong rule in core cannot agree with it.
  *
- * Each harm has a list of circumstances in which the contract allows it. There it is counted, and
- * anywhere else it ends the run.
+ * Each anomaly has a list of circumstances in which the contract allows it. There it is counted,
+ * and anywhere else it ends the run.
  */
 import { type Millis, VERSION_COOKIE_LIFE_MS } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
@@ -14,7 +14,7 @@ import type { Circumstance } from "./circumstances.js";
 interface Timeline {
   readonly nowMs: Millis;
   checked?(subject: Subject): void;
-  fail(harm: string, detail: string): void;
+  fail(anomaly: string, detail: string): void;
 }
 
 export interface AppRequest {
@@ -97,14 +97,14 @@ const SPREAD_MS: Millis = 1_000;
 const HEARTBEAT_MS: Millis = 1_000;
 
 export class UserView {
-  /** What was checked, and how many sessions suffered each harm in each circumstance. */
+  /** What was checked, and how many sessions suffered each anomaly in each circumstance. */
   readonly counts: Record<string, number> = {};
   readonly #simulator: Timeline;
   readonly #schedule: FaultSchedule;
   readonly #terms: Terms;
   readonly #sessions = new Map<string, History>();
-  /** A harm counts once for each session. */
-  readonly #harmed = new Set<string>();
+  /** An anomaly counts once for each session. */
+  readonly #counted = new Set<string>();
   readonly #revokes: Exchange[] = [];
   readonly #unanswered = new Set<Exchange>();
 
@@ -139,7 +139,8 @@ export class UserView {
   /** At the end of a run, only requests that died with their servers are without a response. */
   checkAnswered(): void {
     for (const exchange of this.#unanswered) {
-      if (exchange.server.endedAtMs === Infinity) this.#harm("a request hangs", exchange, {});
+      if (exchange.server.endedAtMs === Infinity)
+        this.#noteAnomaly("a request hangs", exchange, {});
     }
     this.#simulator.checked?.("health");
   }
@@ -165,13 +166,13 @@ export class UserView {
     if (response.id === undefined) this.#checkCookie(read, logouts);
     if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
     if (isShown && response.isListed === false) {
-      this.#harm("a session is missing from its user's list", read, {});
+      this.#noteAnomaly("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
     if (!this.#isCalm(read)) this.#simulator.checked?.("P9");
     if (response.id === undefined && this.#mayBeRevoked(history.login)) {
       const allowed = { "a revoke just before a login without `userAttribute`": () => true };
-      return this.#harm("a live session gets a new id", read, allowed);
+      return this.#noteAnomaly("a live session gets a new id", read, allowed);
     }
     if (response.id === undefined) this.#checkNewId(history, read);
     if (this.#isCalm(read)) this.#checkWrites(history, read, response);
@@ -186,7 +187,7 @@ export class UserView {
     if (owed.length > 0) this.#simulator.checked?.("P1");
     for (const write of owed) {
       if (marks.includes(write.mark)) continue;
-      this.#harm(
+      this.#noteAnomaly(
         "a write is lost",
         read,
         {
@@ -211,7 +212,7 @@ export class UserView {
     const isIdKept = keepsId && id !== undefined && !reloaded && logout.action !== "revoke";
     if (!last.marks.includes(login.mark) && !(isIdKept && this.#isCalm(read))) return;
     const of = [logout.machine, read.machine];
-    this.#harm(
+    this.#noteAnomaly(
       "a session is read after its logout",
       read,
       {
@@ -240,7 +241,7 @@ export class UserView {
     for (const [mark, atMs] of seen) {
       if (marks.includes(mark)) continue;
       const write = exchanges.find((each) => each.mark === mark) as Exchange;
-      this.#harm(
+      this.#noteAnomaly(
         "an unmarked read is older than its cookies",
         read,
         {
@@ -271,7 +272,7 @@ export class UserView {
     const lastUsers = exchanges
       .filter((each) => each !== read && endOf(each) + this.#terms.idleMs > read.sentAtMs)
       .map(({ server }) => server);
-    this.#harm("a live session gets a new id", read, {
+    this.#noteAnomaly("a live session gets a new id", read, {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
         !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
@@ -297,14 +298,14 @@ export class UserView {
     const mayBeInGrace = (each: Exchange): boolean =>
       each.action === "regenerate" && read.sentAtMs < endOf(each) + regenerateGraceMs + SPREAD_MS;
     if (!setsCookie) {
-      if (!logouts.some(mayBeInGrace)) this.#harm("a visitor is given no session", read, {});
+      if (!logouts.some(mayBeInGrace)) this.#noteAnomaly("a visitor is given no session", read, {});
       return;
     }
     if (only?.action !== "regenerate" || others.length > 0 || only.response?.id === undefined)
       return;
     const graceEndMs = only.sentAtMs + regenerateGraceMs - SPREAD_MS / 4;
     if (read.sentAtMs <= only.answeredAtMs || read.answeredAtMs >= graceEndMs) return;
-    this.#harm(
+    this.#noteAnomaly(
       "a late request overwrites the cookie of a new id",
       read,
       {
@@ -318,7 +319,7 @@ export class UserView {
   /** A node that never asks and always marks would pass the other checks. */
   #checkStaleMark(read: Exchange, logouts: readonly Exchange[]): void {
     if (!this.#isCalm(read)) return;
-    this.#harm("a healthy cluster marks a response as stale", read, {
+    this.#noteAnomaly("a healthy cluster marks a response as stale", read, {
       "a write may have died with its node": () => this.#schedule.endedSince(0).length > 0,
       "version cookies have outlived a forgotten logout": () =>
         this.#terms.forgetsLogouts && logouts.length > 0,
@@ -335,7 +336,7 @@ export class UserView {
         this.#schedule.hasFault(use.sentAtMs - SETTLED_MS, use.sentAtMs, { kinds: ["cut"] });
       if (this.#isExpiredBy(use, sinceMs)) {
         const allowed = { "a cut has delayed the heartbeats that tell the time": isLagging };
-        this.#harm("a session is read after its idle time", read, allowed, use);
+        this.#noteAnomaly("a session is read after its idle time", read, allowed, use);
       }
       lastUseMs = Math.max(lastUseMs ?? 0, endOf(use));
     }
@@ -343,7 +344,8 @@ export class UserView {
 
   /** Without faults, an id that has expired is not kept for an empty session either. */
   #checkLastUse(history: History, read: Exchange): void {
-    if (this.#isIdle(history, read)) this.#harm("a session is read after its idle time", read, {});
+    if (this.#isIdle(history, read))
+      this.#noteAnomaly("a session is read after its idle time", read, {});
   }
 
   /** Whether a request came after the session's idle time. */
@@ -479,17 +481,17 @@ export class UserView {
     return this.#schedule.longestOutageMs(this.#simulator.nowMs) >= this.#terms.goneAfterMs;
   }
 
-  #harm(harm: string, read: Exchange, allowed: Circumstances, cause?: Exchange): void {
+  #noteAnomaly(anomaly: string, read: Exchange, allowed: Circumstances, cause?: Exchange): void {
     const circumstance = Object.entries(allowed).find(([, applies]) => applies())?.[0];
     if (circumstance !== undefined) {
-      const name = `${harm}: ${circumstance}`;
-      if (!this.#harmed.has(`${name} ${read.id}`)) this.#count(name);
-      this.#harmed.add(`${name} ${read.id}`);
+      const name = `${anomaly}: ${circumstance}`;
+      if (!this.#counted.has(`${name} ${read.id}`)) this.#count(name);
+      this.#counted.add(`${name} ${read.id}`);
       return;
     }
     const text = ({ action, mark, machine }: Exchange): string => `${action} ${mark} on ${machine}`;
     const detail = `${text(read)} of ${read.id}${cause ? `, after ${text(cause)}` : ""}`;
-    this.#simulator.fail(harm, detail);
+    this.#simulator.fail(anomaly, detail);
   }
 
   #count(name: string): void {

@@ -94,8 +94,8 @@ const SITUATIONS: readonly Situation[] = [
     id: "storage-failing",
     node: "c",
     seenOn: "c",
-    begin: () => cluster.harm("c", { disk: "full" }).then(() => write("a")),
-    end: () => cluster.harm("c", { disk: "well" }),
+    begin: () => cluster.inject("c", { disk: "full" }).then(() => write("a")),
+    end: () => cluster.inject("c", { disk: "well" }),
     logged: "SM_STORAGE_FAILING",
     over: /Can write to the storage/,
     status: /ENOSPC[^]*^c +disk fails/m,
@@ -106,13 +106,13 @@ const SITUATIONS: readonly Situation[] = [
     node: "c",
     seenOn: "c",
     begin: async () => {
-      await cluster.harm("c", { disk: "hung" });
+      await cluster.inject("c", { disk: "hung" });
       await write("a");
       await expect
         .poll(() => cluster.log("b"), SOON)
         .toMatch(/c reports that it is slow: its disk/);
     },
-    end: () => cluster.harm("c", { disk: "well" }),
+    end: () => cluster.inject("c", { disk: "well" }),
     logged: "SM_STORAGE_HANGS",
     over: /keeps up again/,
     status: /^a +up .*\nb +up .*\nc +disk fails/m,
@@ -123,7 +123,7 @@ const SITUATIONS: readonly Situation[] = [
     node: "c",
     seenOn: "c",
     begin: async () => {
-      await cluster.harm("c", { isStarved: true });
+      await cluster.inject("c", { isStarved: true });
       const named = [{ id: "peer-behind", node: "c" }];
       await expect.poll(() => problemsOf(cluster, "a"), SOON).toMatchObject(named);
     },
@@ -147,7 +147,7 @@ const SITUATIONS: readonly Situation[] = [
     node: expect.stringContaining("a.test"),
     seenOn: "c",
     begin: () => cluster.start("c", { seedHost: "a.test", isDnsDown: true }),
-    end: () => cluster.harm("c", { isDnsDown: false }),
+    end: () => cluster.inject("c", { isDnsDown: false }),
     logged: "SM_NAME_UNRESOLVED",
     status: /^c cannot dial .* cannot look up a.test \(EAI_AGAIN\)(?![^]*firewall)/,
   },
@@ -192,14 +192,14 @@ test.each(SITUATIONS)(
 );
 
 test("a machine is out of descriptors, and can say so only over the links that it has", async () => {
-  await cluster.harm("c", { isOutOfFiles: true });
+  await cluster.inject("c", { isOutOfFiles: true });
   await expect
     .poll(async () => (await status("a")).output, SOON)
     .toMatch(/^c is out of file descriptors[^]*\na +up .*\nb +up .*\nc +out of files/);
   expect((await status("c")).output).toContain("SM_CLI_NODE_FULL");
   expect(cluster.log("c")).toContain("SM_OUT_OF_FILES");
   await expectOnPage(cluster, chromium, "out of file descriptors");
-  await cluster.harm("c", { isOutOfFiles: false });
+  await cluster.inject("c", { isOutOfFiles: false });
 });
 
 test("a frozen machine is unknown, and never fine", async () => {

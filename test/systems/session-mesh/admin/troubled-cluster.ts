@@ -1,5 +1,5 @@
 /**
- * Three nodes as processes, the harm that a test can do to them, and an operator's command. They are
+ * Three nodes as processes, the faults that a test can inject, and an operator's command. They are
  * sidecars with the configuration that `init` and `join` write, or apps whose seeds name each other.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -183,7 +183,7 @@ export class TroubledCluster {
   }
 
   /** Changes the troubles of a running node. */
-  async harm(name: Name, troubles: Troubles): Promise<void> {
+  async inject(name: Name, troubles: Troubles): Promise<void> {
     const number = ++this.#troubleCount;
     this.program(name).child.stdin?.write(`${JSON.stringify({ ...troubles, number })}\n`);
     await this.program(name).untilPrinted(new RegExp(`trouble ${number} is set`));
@@ -193,7 +193,7 @@ export class TroubledCluster {
   async cut(name: Name, from: readonly Name[]): Promise<void> {
     for (const each of NAMES) {
       const others = each === name ? from : from.includes(each) ? [name] : [];
-      await this.harm(each, { blockedPorts: others.map((other) => this.#ports[other].mesh) });
+      await this.inject(each, { blockedPorts: others.map((other) => this.#ports[other].mesh) });
     }
   }
 

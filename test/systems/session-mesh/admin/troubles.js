@@ -1,5 +1,5 @@
-// Loaded before a node: does the harm that a test asks for, in TROUBLES and then on standard input.
-// Each line is JSON with some fields of `Troubles` in troubled-cluster.ts.
+// Loaded before a node: injects the faults that a test asks for, in TROUBLES and then on standard
+// input. Each line is JSON with some fields of `Troubles` in troubled-cluster.ts.
 import { Cipheriv } from "node:crypto";
 import dns from "node:dns";
 import { closeSync, openSync } from "node:fs";

@@ -18,8 +18,8 @@ export function Demo({ demo }: { readonly demo: DemoProgress }): preact.JSX.Elem
         <h2 aria-live="polite">{sentence}</h2>
         <ul class="demo-figures">
           <li>{end ? "The shop's users in all:" : "The shop's users so far:"}</li>
-          {figures.map(({ title, count, isHarm }) => (
-            <li key={title} data-kept={isHarm && count === 0}>
+          {figures.map(({ title, count, isAnomaly }) => (
+            <li key={title} data-kept={isAnomaly && count === 0}>
               <strong>{count.toLocaleString("en")}</strong> {title}
             </li>
           ))}

@@ -2,18 +2,18 @@
 import type { Millis } from "@session-mesh/core";
 import { EXIT, type Outcome } from "../output.js";
 import type { Site } from "./site.js";
-import type { Harm } from "./users.js";
+import type { Anomaly } from "./users.js";
 
 /** Later incidents are counted, but not listed. */
 const INCIDENTS_MAX = 100;
 
-/** Equal harms that are no further apart than this share a line. */
+/** Equal anomalies that are no further apart than this share a line. */
 const INCIDENT_GAP_MS: Millis = 2_000;
 
 const ONLY_GET =
   "Only GET was sent. If your balancer repeats a failed GET, forms can have failed unseen: see docs/reference/TOMCAT-RELEASES.md#forms";
 
-interface Incident extends Harm {
+interface Incident extends Anomaly {
   readonly from: Date;
   to: Date;
   count: number;
@@ -41,7 +41,7 @@ export class Report {
     this.#site = site;
   }
 
-  get hasHarm(): boolean {
+  get hasAnomaly(): boolean {
     return this.#incidents.length > 0;
   }
 
@@ -49,17 +49,17 @@ export class Report {
     return this.#counts.lost > 0;
   }
 
-  add(harm: Harm): void {
+  add(anomaly: Anomaly): void {
     const now = new Date();
-    this.#counts[harm.kind] += 1;
+    this.#counts[anomaly.kind] += 1;
     const same = this.#incidents.find(
-      ({ reason, to }) => reason === harm.reason && Number(now) - Number(to) <= INCIDENT_GAP_MS,
+      ({ reason, to }) => reason === anomaly.reason && Number(now) - Number(to) <= INCIDENT_GAP_MS,
     );
     if (same) {
       same.to = now;
       same.count += 1;
     } else if (this.#incidents.length < INCIDENTS_MAX) {
-      this.#incidents.push({ ...harm, from: now, to: now, count: 1 });
+      this.#incidents.push({ ...anomaly, from: now, to: now, count: 1 });
     } else this.#unlisted += 1;
   }
 
@@ -74,7 +74,7 @@ export class Report {
   }
 
   outcome({ doubts, hasBegun, commandExitCode }: Ending): Outcome {
-    const unharmed = doubts.length > 0 ? EXIT.unconfirmed : EXIT.ok;
+    const codeIfClean = doubts.length > 0 ? EXIT.unconfirmed : EXIT.ok;
     const lines = [this.summary(), ...this.#incidents.map(lineOf)];
     if (this.#unlisted > 0) lines.push(`  and ${this.#unlisted} more`);
     if (hasBegun && this.signs.length > 0) {
@@ -83,7 +83,7 @@ export class Report {
     }
     if (hasBegun && this.#counts.failed === 0) lines.push(ONLY_GET);
     return {
-      code: hasBegun && this.hasHarm ? EXIT.problem : unharmed,
+      code: hasBegun && this.hasAnomaly ? EXIT.problem : codeIfClean,
       lines: [...lines, ...doubts],
       json: {
         headline: this.summary(),

@@ -5,7 +5,7 @@ import type { Page } from "./site.js";
 const NO_TEXT = "without the expected text";
 
 /** Something that a user has noticed. */
-export interface Harm {
+export interface Anomaly {
   readonly kind: "failed" | "lost";
   readonly status: number;
   readonly reason: string;
@@ -16,7 +16,7 @@ export interface User {
   /** What would show that this user's session is lost. */
   readonly signs: ReadonlySet<string>;
   /** `isBefore` is true until the deploy may begin. */
-  judge(page: Page, isBefore: boolean): Harm[];
+  judge(page: Page, isBefore: boolean): Anomaly[];
 }
 
 /** A user who is not logged in. The session is lost when the site hands out another id. */
@@ -34,7 +34,7 @@ export class Visitor implements User {
     this.#mayGetLoginForm = mayGetLoginForm;
   }
 
-  judge(page: Page, isBefore: boolean): Harm[] {
+  judge(page: Page, isBefore: boolean): Anomaly[] {
     const { status } = page;
     // Tomcat changes the id each time that it shows a login form.
     if (isBefore && page.hasNewSession && this.#mayGetLoginForm) {
@@ -48,9 +48,10 @@ export class Visitor implements User {
       for (const name of this.jar.sessionsAt(page.url).keys()) this.signs.add(`the cookie ${name}`);
     }
     const reason = this.#failureOf(page);
-    const harms: Harm[] = reason ? [{ kind: "failed", status, reason }] : [];
-    if (isLost) harms.push({ kind: "lost", status, reason: "the site replaced the session's id" });
-    return harms;
+    const anomalies: Anomaly[] = reason ? [{ kind: "failed", status, reason }] : [];
+    if (isLost)
+      anomalies.push({ kind: "lost", status, reason: "the site replaced the session's id" });
+    return anomalies;
   }
 
   #failureOf(page: Page): string | undefined {
@@ -77,7 +78,7 @@ export class LoggedInUser implements User {
     this.#loggedOutStatus = loggedOutStatus;
   }
 
-  judge(page: Page, isBefore: boolean): Harm[] {
+  judge(page: Page, isBefore: boolean): Anomaly[] {
     const { status, failure } = page;
     if (!failure && contains(page, this.#text)) return [];
     const reason = `the logged-in user got ${failure ?? `status ${status} ${NO_TEXT}`}`;

@@ -91,12 +91,12 @@ class Run {
     const { signal } = this.#interruption;
     const users = await this.#chooseUsers(login);
     say(`Visiting ${this.#site.url.origin} as ${counted(users.length, "user")}.`);
-    for (let i = 0; i < VISITS_BEFORE && !this.report.hasHarm && !signal.aborted; i++) {
+    for (let i = 0; i < VISITS_BEFORE && !this.report.hasAnomaly && !signal.aborted; i++) {
       await Promise.all(users.map((user) => this.#visit(user)));
       this.report.signs = [...new Set(users.flatMap(({ signs }) => [...signs]))];
     }
     if (this.report.hasLoss) return { hasBegun: false, doubts: [DOUBTS.broken, DOUBTS.passingIds] };
-    if (this.report.hasHarm) return { hasBegun: false, doubts: [DOUBTS.broken] };
+    if (this.report.hasAnomaly) return { hasBegun: false, doubts: [DOUBTS.broken] };
     if (signal.aborted) return { hasBegun: false, doubts: [DOUBTS.early] };
     if (this.report.signs.length === 0) this.#doubts.add(DOUBTS.noSession);
     for (const doubt of this.#doubts) say(doubt);
@@ -138,7 +138,7 @@ class Run {
   async #visit(user: User): Promise<void> {
     const page = await this.#site.visit(user.jar);
     if (!page) this.#doubts.add(DOUBTS.abandoned);
-    else for (const harm of user.judge(page, this.#phase === "before")) this.report.add(harm);
+    else for (const anomaly of user.judge(page, this.#phase === "before")) this.report.add(anomaly);
   }
 
   /** Returns the command's exit code. Ctrl-C reaches the command through its terminal. */

@@ -27,7 +27,7 @@ const USERS = {
   "logged-in user": () => new LoggedInUser(jar, "Zoë", 200),
 };
 
-test.each<[keyof typeof USERS, before: string, during: string, harms: string]>([
+test.each<[keyof typeof USERS, before: string, during: string, anomalies: string]>([
   ["visitor", "good", "good latin1 rewritten", ""],
   ["visitor", "good", "error form stale moved", "failed failed failed failed"],
   ["visitor", "moved", "moved", ""],
@@ -39,12 +39,12 @@ test.each<[keyof typeof USERS, before: string, during: string, harms: string]>([
   ["logged-in user", "good", "error empty", "failed failed"],
   ["logged-in user", "good", "form form", "lost"],
   ["logged-in user", "form", "good", "failed"],
-])("a %s who gets [%s], and [%s] in the deploy, notices [%s]", (who, before, during, harms) => {
+])("a %s who gets [%s], and [%s] in the deploy, notices [%s]", (who, before, during, anomalies) => {
   const user = USERS[who]();
   const visit = (names: string, isBefore: boolean) =>
     names.split(" ").flatMap((name) => user.judge({ ...GOOD, ...PAGES[name] }, isBefore));
   const noticed = [...visit(before, true), ...visit(during, false)];
-  expect(noticed.map(({ kind }) => kind).join(" ")).toBe(harms);
+  expect(noticed.map(({ kind }) => kind).join(" ")).toBe(anomalies);
 });
 
 test.each([
@@ -55,7 +55,7 @@ test.each([
   [2, undefined, ["The command failed."], true],
   [2, "failed", ["The site fails from the start."], false],
 ] as const)(
-  "verify exits with %i for the harm %s and the doubts %j",
+  "verify exits with %i for the anomaly %s and the doubts %j",
   (code, kind, doubts, hasBegun) => {
     const report = new Report(new Site(url, AbortSignal.abort()));
     if (kind) report.add({ kind, status: 200, reason: kind });
