@@ -243,7 +243,7 @@ export class Migration {
       const before = await this.#sessions.load(rawId);
       if (isCurrent(before, oldDecidedAtMs)) return;
       const old = await this.#old.get(sid);
-      await this.#mesh.records.catchUp();
+      await this.#mesh.records.readLinksAfterPause();
       const here = this.#open(sid);
       if (hasChanged(before, here)) continue;
       const nowMs = this.#mesh.nowMs();

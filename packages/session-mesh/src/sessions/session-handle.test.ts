@@ -507,7 +507,7 @@ describe("a handle", () => {
   test("P3: is loaded after a pause of the process only when the links have been read", async () => {
     const session = await stored();
     const linksRead = new Promise<void>((done) => setImmediate(done));
-    vi.spyOn(mesh.sessions.context.runtime, "catchUp").mockReturnValue(linksRead);
+    vi.spyOn(mesh.sessions.context.runtime, "readLinksAfterPause").mockReturnValue(linksRead);
     const loading = mesh.sessions.load(session.id);
     await session.destroy();
     expect((await loading).status).toBe("destroyed");

@@ -72,7 +72,7 @@ export class Logins {
    * Indexes a login that was imported, or stored without an index. The session ends if its user
    * has since been logged out.
    */
-  catchUp(key: MeshKey): void {
+  indexIfMissing(key: MeshKey): void {
     const field = key.field(LOGIN_FIELD);
     if (!field || Number.parseInt(textOf(field), 10) === key.login?.sinceMs) return;
     const login = this.#parse(field);

@@ -145,7 +145,7 @@ export class ManagerSessions {
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
     const key = this.#applyStoredLogouts(this.#keys.sessionKey(id));
     if (load.lease) this.leases.release(key.session, load.lease);
-    if (key.isLive && namedVersionOf(key) !== load.version) this.logins.catchUp(key);
+    if (key.isLive && namedVersionOf(key) !== load.version) this.logins.indexIfMissing(key);
     const opened = key.isLive ? this.#open(key, load.versionCookies) : undefined;
     if (opened && !opened.mustAsk) return this.#loadLive(key, load, opened);
     return this.#loadFromPeers(key, load);
@@ -317,7 +317,7 @@ export class ManagerSessions {
   #applyStoredLogouts(key: MeshKey): MeshKey {
     const { users } = this.#keys.mesh;
     if (!users?.isLoading || !key.copy) return key;
-    if (!key.login) this.logins.catchUp(key);
+    if (!key.login) this.logins.indexIfMissing(key);
     if (key.login) users.loadCutoffs(key.login);
     return key.read(key.nowMs);
   }

@@ -19,9 +19,9 @@ test("P5: a write gets a version cookie while a joining node is unreachable from
     mesh.write("n1", SESSION, { note: "after n2 and n3 have filled n4" }).run("10ms");
     const reader = new Reader();
     reader.shown(mesh, "n1", SESSION);
-    const isBehind = reader.missingOn(mesh, "n4", SESSION).length > 0;
-    if (isBehind) behind.push(seed);
-    if (isBehind && reader.token.length === 0) untold.push(seed);
+    const lacksWrites = reader.missingOn(mesh, "n4", SESSION).length > 0;
+    if (lacksWrites) behind.push(seed);
+    if (lacksWrites && reader.token.length === 0) untold.push(seed);
   }
   expect(behind.length).toBeGreaterThan(10);
   expect(untold).toEqual([]);

@@ -201,8 +201,8 @@ class MemcachedConnection {
     socket.on("data", (chunk: Buffer) => {
       if (this.#isClosing) return;
       this.#input.push(chunk);
-      const catchingUp = !this.#isBlocked && server.keyspace.mesh.records.catchUp();
-      if (catchingUp) this.#blockUntil(catchingUp);
+      const readingLinks = !this.#isBlocked && server.keyspace.mesh.records.readLinksAfterPause();
+      if (readingLinks) this.#blockUntil(readingLinks);
       this.#run();
       if (!this.#mayStart && !this.#isClosing) socket.pause();
     });

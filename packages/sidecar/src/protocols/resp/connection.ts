@@ -210,8 +210,8 @@ export class Connection {
 
   #onData(chunk: Buffer): void {
     this.#decoder.push(chunk);
-    const catchingUp = !this.#isBlocked && this.keyspace.mesh.records.catchUp();
-    if (catchingUp) this.#blockUntil(catchingUp);
+    const readingLinks = !this.#isBlocked && this.keyspace.mesh.records.readLinksAfterPause();
+    if (readingLinks) this.#blockUntil(readingLinks);
     if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
     this.#run();
     // Node would go on to read 2 MB in this turn, which can be 200,000 arguments.
