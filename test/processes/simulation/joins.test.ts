@@ -1,4 +1,4 @@
-/** P9: an empty node is filled by several donors at once, even if they fail meanwhile. */
+/** P9: an empty node bootstraps from several donors at once, even if they fail meanwhile. */
 import { DIGEST_VERSION, type EventBody } from "@session-mesh/core";
 import { nextVersion, scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
@@ -11,7 +11,7 @@ type Mesh = ReturnType<typeof scenario>;
 const LIMITS = { rangeChunkBytesMax: 400, changeLogBytesMax: 20_000, changeLogEntriesMax: 50 };
 
 /** Some nodes that hold sessions, and others that are down. */
-function filled(nodes: number, down: readonly string[], count = COUNT): Mesh {
+function withSessions(nodes: number, down: readonly string[], count = COUNT): Mesh {
   const mesh = scenario({ nodes, limits: LIMITS });
   for (const node of down) mesh.crash(node);
   for (let i = 0; i < count; i++) {
@@ -54,7 +54,7 @@ function donorsOf(mesh: Mesh, node: string): Set<string> {
 }
 
 test("P9: a joining node serves requests while it loads from several donors and audits them", () => {
-  const mesh = filled(4, ["n4"]);
+  const mesh = withSessions(4, ["n4"]);
   mesh.restart("n4");
   runUntil(mesh, "n4", 32);
   expect(mesh.status("n4").sessions.cold).toBeLessThan(COUNT);
@@ -69,7 +69,7 @@ test("P9: a joining node serves requests while it loads from several donors and 
 
 describe("donors", () => {
   test("P9: a donor that dies halfway is replaced by a live one", () => {
-    const mesh = filled(4, ["n4"]);
+    const mesh = withSessions(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
     mesh.crash("n2");
@@ -80,7 +80,7 @@ describe("donors", () => {
   });
 
   test("P9: a donor that drains halfway is replaced, and its drain is confirmed", () => {
-    const mesh = filled(4, ["n4"]);
+    const mesh = withSessions(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
     mesh.cluster.deploy("n2", { downMs: 500 });
@@ -101,7 +101,7 @@ test("P9, P11: a node with another digest version is ready once its peers have s
 
 describe("a join", () => {
   test("P8, P9: loads one side's sessions during a partition, and the rest after the heal", () => {
-    const mesh = filled(4, ["n4"]);
+    const mesh = withSessions(4, ["n4"]);
     mesh.partition(["n1", "n4"], ["n2", "n3"]).run("10s").write("n2", "s7", { other: true });
     mesh
       .restart("n4")
@@ -113,7 +113,7 @@ describe("a join", () => {
   });
 
   test("P8, P9: resumes where it stopped after losing all peers", () => {
-    const mesh = filled(3, ["n3"]);
+    const mesh = withSessions(3, ["n3"]);
     mesh.restart("n3");
     runUntil(mesh, "n3", 96);
     mesh.partition(["n3"], ["n1", "n2"]).run("20s");
@@ -125,7 +125,7 @@ describe("a join", () => {
   });
 
   test("P3: does not restore a session that is destroyed meanwhile", () => {
-    const mesh = filled(4, ["n4"]);
+    const mesh = withSessions(4, ["n4"]);
     mesh.restart("n4");
     const destroyed: string[] = [];
     let i = 0;
@@ -151,7 +151,7 @@ describe("a join", () => {
   });
 
   test("P9: fills two new nodes at once from the nodes that hold sessions", () => {
-    const mesh = filled(5, ["n4", "n5"]);
+    const mesh = withSessions(5, ["n4", "n5"]);
     mesh.restart("n4").restart("n5").settle({ within: "5s" });
     for (const node of ["n4", "n5"]) {
       expect(outcomes(mesh, node).at(-1)).toBe("complete");
@@ -162,7 +162,7 @@ describe("a join", () => {
   });
 
   test("P1: does not delay acknowledgements, of others or its own", () => {
-    const mesh = filled(4, ["n4"]);
+    const mesh = withSessions(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
     for (const node of ["n1", "n4"]) {

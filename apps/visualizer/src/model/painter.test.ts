@@ -51,7 +51,7 @@ test("a session written on both sides of a partition has two colours, and one af
   expect(Math.max(...healed.series.diverged.map(Number))).toBe(1);
 });
 
-test("a killed node is shown as down, and restarts empty until its peers have filled it", () => {
+test("a killed node is shown as down, and restarts empty until it has bootstrapped from its peers", () => {
   const { mesh, draw } = watched({ nodes: 3, seed: 2 });
   mesh.write("n1", "s1", { cart: "tea" }).settle().crash("n3").run("4s");
   const without = draw();

@@ -4,7 +4,7 @@ import { memberInfoOf, TestNode, writerOf } from "../model/node.suite.js";
 import { sessionId, TableNode } from "../session/model/table.suite.js";
 
 describe("a starting node", () => {
-  const isFilled = (node: TestNode): boolean => node.replica.status().filling.isFilled;
+  const isBootstrapped = (node: TestNode): boolean => node.replica.status().filling.isFilled;
 
   /** A node that has just linked to these peers. */
   function joined(peers: string): TestNode {
@@ -17,7 +17,7 @@ describe("a starting node", () => {
     return node;
   }
 
-  test("is filled at once when it has no seeds, and says for how long in its hello", () => {
+  test("is bootstrapped at once when it has no seeds, and says for how long in its hello", () => {
     const node = new TestNode();
     node.open("b");
     node.pass(500);
@@ -27,7 +27,7 @@ describe("a starting node", () => {
     ]);
   });
 
-  test("is filled after an audit with every filled peer, and tells them", () => {
+  test("is bootstrapped after an audit with every bootstrapped peer, and tells them", () => {
     const node = joined("ab");
     expect(node.take("a", "hello")).toMatchObject([{ bootstrappedForMs: 0 }]);
     expect(node.replica.status().filling.share).toBe(0);
@@ -42,10 +42,10 @@ describe("a starting node", () => {
     const node = joined("a");
     node.lose("a");
     node.pass(250);
-    expect(isFilled(node)).toBe(false);
+    expect(isBootstrapped(node)).toBe(false);
     node.replica.dialFailed("a:1", { code: "unreachable", detail: "", isNobodyThere: true });
     node.pass(250);
-    expect(isFilled(node)).toBe(true);
+    expect(isBootstrapped(node)).toBe(true);
   });
 
   test("waits for a member that a peer suspects, until its own dial shows that it died", () => {
@@ -57,14 +57,14 @@ describe("a starting node", () => {
     node.pass(250);
     node.answerAudit("a");
     node.pass(250);
-    expect(isFilled(node)).toBe(false);
+    expect(isBootstrapped(node)).toBe(false);
     node.replica.dialFailed("b:1", { code: "unreachable", detail: "", isNobodyThere: true });
     node.pass(250);
     node.answerAudit("a");
-    expect(isFilled(node)).toBe(true);
+    expect(isBootstrapped(node)).toBe(true);
   });
 
-  test("P1: acknowledges no change of a former process when its successor's hello makes it filled", () => {
+  test("P1: acknowledges no change of a former process when its successor's hello makes it bootstrapped", () => {
     const node = joined("a");
     const items = [new TableNode(writerOf("a")).destroy(sessionId(1))];
     node.hear("a", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
@@ -74,13 +74,13 @@ describe("a starting node", () => {
     expect(node.take("a", "heartbeat")).toMatchObject([{ isBootstrapped: true, haveSeq: 0 }]);
   });
 
-  test("repeats abandoned audits, and is filled when nothing arrives for joinGraceMs", () => {
+  test("repeats abandoned audits, and is bootstrapped when nothing arrives for joinGraceMs", () => {
     const node = joined("a");
     node.pass(8_750);
     node.hear("a", { type: "sync", request: 1, items: [new TableNode(1).destroy(sessionId(1))] });
     node.pass(9_999);
-    expect([isFilled(node), node.take("a", "audit").length]).toEqual([false, 4]);
+    expect([isBootstrapped(node), node.take("a", "audit").length]).toEqual([false, 4]);
     node.pass(1);
-    expect(isFilled(node)).toBe(true);
+    expect(isBootstrapped(node)).toBe(true);
   });
 });

@@ -66,7 +66,7 @@ function remedyFor({ code }: Refusal): string {
   return Object.entries(REMEDIES).find(([known]) => known === code)?.[1] ?? "Read the seed's log.";
 }
 
-/** Decides on readiness. Once a node is filled, losing peers does not make it unready. */
+/** Decides on readiness. Once a node is bootstrapped, losing peers does not make it unready. */
 export function judgeReadiness(status: ReadinessStatus, facts: ReadinessFacts): ReadinessVerdict {
   const obstacles: Obstacle[] = [];
   if (!facts.isAlive) {

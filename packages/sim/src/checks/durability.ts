@@ -11,7 +11,7 @@ import {
   type SessionId,
   type VersionVector,
 } from "@session-mesh/core";
-import { breachOf, type FilledValue } from "../model/expected-values.js";
+import { breachOf, type WorkloadValue } from "../model/expected-values.js";
 import {
   isHeld,
   type Ledger,
@@ -200,7 +200,7 @@ export class DurabilityChecker {
       const { writes, incrementsTried } = record;
       const account = { writes, isOwed: (write: Write) => held.has(write), incrementsTried };
       if (held.size > 0) this.#simulator.checked("P1");
-      const breach = breachOf(result.value as FilledValue, account);
+      const breach = breachOf(result.value as WorkloadValue, account);
       if (breach) {
         const detail = `on ${run.machine}: ${session} ${breach.detail}`;
         this.#simulator.fail(breach.checker, detail, breach.values);

@@ -13,7 +13,7 @@ import {
   type ReplicaStatus,
   type SessionId,
 } from "@session-mesh/core";
-import type { FilledValue } from "../model/expected-values.js";
+import type { WorkloadValue } from "../model/expected-values.js";
 import type { Ledger, SessionRecord, Write } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
@@ -169,7 +169,7 @@ export class ExistenceChecker {
 
   /** A request was shown a session. */
   found(run: NodePort, record: SessionRecord, { value, revisions }: Found): void {
-    const { marks = {}, log = [] } = value as FilledValue;
+    const { marks = {}, log = [] } = value as WorkloadValue;
     for (const { began, ended } of record.provisionals) {
       if (beyond(began, revisions).length > 0) continue;
       const old = ended.find(({ trace }) => {

@@ -4,7 +4,7 @@ import type { Comparison } from "../trace/trace-event.js";
 import type { Trace } from "./ledger.js";
 
 /** The attributes of a session in which writes leave their traces. */
-export interface FilledValue {
+export interface WorkloadValue {
   readonly marks?: Readonly<Record<string, JsonValue>>;
   readonly log?: readonly JsonValue[];
   readonly things?: readonly { readonly id: string }[];
@@ -28,7 +28,7 @@ export interface Breach {
 
 /** The first thing that is wrong with `value`. */
 export function breachOf<Write extends { readonly trace: Trace }>(
-  value: FilledValue,
+  value: WorkloadValue,
   { writes, isOwed, incrementsTried }: Account<Write>,
 ): Breach | undefined {
   const log = new Set(value.log ?? []);
@@ -64,12 +64,12 @@ export function breachOf<Write extends { readonly trace: Trace }>(
   return doubled(value, log);
 }
 
-function isThere(trace: Trace, { marks }: FilledValue, log: ReadonlySet<JsonValue>): boolean {
+function isThere(trace: Trace, { marks }: WorkloadValue, log: ReadonlySet<JsonValue>): boolean {
   if (trace.kind === "mark") return marks !== undefined && Object.hasOwn(marks, trace.name);
   return trace.kind !== "push" || log.has(trace.value);
 }
 
-function doubled(value: FilledValue, log: ReadonlySet<JsonValue>): Breach | undefined {
+function doubled(value: WorkloadValue, log: ReadonlySet<JsonValue>): Breach | undefined {
   if (log.size !== (value.log?.length ?? 0)) {
     return { checker: "M5", detail: "doubles an element", values: compared([...log], value.log) };
   }

@@ -266,8 +266,8 @@ class Writing {
       return true;
     }
     if (kindOf(value) !== "object") {
-      const isFilled = this.#wholes && Array.isArray(value) && value.length > 1;
-      const as = isFilled ? { text: canonical(value), unordered: unordered(value) } : undefined;
+      const isLongList = this.#wholes && Array.isArray(value) && value.length > 1;
+      const as = isLongList ? { text: canonical(value), unordered: unordered(value) } : undefined;
       this.#state(path, value, as);
       return true;
     }
