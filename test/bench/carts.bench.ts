@@ -27,7 +27,7 @@ class Shopper {
   /** The additions that were answered with 200. */
   readonly added: string[] = [];
   readonly #browser = new Browser();
-  readonly #doors: readonly string[];
+  readonly #urls: readonly string[];
   #tomcat: number;
   #count = 0;
 
@@ -36,7 +36,7 @@ class Shopper {
     readonly isSticky: boolean,
     tomcat: number,
   ) {
-    this.#doors = site.haproxy.sideUrls;
+    this.#urls = site.haproxy.sideUrls;
     this.#tomcat = tomcat;
   }
 
@@ -44,7 +44,7 @@ class Shopper {
   async ask(path: string): Promise<string> {
     if (!this.isSticky) this.#tomcat ^= 1;
     if (this.#tomcat === this.avoided) this.#tomcat ^= 1;
-    const { status, text } = await this.#browser.post(this.#doors[this.#tomcat] + path);
+    const { status, text } = await this.#browser.post(this.#urls[this.#tomcat] + path);
     if (status !== 200) throw new Error(`${path} answers ${status}`);
     return text;
   }

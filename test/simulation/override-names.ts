@@ -30,7 +30,7 @@ const KEYS: Keys<Omit<SwarmOptions & AppsOptions, FaultPart>> & {
   workers: true,
   areDeadlinesFixed: true,
   isReadinessIgnored: true,
-  door: true,
+  integration: true,
   keys: true,
   returns: true,
   acks: true,

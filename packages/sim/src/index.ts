@@ -37,7 +37,7 @@ export { type Failure, SimulationFailure, Simulator } from "./world/simulator.js
 export {
   type AppRequest,
   type AppResponse,
-  type DoorPromises,
+  type IntegrationPromises,
   UserView,
 } from "./checks/user-view.js";
 export { type Circumstance, CIRCUMSTANCES } from "./checks/circumstances.js";

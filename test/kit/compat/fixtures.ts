@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { createMemoryNetwork, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { freezeDate } from "../frozen-date.js";
-import { type FrontDoor, openDoorOf } from "../sidecars/front-door.js";
+import { type TestListener, openListenerOn } from "../sidecars/redis-listener.js";
 import { PATIENT, startNode, tempFolder, whenOver } from "../index.js";
 import { ROOT } from "../sources.js";
 import { type About, CLUSTER } from "./content.js";
@@ -41,7 +41,7 @@ export function unpack({ folder }: Fixture, how: "stopped" | "crashed"): string 
 }
 
 /** Starts a node of this version with a Redis port. It cannot dial the peers that the data names. */
-export async function startOn(dataDir: string, options: MeshOptions = {}): Promise<FrontDoor> {
+export async function startOn(dataDir: string, options: MeshOptions = {}): Promise<TestListener> {
   const transport = createMemoryNetwork().transport("a");
   const storage = createLmdbStorage({ dataDir });
   const mesh = await startNode({
@@ -52,7 +52,7 @@ export async function startOn(dataDir: string, options: MeshOptions = {}): Promi
     storage,
     ...options,
   });
-  const door = await openDoorOf(mesh);
-  whenOver(door.close);
-  return door;
+  const listener = await openListenerOn(mesh);
+  whenOver(listener.close);
+  return listener;
 }

@@ -32,7 +32,7 @@ oldStore.set = async (_id, data, done) => {
 
 const withStore = (options) =>
   session({ store: new MeshStore(mesh, options), secret, resave: false, saveUninitialized: false });
-const DOORS = {
+const INTEGRATIONS = {
   store: withStore(),
   slow: withStore({ migration: { store: oldStore, decides: "old" } }),
   adapter: meshSession(mesh, { secret, onFailure: () => {} }),
@@ -42,7 +42,9 @@ const compressed = (answer) => (req, res) => compression()(req, res, () => answe
 const saveLess = (req, answer) =>
   req.session.save(() => Object.assign(req.session, { rows: "few" }).save(answer));
 
-/** Handlers whose session is too large, and whose answer becomes a 500 through every door. */
+/**
+ * Handlers whose session is too large, and whose answer becomes a 500 through every integration.
+ */
 const REFUSED = {
   page: (_req, res) => res.send("welcome"),
   redirect: (_req, res) => res.redirect("/home"),
@@ -86,8 +88,8 @@ const OTHERS = {
   "200 so saved": (req, res) => res.write("so ", () => saveLess(req, () => res.end("saved"))),
 };
 
-async function serve(door, rows, handler) {
-  const app = express().set("env", "test").use(DOORS[door]);
+async function serve(integration, rows, handler) {
+  const app = express().set("env", "test").use(INTEGRATIONS[integration]);
   app.get("/plain", (_req, res) => setTimeout(() => res.send("plain"), 1));
   app.get("/", (req, res, next) => {
     req.session.rows = rows;
@@ -115,29 +117,29 @@ function check(name, isRight, seen) {
   else console.log(`${name}: ${JSON.stringify(seen).slice(0, 300)}`);
 }
 
-for (const door of Object.keys(DOORS)) {
+for (const integration of Object.keys(INTEGRATIONS)) {
   for (const [name, handler] of Object.entries(REFUSED)) {
-    const { text, headers } = await visit(await serve(door, LARGE, handler));
+    const { text, headers } = await visit(await serve(integration, LARGE, handler));
     const isError = /^500 (?!.*(welcome|\(cut\)))/s.test(text);
     const isClean = !headers.location && !headers["set-cookie"];
-    const isReadable = door === "adapter" || headers["access-control-allow-origin"] === "*";
-    check(`${door}, ${name}`, isError && isClean && isReadable, { text, headers });
+    const isReadable = integration === "adapter" || headers["access-control-allow-origin"] === "*";
+    check(`${integration}, ${name}`, isError && isClean && isReadable, { text, headers });
   }
   const throwing = (_req, res, next) => (res.send("done"), next(new Error("late")));
-  const { text } = await visit(await serve(door, "few", throwing));
-  check(`${door}, an error while the response waits`, text.startsWith("200 don"), text);
+  const { text } = await visit(await serve(integration, "few", throwing));
+  check(`${integration}, an error while the response waits`, text.startsWith("200 don"), text);
   for (const expected of ["200 wel (cut)", "404 wel"]) {
     const streaming = (req, res) =>
       res.status(parseInt(expected)).write("wel", () => ((req.session.rows = LARGE), res.end()));
-    const late = await visit(await serve(door, "few", streaming));
-    check(`${door}, a change in a stream, ${expected}`, late.text === expected, late.text);
+    const late = await visit(await serve(integration, "few", streaming));
+    check(`${integration}, a change in a stream, ${expected}`, late.text === expected, late.text);
   }
 }
 
-for (const door of ["store", "slow"]) {
+for (const integration of ["store", "slow"]) {
   for (const [expected, handler] of Object.entries(OTHERS)) {
-    const { text } = await visit(await serve(door, LARGE, handler));
-    check(`${door}, ${expected}`, text === expected, text);
+    const { text } = await visit(await serve(integration, LARGE, handler));
+    check(`${integration}, ${expected}`, text === expected, text);
   }
 }
 
@@ -181,18 +183,18 @@ for (const door of ["store", "slow"]) {
   check("a session that begins too late for its cookie spares the page", text === "200 wel", text);
 }
 
-for (const door of ["store", "adapter"]) {
+for (const integration of ["store", "adapter"]) {
   const server = http2.createServer((req, res) =>
-    DOORS[door](Object.assign(req, { res }), res, () => {
+    INTEGRATIONS[integration](Object.assign(req, { res }), res, () => {
       req.session.rows = "few";
       res.writeHead(200);
-      Object.assign(req.session, { rows: LARGE }).save(() => door === "store" || res.end());
+      Object.assign(req.session, { rows: LARGE }).save(() => integration === "store" || res.end());
     }),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const stream = http2.connect(`http://127.0.0.1:${server.address().port}`).request();
   await once(stream.resume(), "close").catch(() => {});
-  check(`${door}, HTTP/2 aborts with an error`, stream.rstCode > 0, stream.rstCode);
+  check(`${integration}, HTTP/2 aborts with an error`, stream.rstCode > 0, stream.rstCode);
 }
 
 console.log(`${rightCount} right`);

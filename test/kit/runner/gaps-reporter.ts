@@ -5,7 +5,10 @@ import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/nod
 const ERROR_LENGTH_MAX = 1_000;
 const REASON_LENGTH_MAX = 300;
 
-/** The only files in which CI accepts a skip, and only with a reason. The table exempts some doors. */
+/**
+ * The only files in which CI accepts a skip, and only with a reason. The table exempts some
+ * integrations.
+ */
 const LISTED_SKIPS: readonly RegExp[] = [/^test\/\w+\/cluster\/scenarios\//];
 
 export const gapsReporter: Reporter = {

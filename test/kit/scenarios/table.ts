@@ -1,6 +1,6 @@
 /**
  * The promises as users meet them. Every row runs in the simulator, over processes, through Express
- * and through the Redis door. Sessions have an idle time of ten minutes.
+ * and through the Redis port. Sessions have an idle time of ten minutes.
  */
 import {
   crash,

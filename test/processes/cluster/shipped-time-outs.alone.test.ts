@@ -1,5 +1,5 @@
 /**
- * Each door on two processes, with no time-out changed. Tomcat's door has its turn in
+ * Each integration on two processes, with no time-out changed. Tomcat's integration has its turn in
  * test/systems/tomcat/proxies.
  */
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { Browser, freePort, runNode, whenOver } from "../../kit/index.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../kit/sources.js";
 import { startAppNodes } from "../../kit/nodes/app-nodes.js";
-import { exchange } from "../../kit/sidecars/memcached-door.js";
+import { exchange } from "../../kit/sidecars/memcached-listener.js";
 import { ask } from "../../kit/sidecars/raw-client.js";
 
 interface Server {
@@ -76,7 +76,7 @@ const memcached = () =>
   );
 
 test.each(Object.entries({ adapter, store, redis, memcached }))(
-  "P1, P5, P6: through the door %s, no click is lost to a change of server, a freeze or a crash",
+  "P1, P5, P6: through the integration %s, no click is lost to a change of server, a freeze or a crash",
   async (_, start) => {
     const [one, two] = (await start()) as [Server, Server];
     let count = 0;

@@ -3,23 +3,23 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { command } from "../../../packages/sidecar/src/protocols/resp/command.js";
 import { bulk, OK } from "../../../packages/sidecar/src/protocols/reply.js";
 import type { Connection } from "../../../packages/sidecar/src/protocols/resp/connection.js";
-import { type FrontDoor, openDoor } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openListener } from "../../kit/sidecars/redis-listener.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
 import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const MEBIBYTE = 1024 * 1024;
 
-let door: FrontDoor;
+let listener: TestListener;
 let clients: RawClient[] = [];
 
 afterEach(async () => {
   for (const client of clients) client.close();
   clients = [];
-  await door.close();
+  await listener.close();
 });
 
 async function join(): Promise<RawClient> {
-  const client = await RawClient.open({ port: door.port });
+  const client = await RawClient.open({ port: listener.port });
   clients.push(client);
   return client;
 }
@@ -32,24 +32,24 @@ async function answers(): Promise<string> {
 
 describe("frames", () => {
   test("the header of 512 MB is refused before a byte of it is held", async () => {
-    door = await openDoor();
+    listener = await openListener();
     const client = await join();
     client.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\n");
     expect(await client.untilClosed()).toBe("-ERR Protocol error: invalid bulk length\r\n");
-    expect(door.server.counts.closedByBound.frame).toBe(1);
+    expect(listener.server.counts.closedByBound.frame).toBe(1);
   });
 
   test("a list that announces a million arguments costs nothing until they come", async () => {
-    door = await openDoor();
+    listener = await openListener();
     const before = process.memoryUsage().heapUsed;
     for (let count = 0; count < 100; count++) (await join()).send("*1048576\r\n$1\r\na\r\n");
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(100));
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(100));
     expect(process.memoryUsage().heapUsed - before).toBeLessThan(50 * MEBIBYTE);
     expect(await answers()).toBe("+PONG\r\n");
   });
 
   test("thousands of mangled frames: every connection ends or goes on, and others are served", async () => {
-    door = await openDoor({ clientsMax: 64 });
+    listener = await openListener({ clientsMax: 64 });
     const random = seeded(20_261_123);
     for (let round = 0; round < 300; round++) {
       const client = await join();
@@ -57,13 +57,13 @@ describe("frames", () => {
       client.socket.end();
       await client.untilClosed();
     }
-    expect(door.failures).toEqual([]);
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(0));
+    expect(listener.failures).toEqual([]);
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(0));
     expect(await answers()).toBe("+PONG\r\n");
   });
 
   test("before AUTH not even a long value can be sent", async () => {
-    door = await openDoor({ password: "sesame-open-sesame" });
+    listener = await openListener({ password: "sesame-open-sesame" });
     const client = await join();
     client.send("*2\r\n$4\r\nECHO\r\n$20000\r\n");
     expect(await client.untilClosed()).toBe("-ERR Protocol error: unauthenticated bulk length\r\n");
@@ -80,7 +80,7 @@ describe("commands with many keys and fields", () => {
     ["hdel", ["HDEL", "h", ...names(5)], "5 fields", "redis.fieldsMax"],
     ["hset", ["HSET", "h", ...names(1_000)], "500 fields", "redis.fieldsMax"],
   ])("%s with more than the bound gets an error that names it", async (name, args, what, bound) => {
-    door = await openDoor({ keysMax: 10, fieldsMax: 4 });
+    listener = await openListener({ keysMax: 10, fieldsMax: 4 });
     const client = await join();
     client.send(frame(...args) + frame("EXISTS", "h", "k0") + frame("PING"));
     const [refusal, existing] = (await client.until("+PONG\r\n")).split("\r\n");
@@ -89,7 +89,7 @@ describe("commands with many keys and fields", () => {
   });
 
   test("a key's name of more than 64 KiB is refused, whatever is done with it", async () => {
-    door = await openDoor();
+    listener = await openListener();
     const client = await join();
     const long = "k".repeat(65_537);
     const said = [
@@ -107,17 +107,17 @@ describe("commands with many keys and fields", () => {
     const replies = (await client.until(":0\r\n")).split("\r\n").slice(0, -2);
     expect(replies).toHaveLength(said.length);
     for (const reply of replies) expect(reply).toMatch(/^-ERR the name of a key has 65537 bytes/);
-    expect(door.failures).toEqual([]);
+    expect(listener.failures).toEqual([]);
   });
 
   test("arguments of a command that is not whole count among the bytes of clients", async () => {
-    door = await openDoor();
+    listener = await openListener();
     (await join()).send(`*100000\r\n${"$1\r\na\r\n".repeat(20_000)}`);
-    await vi.waitFor(() => expect(door.server.clientsBytes()).toBeGreaterThan(2_000_000));
+    await vi.waitFor(() => expect(listener.server.clientsBytes()).toBeGreaterThan(2_000_000));
   });
 
   test("other clients are served while a command works on many keys", async () => {
-    door = await openDoor();
+    listener = await openListener();
     const [client, other] = [await join(), await join()];
     client.send(frame("DEL", ...names(20_000)));
     let answered = 0;
@@ -143,7 +143,7 @@ describe("commands with many keys and fields", () => {
       flags: [],
       run: () => (order.push("quick"), OK),
     });
-    door = await openDoor({}, [slow, quick]);
+    listener = await openListener({}, [slow, quick]);
     const [client, other] = [await join(), await join()];
     client.send(frame("SLOW").repeat(100));
     other.send(frame("QUICK"));
@@ -152,7 +152,7 @@ describe("commands with many keys and fields", () => {
   });
 
   test("others see all that a command does to many keys, or nothing", async () => {
-    door = await openDoor();
+    listener = await openListener();
     const [writer, reader] = [await join(), await join()];
     const keys = names(1_500);
     let reads = 0;
@@ -175,7 +175,7 @@ describe("commands with many keys and fields", () => {
 
 describe("deadlines", retryIfBusy("the deadlines are 100 to 300 ms"), () => {
   test("a client that needs no password may stay silent", async () => {
-    door = await openDoor({ handshakeDeadlineMs: 100, frameDeadlineMs: 100 });
+    listener = await openListener({ handshakeDeadlineMs: 100, frameDeadlineMs: 100 });
     const [silent, stuck] = [await join(), await join()];
     stuck.send("*1\r\n");
     await stuck.untilClosed();
@@ -184,36 +184,36 @@ describe("deadlines", retryIfBusy("the deadlines are 100 to 300 ms"), () => {
   });
 
   test("a silent client that needs a password is disconnected after `handshakeDeadlineMs`", async () => {
-    door = await openDoor({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
+    listener = await openListener({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
     const client = await join();
     expect(await client.untilClosed()).toBe("");
-    expect(door.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
+    expect(listener.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
   });
 
   test("a client that never authenticates is disconnected even if it keeps sending", async () => {
-    door = await openDoor({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
+    listener = await openListener({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
     const client = await join();
     client.send(frame("PING"));
     expect(await client.untilClosed()).toBe("-NOAUTH Authentication required.\r\n");
-    expect(door.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
+    expect(listener.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
   });
 
   test("half a command is closed after `frameDeadlineMs`, however slowly it goes on", async () => {
-    door = await openDoor({ frameDeadlineMs: 300 });
+    listener = await openListener({ frameDeadlineMs: 300 });
     const client = await join();
     client.send(`${frame("PING")}*2\r\n$4\r\nECHO\r\n$1000\r\n`);
     const trickle = setInterval(() => client.send("x"), 50);
     expect(await client.untilClosed()).toBe("+PONG\r\n");
     clearInterval(trickle);
-    expect(door.server.counts.closedByBound.frameDeadlineMs).toBe(1);
+    expect(listener.server.counts.closedByBound.frameDeadlineMs).toBe(1);
   });
 
   test("no client is disconnected when the sidecar itself stalls", async () => {
-    door = await openDoor({ handshakeDeadlineMs: 200, frameDeadlineMs: 200 });
+    listener = await openListener({ handshakeDeadlineMs: 200, frameDeadlineMs: 200 });
     const [first, second] = [await join(), await join()];
     second.send(frame("PING"));
     await second.until("+PONG\r\n");
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(2));
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(2));
     first.send(frame("PING"));
     second.send("*1\r\n$4\r\nPI");
     await new Promise((resolve) => setImmediate(resolve));
@@ -229,33 +229,36 @@ describe("clients that do not read", () => {
   const large = command<Connection>("large", 1, { flags: [], run: () => bulk(value) });
 
   test("are paused once their backlog exceeds `replyBacklogBytesMax` by one reply", async () => {
-    door = await openDoor({ replyBacklogBytesMax: MEBIBYTE }, [large]);
+    listener = await openListener({ replyBacklogBytesMax: MEBIBYTE }, [large]);
     const client = await join();
     client.socket.pause();
     client.send(frame("LARGE").repeat(20_000));
-    const [seen] = [...door.server.clients.values()];
+    const [seen] = [...listener.server.clients.values()];
     await vi.waitFor(() => expect(seen?.backlogBytes).toBeGreaterThan(MEBIBYTE));
-    expect(door.server.clientsBytes()).toBeLessThan(4 * MEBIBYTE);
+    expect(listener.server.clientsBytes()).toBeLessThan(4 * MEBIBYTE);
     expect(await answers()).toBe("+PONG\r\n");
-    const before = door.server.counts.commandCount;
+    const before = listener.server.counts.commandCount;
     expect(before).toBeLessThan(2_000);
     client.socket.resume();
-    await vi.waitFor(() => expect(door.server.counts.commandCount).toBeGreaterThan(before + 1_000));
+    await vi.waitFor(() =>
+      expect(listener.server.counts.commandCount).toBeGreaterThan(before + 1_000),
+    );
   });
 
   test("the client with the largest backlog is closed when the total exceeds the limit", async () => {
-    door = await openDoor({ replyBacklogBytesMax: 4 * MEBIBYTE, clientsBytesMax: 8 * MEBIBYTE }, [
-      large,
-    ]);
+    listener = await openListener(
+      { replyBacklogBytesMax: 4 * MEBIBYTE, clientsBytesMax: 8 * MEBIBYTE },
+      [large],
+    );
     const readers = await Promise.all(Array.from({ length: 6 }, join));
     for (const reader of readers) {
       reader.socket.pause();
       reader.send(frame("LARGE").repeat(400));
     }
     await vi.waitFor(() =>
-      expect(door.server.counts.closedByBound.clientsBytesMax).toBeGreaterThan(0),
+      expect(listener.server.counts.closedByBound.clientsBytesMax).toBeGreaterThan(0),
     );
-    await vi.waitFor(() => expect(door.server.clientsBytes()).toBeLessThan(8 * MEBIBYTE));
+    await vi.waitFor(() => expect(listener.server.clientsBytes()).toBeLessThan(8 * MEBIBYTE));
     expect(await answers()).toBe("+PONG\r\n");
   });
 
@@ -265,8 +268,8 @@ describe("clients that do not read", () => {
       let release = (): void => undefined;
       const gate = new Promise<void>((resolve) => (release = resolve));
       const slow = command<Connection>("slow", -1, { flags: [], run: () => gate.then(() => OK) });
-      door = await openDoor({}, [slow]);
-      Object.assign(door.server, { heldArgumentsMax: 3_000 });
+      listener = await openListener({}, [slow]);
+      Object.assign(listener.server, { heldArgumentsMax: 3_000 });
       const names = Array.from({ length: 2_000 }, (_, n) => `m${n}`);
       const [first, second] = [await join(), await join()];
       const long = frame("SLOW", ...names);
@@ -277,8 +280,8 @@ describe("clients that do not read", () => {
       first.send(before);
       const begun = { "being received": 0, queued: 2, running: 1 }[state];
       await vi.waitFor(() => {
-        expect(door.server.counts.commandCount).toBe(begun);
-        expect(begun || door.server.clientsBytes()).toBeGreaterThan(0);
+        expect(listener.server.counts.commandCount).toBe(begun);
+        expect(begun || listener.server.clientsBytes()).toBeGreaterThan(0);
       });
 
       second.send(frame("SADD", "k", ...names) + frame("SCARD", "k") + frame("PING"));
@@ -299,10 +302,10 @@ describe("clients that do not read", () => {
       flags: [],
       run: () => ({ kind: "deferred", reply: gate.then(() => OK) }),
     });
-    door = await openDoor({ repliesWaitingMax: 10 }, [slow]);
+    listener = await openListener({ repliesWaitingMax: 10 }, [slow]);
     const client = await join();
     client.send(frame("SLOW").repeat(50));
-    await vi.waitFor(() => expect(door.server.counts.commandCount).toBe(10));
+    await vi.waitFor(() => expect(listener.server.counts.commandCount).toBe(10));
     expect(await answers()).toBe("+PONG\r\n");
     release();
     expect(await client.until("+OK\r\n".repeat(50))).toBe("+OK\r\n".repeat(50));
@@ -317,17 +320,17 @@ describe("clients with pending commands", () => {
       flags: [],
       run: () => gate.then(() => OK),
     });
-    door = await openDoor({}, [asking]);
+    listener = await openListener({}, [asking]);
     const client = await join();
     client.send(frame("ASKING"));
-    await vi.waitFor(() => expect(door.server.counts.commandCount).toBe(1));
-    const [seen] = [...door.server.clients.values()];
+    await vi.waitFor(() => expect(listener.server.counts.commandCount).toBe(1));
+    const [seen] = [...listener.server.clients.values()];
     client.send(frame("PING").repeat(400_000));
     await vi.waitFor(() => expect(seen?.receivedBytes).toBeGreaterThan(256 * 1024));
     expect(await answers()).toBe("+PONG\r\n");
     expect(seen?.receivedBytes).toBeLessThan(2 * MEBIBYTE);
     release();
-    await vi.waitFor(() => expect(door.server.counts.commandCount).toBe(400_002), 30_000);
+    await vi.waitFor(() => expect(listener.server.counts.commandCount).toBe(400_002), 30_000);
   }, 60_000);
 
   test("replies queued behind a pending one count towards the backlog limit", async () => {
@@ -341,38 +344,38 @@ describe("clients with pending commands", () => {
       flags: [],
       run: () => bulk(Buffer.alloc(64 * 1024)),
     });
-    door = await openDoor({}, [slow, large]);
+    listener = await openListener({}, [slow, large]);
     const client = await join();
     client.send(frame("SLOW") + frame("LARGE").repeat(1_000));
-    await vi.waitFor(() => expect(door.server.clientsBytes()).toBeGreaterThan(MEBIBYTE));
-    expect(door.server.counts.commandCount).toBeLessThan(20);
+    await vi.waitFor(() => expect(listener.server.clientsBytes()).toBeGreaterThan(MEBIBYTE));
+    expect(listener.server.counts.commandCount).toBeLessThan(20);
     release();
-    await vi.waitFor(() => expect(door.server.counts.commandCount).toBe(1_001));
+    await vi.waitFor(() => expect(listener.server.counts.commandCount).toBe(1_001));
   });
 });
 
 describe("`clientsMax`", () => {
   test("a client over the limit gets Redis' error, and a freed slot is reused", async () => {
-    door = await openDoor({ clientsMax: 2 });
+    listener = await openListener({ clientsMax: 2 });
     const [first] = [await join(), await join()];
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(2));
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(2));
     const third = await join();
     third.send(frame("SET", "k", "v".repeat(10_000)));
     expect(await third.untilClosed()).toBe("-ERR max number of clients reached\r\n");
-    expect(door.server.counts.closedByBound.clientsMax).toBe(1);
+    expect(listener.server.counts.closedByBound.clientsMax).toBe(1);
     first.close();
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(1));
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(1));
     expect(await answers()).toBe("+PONG\r\n");
   });
 
   test("5,000 connections are held at once, each is answered", { timeout: 60_000 }, async () => {
-    door = await openDoor({ handshakeDeadlineMs: 60_000 });
+    listener = await openListener({ handshakeDeadlineMs: 60_000 });
     for (let batch = 0; batch < 50; batch++) await Promise.all(Array.from({ length: 100 }, join));
-    await vi.waitFor(() => expect(door.server.clients.size).toBe(5_000));
+    await vi.waitFor(() => expect(listener.server.clients.size).toBe(5_000));
     for (const client of clients) client.send(frame("PING"));
     await Promise.all(clients.map((client) => client.until("+PONG\r\n")));
     expect(clients.every(({ received }) => received === "+PONG\r\n")).toBe(true);
-    expect(door.server.counts.closedByBound.clientsMax).toBe(0);
+    expect(listener.server.counts.closedByBound.clientsMax).toBe(0);
   });
 });
 
@@ -383,11 +386,11 @@ test("a command that throws is answered with an error, and the next one is run",
       throw new Error("a bug");
     },
   });
-  door = await openDoor({}, [broken]);
+  listener = await openListener({}, [broken]);
   const client = await join();
   client.send(frame("BROKEN") + frame("PING"));
   expect(await client.until("+PONG\r\n")).toMatch(/^-ERR internal error/);
-  expect(door.failures).toHaveLength(1);
+  expect(listener.failures).toHaveLength(1);
 });
 
 /** Commands with bytes changed, taken away and added, as a seed says. */

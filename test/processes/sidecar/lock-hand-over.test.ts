@@ -1,7 +1,7 @@
 /** P15: the next holder of a lock sees what the last one wrote, whichever link stalls. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { until } from "../../kit/until.js";
-import { StallingDoors } from "./stalling-doors.js";
+import { StallingListeners } from "./stalling-listeners.js";
 
 /** With this many locks, each node decides some. */
 const KEY_COUNT = 12;
@@ -58,7 +58,7 @@ const WAYS: readonly Way[] = [
 ];
 
 /** Passes locks from a to b while a link stalls, and returns what b is told and reads. */
-async function handOver(machines: StallingDoors, way: Way, link: string) {
+async function handOver(machines: StallingListeners, way: Way, link: string) {
   const { take = "SET lock# holder NX", write = "SET data# new", release } = way;
   const pairs = await Promise.all(
     Array.from({ length: KEY_COUNT }, async (_, n) => {
@@ -80,7 +80,7 @@ async function handOver(machines: StallingDoors, way: Way, link: string) {
 vi.setConfig({ testTimeout: 120_000 });
 
 describe("while one link stalls", () => {
-  const machines = new StallingDoors();
+  const machines = new StallingListeners();
   beforeAll(() => machines.start(30_000));
   afterAll(() => machines.stop());
 
@@ -152,7 +152,7 @@ describe("while one link stalls", () => {
 });
 
 test("the next holder and the release stop waiting when a link stays silent", async () => {
-  const machines = new StallingDoors();
+  const machines = new StallingListeners();
   await machines.start(600);
   onTestFinished(() => machines.stop());
   const keys = Array.from({ length: KEY_COUNT }, (_, n) => `lock${n}`);

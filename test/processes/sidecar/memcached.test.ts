@@ -6,16 +6,16 @@ import type {
 } from "../../../packages/sidecar/src/protocols/memcached/server.js";
 import { packet } from "../../kit/sidecars/generators/memcached-commands.js";
 import { scratchDirectory } from "../../kit/folders.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { CuttableNetwork } from "../../kit/index.js";
 import { SidecarProcess } from "../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
-import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
 import { ask, placeOf, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const WAIT = { timeout: 20_000 };
 let network: CuttableNetwork;
-let doors: [FrontDoor, FrontDoor];
+let listeners: [TestListener, TestListener];
 let a: MemcachedServer;
 let b: MemcachedServer;
 
@@ -24,13 +24,13 @@ vi.setConfig({ testTimeout: 40_000 });
 sharedSetup({
   start: async () => {
     network = new CuttableNetwork();
-    doors = await openPatientDoors(network);
-    a = await openMemcached(doors[0]);
-    b = await openMemcached(doors[1]);
+    listeners = await openLinkedListeners(network);
+    a = await openMemcached(listeners[0]);
+    b = await openMemcached(listeners[1]);
   },
   stop: async () => {
     await Promise.all([a.close(0), b.close(0)]);
-    for (const door of doors) await door.close();
+    for (const listener of listeners) await listener.close();
   },
 });
 
@@ -42,7 +42,7 @@ async function say(server: MemcachedServer, ...lines: string[]): Promise<string>
 async function bounded(
   settings: Partial<MemcachedSettings>,
 ): Promise<[MemcachedServer, RawClient]> {
-  const server = await openMemcached(doors[0], settings);
+  const server = await openMemcached(listeners[0], settings);
   const client = await RawClient.open({ port: server.port });
   onTestFinished(() => {
     client.close();
@@ -53,7 +53,7 @@ async function bounded(
 
 describe("items", () => {
   test.each(["shared", "lock:shared"])("each port flushes only its own key %s", async (key) => {
-    const redis = { port: doors[0].port };
+    const redis = { port: listeners[0].port };
     await say(a, `ms ${key} 1`, "m");
     await ask(redis, "FLUSHALL");
     await ask(redis, "SET", key, "r");

@@ -7,7 +7,11 @@ import {
 } from "../../../packages/sidecar/src/protocols/lua/script-cache.js";
 import { OK, type Reply } from "../../../packages/sidecar/src/protocols/reply.js";
 import { startRedis } from "../../kit/sidecars/redis.js";
-import { type FrontDoor, openDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import {
+  type TestListener,
+  openListener,
+  openLinkedListeners,
+} from "../../kit/sidecars/redis-listener.js";
 import { until } from "../../kit/index.js";
 import { type Address, RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand, encodeFrame } from "../../kit/sidecars/resp-frame.js";
@@ -22,12 +26,12 @@ async function connect(address: Address): Promise<RespConnection> {
   return connection;
 }
 
-function closedAfterTest<Doors extends FrontDoor[]>(...doors: Doors): Doors {
+function closedAfterTest<Listeners extends TestListener[]>(...listeners: Listeners): Listeners {
   onTestFinished(async () => {
-    for (const door of doors) await door.close();
-    expect(doors.flatMap(({ failures }) => failures)).toEqual([]);
+    for (const listener of listeners) await listener.close();
+    expect(listeners.flatMap(({ failures }) => failures)).toEqual([]);
   });
-  return doors;
+  return listeners;
 }
 
 /** One script for each line. An indented line continues the one before it. */
@@ -102,7 +106,7 @@ return redis.call('exists', KEYS[1])
 
 describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-server"}`, () => {
   test.each(["2", "3"])("scripts get the same replies in RESP%s", async (protocol) => {
-    const [door] = closedAfterTest(await openDoor());
+    const [listener] = closedAfterTest(await openListener());
     const replies = async (address: Address): Promise<string[][]> => {
       const client = await connect(address);
       await client.call("HELLO", protocol);
@@ -112,12 +116,12 @@ describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-serv
       return frames.map((frame, at) => [SCRIPTS[at] as string, encodeFrame(frame).toString()]);
     };
     const port = Number(new URL(redis?.url as string).port);
-    expect(await replies(door)).toEqual(await replies({ port }));
+    expect(await replies(listener)).toEqual(await replies({ port }));
   });
 });
 
 test("the other machine has a script's writes when it answers, undeclared keys included", async () => {
-  const [a, b] = closedAfterTest(...(await openPatientDoors()));
+  const [a, b] = closedAfterTest(...(await openLinkedListeners()));
   const [here, there] = [await connect(a), await connect(b)];
   await there.call("SET", "from", "5");
   const script = "return redis.call('incrby', ARGV[1], redis.call('getdel', 'from'))";
@@ -126,7 +130,7 @@ test("the other machine has a script's writes when it answers, undeclared keys i
 });
 
 test("concurrent scripts and transactions lose no update, in whichever order they take keys", async () => {
-  const [door] = closedAfterTest(await openDoor());
+  const [listener] = closedAfterTest(await openListener());
   const script = `for _, key in ipairs(ARGV) do
     local count = redis.call('get', key) or 0
     for i = 1, 3e5 do end
@@ -143,11 +147,11 @@ test("concurrent scripts and transactions lose no update, in whichever order the
   ];
   await Promise.all(
     rounds.map(async (round) => {
-      const client = await connect(door);
+      const client = await connect(listener);
       for (let i = 0; i < 10; i++) for (const command of round) await client.call(...command);
     }),
   );
-  expect(await (await connect(door)).call("MGET", "x", "y")).toEqual(["40", "40"]);
+  expect(await (await connect(listener)).call("MGET", "x", "y")).toEqual(["40", "40"]);
 });
 
 test.each([
@@ -157,8 +161,8 @@ test.each([
   "stops %s at the deadline, and runs the next script",
   retryIfBusy("the next script has one second"),
   async (script) => {
-    const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 1_000 }));
-    const client = await connect(door);
+    const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 1_000 }));
+    const client = await connect(listener);
     await expect(client.call("EVAL", script, "0")).rejects.toThrow("scriptDeadlineMs");
     expect(await client.call("EVAL", "return 1", "0")).toBe(1);
   },
@@ -168,8 +172,8 @@ test(
   "stops a script that never ends its commands, and runs the next script",
   retryIfBusy("the next script has 400 ms"),
   async () => {
-    const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 400 }));
-    const client = await connect(door);
+    const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 400 }));
+    const client = await connect(listener);
     const stopped = client.call("EVAL", "while true do redis.call('ping') end", "0");
     await expect(stopped).rejects.toThrow("scriptDeadlineMs");
     expect(await client.call("EVAL", "return 1", "0")).toBe(1);
@@ -198,8 +202,8 @@ test("does not count the time for which a command waits against the deadline", (
 });
 
 test("a script sees nothing of those before it, and draws other random numbers", async () => {
-  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 12_000 }));
-  const client = await connect(door);
+  const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 12_000 }));
+  const client = await connect(listener);
   const innocent = `return {cjson.encode{1 / 3}, redis.sha1hex(''), gcinfo(), tostring({}), 10^2}`;
   const expected = await client.call("EVAL", innocent, "0");
   for (const script of [
@@ -222,8 +226,8 @@ test("a script sees nothing of those before it, and draws other random numbers",
 });
 
 test("refuses scripts that need too much memory or reach outside, and runs the next", async () => {
-  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 12_000 }));
-  const client = await connect(door);
+  const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 12_000 }));
+  const client = await connect(listener);
   for (const [script, reason] of [
     ["local s = 'x' while true do s = s .. s end", "64 MiB"],
     ["local function f() string.gsub('a', 'a', f) end f()", "stack overflow"],
@@ -257,7 +261,7 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
 });
 
 test("serves clients while a script loops, and merges a peer's write to its key afterwards", async () => {
-  const [a, b] = closedAfterTest(...(await openPatientDoors()));
+  const [a, b] = closedAfterTest(...(await openLinkedListeners()));
   const [looper, other, there] = [await connect(a), await connect(a), await connect(b)];
   const script = "redis.call('set', 'k', 1) while redis.call('get', 'k') == '1' do end";
   const stopped = looper.call("EVAL", script, "0").catch((error: Error) => error.message);
@@ -274,8 +278,8 @@ test("serves clients while a script loops, and merges a peer's write to its key 
 });
 
 test("loads only scripts that compile, and drops the least recently used beyond its bound", async () => {
-  const [door] = closedAfterTest(await openDoor());
-  const client = await connect(door);
+  const [listener] = closedAfterTest(await openListener());
+  const client = await connect(listener);
   await expect(client.call("SCRIPT", "LOAD", "return (")).rejects.toThrow("Error compiling");
   const shas: string[] = [];
   for (let n = 0; n < 9; n++) {

@@ -5,7 +5,7 @@ import { MeshStore } from "session-mesh/express-session";
 import { expect, test, vi } from "vitest";
 import { CuttableNetwork } from "../../../packages/session-mesh/src/testing/cuttable-network.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
-import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const CLIENTS = {
@@ -19,9 +19,9 @@ const CLIENTS = {
     };
   },
   Redis: async (mesh: Mesh) => {
-    const door = await openDoorOf(mesh);
-    whenOver(() => door.server.close(0));
-    const client = await RespConnection.open(door);
+    const listener = await openListenerOn(mesh);
+    whenOver(() => listener.server.close(0));
+    const client = await RespConnection.open(listener);
     whenOver(() => client.close());
     return {
       write: (orders: string) => client.call("SET", "ada", orders),

@@ -11,20 +11,20 @@ import {
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { withUnknownUsers } from "../../../packages/session-mesh/src/command/unknown-users.js";
 import { whenOver } from "../../kit/index.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { samples, startAdmin } from "../../kit/nodes/admin-reader.js";
 
-async function machineOf(door: FrontDoor) {
-  whenOver(() => door.close());
-  door.mesh.inspector.applications = new Applications();
-  const { origin } = await startAdmin(door.mesh);
-  const redis = await RespConnection.open({ port: door.port });
+async function machineOf(listener: TestListener) {
+  whenOver(() => listener.close());
+  listener.mesh.inspector.applications = new Applications();
+  const { origin } = await startAdmin(listener.mesh);
+  const redis = await RespConnection.open({ port: listener.port });
   whenOver(() => redis.close());
   return {
     origin,
     redis,
-    inspector: door.mesh.inspector,
+    inspector: listener.mesh.inspector,
     /** `instance` is the application's name, and maybe `##` and its release. */
     report: (instance: string, state: string, ...counts: string[]) => {
       const [name = "", release = "1.0"] = instance.split("##");
@@ -38,7 +38,7 @@ async function machineOf(door: FrontDoor) {
 }
 
 async function twoMachines() {
-  const [a, b] = await openPatientDoors();
+  const [a, b] = await openLinkedListeners();
   return Promise.all([machineOf(a), machineOf(b)]);
 }
 

@@ -1,12 +1,12 @@
 /** How a connection to the Redis port begins and ends, and what it can do without the password. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openDoor } from "../../kit/sidecars/front-door.js";
+import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 async function start(settings = {}) {
-  const door = await openDoor(settings);
-  onTestFinished(() => door.close());
-  return door;
+  const listener = await openListener(settings);
+  onTestFinished(() => listener.close());
+  return listener;
 }
 
 /** Sends commands one by one. Each reply is its text, an error's code, or a greeting's protocol. */
@@ -38,11 +38,11 @@ test.each([
   ["HELLO 3 SETNAME app AUTH default new; HELLO; CLIENT GETNAME", "RESP3; RESP3; app"],
   ["HELLO 2 AUTH default new SETNAME ä; HELLO 2 SETNAME", "ERR; ERR"],
 ])("P12: with a password, %s is answered with %s", async (commands, replies) => {
-  const door = await start({ password: "new", otherPasswords: ["old"] });
+  const listener = await start({ password: "new", otherPasswords: ["old"] });
   // The repeated reads put the reply into the cache that all clients share.
-  await say(await RespConnection.open(door), "AUTH new; SET k v; GET k; GET k; GET k");
-  const note = vi.spyOn(door.server.refusedClients, "note");
-  expect(await say(await RespConnection.open(door), commands)).toBe(replies);
+  await say(await RespConnection.open(listener), "AUTH new; SET k v; GET k; GET k; GET k");
+  const note = vi.spyOn(listener.server.refusedClients, "note");
+  expect(await say(await RespConnection.open(listener), commands)).toBe(replies);
   expect(note.mock.calls).toEqual(replies.includes("WRONGPASS") ? [["password"]] : []);
 });
 
@@ -52,8 +52,8 @@ test.each([
   ["PING a; PING a b", "a; ERR"],
   ["HELLO 3; HELLO 2", "RESP3; RESP2"],
 ])("without a password, %s is answered with %s", async (commands, replies) => {
-  const door = await start();
-  expect(await say(await RespConnection.open(door), commands)).toBe(replies);
+  const listener = await start();
+  expect(await say(await RespConnection.open(listener), commands)).toBe(replies);
 });
 
 test.each([
@@ -64,13 +64,13 @@ test.each([
   ["SELECT 2147483648", "value must between"],
   ["SELECT -2147483649", "value must between"],
 ])("%s is answered with %s", async (command, text) => {
-  const door = await start();
-  const client = await RespConnection.open(door);
+  const listener = await start();
+  const client = await RespConnection.open(listener);
   expect(await client.call(...command.split(" ")).catch(String)).toContain(text);
 });
 
 test("no command is answered after QUIT", async () => {
-  const door = await start();
-  const client = await RespConnection.open(door);
+  const listener = await start();
+  const client = await RespConnection.open(listener);
   await expect(client.send(Buffer.from("QUIT\r\nPING\r\n"), 2)).rejects.toThrow("closed");
 });

@@ -2,7 +2,7 @@
 import { expect, test, vi } from "vitest";
 import { decide } from "../../../packages/sidecar/src/protocols/resp/forwarding.js";
 import { decideTransaction } from "../../../packages/sidecar/src/protocols/resp/transaction.js";
-import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { untilJoined, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
@@ -11,8 +11,8 @@ const fail = (): never => {
 };
 
 /** Increments 20 new keys in transactions. Returns how many failed, and how many of those were logged. */
-async function expectEachToRunOnce(breakOwner: (door: FrontDoor) => void) {
-  const [here, there] = await openPatientDoors();
+async function expectEachToRunOnce(breakOwner: (listener: TestListener) => void) {
+  const [here, there] = await openLinkedListeners();
   whenOver(() => Promise.all([here.close(), there.close()]));
   await untilJoined(here.mesh, there.mesh);
   breakOwner(there);

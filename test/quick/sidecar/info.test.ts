@@ -1,13 +1,13 @@
 /** The keyspace lines of INFO, which monitoring tools read. */
 import { expect, onTestFinished, test } from "vitest";
-import { openDoor } from "../../kit/sidecars/front-door.js";
+import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand } from "../../kit/sidecars/resp-frame.js";
 
 async function connect(): Promise<RespConnection> {
-  const door = await openDoor();
-  onTestFinished(() => door.close());
-  return RespConnection.open(door);
+  const listener = await openListener();
+  onTestFinished(() => listener.close());
+  return RespConnection.open(listener);
 }
 
 test("INFO counts the keys of each database, and those that expire", async () => {

@@ -2,14 +2,14 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { CuttableNetwork } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 /** Two nodes with the session `s`, and a watcher at the near one. */
 async function start(ttlMs = 1_800_000) {
   const network = new CuttableNetwork();
-  const [near, far] = await openPatientDoors(network);
+  const [near, far] = await openLinkedListeners(network);
   const clients = [await RespConnection.open(near), await RespConnection.open(far)] as const;
   const socket = connect(near.port, "127.0.0.1");
   onTestFinished(async () => {

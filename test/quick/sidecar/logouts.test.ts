@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
 import { largeDisk } from "../../kit/nodes/large-disk.js";
-import { startRedis } from "../../simulation/apps/doors/connections.js";
+import { startRedis } from "../../simulation/apps/integrations/connections.js";
 
 const MINUTE_MS = 60_000;
 const IDLE_MS = 600 * MINUTE_MS;
@@ -54,58 +54,61 @@ function sidecar(mesh: Mesh) {
   };
 }
 
-describe.each(Object.entries({ library, sidecar }))("P13: through the %s", (_name, doorOf) => {
-  const USERS = Array.from({ length: 20 }, (_, n) => `user${n}`);
+describe.each(Object.entries({ library, sidecar }))(
+  "P13: through the %s",
+  (_name, integrationOf) => {
+    const USERS = Array.from({ length: 20 }, (_, n) => `user${n}`);
 
-  async function stored() {
-    const records = new Map<SessionId, Uint8Array>();
-    const cluster = await start(1, { storage: largeDisk(records) });
-    const door = doorOf(cluster.nodes[0]!);
-    const ids = [];
-    for (const user of USERS) ids.push(await door.logIn(user));
-    const restart = async (meanwhile = () => {}) => {
-      await cluster.nodes[0]!.close({ drain: false });
-      meanwhile();
-      const mesh = await cluster.add();
-      expect(mesh.users?.isLoading).toBe(true);
-      return doorOf(mesh);
-    };
-    return { records, door, ids, restart };
-  }
-
-  test("a revoke ends the sessions that the node has yet to read from its disk", async () => {
-    const door = await (await stored()).restart();
-    const results = [];
-    for (const user of USERS) results.push(await door.revoke(user));
-    expect(results.map(({ ended }) => ended)).toEqual(USERS.map(() => 1));
-  });
-
-  test("a session is not served if its cutoff is on the disk beside it", async () => {
-    const { records, door, ids, restart } = await stored();
-    const before = new Map(records);
-    for (const user of USERS.slice(1)) await door.revoke(user);
-    // A node stores this if a peer's cutoff arrives before it has read the session.
-    const next = await restart(() => before.forEach((bytes, name) => records.set(name, bytes)));
-    const seen = [];
-    for (const id of ids) seen.push(await next.statusOf(id));
-    expect(seen).toEqual(["found", ...USERS.slice(1).map(() => "destroyed")]);
-  });
-
-  test("P14: cutoffs take no session's room on any node, and many raise a warning", async () => {
-    const lines: string[] = [];
-    const limits = { sessionsMax: 10, sessionsBytesMax: 4_000 };
-    const { nodes, clock } = await start(2, { limits, log: (line) => lines.push(line) });
-    const doors = nodes.map((mesh) => doorOf(mesh));
-    for (const user of USERS) await doors[0]!.revoke(user);
-    await clock.advance(15_000);
-    for (const mesh of nodes) {
-      const fill = { sessionsMax: 0, sessionsBytesMax: 0 };
-      expect(mesh.health()).toMatchObject({ cutoffCount: USERS.length, fill });
+    async function stored() {
+      const records = new Map<SessionId, Uint8Array>();
+      const cluster = await start(1, { storage: largeDisk(records) });
+      const integration = integrationOf(cluster.nodes[0]!);
+      const ids = [];
+      for (const user of USERS) ids.push(await integration.logIn(user));
+      const restart = async (meanwhile = () => {}) => {
+        await cluster.nodes[0]!.close({ drain: false });
+        meanwhile();
+        const mesh = await cluster.add();
+        expect(mesh.users?.isLoading).toBe(true);
+        return integrationOf(mesh);
+      };
+      return { records, integration, ids, restart };
     }
-    for (const [n, door] of doors.entries()) await door.logIn(`visitor${n}`);
-    expect(lines.filter((line) => line.includes("SM_MANY_CUTOFFS"))).toHaveLength(2);
-  });
-});
+
+    test("a revoke ends the sessions that the node has yet to read from its disk", async () => {
+      const integration = await (await stored()).restart();
+      const results = [];
+      for (const user of USERS) results.push(await integration.revoke(user));
+      expect(results.map(({ ended }) => ended)).toEqual(USERS.map(() => 1));
+    });
+
+    test("a session is not served if its cutoff is on the disk beside it", async () => {
+      const { records, integration, ids, restart } = await stored();
+      const before = new Map(records);
+      for (const user of USERS.slice(1)) await integration.revoke(user);
+      // A node stores this if a peer's cutoff arrives before it has read the session.
+      const next = await restart(() => before.forEach((bytes, name) => records.set(name, bytes)));
+      const seen = [];
+      for (const id of ids) seen.push(await next.statusOf(id));
+      expect(seen).toEqual(["found", ...USERS.slice(1).map(() => "destroyed")]);
+    });
+
+    test("P14: cutoffs take no session's room on any node, and many raise a warning", async () => {
+      const lines: string[] = [];
+      const limits = { sessionsMax: 10, sessionsBytesMax: 4_000 };
+      const { nodes, clock } = await start(2, { limits, log: (line) => lines.push(line) });
+      const integrations = nodes.map((mesh) => integrationOf(mesh));
+      for (const user of USERS) await integrations[0]!.revoke(user);
+      await clock.advance(15_000);
+      for (const mesh of nodes) {
+        const fill = { sessionsMax: 0, sessionsBytesMax: 0 };
+        expect(mesh.health()).toMatchObject({ cutoffCount: USERS.length, fill });
+      }
+      for (const [n, integration] of integrations.entries()) await integration.logIn(`visitor${n}`);
+      expect(lines.filter((line) => line.includes("SM_MANY_CUTOFFS"))).toHaveLength(2);
+    });
+  },
+);
 
 describe("P13: logouts and lists agree with the status", () => {
   async function machines(count: number) {
@@ -118,13 +121,13 @@ describe("P13: logouts and lists agree with the status", () => {
     }
     await cluster.clock.advance(15_000);
     const [near, far] = [cluster.nodes[0]!, cluster.nodes.at(-1)!];
-    const door = sidecar(near);
+    const integration = sidecar(near);
     const expectWhole = async (isWhole: boolean) =>
       expect([
         !near.problems.list().some(({ id }) => id === "node-down"),
         (await library(near).revoke("ada")).isConfirmed,
-        (await door.revoke("ada")).isConfirmed,
-        (await door.call("MESH.SESSIONS", "ada"))[1] === 1,
+        (await integration.revoke("ada")).isConfirmed,
+        (await integration.call("MESH.SESSIONS", "ada"))[1] === 1,
       ]).toEqual([isWhole, isWhole, isWhole, isWhole]);
     await expectWhole(true);
     return { cluster, near, far, lines, expectWhole };

@@ -5,8 +5,8 @@ import { binaryRequests } from "../../../packages/sidecar/src/protocols/memcache
 import { Input } from "../../../packages/sidecar/src/protocols/memcached/input.js";
 import { textRequests } from "../../../packages/sidecar/src/protocols/memcached/text.js";
 import { BINARY, META, TEXT } from "../../kit/sidecars/generators/memcached-commands.js";
-import { openDoor } from "../../kit/sidecars/front-door.js";
-import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
+import { openListener } from "../../kit/sidecars/redis-listener.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
 import { FUZZ_SEED } from "../../kit/fuzz/seeds.js";
 
 const seed = FUZZ_SEED;
@@ -69,12 +69,12 @@ describe.each([
   }, 60_000);
 
   test("make no command throw, and leave no connection hanging", async () => {
-    const door = await openDoor();
-    onTestFinished(() => door.close());
-    const server = await openMemcached(door);
+    const listener = await openListener();
+    onTestFinished(() => listener.close());
+    const server = await openMemcached(listener);
     for (const stream of fc.sample(streams, { seed, numRuns })) {
       await exchange(server, stream);
-      expect(door.failures, JSON.stringify(stream)).toEqual([]);
+      expect(listener.failures, JSON.stringify(stream)).toEqual([]);
     }
     expect(await exchange(server, "mn\r\n")).toBe("MN\r\n");
     await server.close(0);

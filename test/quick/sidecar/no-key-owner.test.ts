@@ -1,17 +1,17 @@
 /** An exclusive command is answered even if the sidecars cannot agree on its key owner. */
 import { expect, test, vi } from "vitest";
-import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("a command that finds no key owner in time gets TRYAGAIN, and never runs", async () => {
-  // The silent peer stays in reach, but does not confirm that the door's node decides.
+  // The silent peer stays in reach, but does not confirm that the listener's node decides.
   const cluster = await startCluster({ mesh: { limits: { suspectFloorMs: 600_000 } } });
   const mesh = cluster.nodes[0]!;
   cluster.stall(mesh);
-  const door = await openDoorOf(mesh);
-  whenOver(() => door.server.close(0));
-  const client = await RespConnection.open(door);
+  const listener = await openListenerOn(mesh);
+  whenOver(() => listener.server.close(0));
+  const client = await RespConnection.open(listener);
   whenOver(() => client.close());
   const request = vi.spyOn(mesh.records.decisions, "request");
   let reply: unknown;

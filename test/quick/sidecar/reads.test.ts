@@ -3,24 +3,24 @@
  * Redis would, whatever happens to the key, on this node or on another.
  */
 import { expect, test } from "vitest";
-import { type FrontDoor, openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
-let doors: [FrontDoor, FrontDoor];
+let listeners: [TestListener, TestListener];
 let here: RawClient;
 let there: RawClient;
 
 sharedSetup({
   start: async () => {
-    doors = await openPatientDoors();
-    here = await RawClient.open(doors[0]);
-    there = await RawClient.open(doors[1]);
+    listeners = await openLinkedListeners();
+    here = await RawClient.open(listeners[0]);
+    there = await RawClient.open(listeners[1]);
   },
   stop: async () => {
     here.close();
     there.close();
-    for (const door of doors) await door.close();
+    for (const listener of listeners) await listener.close();
   },
 });
 
@@ -92,7 +92,7 @@ test("a key is no longer readable after it ends", async () => {
 test("a reply matches the client's database and protocol", async () => {
   await ask(here, ["HSET", "mine", "f", "1"]);
   expect(await askOften(here, "HGETALL", "mine")).toBe("*2\r\n$1\r\nf\r\n$1\r\n1\r\n");
-  const other = await RawClient.open(doors[0]);
+  const other = await RawClient.open(listeners[0]);
   await ask(other, ["HELLO", "3"]);
   expect(await askOften(other, "HGETALL", "mine")).toBe("%1\r\n$1\r\nf\r\n$1\r\n1\r\n");
   await ask(other, ["SELECT", "1"]);
@@ -101,7 +101,7 @@ test("a reply matches the client's database and protocol", async () => {
 });
 
 test("a pipeline of missing keys queries peers concurrently and replies in order", async () => {
-  const { keyspace } = doors[0];
+  const { keyspace } = listeners[0];
   const before = keyspace.counts.missAskedCount;
   const keys = Array.from({ length: 40 }, (_, index) => `missing ${index}`);
   const commands = keys.flatMap((key, index) => [
@@ -109,7 +109,7 @@ test("a pipeline of missing keys queries peers concurrently and replies in order
     ["SET", key, `${index}`],
     ["GET", key],
   ]);
-  const client = await RawClient.open(doors[0]);
+  const client = await RawClient.open(listeners[0]);
   client.send(commands.map((args) => frame(...args)).join(""));
   const replies = keys.map((_, index) => {
     const value = `${index}`;

@@ -6,8 +6,8 @@ import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../../packages/sidecar/src/config/keys.js";
 import { loadConfig } from "../../../packages/sidecar/src/config/load.js";
-import { registerDoorMetrics } from "../../../packages/sidecar/src/protocols/door/door-metrics.js";
-import { openDoor } from "../../kit/sidecars/front-door.js";
+import { registerListenerMetrics } from "../../../packages/sidecar/src/protocols/listener/listener-metrics.js";
+import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { ROOT } from "../../kit/sources.js";
 
 const guide = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
@@ -75,15 +75,15 @@ describe("the guide's examples", () => {
   });
 });
 
-test("every metric of the front door is documented, and no other", async () => {
-  const door = await openDoor();
-  const admin = createAdmin(door.mesh);
-  registerDoorMetrics(admin.registry, door.server);
+test("every metric of the Redis port is documented, and no other", async () => {
+  const listener = await openListener();
+  const admin = createAdmin(listener.mesh);
+  registerListenerMetrics(admin.registry, listener.server);
   const names = (await admin.registry.getMetricsAsJSON())
     .map(({ name }) => name)
     .filter((name) => name.startsWith("session_mesh_redis_"));
   await admin.close();
-  await door.close();
+  await listener.close();
   const documented = rows("Metrics").flatMap((row) => spans(row.split("|")[1] ?? ""));
   expect(documented.map((name) => `session_mesh_redis_${name.replace(/\{.*/, "")}`).sort()).toEqual(
     names.sort(),

@@ -1,8 +1,8 @@
 /** A command that the sidecar refuses shows in its log, its metrics and its problems. */
 import { createAdmin } from "session-mesh/admin";
 import { expect, onTestFinished, test } from "vitest";
-import { registerDoorMetrics } from "../../../packages/sidecar/src/protocols/door/door-metrics.js";
-import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { registerListenerMetrics } from "../../../packages/sidecar/src/protocols/listener/listener-metrics.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { CuttableNetwork, startNode } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
@@ -13,29 +13,29 @@ async function start() {
     limits: { sessionBytesMax: 4_096 },
     log: (line) => line.includes("SM_COMMAND_REFUSED") && lines.push(line),
   });
-  const door = await openDoorOf(mesh);
-  const client = await RespConnection.open(door);
-  onTestFinished(() => door.close());
+  const listener = await openListenerOn(mesh);
+  const client = await RespConnection.open(listener);
+  onTestFinished(() => listener.close());
   const send = (...args: string[]): Promise<unknown> => client.call(...args).catch(() => {});
-  return { door, lines, send };
+  return { listener, lines, send };
 }
 
 test("logs the first refusal of a command with its client and usual sender, and counts all", async () => {
-  const { door, lines, send } = await start();
-  const admin = createAdmin(door.mesh);
+  const { listener, lines, send } = await start();
+  const admin = createAdmin(listener.mesh);
   onTestFinished(() => admin.close());
-  registerDoorMetrics(admin.registry, door.server);
+  registerListenerMetrics(admin.registry, listener.server);
   await send("CLIENT", "SETNAME", "worker");
   await send("LPUSH", "queue", "secret");
   await send("lpush", "queue", "secret");
   expect(lines).toEqual([expect.stringMatching(/LPUSH from 127.0.0.1:\d+ worker .*job queues/)]);
   expect(lines[0]).not.toContain("secret");
-  expect(door.mesh.problems.list()).toMatchObject([{ id: "command-refused" }]);
+  expect(listener.mesh.problems.list()).toMatchObject([{ id: "command-refused" }]);
   expect(await admin.registry.metrics()).toMatch(/redis_refused_total\{command="lpush".*\} 2/);
 });
 
 test("sees refusals within scripts and transactions, and no error that Redis sends too", async () => {
-  const { door, send } = await start();
+  const { listener, send } = await start();
   const large = "x".repeat(5_000);
   await send(
     "EVAL",
@@ -51,7 +51,7 @@ test("sees refusals within scripts and transactions, and no error that Redis sen
   await send("CLUSTER", "NODES");
   await send("SUBSCRIBE", "__Booksleeve_MasterChanged");
   await send("INCRBY", "k", "x");
-  expect([...door.server.refused.counts.keys()]).toEqual([
+  expect([...listener.server.refused.counts.keys()]).toEqual([
     "zadd",
     "sadd",
     "append",
@@ -61,10 +61,10 @@ test("sees refusals within scripts and transactions, and no error that Redis sen
 });
 
 test("keeps a bounded number of names, and none that is malformed", async () => {
-  const { door, lines, send } = await start();
+  const { listener, lines, send } = await start();
   await send("a\nb");
   for (let n = 1; n <= 100; n++) await send(n.toString(2).replace(/./g, (bit) => "xy"[+bit] ?? ""));
-  expect(door.server.refused.counts.size).toBe(64);
-  expect(door.server.refused.counts.get("other")).toBe(38);
+  expect(listener.server.refused.counts.size).toBe(64);
+  expect(listener.server.refused.counts.get("other")).toBe(38);
   expect(lines.join()).not.toContain("\n");
 });

@@ -4,7 +4,7 @@ import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { recordEvents, whenOver } from "../../kit/index.js";
-import { startRedis } from "../../simulation/apps/doors/connections.js";
+import { startRedis } from "../../simulation/apps/integrations/connections.js";
 
 const IDLE_MS = 400_000;
 /** Uses are rounded up to this, and a crash may end a session this much early. */
@@ -40,7 +40,7 @@ async function start(nodes = 2, options: Pick<MeshOptions, "storage"> = {}) {
 type Node = Awaited<ReturnType<typeof start>>["near"];
 
 /** Each creates a session, and returns a use of it. */
-const DOORS = {
+const INTEGRATIONS = {
   "the library": async ({ mesh }: Node) => {
     const session = mesh.sessions.create();
     session.value["a"] = 1;
@@ -61,7 +61,7 @@ const DOORS = {
   },
 };
 
-describe.each(Object.entries(DOORS))("a renewal through %s", (_name, create) => {
+describe.each(Object.entries(INTEGRATIONS))("a renewal through %s", (_name, create) => {
   async function renewed(overdueMs: number, ...how: Parameters<typeof start>) {
     const nodes = await start(...how);
     const use = await create(nodes.near);
@@ -98,7 +98,7 @@ describe.each(Object.entries(DOORS))("a renewal through %s", (_name, create) => 
   });
 });
 
-describe.each(["Redis", "Tomcat"] as const)("a waiting renewal through %s", (door) => {
+describe.each(["Redis", "Tomcat"] as const)("a waiting renewal through %s", (integration) => {
   test.each([
     ["near", "EXPIRE s 50"],
     ["far", "EXPIRE s 50"],
@@ -108,7 +108,7 @@ describe.each(["Redis", "Tomcat"] as const)("a waiting renewal through %s", (doo
     ["far", "MESH.DESTROY s"],
   ] as const)("P1, P3: does not undo the %s node's %s", async (side, command) => {
     const nodes = await start();
-    const use = await DOORS[door](nodes.near);
+    const use = await INTEGRATIONS[integration](nodes.near);
     await nodes.untilOverdue(10_000);
     await use();
     await nodes[side].call(command.replace("SOONER", `${nodes.clock.now() + IDLE_MS - STEP_MS}`));
@@ -127,11 +127,11 @@ describe("M10: a change of the idle time that is on its way", () => {
 
   /** Holds all messages back while `act` runs, and until waiting renewals are committed. */
   async function crossed(
-    door: keyof typeof DOORS,
+    integration: keyof typeof INTEGRATIONS,
     act: (nodes: Awaited<ReturnType<typeof start>>, use: () => Promise<unknown>) => Promise<void>,
   ): Promise<number> {
     const nodes = await start();
-    const use = await DOORS[door](nodes.near);
+    const use = await INTEGRATIONS[integration](nodes.near);
     await nodes.untilOverdue(1_000);
     nodes.cluster.stall(nodes.far.mesh);
     const fromMs = nodes.clock.now();
@@ -155,8 +155,8 @@ describe("M10: a change of the idle time that is on its way", () => {
     ["Tomcat", `MESH.SAVE s ${LONG_MS} update SET 1 a 2`, LONG_MS],
     ["Tomcat", `MESH.SAVE s ${SHORT_MS} update`, SHORT_MS],
     ["Tomcat", "MESH.SAVE s 0 update", Infinity],
-  ] as const)("outlasts an earlier use through %s: %s", async (door, command, idleMs) => {
-    const lifeMs = await crossed(door, async ({ far }, use) => {
+  ] as const)("outlasts an earlier use through %s: %s", async (integration, command, idleMs) => {
+    const lifeMs = await crossed(integration, async ({ far }, use) => {
       await use();
       void far.call(command);
     });
@@ -197,7 +197,7 @@ test.each([0, 5_000, 28_800_000])(
   "M10: a save that has not changed the idle time keeps another request's %i",
   async (idleMs) => {
     const { near, far } = await start();
-    await DOORS.Tomcat(near);
+    await INTEGRATIONS.Tomcat(near);
     await far.call(`MESH.SAVE s ${idleMs} update SET 1 a 2`);
     await near.call(`MESH.SAVE s ${IDLE_MS} update NOTOUCH SET 1 b 3`);
     expect((await far.call("MESH.LOAD s")).slice(1, 3)).toEqual([idleMs, ["a", "2", "b", "3"]]);
@@ -206,7 +206,7 @@ test.each([0, 5_000, 28_800_000])(
 
 test("a renewal from before WATCH does not abort the transaction", async () => {
   const { clock, near, untilOverdue } = await start(1);
-  const use = await DOORS.Redis(near);
+  const use = await INTEGRATIONS.Redis(near);
   await untilOverdue(10_000);
   await use();
   await near.call("WATCH s");
@@ -221,7 +221,7 @@ describe("a session with a long lease", () => {
     const nodes = await start();
     const { near, clock } = nodes;
     await clock.advance(15_000);
-    await DOORS.Tomcat(near);
+    await INTEGRATIONS.Tomcat(near);
     near.ended();
     const loaded = await near.call("MESH.LOAD s LEASE 1 7 0");
     expect(loaded[7]).toBeGreaterThan(STEP_MS / 2);

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchCrashes } from "../../../packages/sidecar/src/daemon/crashes.js";
-import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { CuttableNetwork, startNode, tempFolder } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
@@ -21,12 +21,12 @@ test.each([
   { settings: { password: "the right one" }, text: "wrong password" },
   { settings: { clientsMax: 0 }, text: "clientsMax" },
 ])("refusals for $text are a problem only while they keep coming", async ({ settings, text }) => {
-  const door = await openDoorOf(await start(), { settings });
-  onTestFinished(() => door.close());
+  const listener = await openListenerOn(await start(), { settings });
+  onTestFinished(() => listener.close());
   const skip = skipper(performance);
-  const problems = () => door.mesh.problems.list().filter(({ id }) => id === "clients-refused");
+  const problems = () => listener.mesh.problems.list().filter(({ id }) => id === "clients-refused");
   const knock = async (): Promise<void> => {
-    const client = await RespConnection.open(door);
+    const client = await RespConnection.open(listener);
     await client.call("AUTH", "another").catch(() => {});
     client.close();
   };

@@ -5,22 +5,22 @@ import { loadConfig } from "../../../packages/sidecar/src/config/load.js";
 import { defaultReadinessDelayMs } from "../../../packages/session-mesh/src/lifecycle/drain-on-signal.js";
 import { createMemoryStorage } from "../../../packages/session-mesh/src/storage/memory.js";
 import {
-  type FrontDoor,
-  openDoor,
-  openDoorOf,
-  openPatientDoors,
-} from "../../kit/sidecars/front-door.js";
+  type TestListener,
+  openListener,
+  openListenerOn,
+  openLinkedListeners,
+} from "../../kit/sidecars/redis-listener.js";
 import { startNode, until, whenOver } from "../../kit/index.js";
-import { exchange, openMemcached } from "../../kit/sidecars/memcached-door.js";
+import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
 import { ask, RawClient } from "../../kit/sidecars/raw-client.js";
 
-function closedLater(door: FrontDoor): FrontDoor {
-  whenOver(door.close);
-  return door;
+function closedLater(listener: TestListener): TestListener {
+  whenOver(listener.close);
+  return listener;
 }
 
 /** A client that stays connected after its commands. */
-async function connect({ port }: FrontDoor, ...commands: string[]): Promise<RawClient> {
+async function connect({ port }: TestListener, ...commands: string[]): Promise<RawClient> {
   const client = await RawClient.open({ port });
   whenOver(() => client.close());
   for (const [index, command] of commands.entries()) {
@@ -37,7 +37,7 @@ function passMinute(): void {
 }
 
 /** Resolves to the exit code. */
-function stop({ mesh, server }: FrontDoor, readinessDelayMs: number): Promise<number> {
+function stop({ mesh, server }: TestListener, readinessDelayMs: number): Promise<number> {
   return new Promise((exit) => {
     const options = { readinessDelayMs, deadlineMs: 3_600_000, exit, log: () => {} };
     whenOver(drainOnSignal(mesh, server, { ...options, signals: ["SIGUSR2"] }));
@@ -54,25 +54,25 @@ test.each([
   [["MESH.LOAD k", "HGET k field", "SCAN 0"], false],
   [["HGET k field", "MESH.LOAD k"], false],
 ])("after %j, a request may be running: %s", async (commands, mayRun) => {
-  const door = closedLater(await openDoor());
-  await connect(door, ...commands);
-  expect(door.server.mayHaveRequests("connected")).toBe(mayRun);
+  const listener = closedLater(await openListener());
+  await connect(listener, ...commands);
+  expect(listener.server.mayHaveRequests("connected")).toBe(mayRun);
 });
 
 test("a pool that has only pinged for a minute has no request, until it reads again", async () => {
-  const door = closedLater(await openDoor());
-  const pool = await connect(door, "SET k v");
-  for (let count = 0; count < 3; count++) await ask({ port: door.port }, "GET", "k");
+  const listener = closedLater(await openListener());
+  const pool = await connect(listener, "SET k v");
+  for (let count = 0; count < 3; count++) await ask({ port: listener.port }, "GET", "k");
   passMinute();
   pool.send("PING\r\n");
   await pool.until("PONG\r\n");
-  expect(door.server.mayHaveRequests("all")).toBe(false);
-  await ask({ port: door.port }, "GET", "k");
-  expect(door.server.mayHaveRequests("all")).toBe(true);
+  expect(listener.server.mayHaveRequests("all")).toBe(false);
+  await ask({ port: listener.port }, "GET", "k");
+  expect(listener.server.mayHaveRequests("all")).toBe(true);
 });
 
 test("a memcached client may have a request once it has used an item", async () => {
-  const server = await openMemcached(closedLater(await openDoor()));
+  const server = await openMemcached(closedLater(await openListener()));
   whenOver(() => server.close(0));
   await exchange(server, "version\r\n");
   expect(server.mayHaveRequests("all")).toBe(false);
@@ -81,7 +81,7 @@ test("a memcached client may have a request once it has used an item", async () 
 });
 
 test("P7: after the handover, a request can still connect again and save", async () => {
-  const [leaving, staying] = await openPatientDoors();
+  const [leaving, staying] = await openLinkedListeners();
   [leaving, staying].forEach(closedLater);
   await ask({ port: leaving.port }, "GET", "order");
   const stopped = stop(leaving, 2);
@@ -93,7 +93,7 @@ test("P7: after the handover, a request can still connect again and save", async
 });
 
 test("without a delay, a stop waits only until its clients have left", async () => {
-  const [leaving, staying] = await openPatientDoors();
+  const [leaving, staying] = await openLinkedListeners();
   [leaving, staying].forEach(closedLater);
   const client = await connect(leaving, "GET order");
   const stopped = stop(leaving, 0);
@@ -107,21 +107,21 @@ test("without a delay, a stop waits only until its clients have left", async () 
 test("the last node stays ready for a running request if it has storage", async () => {
   const transport = createMemoryNetwork().transport("a");
   const mesh = await startNode({ transport, node: "a", storage: createMemoryStorage() });
-  const door = closedLater(await openDoorOf(mesh));
+  const listener = closedLater(await openListenerOn(mesh));
   await until("it is ready", () => mesh.readiness().ready);
-  const client = await connect(door, "GET order");
-  const stopped = stop(door, 7_000);
-  expect(await ask({ port: door.port }, "SET", "order", "paid")).toBe("+OK\r\n");
+  const client = await connect(listener, "GET order");
+  const stopped = stop(listener, 7_000);
+  expect(await ask({ port: listener.port }, "SET", "order", "paid")).toBe("+OK\r\n");
   expect(mesh.readiness().ready).toBe(true);
   client.close();
   expect(await stopped).toBe(0);
 });
 
 test("the last node waits for no request if it has no storage", async () => {
-  const door = closedLater(await openDoor());
-  await connect(door, "GET order");
-  expect(await stop(door, 7_000)).toBe(0);
-  expect(door.server.mayHaveRequests("all")).toBe(true);
+  const listener = closedLater(await openListener());
+  await connect(listener, "GET order");
+  expect(await stop(listener, 7_000)).toBe(0);
+  expect(listener.server.mayHaveRequests("all")).toBe(true);
 });
 
 test("the delay outlasts HAProxy's default check, unless the deadline is shortened", () => {

@@ -3,19 +3,19 @@ import { createMemoryNetwork, createMesh } from "session-mesh";
 import { expect, test } from "vitest";
 import { until, whenOver } from "../../kit/index.js";
 import { untilLinked } from "../../kit/nodes/links.js";
-import { type FrontDoor, openDoorOf } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { ask, frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const MINUTE_MS = "60000";
 
 /** By default, no Tomcat counts as frozen on a busy machine. */
-async function openDoors(suspectFloorMs = 60_000): Promise<[FrontDoor, FrontDoor]> {
+async function openListeners(suspectFloorMs = 60_000): Promise<[TestListener, TestListener]> {
   const network = createMemoryNetwork();
-  const open = async (node: string, seeds: string[]): Promise<FrontDoor> => {
+  const open = async (node: string, seeds: string[]): Promise<TestListener> => {
     const options = { transport: network.transport(node), node, seeds, limits: { suspectFloorMs } };
-    const door = await openDoorOf(await createMesh(options));
-    whenOver(door.close);
-    return door;
+    const listener = await openListenerOn(await createMesh(options));
+    whenOver(listener.close);
+    return listener;
   };
   const first = await open("a", []);
   const second = await open("b", [first.mesh.address]);
@@ -23,7 +23,11 @@ async function openDoors(suspectFloorMs = 60_000): Promise<[FrontDoor, FrontDoor
   return [first, second];
 }
 
-async function listen({ port }: FrontDoor, group = "shop", waitMs = MINUTE_MS): Promise<RawClient> {
+async function listen(
+  { port }: TestListener,
+  group = "shop",
+  waitMs = MINUTE_MS,
+): Promise<RawClient> {
   const client = await RawClient.open({ port });
   whenOver(() => client.close());
   client.send(frame("MESH.LISTEN", group, waitMs));
@@ -37,7 +41,7 @@ async function line(client: RawClient, pattern: RegExp): Promise<string> {
 }
 
 test("a question reaches only the other listeners of its group, and waits for each", async () => {
-  const [a, b] = await openDoors();
+  const [a, b] = await openListeners();
   const [asker, near, far, stranger] = [
     await listen(a),
     await listen(a),
@@ -57,7 +61,7 @@ test("a question reaches only the other listeners of its group, and waits for ea
 });
 
 test("both Tomcats hear that a wait has run out", async () => {
-  const [a, b] = await openDoors();
+  const [a, b] = await openListeners();
   const [asker, holder] = [await listen(a, "shop", "50"), await listen(b)];
   asker.send(frame("MESH.ASK", "key", "7", "note"));
   await line(asker, /GO 7 1 \r\n/);
@@ -65,7 +69,7 @@ test("both Tomcats hear that a wait has run out", async () => {
 });
 
 test("a Tomcat that has closed its connection is not awaited", async () => {
-  const [a, b] = await openDoors();
+  const [a, b] = await openListeners();
   const [asker, holder] = [await listen(a), await listen(b)];
   asker.send(frame("MESH.ASK", "key", "7", "note"));
   holder.send(frame("MESH.BUSY", await line(holder, /RECALL (\d+)/)));
@@ -74,7 +78,7 @@ test("a Tomcat that has closed its connection is not awaited", async () => {
 });
 
 test("a Tomcat that is silent is awaited once, and again after it has answered", async () => {
-  const [a] = await openDoors(2_000);
+  const [a] = await openListeners(2_000);
   const [asker, frozen] = [await listen(a), await listen(a)];
   asker.send(frame("MESH.ASK", "key", "1", "first"));
   await line(asker, /GO 1 1/);
@@ -88,7 +92,7 @@ test("a Tomcat that is silent is awaited once, and again after it has answered",
 });
 
 test("a Tomcat with more than 10,000 open questions is disconnected", async () => {
-  const [a] = await openDoors();
+  const [a] = await openListeners();
   const [asker] = [await listen(a), await listen(a)];
   asker.send(frame("MESH.ASK", "key", "1", "note").repeat(12_000));
   await asker.untilClosed();
@@ -101,6 +105,6 @@ test.each([
   [["MESH.LISTEN", "shop", "99999999999"], "syntax error"],
   [["MESH.FREE", "x"], "syntax error"],
 ])("%j is refused", async (command, reason) => {
-  const [a] = await openDoors();
+  const [a] = await openListeners();
   expect(await ask(a, ...command)).toContain(reason);
 });

@@ -1,20 +1,25 @@
 /** The version cookies that a sidecar gives Tomcat's users. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openPatientDoors } from "../../kit/sidecars/front-door.js";
+import { openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { CuttableNetwork } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("P5: after ten parallel writes in a cut, only the side that lacks them is stale", async () => {
   const network = new CuttableNetwork();
-  const doors = await openPatientDoors(network);
-  onTestFinished(async () => void (await Promise.all(doors.map((door) => door.close()))));
-  const [near, far] = [await RespConnection.open(doors[0]), await RespConnection.open(doors[1])];
+  const listeners = await openLinkedListeners(network);
+  onTestFinished(
+    async () => void (await Promise.all(listeners.map((listener) => listener.close()))),
+  );
+  const [near, far] = [
+    await RespConnection.open(listeners[0]),
+    await RespConnection.open(listeners[1]),
+  ];
   const call = (client: RespConnection, line: string) =>
     client.call(...line.split(" ")) as Promise<unknown[]>;
-  await vi.waitUntil(() => doors.every(({ mesh }) => mesh.readiness().ready), 10_000);
+  await vi.waitUntil(() => listeners.every(({ mesh }) => mesh.readiness().ready), 10_000);
   await call(near, "MESH.SAVE s 1800000 create SET 1 a 0");
   network.cut(["memory://a"]);
-  await vi.waitUntil(() => doors.every(({ mesh }) => mesh.records.isAnyoneMissing), 10_000);
+  await vi.waitUntil(() => listeners.every(({ mesh }) => mesh.records.isAnyoneMissing), 10_000);
   const cookies: string[] = [];
   // No request brings the cookie of an earlier response.
   for (let n = 1; n <= 10; n++) {

@@ -77,7 +77,9 @@ class OneName {
     return read.status === "found" ? Object.keys(read.value) : [];
   }
 
-  /** As a front door does: peers are asked for what is not here, and an expired session is let be. */
+  /**
+   * As an integration does: peers are asked for what is not here, and an expired session is let be.
+   */
   #write(node: string, name: string): void {
     const { mesh } = this;
     if (mesh.read(node, "ada").status === "absent") mesh.pull(node, "ada");

@@ -1,7 +1,7 @@
 /** Users with browsers. They log in, move between servers, and use old cookies after a logout. */
 import type { Millis, Prng } from "@session-mesh/core";
 import type { AppRequest, Cluster, NodeRun, Simulator, UserView } from "@session-mesh/sim";
-import type { App, SentRequest, SentResponse } from "./doors/app.js";
+import type { App, SentRequest, SentResponse } from "./integrations/app.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 import { MIXED, mixtureIn } from "./whole-values.js";
 

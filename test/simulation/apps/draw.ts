@@ -1,6 +1,6 @@
 /**
- * Chooses the doors, cluster, faults and users of a seed's runs with apps. Doors and situations take
- * turns, so that any 78 consecutive seeds put each door into each situation.
+ * Chooses the integrations, cluster, faults and users of a seed's runs with apps. Integrations and
+ * situations take turns, so that any 78 consecutive seeds put each integration into each situation.
  */
 import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
 import {
@@ -12,10 +12,10 @@ import {
   SETTLED_MS,
 } from "@session-mesh/sim";
 import type { BrowserOptions } from "./browsers.js";
-import { type DoorName, DOORS } from "./doors/list.js";
+import { type IntegrationName, INTEGRATIONS } from "./integrations/list.js";
 
 export interface AppsOptions extends ClusterOptions {
-  readonly door: DoorName;
+  readonly integration: IntegrationName;
   /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
   readonly keys: "none" | "also" | "only";
   /** The same for the run in which machines and clocks go away and return. */
@@ -32,8 +32,8 @@ export interface AppsOptions extends ClusterOptions {
   readonly users: BrowserOptions;
 }
 
-/** Each seed uses one door of the library and one of the sidecar. */
-const DOOR_TURNS: readonly (readonly DoorName[])[] = [
+/** Each seed uses one integration of the library and one of the sidecar. */
+const INTEGRATION_TURNS: readonly (readonly IntegrationName[])[] = [
   ["adapter", "tomcat"],
   ["store", "redis"],
   ["adapter", "tomcat"],
@@ -238,16 +238,16 @@ const SITUATIONS = [
   DEPLOYS_IN_CUTS,
 ];
 
-export function doorsOf(seed: number): readonly DoorName[] {
-  return DOOR_TURNS[seed % DOOR_TURNS.length] ?? [];
+export function integrationsOf(seed: number): readonly IntegrationName[] {
+  return INTEGRATION_TURNS[seed % INTEGRATION_TURNS.length] ?? [];
 }
 
-export function drawAppsOptions(seed: number, door: DoorName): AppsOptions {
+export function drawAppsOptions(seed: number, integration: IntegrationName): AppsOptions {
   // The two lists have no common divisor, so every pair comes up.
-  return overridden(drawRandom(seed, door), SITUATIONS[seed % SITUATIONS.length]);
+  return overridden(drawRandom(seed, integration), SITUATIONS[seed % SITUATIONS.length]);
 }
 
-function drawRandom(seed: number, door: DoorName): AppsOptions {
+function drawRandom(seed: number, integration: IntegrationName): AppsOptions {
   const random = createPrng(seed * 4_096 + 4_086);
   const nodes = random.pick([2, 3, 3, 4]);
   const faults = random.pick([CUTS, OUTAGES, [...CUTS, ...OUTAGES]]);
@@ -255,7 +255,7 @@ function drawRandom(seed: number, door: DoorName): AppsOptions {
   const latencyMs = random.pick([0.5, 5, 20]);
   const durability = random.pick(["memory", "disk"] as const);
   return {
-    door,
+    integration,
     keys: seed % 5 < 2 ? "also" : "none",
     returns: seed % 5 >= 3 ? "also" : "none",
     nodes,
@@ -290,8 +290,8 @@ function drawRandom(seed: number, door: DoorName): AppsOptions {
       thinkMs: random.pick([0, 20]),
       burstRate: random.pick([0, 0.05]),
       logoutRate: random.pick([0.02, 0.15]),
-      revokeRate: random.pick([0, 0.05]) * Number(DOORS[door].canRevoke),
-      regenerateShare: DOORS[door].canRegenerate ? 0.4 : 0,
+      revokeRate: random.pick([0, 0.05]) * Number(INTEGRATIONS[integration].canRevoke),
+      regenerateShare: INTEGRATIONS[integration].canRegenerate ? 0.4 : 0,
       stickiness: random.pick([0, 0, 0.7]),
       absenceRate: idleMs < DAY_MS ? 0.04 : 0,
       writeRate: 0.5,

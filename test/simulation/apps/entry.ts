@@ -21,9 +21,9 @@ import {
   UserView,
 } from "@session-mesh/sim";
 import { Browsers } from "./browsers.js";
-import type { App } from "./doors/app.js";
-import { DOORS } from "./doors/list.js";
-import { type AppsOptions, doorsOf, drawAppsOptions } from "./draw.js";
+import type { App } from "./integrations/app.js";
+import { INTEGRATIONS } from "./integrations/list.js";
+import { type AppsOptions, integrationsOf, drawAppsOptions } from "./draw.js";
 import { KeysRun } from "./keys.js";
 import { ReturnsRun } from "./returns/run.js";
 import { Server } from "./server.js";
@@ -37,13 +37,13 @@ interface AppsRunOptions {
 /** The longest drain, so that every deploy is over afterwards. */
 const DEPLOY_MS_MAX: Millis = 30_000;
 
-export { doorsOf };
+export { integrationsOf };
 
-/** Runs one seed through its doors and with its keys, up to the first broken promise. */
+/** Runs one seed through its integrations and with its keys, up to the first broken promise. */
 export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise<SeedResult> {
   const { override } = given;
-  const draws = (override?.door ? [override.door] : doorsOf(seed)).map((door) =>
-    overridden(drawAppsOptions(seed, door), override),
+  const draws = (override?.integration ? [override.integration] : integrationsOf(seed)).map(
+    (integration) => overridden(drawAppsOptions(seed, integration), override),
   );
   const first = draws[0] as AppsOptions;
   const { keys, returns } = first;
@@ -114,11 +114,11 @@ class AppsRun {
     this.#cluster = cluster;
     this.#nemesis = new Nemesis(simulator, { network, cluster }, options.nemesis);
     this.#view = new UserView(simulator, schedule, {
-      ...DOORS[options.door],
+      ...INTEGRATIONS[options.integration],
       idleMs: options.users.idleMs,
       goneAfterMs: cluster.limits.goneAfterMs,
       regenerateGraceMs: cluster.limits.regenerateGraceMs,
-      waitsForAll: DOORS[options.door].keepsId || options.keyAcks === "all",
+      waitsForAll: INTEGRATIONS[options.integration].keepsId || options.keyAcks === "all",
       isDurable: cluster.durability === "disk",
       forgetsLogouts: options.limits.tombstonesMax !== undefined,
     });
@@ -167,9 +167,12 @@ class AppsRun {
   #serverOn(run: NodeRun): { server: Server; app: App } {
     let started = this.#servers.get(run);
     if (!started) {
-      const { door, acks, keyAcks, users } = this.#options;
+      const { integration, acks, keyAcks, users } = this.#options;
       const server = new Server(run, this.#processes, acks);
-      started = { server, app: DOORS[door].start(server, { idleMs: users.idleMs, acks, keyAcks }) };
+      started = {
+        server,
+        app: INTEGRATIONS[integration].start(server, { idleMs: users.idleMs, acks, keyAcks }),
+      };
       this.#servers.set(run, started);
     }
     return started;

@@ -1,6 +1,6 @@
 /**
  * Defects in the read paths of core, the library and the sidecar, which a user would notice. Most
- * run with the ordinary draws, limited to its door.
+ * run with the ordinary draws, limited to its integration.
  */
 import type { Override } from "@session-mesh/sim";
 import type { AppsOptions } from "../apps/draw.js";
@@ -20,7 +20,7 @@ const NEW_ID = "a live session gets a new id";
 
 /** Nodes crash while writes are neither stored nor sent. */
 const SLOW_DISKS: Override<AppsOptions> = {
-  door: "tomcat",
+  integration: "tomcat",
   acks: 0,
   disks: { durability: "disk", latencyMs: 50, jitterMs: 0, failureRate: 0 },
   network: { latencyMs: 60 },
@@ -31,10 +31,10 @@ function canary(
   name: string,
   says: string,
   checker: string,
-  situation: AppsOptions["door"] | Override<AppsOptions>,
+  situation: AppsOptions["integration"] | Override<AppsOptions>,
   edit: Edit,
 ): Canary {
-  const draw = typeof situation === "string" ? { door: situation } : situation;
+  const draw = typeof situation === "string" ? { integration: situation } : situation;
   const override: Override<AppsOptions> = { ...draw, keys: "none", returns: "none" };
   return {
     name,
@@ -127,7 +127,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "local-revoke",
     "a revoke ends only the sessions that its node holds",
     LOGGED_OUT,
-    { door: "adapter", users: { revokeRate: 0.05 } },
+    { integration: "adapter", users: { revokeRate: 0.05 } },
     {
       file: `${CORE}/revocations.ts`,
       find: "return cutoffMs !== undefined && sinceMs <= cutoffMs;",
@@ -138,7 +138,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "login-dated-early",
     "a revoke ends the logins of the next 200 ms",
     NEW_ID,
-    { door: "adapter", users: { revokeRate: 0.05 } },
+    { integration: "adapter", users: { revokeRate: 0.05 } },
     {
       file: `${CORE}/revocations.ts`,
       find: "Math.max(this.#parts.wallMs(), cutoffMs + 1)",
@@ -149,7 +149,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "undated-login-dated-early",
     "a revoke ends the next second's logins on a node without `userAttribute`",
     NEW_ID,
-    { door: "adapter", users: { revokeRate: 0.05 } },
+    { integration: "adapter", users: { revokeRate: 0.05 } },
     {
       file: `${LIBRARY}/sessions/users.ts`,
       find: "marked.sinceMs : createdAtMs;",
@@ -203,7 +203,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "unmarked-login",
     "a revoke misses sessions from before `userAttribute` was set",
     LOGGED_OUT,
-    { door: "adapter", users: { revokeRate: 0.05 } },
+    { integration: "adapter", users: { revokeRate: 0.05 } },
     {
       file: `${LIBRARY}/sessions/read-session.ts`,
       find: "users?.isCutOff(name, value, copy.createdAtMs) === true",
@@ -219,7 +219,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "skipped-for-good",
     "a peer that has missed one deadline is never awaited again",
     OLDER,
-    { door: "store", acks: 1, network: { latencyMs: 20 }, nemesis: { only: ["pause"] } },
+    { integration: "store", acks: 1, network: { latencyMs: 20 }, nemesis: { only: ["pause"] } },
     {
       file: `${CORE}/replication/pusher.ts`,
       find: "    stream.isLate = false;\n",

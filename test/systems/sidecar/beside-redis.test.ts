@@ -1,7 +1,7 @@
 /** What a connection says of itself: the same bytes as a real Redis 7.0 answers, command by command. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startRedis, type RedisServer } from "../../kit/sidecars/redis.js";
-import { type FrontDoor, openDoor } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openListener } from "../../kit/sidecars/redis-listener.js";
 import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const redis: RedisServer | undefined = await startRedis();
@@ -129,15 +129,15 @@ const BROKEN: readonly string[] = [
 ];
 
 describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
-  let door: FrontDoor;
+  let listener: TestListener;
   let redisPort = 0;
 
   beforeAll(async () => {
-    door = await openDoor();
+    listener = await openListener();
     redisPort = Number(new URL(redis?.url ?? "").port);
   });
   afterAll(async () => {
-    await door.close();
+    await listener.close();
     await redis?.stop();
   });
 
@@ -147,7 +147,7 @@ describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
     onTestFinished(() => clock.mockRestore());
     const sent = script.map((line) => (typeof line === "string" ? line : frame(...line))).join("");
     const [theirs, ours] = await Promise.all(
-      [redisPort, door.port].map((port) => talk(port, sent)),
+      [redisPort, listener.port].map((port) => talk(port, sent)),
     );
     expect(ours).toBe(theirs);
   });
@@ -155,7 +155,7 @@ describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
   test.each(BROKEN)("malformed frame: %.24s", async (bytes) => {
     const sent = bytes + frame("PING");
     const [theirs, ours] = await Promise.all(
-      [redisPort, door.port].map((port) => talk(port, sent)),
+      [redisPort, listener.port].map((port) => talk(port, sent)),
     );
     expect(ours).toBe(theirs);
   });

@@ -58,7 +58,7 @@ export async function startBalancer(
     `defaults
   mode http
   timeout client 300s
-frontend door
+frontend site
   bind 127.0.0.1:${port}
   default_backend shop
 ${backend.replaceAll(/^ *server .*/gm, `$& namespace ${site.network.hub.namespace}`)}`,

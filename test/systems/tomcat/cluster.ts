@@ -46,7 +46,7 @@ export async function startTomcats(release: Release): Promise<Cluster> {
   }
 }
 
-/** Where a sidecar's Redis door is. */
+/** Where a sidecar's Redis port is. */
 export function portOf({ address }: Sidecar): number {
   return (address as { readonly port: number }).port;
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
-import { openDoorOf } from "../../kit/sidecars/front-door.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { ask } from "../../kit/sidecars/raw-client.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
@@ -35,27 +35,27 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     execFileSync("tar", ["-x", "-C", path], { input });
     const [before, today] = [new TomcatFactory("10", join(path, SOURCES)), new TomcatFactory("10")];
     const cluster = await openTwoVersions(previous!);
-    const door = await openDoorOf(cluster.first);
-    const oldDoor = new previous!.RedisServer({
+    const listener = await openListenerOn(cluster.first);
+    const oldListener = new previous!.RedisServer({
       settings: DEFAULT_REDIS_SETTINGS,
       table: previous!.createCommandTable(),
       keyspace: new previous!.Keyspace(cluster.old),
       node: cluster.old.node,
       onFailure: (failure) => expect.unreachable(String(failure)),
     });
-    refusedByOld = oldDoor.refused.counts;
+    refusedByOld = oldListener.refused.counts;
     cleanUps.push(
       cluster.close,
-      () => door.server.close(0),
-      () => oldDoor.close(0),
+      () => listener.server.close(0),
+      () => oldListener.close(0),
     );
     cleanUps.push(() => Promise.all([before.close(), today.close()]));
     const keyFile = join(path, "key.txt");
     writeFileSync(keyFile, "a key that only the Tomcats know");
     const manager = { timeoutMs: 10_000, allow: "*", keyFile };
-    const oldPort = await oldDoor.listen({ host: "127.0.0.1", port: 0 });
+    const oldPort = await oldListener.listen({ host: "127.0.0.1", port: 0 });
     [oldJar, newJar] = await Promise.all([
-      before.start(door.port, { manager }),
+      before.start(listener.port, { manager }),
       today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
     ]);
     const leaving = { manager: { ...manager, noticeMs: START_DEADLINE_MS } };

@@ -1,7 +1,7 @@
 /**
  * HAProxy, the load balancer above both machines: round robin, health checks, sticky on request.
  *
- *   door    ─▶ either machine, whichever is next       what all users come in by
+ *   main    ─▶ either machine, whichever is next       what all users come in by
  *   side 1  ─▶ machine 1 alone,   side 2 ─▶ machine 2  while the machines are cut off one another
  *
  * A request goes to the other machine when it was refused (503: there is no Tomcat, or its
@@ -52,8 +52,8 @@ export class Haproxy {
   readonly #adminSocket: string;
 
   private constructor(ports: readonly number[], daemon: Daemon, adminSocket: string) {
-    const [door, side1, side2, admin] = ports.map((port) => `http://127.0.0.1:${port}`);
-    this.url = door ?? "";
+    const [main, side1, side2, admin] = ports.map((port) => `http://127.0.0.1:${port}`);
+    this.url = main ?? "";
     this.sideUrls = [side1 ?? "", side2 ?? ""];
     this.adminUrl = admin ?? "";
     this.daemon = daemon;
@@ -149,7 +149,7 @@ function configuration(
     isSticky,
   }: { ports: readonly number[]; adminSocket: string; check: HealthCheck; isSticky: boolean },
 ): string {
-  const doors = [
+  const frontends = [
     { name: "", machines: all, isSticky },
     ...all.map((machine) => ({
       name: String(machine.number),
@@ -179,8 +179,8 @@ defaults
   default-server check inter 500ms fastinter 200ms fall 2 rise 2
 backend sessions
   stick-table type string len 64 size 1m expire 30m
-${doors.map(({ name, ...rest }, index) => door(name, ports[index] ?? 0, { ...rest, hub })).join("")}
-${tunnel(ports[doors.length] ?? 0, all[0] as Machine)}`;
+${frontends.map(({ name, ...rest }, index) => frontend(name, ports[index] ?? 0, { ...rest, hub })).join("")}
+${tunnel(ports[frontends.length] ?? 0, all[0] as Machine)}`;
 }
 
 function tunnel(port: number, { ports, namespace }: Machine): string {
@@ -191,7 +191,7 @@ function tunnel(port: number, { ports, namespace }: Machine): string {
 `;
 }
 
-function door(
+function frontend(
   name: string,
   port: number,
   {
@@ -208,7 +208,7 @@ function door(
     })
     .join("");
   const routing = (isSticky ? STICKY : "") + servers;
-  return `frontend door${name}
+  return `frontend site${name}
   bind 127.0.0.1:${port}
   http-after-response set-header ${SERVER_HEADER} %s
   http-after-response set-header ${RETRIES_HEADER} %rc

@@ -56,7 +56,7 @@ export class Site {
   readonly haproxy: Haproxy;
 
   private constructor(
-    site: Omit<Site, "servers" | "untilWell" | "untilMet" | "startTomcat" | "doorOf" | "memoryMb">,
+    site: Omit<Site, "servers" | "untilWell" | "untilMet" | "startTomcat" | "urlOf" | "memoryMb">,
   ) {
     this.machines = site.machines;
     this.places = site.places;
@@ -98,11 +98,11 @@ export class Site {
   servers(): Server[] {
     return this.places
       .filter(({ isOut }) => !isOut)
-      .map((place) => ({ node: place.tomcat.name, origin: this.doorOf(place) }));
+      .map((place) => ({ node: place.tomcat.name, origin: this.urlOf(place) }));
   }
 
   /** The URL that leads to one machine only. */
-  doorOf({ machine }: Place): string {
+  urlOf({ machine }: Place): string {
     return this.haproxy.sideUrls[machine.number === 1 ? 0 : 1];
   }
 
@@ -153,7 +153,7 @@ export class Site {
 
   async #answers(place: Place): Promise<boolean> {
     const asked = { method: "GET", timeoutMs: 5_000 } as const;
-    const answer = await send(`${this.doorOf(place)}/readyz`, asked).catch(() => undefined);
+    const answer = await send(`${this.urlOf(place)}/readyz`, asked).catch(() => undefined);
     return answer?.status === 200;
   }
 }

@@ -51,7 +51,7 @@ interface Guest {
 export class RoomRelay {
   readonly #nowMs: () => Millis;
   readonly #rooms = new Map<string, Set<Guest>>();
-  readonly #door = new WebSocketServer({
+  readonly #webSocketServer = new WebSocketServer({
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
@@ -73,7 +73,9 @@ export class RoomRelay {
       return refuseUpgrade(socket, "503 Service Unavailable");
     }
     try {
-      this.#door.handleUpgrade(request, socket, head, (guest) => this.#admit(place, guest));
+      this.#webSocketServer.handleUpgrade(request, socket, head, (guest) =>
+        this.#admit(place, guest),
+      );
     } catch {
       socket.destroy();
     }

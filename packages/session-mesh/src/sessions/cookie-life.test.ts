@@ -9,7 +9,7 @@ import type { Mesh } from "../node/mesh.js";
 
 const DAY = 86_400_000;
 
-const DOORS = {
+const INTEGRATIONS = {
   meshSession: (mesh: Mesh, options: object) => meshSession(mesh, { secret: SECRET, ...options }),
   MeshStore: (mesh: Mesh, options: object) => {
     const usual = { secret: SECRET, resave: false, saveUninitialized: false };
@@ -17,7 +17,7 @@ const DOORS = {
   },
 };
 
-describe.each(Object.entries(DOORS))("%s", (_, door) => {
+describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
   async function start(options: object = {}, mesh: object = {}, nodes = 1) {
     const lines: string[] = [];
     const apps = await startApps({
@@ -25,7 +25,7 @@ describe.each(Object.entries(DOORS))("%s", (_, door) => {
       mesh: { userAttribute: "user", log: (line) => void lines.push(line), ...mesh },
       app: (node) =>
         express()
-          .use(door(node, options) as RequestHandler)
+          .use(integration(node, options) as RequestHandler)
           .get("/visit", (req, res) => void res.send(String((dataOf(req).n = 1))))
           .get("/login", (req, res) => {
             if (req.query["days"]) req.session.cookie.maxAge = Number(req.query["days"]) * DAY;

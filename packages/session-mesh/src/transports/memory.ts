@@ -24,36 +24,36 @@ export interface MemoryNetwork {
 
 /** Creates a network in memory, which links nodes within one process. */
 export function createMemoryNetwork(): MemoryNetwork {
-  const doors: Doors = new Map();
+  const listeners: Listeners = new Map();
   return {
     transport: (name, limits) =>
-      new MemoryTransport(`memory://${name}`, doors, limits?.frameBytesMax ?? FRAME_BYTES_MAX),
+      new MemoryTransport(`memory://${name}`, listeners, limits?.frameBytesMax ?? FRAME_BYTES_MAX),
   };
 }
 
 type Accept = (end: End) => void;
-type Doors = Map<string, Accept>;
+type Listeners = Map<string, Accept>;
 
 class MemoryTransport implements Transport {
   readonly isLoopback = true;
   readonly #address: string;
-  readonly #doors: Doors;
+  readonly #listeners: Listeners;
   readonly #frameBytesMax: number;
   readonly #ends = new Set<End>();
   #isClosed = false;
 
-  constructor(address: string, doors: Doors, frameBytesMax: number) {
+  constructor(address: string, listeners: Listeners, frameBytesMax: number) {
     this.#address = address;
-    this.#doors = doors;
+    this.#listeners = listeners;
     this.#frameBytesMax = frameBytesMax;
   }
 
   async listen(accepted: (connection: Connection) => ConnectionListener): Promise<string> {
-    if (this.#doors.has(this.#address)) {
+    if (this.#listeners.has(this.#address)) {
       throw meshError("SM_ADDRESS_TAKEN", { address: this.#address });
     }
     this.#isClosed = false;
-    this.#doors.set(this.#address, (end) => {
+    this.#listeners.set(this.#address, (end) => {
       end.frameBytesMax = this.#frameBytesMax;
       this.#keep(end);
       end.open(accepted);
@@ -63,9 +63,9 @@ class MemoryTransport implements Transport {
 
   dial(address: string, dial: Dial): void {
     setImmediate(() => {
-      const door = this.#doors.get(address);
-      if (!door || this.#isClosed) {
-        dial.failed(door ? "closed" : "nobody listens there", !door);
+      const listener = this.#listeners.get(address);
+      if (!listener || this.#isClosed) {
+        dial.failed(listener ? "closed" : "nobody listens there", !listener);
         return;
       }
       const near = new End(address);
@@ -76,13 +76,13 @@ class MemoryTransport implements Transport {
       far.peer = near;
       this.#keep(near);
       near.open((connection) => dial.opened(connection));
-      door(far);
+      listener(far);
     });
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#doors.delete(this.#address);
+    this.#listeners.delete(this.#address);
     const open = [...this.#ends];
     for (const end of open) end.close("closed");
     await Promise.all(open.map((end) => end.isOver));

@@ -55,7 +55,7 @@ class WebSocketTransport implements Transport {
   readonly #place: WebSocketPlace;
   readonly #settings: WebSocketSettings;
   readonly #socketOptions;
-  readonly #door: WebSocketServer;
+  readonly #webSocketServer: WebSocketServer;
   readonly #sockets = new Set<WebSocket>();
   /** What the open sockets run on, where the runtime shows it. */
   readonly #streams = new Set<Socket>();
@@ -72,7 +72,7 @@ class WebSocketTransport implements Transport {
       maxPayload: settings.frameBytesMax,
       perMessageDeflate: false,
     };
-    this.#door = new WebSocketServer({
+    this.#webSocketServer = new WebSocketServer({
       noServer: true,
       clientTracking: false,
       ...this.#socketOptions,
@@ -187,7 +187,7 @@ class WebSocketTransport implements Transport {
       const { remoteAddress = "?", remotePort = 0 } = request.socket;
       const remote = hostPort(remoteAddress, remotePort);
       try {
-        this.#door.handleUpgrade(request, socket, head, (webSocket) => {
+        this.#webSocketServer.handleUpgrade(request, socket, head, (webSocket) => {
           this.#track(webSocket);
           if (!IS_BUN) this.#keep(request.socket);
           adoptSocket({ socket: webSocket, remote, stream: socket, isAccepted: true }, accepted);

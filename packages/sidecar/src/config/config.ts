@@ -2,7 +2,7 @@
 import type { Limits } from "session-mesh";
 import type { KeyspaceOptions } from "../keyspace/keyspace.js";
 import type { RedisSettings } from "../protocols/resp/redis-settings.js";
-import type { DoorAddress } from "../protocols/door/door.js";
+import type { ListenAddress } from "../protocols/listener/listener.js";
 import type { MemcachedSettings } from "../protocols/memcached/server.js";
 
 /** Files of TLS between nodes. */
@@ -69,13 +69,13 @@ export interface AdminConfig {
 }
 
 interface MemcachedConfig extends MemcachedSettings {
-  readonly listen: readonly DoorAddress[];
+  readonly listen: readonly ListenAddress[];
   readonly allowUnauthenticated: boolean;
 }
 
-/** The Redis front door: where it listens, its credentials, and its bounds. */
+/** The Redis port: where it listens, its credentials, and its bounds. */
 export interface RedisConfig extends Omit<RedisSettings, "password"> {
-  readonly listen: readonly DoorAddress[];
+  readonly listen: readonly ListenAddress[];
   readonly password?: string | undefined;
   readonly passwordFile?: string | undefined;
   readonly allowUnauthenticated: boolean;

@@ -1,6 +1,6 @@
 /** Finds ports that a configuration would leave open to strangers, or hidden from peers. */
 import { defaultReadinessDelayMs, errorMessage } from "session-mesh/internal";
-import type { DoorAddress } from "../protocols/door/door.js";
+import type { ListenAddress } from "../protocols/listener/listener.js";
 import { isLoopbackAddress, isLoopbackHost } from "../runtime/loopback.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
@@ -49,7 +49,7 @@ function memcachedProblems({ memcached }: Config): string[] {
   );
 }
 
-function openHosts(addresses: readonly DoorAddress[]): string[] {
+function openHosts(addresses: readonly ListenAddress[]): string[] {
   return addresses
     .flatMap((address) => ("host" in address ? [address.host] : []))
     .filter((host) => !isLoopbackHost(host));

@@ -59,7 +59,7 @@ async function writeSessions(clients: WarmUpClient[], isNeeded: () => boolean): 
 }
 
 function connectTo(mesh: Mesh): WarmUpClient {
-  const door = new RedisServer({
+  const listener = new RedisServer({
     settings: DEFAULT_REDIS_SETTINGS,
     table: createCommandTable(),
     keyspace: new Keyspace(mesh),
@@ -74,8 +74,8 @@ function connectTo(mesh: Mesh): WarmUpClient {
     },
   });
   // These commands use nothing of a socket but its stream.
-  const connection = new Connection(door.keyspace.newClientId(), stream as Socket, door);
-  door.clients.set(connection.clientId, connection);
+  const connection = new Connection(listener.keyspace.newClientId(), stream as Socket, listener);
+  listener.clients.set(connection.clientId, connection);
   return async (...args) => {
     const replied = once(stream, "reply");
     const bulks = args.map((text) => `$${text.length}\r\n${text}\r\n`);

@@ -2,13 +2,18 @@
 import type { SessionId } from "session-mesh";
 import { expect, onTestFinished, test } from "vitest";
 import { RecentChanges } from "./recent-changes.js";
-import { openPatientDoors } from "../../../../test/kit/sidecars/front-door.js";
+import { openLinkedListeners } from "../../../../test/kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../../../test/kit/sidecars/resp-connection.js";
 
 test("names each session that a peer has changed, logged out or given another id", async () => {
-  const doors = await openPatientDoors();
-  onTestFinished(async () => void (await Promise.all(doors.map((door) => door.close()))));
-  const [near, far] = [await RespConnection.open(doors[0]), await RespConnection.open(doors[1])];
+  const listeners = await openLinkedListeners();
+  onTestFinished(
+    async () => void (await Promise.all(listeners.map((listener) => listener.close()))),
+  );
+  const [near, far] = [
+    await RespConnection.open(listeners[0]),
+    await RespConnection.open(listeners[1]),
+  ];
   const here = (line: string) => near.call(...line.split(" ")) as Promise<string[]>;
   const there = (line: string) => far.call(...line.split(" "));
   const versionOf = async (key: string) => (await here(`MESH.LOAD ${key} NOTOUCH`))[5] as string;

@@ -8,7 +8,7 @@ export const CIRCUMSTANCES = {
   "a fault since the id was replaced": "after a fault had kept the change of id from its node",
   "a holder that started during a fault":
     "because the node that held it had started during a fault, unknown to the others",
-  "a late write, through a door where that recreates it":
+  "a late write, through an integration where that recreates it":
     "because a Redis or memcached client stored the whole session again",
   "a node that stalled without any peer, and has not reconnected yet":
     "on a node that had stalled without a connection, before it reconnected",
@@ -21,16 +21,16 @@ export const CIRCUMSTANCES = {
     "as an empty session, after the nodes had run out of room for logouts",
   "beyond the fault model": "after a node had been out of reach for longer than `goneAfterMs`",
   "its holders may have crashed": "after so many crashes that no node with it may have survived",
-  "its writer out of reach, through a door without the stale mark":
+  "its writer out of reach, through an integration without the stale mark":
     "while the writing node was out of reach, through an integration that cannot mark a response",
   "kept alive only by a node that started during a fault":
     "because only a node that had started during a fault knew of its last use",
-  "no holder in reach, through a door that cannot keep ids":
+  "no holder in reach, through an integration that cannot keep ids":
     "from a Redis or memcached client, while no node that held it was in reach",
   "no peer in reach, and marked as stale": "on a node that reached no other, and marked as stale",
-  "no peer in reach, through a door without the stale mark":
+  "no peer in reach, through an integration without the stale mark":
     "on a node that reached no other, where the response could not be marked",
-  "still being written, through a door without cookies":
+  "still being written, through an integration without cookies":
     "while the write was still running, through an integration without version cookies",
   "still on its way, with replies that do not wait for all nodes":
     "within a second of a write that was configured not to wait for all nodes",

@@ -36,9 +36,9 @@ export interface AppResponse {
   readonly isStale: boolean;
   /** What the session had when the request read it again, at that time. */
   readonly reloaded?: { readonly atMs: Millis; readonly marks: readonly string[] } | undefined;
-  /** Whether the response sets the session cookie, if the door decides that. */
+  /** Whether the response sets the session cookie, if the integration decides that. */
   readonly setsCookie?: boolean;
-  /** Whether the session was among those of its user, if the door has such a list. */
+  /** Whether the session was among those of its user, if the integration has such a list. */
   readonly isListed?: boolean;
   /** The server of a login had no `userAttribute`, so the login counts from the session's creation. */
   readonly isUndated?: boolean;
@@ -46,8 +46,8 @@ export interface AppResponse {
   readonly confirmed?: { readonly acks: number; readonly degraded: boolean } | undefined;
 }
 
-/** What the contract promises through a door. */
-export interface DoorPromises {
+/** What the contract promises through an integration. */
+export interface IntegrationPromises {
   readonly marksStale: boolean;
   readonly keepsId: boolean;
   /** A request that only reads restarts the idle time too. */
@@ -58,11 +58,11 @@ export interface DoorPromises {
   readonly hasLastingCookies: boolean;
 }
 
-interface Terms extends DoorPromises {
+interface Terms extends IntegrationPromises {
   readonly idleMs: Millis;
   readonly goneAfterMs: Millis;
   readonly regenerateGraceMs: Millis;
-  /** The door has version cookies, or its replies wait for all nodes in reach. */
+  /** The integration has version cookies, or its replies wait for all nodes in reach. */
   readonly waitsForAll: boolean;
   /** Acknowledged writes are on disk (P10). */
   readonly isDurable: boolean;
@@ -222,9 +222,9 @@ export class UserView {
         "no peer in reach, and marked as stale": () =>
           read.response?.isStale === true && !this.#couldAskAnyone(read),
         "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),
-        "no peer in reach, through a door without the stale mark": () =>
+        "no peer in reach, through an integration without the stale mark": () =>
           (!marksStale || reloaded !== undefined) && !this.#couldAskAnyone(read),
-        "a late write, through a door where that recreates it": () =>
+        "a late write, through an integration where that recreates it": () =>
           this.#terms.isRecreatedByLateWrite && exchanges.some((each) => isLate(each, logout)),
         "an empty session under an id whose logout is forgotten": () =>
           this.#terms.forgetsLogouts && !last.marks.includes(login.mark),
@@ -246,9 +246,9 @@ export class UserView {
         read,
         {
           "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
-          "its writer out of reach, through a door without the stale mark": () =>
+          "its writer out of reach, through an integration without the stale mark": () =>
             !this.#terms.marksStale && !this.#isCalm(read) && !this.#isReached(read, write.server),
-          "still being written, through a door without cookies": () =>
+          "still being written, through an integration without cookies": () =>
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
           "still on its way, with replies that do not wait for all nodes": () =>
             !this.#terms.waitsForAll && write.answeredAtMs + SPREAD_MS > read.sentAtMs,
@@ -274,7 +274,7 @@ export class UserView {
       .map(({ server }) => server);
     this.#noteAnomaly("a live session gets a new id", read, {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
-      "no holder in reach, through a door that cannot keep ids": () =>
+      "no holder in reach, through an integration that cannot keep ids": () =>
         !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
       "a holder that started during a fault": () =>
         !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),

@@ -85,14 +85,14 @@ test("a failed start ends the process with its reason", async () => {
 describe.each<[string, (mesh: MeshOrPromise, cookie?: object) => RequestHandler]>([
   ["MeshStore", (mesh, cookie) => over(new MeshStore(mesh), cookie)],
   ["meshSession", (mesh, cookie = {}) => meshSession(mesh, { secret: SECRET, cookie })],
-])("%s", (_, door) => {
+])("%s", (_, integration) => {
   test("holds a request until the node has started, and is not ready before", async () => {
     const { nodes } = await startCluster({ nodes: 1 });
     const gate = new Gate();
     const starting = gate.wait().then(() => nodes[0]!);
     let hasArrived = false;
     const app = express().get("/readyz", readiness(starting));
-    app.use((_req, _res, next) => ((hasArrived = true), next()), door(starting), count);
+    app.use((_req, _res, next) => ((hasArrived = true), next()), integration(starting), count);
     const [url, browser] = [await listen(createServer(app)), new Browser()];
     const early = browser.json(url);
     await until("the request has arrived", () => hasArrived);
@@ -108,7 +108,7 @@ describe.each<[string, (mesh: MeshOrPromise, cookie?: object) => RequestHandler]
   ])("with a cookie of %i days, logs %i line about absoluteMs", async (days, expected) => {
     const lines: string[] = [];
     const { nodes } = await startCluster({ nodes: 1, mesh: { log: (line) => lines.push(line) } });
-    const app = express().use(door(nodes[0]!, { maxAge: days * DAY_MS }), count);
+    const app = express().use(integration(nodes[0]!, { maxAge: days * DAY_MS }), count);
     const url = await listen(createServer(app));
     await Promise.all([fetch(url), fetch(url)]);
     expect(lines.filter((line) => line.includes("absoluteMs"))).toHaveLength(expected);

@@ -1,5 +1,5 @@
 /** The table through the sidecar's Redis port, on nodes in memory. */
-import { type FrontDoor, openDoorOf } from "../../../kit/sidecars/front-door.js";
+import { type TestListener, openListenerOn } from "../../../kit/sidecars/redis-listener.js";
 import { startCluster, until, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { memoryMachines } from "./drivers/memory.js";
@@ -7,13 +7,13 @@ import { redisRequests } from "./drivers/redis.js";
 import { playTable } from "../../../kit/scenarios/play.js";
 
 playTable("Redis", async (row) => {
-  const doors = new Map<string, FrontDoor>();
+  const listeners = new Map<string, TestListener>();
   const connections = new Map<string, RespConnection>();
   const machines = memoryMachines(await startCluster({ nodes: 0 }), row, async (mesh) => {
-    const door = await openDoorOf(mesh);
-    whenOver(() => door.close());
-    doors.set(mesh.node, door);
-    const connection = await RespConnection.open(door);
+    const listener = await openListenerOn(mesh);
+    whenOver(() => listener.close());
+    listeners.set(mesh.node, listener);
+    const connection = await RespConnection.open(listener);
     whenOver(() => connection.close());
     connections.set(mesh.node, connection);
   });
@@ -21,7 +21,7 @@ playTable("Redis", async (row) => {
   /** A keyspace caches the cluster's time and members for a moment of real time. */
   async function noticed(change: unknown): Promise<void> {
     await change;
-    for (const { mesh, keyspace } of doors.values()) {
+    for (const { mesh, keyspace } of listeners.values()) {
       const isCurrent = () => mesh.records.nowMs() - keyspace.nowMs() < 100;
       await until(`the keyspace of ${mesh.node} has the cluster's time`, isCurrent);
     }

@@ -9,7 +9,7 @@ import { describe, expect, test } from "vitest";
 import { KnownPeers } from "../../../../packages/sidecar/src/daemon/known-peers.js";
 import { MachinesFile } from "../../../../packages/sidecar/src/daemon/machines-file.js";
 import { ProcessCookieSlots, SignedVersionCookies } from "session-mesh/internal";
-import type { FrontDoor } from "../../../kit/sidecars/front-door.js";
+import type { TestListener } from "../../../kit/sidecars/redis-listener.js";
 import { listenOnLoopback, tempFolder, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import {
@@ -24,25 +24,25 @@ import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "../../../kit/
 
 const DAY_MS = 86_400_000;
 
-async function connect(door: FrontDoor) {
-  const client = await RespConnection.open(door);
+async function connect(listener: TestListener) {
+  const client = await RespConnection.open(listener);
   whenOver(() => client.close());
   return { client, call: (line: string) => client.call(...line.split(" ")) };
 }
 
-function valueOf({ mesh }: FrontDoor, id: string): unknown {
+function valueOf({ mesh }: TestListener, id: string): unknown {
   const opened = mesh.sessions.open(id);
   return opened.status === "found" ? opened.session.value : opened.status;
 }
 
-async function expectWhole(door: FrontDoor, fixture: Fixture): Promise<void> {
+async function expectWhole(listener: TestListener, fixture: Fixture): Promise<void> {
   const { ids, notedIds = [], loggedOutId, tomcat } = fixture;
   for (const [name, id] of Object.entries(ids)) {
-    expect(valueOf(door, id), name).toEqual({ ...SESSIONS[name], views: 3 });
+    expect(valueOf(listener, id), name).toEqual({ ...SESSIONS[name], views: 3 });
   }
-  for (const id of notedIds) expect(valueOf(door, id)).toEqual(NOTED.after);
-  expect(valueOf(door, loggedOutId)).toBe("destroyed");
-  const { client, call } = await connect(door);
+  for (const id of notedIds) expect(valueOf(listener, id)).toEqual(NOTED.after);
+  expect(valueOf(listener, loggedOutId)).toBe("destroyed");
+  const { client, call } = await connect(listener);
   for (const [line, reply] of Object.entries(READS)) expect(await call(line), line).toEqual(reply);
   if (tomcat) expect(await fieldsOf(client, tomcat.key)).toEqual(tomcat.fields);
 }
@@ -51,9 +51,9 @@ async function expectOpens(fixture: Fixture, how: "stopped" | "crashed"): Promis
   goBackTo(fixture);
   const [dataDir, lines] = [unpack(fixture, how), [] as string[]];
   for (const _ of ["as it was left", "as this version leaves it"]) {
-    const door = await startOn(dataDir, { log: (line) => void lines.push(line) });
-    await expectWhole(door, fixture);
-    await door.close();
+    const listener = await startOn(dataDir, { log: (line) => void lines.push(line) });
+    await expectWhole(listener, fixture);
+    await listener.close();
   }
   expect(lines.join("\n")).not.toContain("SM_STORAGE");
 }
@@ -75,11 +75,11 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
   test("left keys that can be changed, deleted and set again", async () => {
     goBackTo(fixture);
     const dataDir = unpack(fixture, "stopped");
-    const door = await startOn(dataDir);
-    const { call } = await connect(door);
+    const listener = await startOn(dataDir);
+    const { call } = await connect(listener);
     const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
     for (const line of more) await call(line);
-    await door.close();
+    await listener.close();
     const restarted = await connect(await startOn(dataDir));
     expect(await restarted.call("MGET reused counter deleted")).toEqual(["again", "3", "3"]);
     expect(await restarted.call("HGETALL hash")).toEqual([]);
@@ -87,19 +87,19 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
 
   test("left sessions and keys that still expire", async () => {
     goBackTo(fixture, 2 * DAY_MS);
-    const door = await startOn(unpack(fixture, "stopped"));
-    expect(door.mesh.sessions.open(fixture.ids["plain"]!).status).not.toBe("found");
-    expect(await (await connect(door)).call("MGET brief counter")).toEqual([null, "2"]);
+    const listener = await startOn(unpack(fixture, "stopped"));
+    expect(listener.mesh.sessions.open(fixture.ids["plain"]!).status).not.toBe("found");
+    expect(await (await connect(listener)).call("MGET brief counter")).toEqual([null, "2"]);
   });
 
   if (isSince("0.6")) {
     test("wrote a backup that restores whole", async () => {
       goBackTo(fixture);
-      const door = await startOn(tempFolder());
+      const listener = await startOn(tempFolder());
       const file = createReadStream(join(fixture.folder, "sessions.backup"));
-      const report = await door.mesh.backups.restore(file.pipe(createGunzip()));
+      const report = await listener.mesh.backups.restore(file.pipe(createGunzip()));
       expect(report).toMatchObject({ full: 0, damaged: 0, newer: 0 });
-      await expectWhole(door, fixture);
+      await expectWhole(listener, fixture);
     });
 
     test("left its peers' addresses", () => {
@@ -153,15 +153,15 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
       expect(fixture.notedIds).toHaveLength(2);
       goBackTo(fixture);
       const dataDir = unpack(fixture, "crashed");
-      const door = await startOn(dataDir);
+      const listener = await startOn(dataDir);
       for (const id of fixture.notedIds!) {
-        const opened = door.mesh.sessions.open(id);
+        const opened = listener.mesh.sessions.open(id);
         if (opened.status !== "found") throw new Error(opened.status);
         opened.session.value["user"] = { id: 2 };
         (opened.session.value["menu"] as string[]).shift();
         await opened.session.commit();
       }
-      await door.close();
+      await listener.close();
       const restarted = await startOn(dataDir);
       for (const id of fixture.notedIds!) {
         expect(valueOf(restarted, id)).toEqual({ user: { id: 2 }, menu: ["cake"] });

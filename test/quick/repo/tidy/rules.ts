@@ -38,7 +38,7 @@ const LIBRARY_LAYERS = `
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
-  runtime keyspace protocols/reply protocols/door protocols/lua protocols/resp protocols/memcached
+  runtime keyspace protocols/reply protocols/listener protocols/lua protocols/resp protocols/memcached
   host config daemon index`;
 
 /** The folders and files of the command, from the bottom up. */

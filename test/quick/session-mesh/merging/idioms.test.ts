@@ -12,7 +12,7 @@ import { sectionOf } from "../../../kit/manual.js";
 import { BETTER, type Handler, type Idiom, type Live, SAME, WORSE } from "./idioms.js";
 
 type Options = Pick<MeshStoreOptions, "together">;
-type Door = "plain" | "meshSession" | "MeshStore";
+type Integration = "plain" | "meshSession" | "MeshStore";
 
 /** After `overlapping` reads, the second request's node hears of the first, unless it is `apart`. */
 type Timing = "in turn" | "overlapping" | "apart";
@@ -34,28 +34,34 @@ async function startSite(options: Options = {}) {
       .use("/meshSession", meshSession(mesh, { secret: SECRET, ...options }))
       .use("/MeshStore", over(new MeshStore(mesh, options)))
       .use(flash())
-      .get("/:door/:at", async (req, res) => {
-        Object.assign(req, { isPlain: req.params.door === "plain" });
+      .get("/:integration/:at", async (req, res) => {
+        Object.assign(req, { isPlain: req.params.integration === "plain" });
         await handlers[Number(req.params.at)]?.(req.session, req);
         res.json({ ...req.session, cookie: undefined, isStored: undefined });
       });
   const origins = await Promise.all(cluster.nodes.map((mesh) => cluster.serve(appOn(mesh))));
-  const ask = (browser: Browser, door: Door, node: number, handler: Handler = () => {}) =>
-    browser.json<Live>(`${origins[node]}/${door}/${handlers.push(handler) - 1}`);
+  const ask = (
+    browser: Browser,
+    integration: Integration,
+    node: number,
+    handler: Handler = () => {},
+  ) => browser.json<Live>(`${origins[node]}/${integration}/${handlers.push(handler) - 1}`);
 
   /** Returns what both nodes show in the end. A `dropped` first response sets no cookie. */
   return async (
-    door: Door,
+    integration: Integration,
     timing: Timing,
     [start, first, second = first]: Idiom,
     { dropped = false } = {},
   ): Promise<Live> => {
     const browser = cluster.browser();
-    await ask(browser, door, 0, (s) => Object.assign(s, structuredClone(start), { isStored: 1 }));
+    await ask(browser, integration, 0, (s) =>
+      Object.assign(s, structuredClone(start), { isStored: 1 }),
+    );
     await cluster.settle();
     const [hasRead, mayGo] = [new Gate(), new Gate()];
     const askSecond = () =>
-      ask(browser, door, 1, async (s, req) => {
+      ask(browser, integration, 1, async (s, req) => {
         hasRead.open();
         if (timing !== "in turn") await mayGo.wait();
         await second(s, req);
@@ -63,7 +69,7 @@ async function startSite(options: Options = {}) {
     const early = timing === "in turn" ? undefined : askSecond();
     if (early) await hasRead.wait();
     if (timing === "apart") cluster.stall(cluster.nodes[0]);
-    await ask(dropped ? browser.copy() : browser, door, 0, first);
+    await ask(dropped ? browser.copy() : browser, integration, 0, first);
     if (timing !== "apart") await cluster.settle();
     // A node's time lags by as long as its peer's heartbeat took, and the second write must be later.
     const lagsMs = cluster.nodes.map((mesh) => Math.abs(mesh.status().clockOffsetMs));
@@ -71,18 +77,18 @@ async function startSite(options: Options = {}) {
     mayGo.open();
     await (early ?? askSecond());
     await cluster.heal();
-    const shown = await ask(browser, door, 0);
-    if (door !== "plain") expect(await ask(browser, door, 1)).toEqual(shown);
+    const shown = await ask(browser, integration, 0);
+    if (integration !== "plain") expect(await ask(browser, integration, 1)).toEqual(shown);
     return shown;
   };
 }
 
-/** One verdict for each of our doors. */
+/** One verdict for each of our integrations. */
 async function verdictsOn([start, a, b]: Idiom, options?: Options): Promise<string[]> {
   const play = await startSite(options);
-  const results = async (door: Door, timing: Timing): Promise<Live[]> => [
-    await play(door, timing, [start, a, b ?? a]),
-    ...(b ? [await play(door, timing, [start, b, a])] : []),
+  const results = async (integration: Integration, timing: Timing): Promise<Live[]> => [
+    await play(integration, timing, [start, a, b ?? a]),
+    ...(b ? [await play(integration, timing, [start, b, a])] : []),
   ];
   const areAmong = (some: Live[], all: Live[]): boolean =>
     some.every((one) => all.some((other) => isDeepStrictEqual(one, other)));
@@ -91,8 +97,11 @@ async function verdictsOn([start, a, b]: Idiom, options?: Options): Promise<stri
     await results("plain", "overlapping"),
   ];
   const verdicts: string[] = [];
-  for (const door of OURS) {
-    const ours = [...(await results(door, "overlapping")), ...(await results(door, "apart"))];
+  for (const integration of OURS) {
+    const ours = [
+      ...(await results(integration, "overlapping")),
+      ...(await results(integration, "apart")),
+    ];
     if (!areAmong(ours, [...inTurn, ...plain])) verdicts.push(`worse: ${JSON.stringify(ours)}`);
     else verdicts.push(areAmong(ours, inTurn) && !areAmong(plain, inTurn) ? "better" : "same");
   }
@@ -128,7 +137,7 @@ describe.each(WORSE)("$sentence", ({ sentence, idioms, remedies }) => {
   });
 });
 
-describe.each(OURS)("%s", (door) => {
+describe.each(OURS)("%s", (integration) => {
   const save = (s: Live): Promise<unknown> => new Promise((done) => s.save(done));
 
   test("a second save edits the list that the other request had loaded", async () => {
@@ -141,7 +150,7 @@ describe.each(OURS)("%s", (door) => {
     };
     const play = await startSite();
     for (const timing of ["overlapping", "apart"] as const) {
-      expect(await play(door, timing, [{}, load, edit])).toEqual({
+      expect(await play(integration, timing, [{}, load, edit])).toEqual({
         menu: [{ id: 2, isOpen: true }],
       });
     }
@@ -155,8 +164,9 @@ describe.each(OURS)("%s", (door) => {
     };
     const play = await startSite();
     for (const timing of ["in turn", "overlapping", "apart"] as const) {
-      const clickOn = (on: Door) => play(on, timing, [{ cart: ["tea"] }, logIn], { dropped: true });
-      expect(await clickOn(door)).toEqual({ ...(await clickOn("plain")), user: "ada" });
+      const clickOn = (on: Integration) =>
+        play(on, timing, [{ cart: ["tea"] }, logIn], { dropped: true });
+      expect(await clickOn(integration)).toEqual({ ...(await clickOn("plain")), user: "ada" });
     }
   });
 });

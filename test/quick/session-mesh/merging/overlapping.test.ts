@@ -20,12 +20,12 @@ import {
 type Live = Record<string, any>;
 type Handler = (session: Live) => unknown;
 type Options = Pick<MeshStoreOptions, "together">;
-type Door = (mesh: Mesh, options: Options) => RequestHandler;
+type Integration = (mesh: Mesh, options: Options) => RequestHandler;
 
 const over = (store: session.Store): RequestHandler =>
   session({ store, secret: SECRET, resave: true, saveUninitialized: true });
 
-const DOORS: [string, Door][] = [
+const INTEGRATIONS: [string, Integration][] = [
   [
     "meshSession",
     (mesh, options) =>
@@ -34,7 +34,7 @@ const DOORS: [string, Door][] = [
   ["MeshStore", (mesh, options) => over(new MeshStore(mesh, { acks: "all", ...options }))],
 ];
 
-function plainDoor(): Door {
+function plainIntegration(): Integration {
   const store = new session.MemoryStore();
   return () => over(store);
 }
@@ -46,7 +46,10 @@ interface Pair extends Options {
 }
 
 /** Both requests read `start`. Returns the attributes that both nodes show afterwards. */
-async function overlap(door: Door, { start, earlier, later, ...options }: Pair): Promise<Live> {
+async function overlap(
+  integration: Integration,
+  { start, earlier, later, ...options }: Pair,
+): Promise<Live> {
   const { nodes } = await startCluster({ nodes: 2 });
   const gate = new Gate();
   whenOver(() => gate.open());
@@ -61,7 +64,7 @@ async function overlap(door: Door, { start, earlier, later, ...options }: Pair):
     },
   };
   const serve = (mesh: Mesh): Promise<string> => {
-    const app = express().use(door(mesh, options), async (req, res) => {
+    const app = express().use(integration(mesh, options), async (req, res) => {
       await handlers[req.path.slice(1)]?.(req.session);
       res.json({ ...req.session, cookie: undefined });
     });
@@ -100,7 +103,7 @@ const SWITCH: Pair = {
 
 const SHOP: Pair = { start: { cart: {} }, earlier: add("lamp", 200), later: add("pen", 2) };
 
-describe.each(DOORS)("%s", (_, door) => {
+describe.each(INTEGRATIONS)("%s", (_, integration) => {
   test.each<[string, Pair]>([
     ["two assigned objects", SWITCH],
     [
@@ -136,16 +139,16 @@ describe.each(DOORS)("%s", (_, door) => {
       { ...SHOP, together: "all", earlier: (s) => (s["role"] = "admin") },
     ],
   ])("gives the plain store's result for %s", async (__, pair) => {
-    expect(await overlap(door, pair)).toEqual(await overlap(plainDoor(), pair));
+    expect(await overlap(integration, pair)).toEqual(await overlap(plainIntegration(), pair));
   });
 
   test("merges a cart that is changed in place, but not its total, without a group", async () => {
-    expect(await overlap(door, SHOP)).toEqual({ cart: { lamp: 200, pen: 2 }, total: 200 });
+    expect(await overlap(integration, SHOP)).toEqual({ cart: { lamp: 200, pen: 2 }, total: 200 });
   });
 
   test("merges changes in place that follow a save", async () => {
     const later: Handler = async (s) => ((s["cart"].pen = 2), await save(s), (s["cart"].ink = 5));
-    expect((await overlap(door, { ...SHOP, later }))["cart"]).toEqual({
+    expect((await overlap(integration, { ...SHOP, later }))["cart"]).toEqual({
       lamp: 200,
       pen: 2,
       ink: 5,
@@ -153,7 +156,7 @@ describe.each(DOORS)("%s", (_, door) => {
   });
 
   test('merges assigned objects field by field with "nothing"', async () => {
-    const shown = await overlap(door, { ...SWITCH, together: "nothing" });
+    const shown = await overlap(integration, { ...SWITCH, together: "nothing" });
     expect(shown).toEqual({ org: { id: 3, role: "admin" } });
   });
 
@@ -171,13 +174,13 @@ describe.each(DOORS)("%s", (_, door) => {
     [[["cookie"]], "leave it out"],
   ])("refuses together: %j", async (together, remedy) => {
     const { nodes } = await startCluster({ nodes: 1 });
-    expect(() => door(nodes[0]!, { together } as Options)).toThrow(remedy);
+    expect(() => integration(nodes[0]!, { together } as Options)).toThrow(remedy);
   });
 });
 
 test("MeshStore: an object that is given a method in place still merges", async () => {
   const later: Handler = (s) => Object.assign(s["cart"], { pen: 2, sum: () => 0 });
-  const shown = await overlap(DOORS[1]![1], { ...SHOP, later });
+  const shown = await overlap(INTEGRATIONS[1]![1], { ...SHOP, later });
   expect(shown["cart"]).toEqual({ lamp: 200, pen: 2 });
 });
 

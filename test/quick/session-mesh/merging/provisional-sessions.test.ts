@@ -12,9 +12,9 @@ import { Browser, listen, SECRET, startCluster } from "../../../kit/index.js";
 type Live = Record<string, any>;
 type Handler = (session: Live) => unknown;
 type Together = NonNullable<MeshStoreOptions["together"]>;
-type Door = (mesh: Mesh, together: Together) => RequestHandler;
+type Integration = (mesh: Mesh, together: Together) => RequestHandler;
 
-const DOORS: [string, Door][] = [
+const INTEGRATIONS: [string, Integration][] = [
   ["meshSession", (mesh, together) => meshSession(mesh, { secret: SECRET, together })],
   [
     "MeshStore",
@@ -28,12 +28,12 @@ const DOORS: [string, Door][] = [
 /**
  * The user's session begins on one side of a cut. Returns a way to send requests to either side.
  */
-async function cutOff(door: Door, together: Together, original: Live) {
+async function cutOff(integration: Integration, together: Together, original: Live) {
   const cluster = await startCluster({ nodes: 2, mesh: { userAttribute: "user" } });
   let handler: Handler | undefined;
   const browser = new Browser();
   const sides = cluster.nodes.map(async (mesh) => {
-    const app = express().use(door(mesh, together), async (req, res) => {
+    const app = express().use(integration(mesh, together), async (req, res) => {
       await handler?.(req.session);
       res.json({ ...req.session, cookie: undefined });
     });
@@ -55,7 +55,7 @@ const add: Handler = (s) => {
 
 const save: Handler = (s) => new Promise((done) => s["save"](done));
 
-describe.each(DOORS)("%s", (_, door) => {
+describe.each(INTEGRATIONS)("%s", (_, integration) => {
   const original = { user: "ada", cart: ["lamp"], total: 200, coupon: "half" };
 
   test.each<[Together, Live]>([
@@ -63,7 +63,7 @@ describe.each(DOORS)("%s", (_, door) => {
     [[["cart", "total", "coupon"]], { ...original, csrf: "token", views: 1 }],
   ])("with together: %j, writes work behind a cut and spare the original", async (...row) => {
     const [together, expected] = row;
-    const { home, away, heal } = await cutOff(door, together, original);
+    const { home, away, heal } = await cutOff(integration, together, original);
     await away((s) => Object.assign(s, { csrf: "token", views: 1 }));
     await away(async (s) => (add(s), await save(s), add(s)));
     expect(await away()).toEqual({ csrf: "token", views: 1, cart: ["pen", "pen"], total: 4 });
@@ -74,7 +74,7 @@ describe.each(DOORS)("%s", (_, door) => {
   });
 
   test("keeps a group from behind a cut if the original has none of it", async () => {
-    const { home, away, heal } = await cutOff(door, [["cart", "total"]], { user: "ada" });
+    const { home, away, heal } = await cutOff(integration, [["cart", "total"]], { user: "ada" });
     await away(add);
     await heal();
     expect(await home(add)).toEqual({ user: "ada", cart: ["pen", "pen"], total: 4 });
@@ -83,7 +83,7 @@ describe.each(DOORS)("%s", (_, door) => {
   test.each<[Together]>([["all"], [[["user", "a/b"]]]])(
     "with together: %j, lists the session under the original's user after a login behind a cut",
     async (together) => {
-      const { away, heal, sessions } = await cutOff(door, together, original);
+      const { away, heal, sessions } = await cutOff(integration, together, original);
       await away((s) => (s["user"] = "bob"));
       await heal();
       expect(await away()).toEqual(original);
@@ -93,7 +93,11 @@ describe.each(DOORS)("%s", (_, door) => {
 
   test("lists a login that is concurrent with the first write after a cut", async () => {
     const guest = { cart: ["lamp"], total: 200 };
-    const { cluster, home, away, heal, sessions } = await cutOff(door, [["cart", "total"]], guest);
+    const { cluster, home, away, heal, sessions } = await cutOff(
+      integration,
+      [["cart", "total"]],
+      guest,
+    );
     await away(add);
     await heal();
     cluster.cut(cluster.nodes[0]!);

@@ -3,7 +3,7 @@ import { keyIdOf, MEMCACHED_DB } from "../../../../packages/sidecar/src/keyspace
 import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import { createRig } from "../../../../packages/sidecar/src/keyspace/model/rig.suite.js";
 import { PATIENT } from "../../../kit/index.js";
-import { startMemcached, startRedis } from "../../../simulation/apps/doors/connections.js";
+import { startMemcached, startRedis } from "../../../simulation/apps/integrations/connections.js";
 
 export const PORTS = ["Redis", "memcached"] as const;
 

@@ -82,7 +82,9 @@ export const EVENTS = {
 
   "clocks leap, and are corrected": async (site, one) => {
     const { random, cluster } = site;
-    const keys = (await site.create(cluster.names)).filter(({ door }) => door === "redis");
+    const keys = (await site.create(cluster.names)).filter(
+      ({ integration }) => integration === "redis",
+    );
     if (random.chance(0.5)) await site.flood(cluster.names);
     const offsetMs = random.pick([2, -2]) * DAY_MS;
     const wrong = random.shuffle(cluster.names).slice(0, random.range(1, cluster.names.length + 1));

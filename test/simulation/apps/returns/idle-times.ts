@@ -23,7 +23,7 @@ async function changeBesideUse(site: Site, thing: Thing): Promise<void> {
   const [reader = "", ...others] = random.shuffle(site.cluster.names);
   const idleMs = random.pick(OTHER_IDLE_MS);
   // A later EXPIRE names an idle time itself, and a later use is rounded by the time that it knows.
-  const isUseLater = thing.door !== "redis" && idleMs > IDLE_MS && random.chance(0.5);
+  const isUseLater = thing.integration !== "redis" && idleMs > IDLE_MS && random.chance(0.5);
   if (!isUseLater) await site.use(reader, thing, IDLE_MS);
   await site.runFor(random.pick([0, 150, 500]));
   for (const other of others) network.cut(other, reader);

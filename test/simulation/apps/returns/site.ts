@@ -8,7 +8,7 @@ import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js"
 import type { AppsOptions } from "../draw.js";
 import { Server } from "../server.js";
 import type { VirtualProcesses } from "../virtual-process.js";
-import { type DoorName, DOORS, type Seen } from "./doors.js";
+import { type IntegrationName, INTEGRATIONS, type Seen } from "./integrations.js";
 
 export const HOUR_MS: Millis = 3_600_000;
 
@@ -24,11 +24,11 @@ export const LIMITS = {
 } satisfies Partial<Limits>;
 
 const DISKS = { durability: "disk", latencyMs: 1, jitterMs: 1, failureRate: 0 } as const;
-const DOOR_NAMES = Object.keys(DOORS) as DoorName[];
+const INTEGRATION_NAMES = Object.keys(INTEGRATIONS) as IntegrationName[];
 
 export interface Thing {
   readonly name: string;
-  readonly door: DoorName;
+  readonly integration: IntegrationName;
   hasEnded: boolean;
 }
 
@@ -71,9 +71,9 @@ export class Site {
     this.#simulator.note("-", text);
   }
 
-  /** Creates one thing through each door, on any of these machines. */
+  /** Creates one thing through each integration, on any of these machines. */
   async create(machines: readonly string[], lifeMs = HOUR_MS): Promise<Thing[]> {
-    const created = DOOR_NAMES.map((door) => this.#thingOf(door));
+    const created = INTEGRATION_NAMES.map((integration) => this.#thingOf(integration));
     for (const thing of created) await this.#write(machines, thing, lifeMs, true);
     this.things.push(...created);
     return created;
@@ -121,19 +121,21 @@ export class Site {
 
   /** A machine that may have missed these ends does not show them unmarked. */
   async checkMarked(machine: string, things: readonly Thing[]): Promise<void> {
-    for (const thing of things.filter(({ door }) => door !== "redis")) {
+    for (const thing of things.filter(({ integration }) => integration !== "redis")) {
       if ((await this.read(machine, thing)) !== "found") continue;
       this.#simulator.fail("a session is read after its logout", `on ${machine}: ${thing.name}`);
     }
   }
 
-  read(machine: string, { door, name }: Thing): Promise<Seen> {
-    return this.#call(machine, (keyspace) => DOORS[door].read(keyspace, name));
+  read(machine: string, { integration, name }: Thing): Promise<Seen> {
+    return this.#call(machine, (keyspace) => INTEGRATIONS[integration].read(keyspace, name));
   }
 
-  async use(machine: string, { door, name }: Thing, lifeMs: Millis): Promise<void> {
+  async use(machine: string, { integration, name }: Thing, lifeMs: Millis): Promise<void> {
     this.#simulator.note(machine, `uses ${name}`);
-    await this.#call<unknown>(machine, (keyspace) => DOORS[door].use(keyspace, name, lifeMs));
+    await this.#call<unknown>(machine, (keyspace) =>
+      INTEGRATIONS[integration].use(keyspace, name, lifeMs),
+    );
   }
 
   /** Gives a thing another lifetime. Returns when it should end, in true time. */
@@ -144,9 +146,11 @@ export class Site {
   }
 
   /** On every machine, the thing will end between these true times. */
-  async checkEnd({ door, name }: Thing, fromMs: Millis, untilMs: Millis): Promise<void> {
+  async checkEnd({ integration, name }: Thing, fromMs: Millis, untilMs: Millis): Promise<void> {
     for (const machine of this.cluster.names) {
-      const leftMs = await this.#call(machine, (keyspace) => DOORS[door].leftMs(keyspace, name));
+      const leftMs = await this.#call(machine, (keyspace) =>
+        INTEGRATIONS[integration].leftMs(keyspace, name),
+      );
       const endMs = this.#simulator.nowMs + leftMs;
       this.count("ends compared after a change of the idle time");
       if (endMs >= fromMs && endMs <= untilMs) continue;
@@ -155,21 +159,26 @@ export class Site {
     }
   }
 
-  #thingOf(door: DoorName): Thing {
-    return { name: `${door}-${(this.#nameCount += 1)}`, door, hasEnded: false };
+  #thingOf(integration: IntegrationName): Thing {
+    return { name: `${integration}-${(this.#nameCount += 1)}`, integration, hasEnded: false };
   }
 
-  #write(machines: readonly string[], { door, name }: Thing, lifeMs: Millis, isNew: boolean) {
+  #write(
+    machines: readonly string[],
+    { integration, name }: Thing,
+    lifeMs: Millis,
+    isNew: boolean,
+  ) {
     const machine = this.random.pick(machines);
     this.#simulator.note(machine, `writes ${name} for ${lifeMs} ms`);
     return this.#call<unknown>(machine, (keyspace) =>
-      DOORS[door].write(keyspace, name, lifeMs, isNew),
+      INTEGRATIONS[integration].write(keyspace, name, lifeMs, isNew),
     );
   }
 
-  #end(machines: readonly string[], { door, name }: Thing) {
+  #end(machines: readonly string[], { integration, name }: Thing) {
     return this.#call<unknown>(this.random.pick(machines), (keyspace) =>
-      DOORS[door].end(keyspace, name),
+      INTEGRATIONS[integration].end(keyspace, name),
     );
   }
 

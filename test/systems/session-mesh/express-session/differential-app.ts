@@ -5,7 +5,7 @@ import session from "express-session";
 import { createClient } from "redis";
 import { meshSession } from "session-mesh/express";
 import { meshFromEnv, MeshStore, readiness } from "session-mesh/express-session";
-import { type Action, type Door, randomValue } from "./differential-draws.js";
+import { type Action, type Integration, randomValue } from "./differential-draws.js";
 
 const secret = "a secret of more than thirty-two characters";
 const client = await createClient({ url: process.env["REDIS_URL"]! }).connect();
@@ -18,15 +18,19 @@ Object.assign(BigInt.prototype, {
   },
 });
 
-function middlewareOf(door: Door, prefix: string): RequestHandler {
-  if (door === "meshSession") return meshSession(meshFromEnv(), { secret }) as RequestHandler;
+function middlewareOf(integration: Integration, prefix: string): RequestHandler {
+  if (integration === "meshSession")
+    return meshSession(meshFromEnv(), { secret }) as RequestHandler;
   const old = new RedisStore({ client, prefix });
   const options = {
     "step 1": { migration: { store: old, decides: "old" } },
     "step 2": { migration: { store: old, decides: "mesh", adoptUntil: "2100-01-01" } },
     mesh: {},
   } as const;
-  const store = door === "redis" ? old : new MeshStore(meshFromEnv(), { prefix, ...options[door] });
+  const store =
+    integration === "redis"
+      ? old
+      : new MeshStore(meshFromEnv(), { prefix, ...options[integration] });
   return session({ store, secret, resave: false, saveUninitialized: false });
 }
 
@@ -73,10 +77,10 @@ app.get(
   "/readyz",
   process.env["SESSION_MESH_SEEDS"] ? readiness(meshFromEnv()) : (_req, res) => void res.end(),
 );
-app.get("/:prefix/:door/:action", (req, res, next) => {
-  const { prefix, door } = req.params;
+app.get("/:prefix/:integration/:action", (req, res, next) => {
+  const { prefix, integration } = req.params;
   const action = JSON.parse(req.params.action) as Action;
-  const middleware = middlewares.get(prefix) ?? middlewareOf(door as Door, prefix);
+  const middleware = middlewares.get(prefix) ?? middlewareOf(integration as Integration, prefix);
   middlewares.set(prefix, middleware);
   res.on("finish", () =>
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, action.pauseMs),

@@ -2,7 +2,7 @@
 import { createPrng, type Prng } from "@session-mesh/core";
 
 /** How a server reaches its sessions. The steps are those of a migration. */
-export type Door = "redis" | "step 1" | "step 2" | "mesh" | "meshSession";
+export type Integration = "redis" | "step 1" | "step 2" | "mesh" | "meshSession";
 
 const KINDS = [
   "login",

@@ -14,7 +14,7 @@ import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { startRedis } from "../../../kit/sidecars/redis.js";
 import { Browser, freePort, Program } from "../../../kit/index.js";
 import { missing } from "../../../kit/processes/debian.js";
-import { type Action, type Door, randomAction } from "./differential-draws.js";
+import { type Action, type Integration, randomAction } from "./differential-draws.js";
 
 const APP = fileURLToPath(new URL("differential-app.ts", import.meta.url));
 const SEED = Number(process.env["SESSION_MESH_FUZZ_SEED"] ?? 1);
@@ -30,8 +30,8 @@ class User {
   readonly #urls: string[];
   readonly #prefix: string;
 
-  constructor(origins: readonly string[], doors: readonly Door[], prefix: string) {
-    this.#urls = origins.map((origin, at) => `${origin}/${prefix}/${doors[at]}/`);
+  constructor(origins: readonly string[], integrations: readonly Integration[], prefix: string) {
+    this.#urls = origins.map((origin, at) => `${origin}/${prefix}/${integrations[at]}/`);
     this.#prefix = prefix;
   }
 
@@ -82,7 +82,7 @@ async function startAll(): Promise<void> {
   );
 }
 
-const PAIRS: [Door, Door][] = [
+const PAIRS: [Integration, Integration][] = [
   ["mesh", "mesh"],
   ["redis", "step 1"],
   ["step 1", "step 1"],
@@ -99,9 +99,9 @@ describe.skipIf(skipped)(`servers that pause${skipped}`, { timeout: 180_000 }, (
     for (const close of closers.toReversed()) await close();
   });
 
-  test.for(PAIRS)("answer as with connect-redis: %s beside %s", async (doors) => {
-    const random = createPrng(SEED * PAIRS.length + PAIRS.indexOf(doors));
-    const user = new User(ours, doors, `${doors.join()}:`);
+  test.for(PAIRS)("answer as with connect-redis: %s beside %s", async (integrations) => {
+    const random = createPrng(SEED * PAIRS.length + PAIRS.indexOf(integrations));
+    const user = new User(ours, integrations, `${integrations.join()}:`);
     const control = new User(theirs, ["redis", "redis"], "control:");
     for (let count = 0; count < REQUESTS; count++) {
       const [server, action] = [random.range(0, 2), randomAction(random)];
@@ -110,15 +110,17 @@ describe.skipIf(skipped)(`servers that pause${skipped}`, { timeout: 180_000 }, (
         [user, control].map((each) => each.send(server, action)),
       );
       expect(got, where).toEqual(wanted);
-      if (!doors.includes("mesh"))
+      if (!integrations.includes("mesh"))
         expect(await inRedis(user), where).toEqual(await inRedis(control));
     }
   });
 
   test.for(["mesh", "meshSession"] as const)(
     "P3: see a logout when they wake: %s",
-    async (door) => {
-      const [user, other] = [0, 1].map(() => new User(ours, [door, door], door)) as [User, User];
+    async (integration) => {
+      const [user, other] = [0, 1].map(
+        () => new User(ours, [integration, integration], integration),
+      ) as [User, User];
       await user.send(0, { ...READ, kind: "login" });
       expect(await user.send(1, READ)).toEqual({ user: 0 });
       const stolen = new Browser({ cookies: user.browser.cookies });

@@ -8,9 +8,9 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../../../packages/sidecar/src/protocols/memcached/server.js";
 import { scratchDirectory } from "../../../kit/folders.js";
-import { type FrontDoor, openPatientDoors } from "../../../kit/sidecars/front-door.js";
+import { type TestListener, openLinkedListeners } from "../../../kit/sidecars/redis-listener.js";
 import { Program } from "../../../kit/processes/program.js";
-import { exchange, openMemcached } from "../../../kit/sidecars/memcached-door.js";
+import { exchange, openMemcached } from "../../../kit/sidecars/memcached-listener.js";
 import type { Place } from "../../../kit/sidecars/raw-client.js";
 import { missing } from "../../../kit/processes/debian.js";
 import {
@@ -47,20 +47,20 @@ describe.skipIf(lacking)(`compared with memcached${lacking}`, () => {
   const scratch = scratchDirectory();
   const real = { path: join(scratch.path, "memcached.sock") };
   let memcached: Program;
-  let doors: FrontDoor[] = [];
+  let listeners: TestListener[] = [];
   let servers: MemcachedServer[] = [];
 
   beforeAll(async () => {
     memcached = new Program("memcached", ["-s", real.path, "-u", userInfo().username]);
-    doors = await openPatientDoors();
-    servers = await Promise.all(doors.map((door) => openMemcached(door)));
+    listeners = await openLinkedListeners();
+    servers = await Promise.all(listeners.map((listener) => openMemcached(listener)));
     await vi.waitFor(() => exchange(real, "mn\r\n"), 10_000);
   }, 30_000);
 
   afterAll(async () => {
     await memcached.stop();
     for (const server of servers) await server.close(0);
-    for (const door of doors) await door.close();
+    for (const listener of listeners) await listener.close();
     scratch.remove();
   });
 

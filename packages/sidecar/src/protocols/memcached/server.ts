@@ -6,7 +6,12 @@ import type { Socket } from "node:net";
 import { RecentMap } from "session-mesh/internal";
 import { cacheSize } from "../../runtime/cache-sizes.js";
 import { type OwnerReply, settled } from "../../keyspace/exclusive/exclusive-commands.js";
-import { clientOn, type DoorOptions, type DoorBounds, SocketDoor } from "../door/door.js";
+import {
+  clientOn,
+  type ListenerOptions,
+  type ListenerBounds,
+  SocketListener,
+} from "../listener/listener.js";
 import { keyIdOf, MEMCACHED_DB } from "../../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../reply.js";
 import { inSlices, nextTurn, sliceEndMs } from "../../runtime/slices.js";
@@ -31,7 +36,7 @@ const USAGES_MAX = cacheSize(65_536);
 /** The longest delay of a flush, which must fit into a timer. */
 const FLUSH_DELAY_DAYS_MAX = 24;
 
-export interface MemcachedSettings extends DoorBounds {
+export interface MemcachedSettings extends ListenerBounds {
   readonly valueBytesMax: number;
   readonly replyBacklogBytesMax: number;
   readonly repliesWaitingMax: number;
@@ -43,14 +48,14 @@ function bytesOf(answer: Answer): Buffer {
   return typeof answer === "string" ? Buffer.from(answer, "latin1") : answer;
 }
 
-export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSettings> {
+export class MemcachedServer extends SocketListener<MemcachedConnection, MemcachedSettings> {
   readonly usages: RecentMap<string, Usage> = new RecentMap(USAGES_MAX);
   protected readonly fullReply = "ERROR Too many open connections\r\n";
   #delayedFlush: NodeJS.Timeout | undefined;
   #connectionsAtReset = 0;
   #flushCount = 0;
 
-  constructor(options: DoorOptions<MemcachedSettings>) {
+  constructor(options: ListenerOptions<MemcachedSettings>) {
     super(options);
     this.keyspace.exclusive.serve("memcached", (parts) => this.#decide(parts));
   }

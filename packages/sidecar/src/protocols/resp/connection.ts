@@ -5,7 +5,12 @@
  * wait.
  */
 import type { Socket } from "node:net";
-import { addressOf, clientOn, type DoorCounts, type SocketDoor } from "../door/door.js";
+import {
+  addressOf,
+  clientOn,
+  type ListenerCounts,
+  type SocketListener,
+} from "../listener/listener.js";
 import type { Keyspace } from "../../keyspace/keyspace.js";
 import { isLoopbackHost } from "../../runtime/loopback.js";
 import type { Interpreter } from "../lua/interpreter.js";
@@ -48,7 +53,7 @@ const NO_ROOM = refusal(
 const PREFETCHED_MAX = 64;
 
 /** What a connection and its commands use of `RedisServer`, which imports this module. */
-export interface RedisDoor extends SocketDoor<Connection, RedisSettings> {
+export interface RedisListener extends SocketListener<Connection, RedisSettings> {
   readonly table: CommandTable<Connection>;
   readonly node: string;
   readonly startedAt: number;
@@ -60,7 +65,7 @@ export interface RedisDoor extends SocketDoor<Connection, RedisSettings> {
   callOf(caller: Caller, args: readonly Buffer[]): Call | Reply;
   noteNotExclusive(what: string, caller: Caller): void;
   noteRefusal(reply: Reply, commandName: string, client: string): void;
-  recentCounts(): DoorCounts;
+  recentCounts(): ListenerCounts;
   forgetCounts(): void;
 }
 
@@ -105,15 +110,15 @@ export class Connection {
   constructor(
     readonly clientId: number,
     socket: Socket,
-    readonly door: RedisDoor,
+    readonly listener: RedisListener,
   ) {
     this.#socket = socket;
-    this.keyspace = door.keyspace;
-    this.#decoder = new CommandDecoder(UNAUTHENTICATED, (count) => door.hasRoomFor(count));
+    this.keyspace = listener.keyspace;
+    this.#decoder = new CommandDecoder(UNAUTHENTICATED, (count) => listener.hasRoomFor(count));
     this.#replies = this.#createReplies();
     this.connectedAt = Date.now();
     this.lastCommandAt = this.connectedAt;
-    this.isAuthenticated = door.settings.password === undefined;
+    this.isAuthenticated = listener.settings.password === undefined;
     if (!this.isWelcome) this.unfinishedSince = performance.now();
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("drain", () => this.#resume());
@@ -136,7 +141,7 @@ export class Connection {
 
   set isAuthenticated(value: boolean) {
     this.#isAuthenticated = value;
-    this.#decoder.limits = value ? frameLimitsOf(this.door.settings) : UNAUTHENTICATED;
+    this.#decoder.limits = value ? frameLimitsOf(this.listener.settings) : UNAUTHENTICATED;
   }
 
   /**
@@ -188,7 +193,7 @@ export class Connection {
 
   noteRefusal(reply: Reply, commandName: string): void {
     if (reply.kind !== "error" || !this.#isAuthenticated) return;
-    this.door.noteRefusal(reply, commandName, this.description);
+    this.listener.noteRefusal(reply, commandName, this.description);
   }
 
   closeAfterReply(): void {
@@ -223,7 +228,7 @@ export class Connection {
     let started = 0;
     const endMs = sliceEndMs();
     while (!this.#isBlocked && !this.#isClosing && this.#hasSpace()) {
-      const frame = this.#decoder.peek(this.door.table.cacheable);
+      const frame = this.#decoder.peek(this.listener.table.cacheable);
       if (frame === undefined || !this.#answerFromCache(frame)) {
         const args = this.#decoder.next();
         if (args === undefined) break;
@@ -261,8 +266,8 @@ export class Connection {
   }
 
   #hasSpace(): boolean {
-    const { replyBacklogBytesMax, repliesWaitingMax } = this.door.settings;
-    if (this.door.encoder.pendingBytes > FLUSH_BYTES) this.#flush();
+    const { replyBacklogBytesMax, repliesWaitingMax } = this.listener.settings;
+    if (this.listener.encoder.pendingBytes > FLUSH_BYTES) this.#flush();
     const hasSpace =
       this.#socket.writableLength <= replyBacklogBytesMax &&
       this.#replies.heldBytes <= replyBacklogBytesMax &&
@@ -274,18 +279,18 @@ export class Connection {
   #answerFromCache(frame: string): boolean {
     if (!this.#isAuthenticated || this.#replies.length > 0 || this.transaction?.isOpen)
       return false;
-    const cached = this.door.replyCache.find(frame, this);
+    const cached = this.listener.replyCache.find(frame, this);
     if (!cached) return false;
     this.#decoder.skip();
-    this.door.counts.commandCount++;
+    this.listener.counts.commandCount++;
     this.lastCommandName = cached.commandName;
     this.#noteUse(cached.commandName, true);
-    this.door.encoder.repeat(cached.text);
+    this.listener.encoder.repeat(cached.text);
     return true;
   }
 
   #start(args: readonly Buffer[], frame: string | undefined): void {
-    const { counts, table } = this.door;
+    const { counts, table } = this.listener;
     counts.commandCount++;
     if (this.#prefetchedCount > 0) this.#prefetchedCount--;
     const found = table.lookUp(args);
@@ -296,7 +301,11 @@ export class Connection {
     this.lastCommandName = found.name;
     const refused =
       this.#isAuthenticated || found.flags.includes("no_auth")
-        ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
+        ? refusalOf(
+            found,
+            { args, argumentCount: this.#decoder.argumentCount },
+            this.listener.settings,
+          )
         : NOT_AUTHENTICATED;
     if (refused) return this.#reject(args, refused);
     if (args.length < this.#decoder.argumentCount) return this.#reject(args, NO_ROOM);
@@ -316,7 +325,7 @@ export class Connection {
         this.#runningArgumentCount = argumentCount;
         this.#prefetch();
       } else if (frame !== undefined && found.isCacheable && !route) {
-        this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
+        this.listener.replyCache.keep(frame, this, { commandName: found.name, outcome });
       }
     }
   }
@@ -351,7 +360,7 @@ export class Connection {
     const upcoming = this.#decoder.upcoming(PREFETCHED_MAX);
     this.#prefetchedCount = upcoming.length;
     for (const { name, firstArgument } of upcoming) {
-      const isKey = this.door.table.find(name)?.firstKey === 1 && !refusalOfName(firstArgument);
+      const isKey = this.listener.table.find(name)?.firstKey === 1 && !refusalOfName(firstArgument);
       if (isKey) this.keyspace.prefetch(this.db, firstArgument);
     }
   }
@@ -372,11 +381,11 @@ export class Connection {
 
   #createReplies(): ReplyQueue {
     return new ReplyQueue({
-      encoder: this.door.encoder,
+      encoder: this.listener.encoder,
       onReady: () => this.#resumeSoon(),
       onEffect: () => this.#unblock(),
       onError: (reply, commandName) => {
-        this.door.counts.errorReplyCount++;
+        this.listener.counts.errorReplyCount++;
         this.noteRefusal(reply, commandName || this.lastCommandName);
       },
       onFailure: (failure, commandName) => this.#broken(failure, commandName),
@@ -394,21 +403,21 @@ export class Connection {
   }
 
   #broken(failure: unknown, commandName: string): Reply {
-    this.door.onFailure(failure, commandName);
+    this.listener.onFailure(failure, commandName);
     return BROKEN;
   }
 
   #refuse(): void {
-    this.door.counts.closedByBound.frame++;
+    this.listener.counts.closedByBound.frame++;
     this.destroy();
   }
 
   #fail(failed: ProtocolError): void {
-    this.door.counts.closedByBound.frame++;
+    this.listener.counts.closedByBound.frame++;
     const text = `ERR ${failed.text}`;
     if (this.#isAuthenticated && /invalid (multi)?bulk length/.test(text)) {
       const reason = `${text}; see \`redis.bulkBytesMax\` and \`redis.argumentsMax\``;
-      this.door.refused.note({ name: "", client: clientOn(this.#socket), reason });
+      this.listener.refused.note({ name: "", client: clientOn(this.#socket), reason });
     }
     this.#replies.add(error(text), this.protocol);
     this.#isClosing = true;
@@ -423,7 +432,7 @@ export class Connection {
 
   #flush(): void {
     const socket = this.#socket;
-    this.door.encoder.sendTo(socket);
+    this.listener.encoder.sendTo(socket);
     if (this.#isClosing && this.#replies.length === 0) socket.destroySoon();
   }
 

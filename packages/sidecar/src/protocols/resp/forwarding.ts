@@ -29,12 +29,12 @@ export interface Call {
 
 /** A client's connection, or a substitute for it if the client is on another sidecar. */
 export interface Caller extends CommandContext {
-  readonly door: Door;
+  readonly listener: Listener;
   readonly description: string;
   noteRefusal(reply: Reply, commandName: string): void;
 }
 
-interface Door {
+interface Listener {
   readonly node: string;
   readonly keyspace: Keyspace;
   readonly scripts: ScriptCache;
@@ -67,8 +67,8 @@ const encoder = new ReplyEncoder();
 
 /** Runs a command on a key owner. */
 export function forward(connection: Caller, { id, effect }: Target, call: Call): Outcome {
-  const { door, keyspace } = connection;
-  const script = scriptOf(call, door);
+  const { listener, keyspace } = connection;
+  const script = scriptOf(call, listener);
   if (script && "kind" in script) return script;
   return keyspace.exclusive.run<Reply>({
     protocol: "redis",
@@ -78,7 +78,7 @@ export function forward(connection: Caller, { id, effect }: Target, call: Call):
     runHere: () => call.run(call.args),
     parts: () => [headOf(connection), ...withScript(call, script)],
     take(reply) {
-      if (script && !isSyntaxError(reply)) door.scripts.keep(script);
+      if (script && !isSyntaxError(reply)) listener.scripts.keep(script);
       return reply;
     },
   });
@@ -96,19 +96,19 @@ export function forwardTransaction(
   { id, effect }: Target,
   { calls, watched, runHere }: Passed,
 ): Outcome {
-  const { door, keyspace } = connection;
+  const { listener, keyspace } = connection;
   const parts = (): Buffer[] => {
     const commands = calls.map((call) => {
-      const script = scriptOf(call, door);
+      const script = scriptOf(call, listener);
       if (!script || "kind" in script) return call.args;
-      door.scripts.keep(script);
+      listener.scripts.keep(script);
       return withScript(call, script);
     });
     const lengths = commands.map(({ length }) => length);
     return [headOf(connection, { watched: [...watched], lengths }), ...commands.flat()];
   };
   const runIfTooLarge = (): Outcome => {
-    door.noteNotExclusive("a transaction above `limits.frameBytesMax`", connection);
+    listener.noteNotExclusive("a transaction above `limits.frameBytesMax`", connection);
     return runHere();
   };
   return keyspace.exclusive.run<Reply>({
@@ -123,19 +123,19 @@ export function forwardTransaction(
 }
 
 function headOf(
-  { db, protocol, description, door }: Caller,
+  { db, protocol, description, listener }: Caller,
   more?: Partial<ClientSettings>,
 ): Buffer {
   const origin: ClientSettings = {
     db,
     protocol,
-    client: `${description} of ${door.node}`,
+    client: `${description} of ${listener.node}`,
     ...more,
   };
   return Buffer.from(JSON.stringify(origin));
 }
 
-function scriptOf(call: Call, { scripts }: Door): Script | Reply | undefined {
+function scriptOf(call: Call, { scripts }: Listener): Script | Reply | undefined {
   const { name } = call.command;
   const [, source] = call.args;
   if (!name.startsWith("eval") || !source) return undefined;
@@ -150,35 +150,42 @@ function withScript({ command, args }: Call, script: Script | undefined): Args {
 }
 
 export function decideCommand(caller: Caller, args: Args): Outcome {
-  const call = caller.door.callOf(caller, args);
+  const call = caller.listener.callOf(caller, args);
   return "kind" in call ? call : call.run(args);
 }
 
 /** Runs what another sidecar has passed to this one. */
-export function decide(door: Door, parts: Buffer[], run: CommandRunner): Promise<OwnerReply> {
-  return runForwarded(door, parts, run).catch((failure: unknown) => {
-    door.onFailure(failure, "a forwarded command");
-    return error(`ERR internal error, see the log of session-mesh on ${door.node}`) as OwnerReply;
+export function decide(
+  listener: Listener,
+  parts: Buffer[],
+  run: CommandRunner,
+): Promise<OwnerReply> {
+  return runForwarded(listener, parts, run).catch((failure: unknown) => {
+    listener.onFailure(failure, "a forwarded command");
+    return error(
+      `ERR internal error, see the log of session-mesh on ${listener.node}`,
+    ) as OwnerReply;
   });
 }
 
 async function runForwarded(
-  door: Door,
+  listener: Listener,
   [head, ...args]: Buffer[],
   run: CommandRunner,
 ): Promise<OwnerReply> {
   const origin = JSON.parse(String(head)) as ClientSettings;
   const { db, protocol, client } = origin;
-  const { keyspace } = door;
+  const { keyspace } = listener;
   const clientId = keyspace.newForwardedClientId();
-  const noteRefusal = (reply: Reply, name: string): void => door.noteRefusal(reply, name, client);
+  const noteRefusal = (reply: Reply, name: string): void =>
+    listener.noteRefusal(reply, name, client);
   const caller = {
     clientId,
     db,
     name: "",
     protocol,
     keyspace,
-    door,
+    listener,
     noteRefusal,
     description: client,
   };

@@ -1,4 +1,4 @@
-/** The bounds of the Redis front door, with their defaults. */
+/** The bounds of the Redis port, with their defaults. */
 
 /** Credentials and limits. */
 export interface RedisSettings {

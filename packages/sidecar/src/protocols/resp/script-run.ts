@@ -26,7 +26,7 @@ const TOO_MANY_KEYS = refusal(
 );
 
 /** The parts of a connection that a script's commands use. A forwarded command has only these. */
-type ScriptCaller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
+type ScriptCaller = CommandContext & Pick<Connection, "listener" | "noteRefusal">;
 
 export interface ScriptInput extends LuaInput {
   readonly isReadOnly: boolean;
@@ -54,24 +54,26 @@ export class ScriptRun {
   *#isolated(): Steps<Reply | Deferred> {
     const connection = this.#connection;
     // Start the interpreter first, because time stands still while a script runs.
-    yield* connection.door.interpreter.started();
+    yield* connection.listener.interpreter.started();
     const ids = this.#input?.keys.map((name) => keyIdOf(connection.db, name)) ?? [];
     return yield* takeOver(connection.keyspace.atomically(connection, ids, this.#run(), "open"));
   }
 
   *#run(): Steps<Reply | Deferred> {
     const connection = this.#connection;
-    const { db, door } = connection;
+    const { db, listener } = connection;
     let reply: Reply;
     connection.replyBytesMax = MESSAGE_BYTES_MAX;
     try {
-      reply = yield* door.interpreter.run(this.#script, this.#input, (args) => this.#call(args));
+      reply = yield* listener.interpreter.run(this.#script, this.#input, (args) =>
+        this.#call(args),
+      );
     } finally {
       // A SELECT lasts until the end of the script.
       connection.db = db;
       connection.replyBytesMax = undefined;
     }
-    if (!isSyntaxError(reply)) door.scripts.keep(this.#script);
+    if (!isSyntaxError(reply)) listener.scripts.keep(this.#script);
     if (!this.#lastWrite) return reply;
     const confirmed = this.#lastWrite.reply.then((last) => (last.kind === "error" ? last : reply));
     return { kind: "deferred", reply: confirmed };
@@ -79,17 +81,17 @@ export class ScriptRun {
 
   *#call(args: Buffer[]): Steps<Reply> {
     const connection = this.#connection;
-    const { door, keyspace } = connection;
+    const { listener, keyspace } = connection;
     const found = this.#commandOf(args);
     if ("kind" in found) return found;
-    const ids = keyIdsOf(found, args, { db: connection.db, settings: door.settings });
+    const ids = keyIdsOf(found, args, { db: connection.db, settings: listener.settings });
     if (ids.length > 0 && this.#reservedBytes > RESERVED_BYTES_MAX) {
       connection.noteRefusal(TOO_MANY_KEYS, "eval");
       return TOO_MANY_KEYS;
     }
     const added = yield* keyspace.alsoReserve(connection, ids);
     for (const id of added) this.#reservedBytes += id.length + KEY_BYTES;
-    door.counts.commandCount++;
+    listener.counts.commandCount++;
     const result = yield* takeOver(found.run(args, connection as Connection));
     if (result.kind !== "deferred") {
       connection.noteRefusal(result, found.name);
@@ -102,7 +104,7 @@ export class ScriptRun {
   }
 
   #commandOf(args: Buffer[]): Command<Connection> | Reply {
-    const { table, settings } = this.#connection.door;
+    const { table, settings } = this.#connection.listener;
     if (args.length === 0) return NO_COMMAND;
     const found = table.lookUp(args);
     if ("kind" in found) {

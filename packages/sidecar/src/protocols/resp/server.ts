@@ -1,12 +1,17 @@
 /** The Redis port: it accepts connections, and holds what they share. */
 import type { Socket } from "node:net";
 import { logLine, processMemory, withoutSecrets } from "session-mesh/internal";
-import { type DoorCounts, type DoorOptions, noCounts, SocketDoor } from "../door/door.js";
+import {
+  type ListenerCounts,
+  type ListenerOptions,
+  noCounts,
+  SocketListener,
+} from "../listener/listener.js";
 import { Interpreter } from "../lua/interpreter.js";
 import { ScriptCache } from "../lua/script-cache.js";
 import { ARGUMENT_BYTES } from "./command-decoder.js";
 import type { CommandTable } from "./command.js";
-import { Connection, type RedisDoor } from "./connection.js";
+import { Connection, type RedisListener } from "./connection.js";
 import { type Call, type Caller, decide, decideCommand } from "./forwarding.js";
 import type { RedisSettings } from "./redis-settings.js";
 import { ReplyCache } from "./reply-cache.js";
@@ -23,7 +28,7 @@ const ARGUMENTS_HEAP_SHARE = 1 / 4;
 /** A command with at most this many arguments is accepted however many others are held. */
 const FEW_ARGUMENTS_MAX = 1_024;
 
-export interface RedisServerOptions extends DoorOptions<RedisSettings> {
+export interface RedisServerOptions extends ListenerOptions<RedisSettings> {
   readonly table: CommandTable<Connection>;
   /** The node's name. */
   readonly node: string;
@@ -31,11 +36,14 @@ export interface RedisServerOptions extends DoorOptions<RedisSettings> {
 }
 
 /** Call `listen` once for each address. */
-export class RedisServer extends SocketDoor<Connection, RedisSettings> implements RedisDoor {
+export class RedisServer
+  extends SocketListener<Connection, RedisSettings>
+  implements RedisListener
+{
   readonly table: CommandTable<Connection>;
   readonly node: string;
   readonly startedAt: number = Date.now();
-  #forgotten: DoorCounts = noCounts();
+  #forgotten: ListenerCounts = noCounts();
   /** Shared by all connections: each empties it before its turn ends. */
   readonly encoder: ReplyEncoder = new ReplyEncoder();
   readonly replyCache: ReplyCache;
@@ -110,7 +118,7 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> implement
   }
 
   /** For INFO: the counts since CONFIG RESETSTAT. Metrics are never reset. */
-  recentCounts(): DoorCounts {
+  recentCounts(): ListenerCounts {
     return difference(this.counts, this.#forgotten);
   }
 
@@ -123,7 +131,7 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> implement
   }
 }
 
-function difference(counts: DoorCounts, earlier: DoorCounts): DoorCounts {
+function difference(counts: ListenerCounts, earlier: ListenerCounts): ListenerCounts {
   const { closedByBound } = earlier;
   return {
     connectionCount: counts.connectionCount - earlier.connectionCount,

@@ -54,7 +54,7 @@ export function decideTransaction(
   transaction.isOpen = true;
   let at = 0;
   for (const length of lengths) {
-    const call = caller.door.callOf(caller, words.slice(at, (at += length)));
+    const call = caller.listener.callOf(caller, words.slice(at, (at += length)));
     if ("kind" in call) transaction.abort();
     else transaction.queue(call);
   }
@@ -119,7 +119,7 @@ export class Transaction {
     const { command, args } = next;
     if (!this.isOpen || IMMEDIATE.has(command.name)) return undefined;
     if (this.#isAborted) return QUEUED;
-    const { settings } = this.#connection.door;
+    const { settings } = this.#connection.listener;
     const db = this.#db ?? this.#connection.db;
     const refused = command.name.startsWith("mesh.")
       ? NOT_ALLOWED
@@ -193,7 +193,7 @@ export class Transaction {
     this.end();
     if (!mayRun) return NULL_ARRAY;
     const results: (Reply | Deferred)[] = [];
-    let spareBytes = connection.door.settings.clientsBytesMax;
+    let spareBytes = connection.listener.settings.clientsBytesMax;
     for (const { command, run, args } of this.queued) {
       let result = yield* takeOver(run(args));
       // A failure is reported when the replies are collected, possibly in a later slice.
@@ -226,7 +226,7 @@ export class Transaction {
 
   /** Accounts for more keys and bytes, or returns the error for the bound that they exceed. */
   #admit(ids: readonly KeyId[], bytes: number): Reply | undefined {
-    const { transactionMax, clientsBytesMax } = this.#connection.door.settings;
+    const { transactionMax, clientsBytesMax } = this.#connection.listener.settings;
     const added = new Set(ids.filter((id) => !this.#ids.has(id)));
     if (this.queued.length >= transactionMax)
       return tooLarge("commands", "transactionMax", transactionMax);

@@ -78,15 +78,15 @@ function switchOf(argument: Buffer | undefined): boolean | undefined {
   return text === "off" ? false : undefined;
 }
 
-function list(args: readonly Buffer[], { door }: Connection): Reply {
-  const all = [...door.clients.values()];
+function list(args: readonly Buffer[], { listener }: Connection): Reply {
+  const all = [...listener.clients.values()];
   if (args.length === 2) return lines(all);
   const option = textOf(args[2]).toLowerCase();
   if (option === "type" && args.length === 4) return listOfType(textOf(args[3]), all);
   if (option !== "id" || args.length < 4) return SYNTAX_ERROR;
   const ids = args.slice(3).map(textOf);
   if (ids.some((id) => !/^[1-9]\d{0,15}$/.test(id))) return error("ERR Invalid client ID");
-  return lines(ids.flatMap((id) => door.clients.get(Number(id)) ?? []));
+  return lines(ids.flatMap((id) => listener.clients.get(Number(id)) ?? []));
 }
 
 function listOfType(type: string, all: readonly Connection[]): Reply {

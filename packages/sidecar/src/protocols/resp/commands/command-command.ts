@@ -26,7 +26,7 @@ const FLAGS: readonly CommandFlag[] = ["loading", "stale"];
 const subcommands: readonly Entry[] = [
   command("command|count", 2, {
     flags: FLAGS,
-    run: (_args, { door }) => integer(door.table.names.length),
+    run: (_args, { listener }) => integer(listener.table.names.length),
   }),
   command("command|info", -2, { flags: FLAGS, run: (args, context) => info(args, context, 2) }),
   command("command|docs", -2, { flags: FLAGS, run: docs }),
@@ -42,14 +42,14 @@ export const commandCommands: readonly Entry[] = [
   },
 ];
 
-function named(args: readonly Buffer[], { door }: Connection, from: number): string[] {
+function named(args: readonly Buffer[], { listener }: Connection, from: number): string[] {
   const asked = args.slice(from).map((name) => name.toString("latin1"));
-  return asked.length > 0 ? asked : [...door.table.names];
+  return asked.length > 0 ? asked : [...listener.table.names];
 }
 
-function entryOf(name: string, { door }: Connection): Entry | undefined {
+function entryOf(name: string, { listener }: Connection): Entry | undefined {
   const [container = "", sub] = name.toLowerCase().split("|");
-  const found = door.table.find(container);
+  const found = listener.table.find(container);
   return sub === undefined ? found : found?.subcommands?.find(name.toLowerCase());
 }
 
@@ -99,8 +99,8 @@ function docs(args: readonly Buffer[], context: Connection): Reply {
   );
 }
 
-function list(args: readonly Buffer[], { door }: Connection): Reply {
-  const { names } = door.table;
+function list(args: readonly Buffer[], { listener }: Connection): Reply {
+  const { names } = listener.table;
   if (args.length === 2) return array(names.map(bulk));
   const [by = "", what = ""] = args.slice(3).map((text) => text.toString("latin1"));
   if (!/^filterby$/i.test(args[2]?.toString("latin1") ?? "") || args.length !== 5) {
@@ -111,7 +111,7 @@ function list(args: readonly Buffer[], { door }: Connection): Reply {
   if (isKept === undefined) return SYNTAX_ERROR;
   return array(
     names
-      .flatMap((name) => door.table.find(name) ?? [])
+      .flatMap((name) => listener.table.find(name) ?? [])
       .filter(isKept)
       .map(nameOf),
   );

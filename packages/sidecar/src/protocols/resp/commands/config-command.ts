@@ -6,7 +6,7 @@
 import { type Command, command, type CommandFlag, container } from "../command.js";
 import { matchesGlob } from "../../../runtime/glob.js";
 import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
-import type { Connection, RedisDoor } from "../connection.js";
+import type { Connection, RedisListener } from "../connection.js";
 
 const FLAGS: readonly CommandFlag[] = ["admin", "noscript", "loading", "stale"];
 
@@ -53,13 +53,13 @@ const TUNING: Readonly<Record<string, string>> = {
 };
 
 /** The values that clients have given to those settings, for each port. They are not stored. */
-const tuned = new WeakMap<RedisDoor, Map<string, string>>();
+const tuned = new WeakMap<RedisListener, Map<string, string>>();
 
-function parameters(door: RedisDoor): Map<string, string> {
-  const { settings } = door;
+function parameters(listener: RedisListener): Map<string, string> {
+  const { settings } = listener;
   return new Map([
     ...Object.entries(TUNING),
-    ...(tuned.get(door) ?? []),
+    ...(tuned.get(listener) ?? []),
     ["appendonly", "no"],
     ["save", ""],
     ["databases", String(settings.databasesMax)],
@@ -70,14 +70,14 @@ function parameters(door: RedisDoor): Map<string, string> {
     ["notify-keyspace-events", ""],
     ["proto-max-bulk-len", String(settings.bulkBytesMax)],
     // Not in Redis. Tomcat's jar stops serializing a value at this size.
-    ["session-bytes-max", String(door.keyspace.mesh.limits.sessionBytesMax)],
+    ["session-bytes-max", String(listener.keyspace.mesh.limits.sessionBytesMax)],
     ["tcp-keepalive", "300"],
     ["timeout", "0"],
   ]);
 }
 
-function get(args: readonly Buffer[], { door }: Connection): Reply {
-  const known = parameters(door);
+function get(args: readonly Buffer[], { listener }: Connection): Reply {
+  const known = parameters(listener);
   const found = args.slice(2).flatMap((asked) => {
     const pattern = asked.toString("latin1").toLowerCase();
     // A name without wildcards is returned in the client's own spelling.
@@ -91,11 +91,11 @@ function get(args: readonly Buffer[], { door }: Connection): Reply {
   return map([...new Map(found)].flatMap(([name, value]) => [bulk(name), bulk(value)]));
 }
 
-function set(args: readonly Buffer[], { door }: Connection): Reply {
+function set(args: readonly Buffer[], { listener }: Connection): Reply {
   if (args.length % 2 !== 0) return SYNTAX_ERROR;
-  const known = parameters(door);
+  const known = parameters(listener);
   const values = args.slice(2).map((text) => text.toString("latin1"));
-  const changes = new Map(tuned.get(door));
+  const changes = new Map(tuned.get(listener));
   for (let at = 0; at < values.length; at += 2) {
     const [name = "", value = ""] = [values[at]?.toLowerCase(), values[at + 1]];
     const current = known.get(name);
@@ -107,7 +107,7 @@ function set(args: readonly Buffer[], { door }: Connection): Reply {
     if (name in TUNING) changes.set(name, value);
     else if (value !== current) return immutable(name);
   }
-  tuned.set(door, changes);
+  tuned.set(listener, changes);
   return OK;
 }
 
@@ -116,7 +116,7 @@ function immutable(name: string): Reply {
   return error(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 }
 
-function resetStatistics(_args: readonly Buffer[], { door }: Connection): Reply {
-  door.forgetCounts();
+function resetStatistics(_args: readonly Buffer[], { listener }: Connection): Reply {
+  listener.forgetCounts();
   return OK;
 }

@@ -65,7 +65,7 @@ function reset(_args: readonly Buffer[], context: Connection): Reply {
   context.user = "";
   context.isNoEvict = false;
   context.isNoTouch = false;
-  context.isAuthenticated = context.door.settings.password === undefined;
+  context.isAuthenticated = context.listener.settings.password === undefined;
   return simple("RESET");
 }
 
@@ -74,7 +74,7 @@ function select(args: readonly Buffer[], context: Connection): Reply {
   if (!/^(0|-?[1-9]\d{0,17})$/.test(text)) return NOT_AN_INTEGER;
   const db = Number(text);
   if (db < INT_MIN || db > INT_MAX) return NOT_AN_INT;
-  if (db < 0 || db >= context.door.settings.databasesMax) {
+  if (db < 0 || db >= context.listener.settings.databasesMax) {
     return error("ERR DB index is out of range");
   }
   context.db = db;
@@ -83,16 +83,16 @@ function select(args: readonly Buffer[], context: Connection): Reply {
 
 function auth(args: readonly Buffer[], context: Connection): Reply {
   if (args.length > 3) return error("ERR syntax error");
-  const { settings } = context.door;
+  const { settings } = context.listener;
   if (args.length === 2 && settings.password === undefined) return NO_PASSWORD;
   const user = args.length === 2 ? Buffer.from(settings.user) : (args[1] as Buffer);
   return admit(context, user, args.at(-1) as Buffer) ? OK : WRONG_PASSWORD;
 }
 
 function admit(context: Connection, user: Buffer, password: Buffer): boolean {
-  const { settings } = context.door;
+  const { settings } = context.listener;
   if (!isAdmitted(settings, user, password)) {
-    context.door.refusedClients.note("password");
+    context.listener.refusedClients.note("password");
     return false;
   }
   context.isAuthenticated = true;

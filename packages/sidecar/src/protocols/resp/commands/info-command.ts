@@ -2,7 +2,7 @@
  * INFO and TIME: how the server is, in the words of Redis, for clients that read them.
  *
  * Only what is true here is told: there is no replication, no persistence of Redis' kind and no
- * memory limit. The mesh's own figures are metrics (door-metrics.ts and session-mesh/admin).
+ * memory limit. The mesh's own figures are metrics (listener-metrics.ts and session-mesh/admin).
  */
 import { inSlices, type Steps } from "../../../runtime/slices.js";
 import { type Command, command } from "../command.js";
@@ -50,50 +50,50 @@ function sectionText(name: string, fields: Fields): string {
   return `# ${name}\r\n${lines.join("")}`;
 }
 
-function serverFields({ door }: Connection): Fields {
-  const upSeconds = Math.floor((Date.now() - door.startedAt) / 1_000);
+function serverFields({ listener }: Connection): Fields {
+  const upSeconds = Math.floor((Date.now() - listener.startedAt) / 1_000);
   return {
     redis_version: REDIS_VERSION,
     redis_mode: "standalone",
     server_name: "session-mesh",
-    mesh_node: door.node,
+    mesh_node: listener.node,
     os: `${process.platform} ${process.arch}`,
     arch_bits: 64,
     process_id: process.pid,
-    tcp_port: door.port,
+    tcp_port: listener.port,
     server_time_usec: Date.now() * 1_000,
     uptime_in_seconds: upSeconds,
     uptime_in_days: Math.floor(upSeconds / 86_400),
   };
 }
 
-function clientFields({ door }: Connection): Fields {
+function clientFields({ listener }: Connection): Fields {
   return {
-    connected_clients: door.clients.size,
+    connected_clients: listener.clients.size,
     cluster_connections: 0,
-    maxclients: door.settings.clientsMax,
+    maxclients: listener.settings.clientsMax,
     blocked_clients: 0,
   };
 }
 
-function memoryFields({ door }: Connection): Fields {
+function memoryFields({ listener }: Connection): Fields {
   const { heapUsed, external, rss } = process.memoryUsage();
   return {
     used_memory: heapUsed + external,
     used_memory_rss: rss,
-    number_of_cached_scripts: door.scripts.size,
+    number_of_cached_scripts: listener.scripts.size,
     maxmemory: 0,
     maxmemory_policy: "noeviction",
   };
 }
 
-function statisticsFields({ door }: Connection): Fields {
-  const { connectionCount, commandCount, errorReplyCount, closedByBound } = door.recentCounts();
+function statisticsFields({ listener }: Connection): Fields {
+  const { connectionCount, commandCount, errorReplyCount, closedByBound } = listener.recentCounts();
   return {
     total_connections_received: connectionCount,
     total_commands_processed: commandCount,
     rejected_connections: closedByBound.clientsMax,
-    evicted_keys: door.keyspace.counts.evictedCount,
+    evicted_keys: listener.keyspace.counts.evictedCount,
     total_error_replies: errorReplyCount,
   };
 }
@@ -103,8 +103,8 @@ function processorFields(): Fields {
   return { used_cpu_sys: (system / 1e6).toFixed(6), used_cpu_user: (user / 1e6).toFixed(6) };
 }
 
-function* keyspaceFields({ door }: Connection, isExact: boolean): Steps<Fields> {
-  const { keyCounter } = door.keyspace;
+function* keyspaceFields({ listener }: Connection, isExact: boolean): Steps<Fields> {
+  const { keyCounter } = listener.keyspace;
   const counts = [...(yield* isExact ? keyCounter.exact() : keyCounter.estimate())];
   const fields: Record<string, string> = {};
   for (const [db, { keys, expiring, ttlSumMs }] of counts.sort(([a], [b]) => a - b)) {

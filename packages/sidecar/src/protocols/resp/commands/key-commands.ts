@@ -111,7 +111,7 @@ function rename(args: Args, context: CommandContext): Outcome {
 const DATABASES = 16;
 
 function databasesMaxOf(context: CommandContext): number {
-  return (context as Partial<Connection>).door?.settings.databasesMax ?? DATABASES;
+  return (context as Partial<Connection>).listener?.settings.databasesMax ?? DATABASES;
 }
 
 function copy(args: Args, context: CommandContext): Outcome {

@@ -21,7 +21,7 @@ type Args = readonly Buffer[];
 /** Finds the script that the first argument of a command gives or names. */
 type Find = (argument: Buffer, connection: Connection) => Script | Reply;
 
-const bySha: Find = (sha, { door }) => door.scripts.find(sha);
+const bySha: Find = (sha, { listener }) => listener.scripts.find(sha);
 
 function evaluation(name: string, find: Find): Command<Connection> {
   const isReadOnly = name.endsWith("_ro");
@@ -46,7 +46,7 @@ function evaluation(name: string, find: Find): Command<Connection> {
 function load(args: Args, connection: Connection): Outcome {
   const script = parseScript(args[2] as Buffer);
   if ("kind" in script) return script;
-  if ("sha" in connection.door.scripts.find(script.sha)) return bulk(script.sha);
+  if ("sha" in connection.listener.scripts.find(script.sha)) return bulk(script.sha);
   return new ScriptRun(connection, script).start();
 }
 
@@ -54,17 +54,17 @@ function exists(args: Args, connection: Connection): Reply {
   return array(args.slice(2).map((sha) => ("sha" in bySha(sha, connection) ? ONE : ZERO)));
 }
 
-function flush(args: Args, { door }: Connection): Reply {
+function flush(args: Args, { listener }: Connection): Reply {
   const mode = args[2]?.toString("latin1").toUpperCase();
   if (args.length > 3 || (mode !== undefined && mode !== "SYNC" && mode !== "ASYNC")) {
     return error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   }
-  door.scripts.clear();
+  listener.scripts.clear();
   return OK;
 }
 
-function kill(_args: Args, { door }: Connection): Reply {
-  return door.interpreter.kill() ? OK : error("NOTBUSY No scripts in execution right now.");
+function kill(_args: Args, { listener }: Connection): Reply {
+  return listener.interpreter.kill() ? OK : error("NOTBUSY No scripts in execution right now.");
 }
 
 const flags: readonly CommandFlag[] = ["noscript"];

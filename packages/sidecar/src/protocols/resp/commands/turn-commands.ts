@@ -35,7 +35,7 @@ function ask(args: readonly Buffer[], connection: Connection): Reply {
     ?.then((isOverdue) => {
       connection.push(`GO ${number} ${Number(isOverdue)} ${sessions.liveVersion(id)}`);
     })
-    .catch((failure: unknown) => connection.door.onFailure(failure, "mesh.ask"));
+    .catch((failure: unknown) => connection.listener.onFailure(failure, "mesh.ask"));
   return asking ? OK : error("ERR send MESH.LISTEN first");
 }
 

@@ -4,11 +4,11 @@ import {
   MemcachedServer,
 } from "../../../packages/sidecar/src/protocols/memcached/server.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
-import type { FrontDoor } from "./front-door.js";
+import type { TestListener } from "./redis-listener.js";
 import { type Place, RawClient } from "./raw-client.js";
 
 export async function openMemcached(
-  { keyspace, failures }: Pick<FrontDoor, "keyspace" | "failures">,
+  { keyspace, failures }: Pick<TestListener, "keyspace" | "failures">,
   settings: Partial<MemcachedSettings> = {},
 ): Promise<MemcachedServer> {
   const server = new MemcachedServer({

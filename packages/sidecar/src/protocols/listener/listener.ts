@@ -1,8 +1,8 @@
 /**
  * What the Redis and memcached ports share: listening, the bounds on connections, and draining.
  *
- * Twice a second a door closes connections that do not finish a command in time, or that hold too
- * much memory together.
+ * Twice a second a listener closes connections that do not finish a command in time, or that hold
+ * too much memory together.
  */
 import { createServer, type Server, type Socket } from "node:net";
 import type { Door } from "session-mesh";
@@ -32,7 +32,7 @@ export type Bound =
   | "frame";
 
 /** Totals since the start. */
-export interface DoorCounts {
+export interface ListenerCounts {
   connectionCount: number;
   commandCount: number;
   errorReplyCount: number;
@@ -40,11 +40,11 @@ export interface DoorCounts {
 }
 
 /** Where to listen: a TCP address (port 0: any), or a path with the mode of its file. */
-export type DoorAddress =
+export type ListenAddress =
   | { readonly host: string; readonly port: number }
   | { readonly path: string; readonly mode: number };
 
-export interface DoorBounds {
+export interface ListenerBounds {
   readonly clientsMax: number;
   readonly clientsBytesMax: number;
   /** How long a handshake may take. Without this bound, a new connection may stay silent. */
@@ -52,14 +52,14 @@ export interface DoorBounds {
   readonly frameDeadlineMs: number;
 }
 
-export interface DoorOptions<Settings> {
+export interface ListenerOptions<Settings> {
   readonly settings: Settings;
   readonly keyspace: Keyspace;
   /** Called when a command throws. The client gets an error, and the node continues. */
   readonly onFailure: (failure: unknown, commandName: string) => void;
 }
 
-interface DoorConnection {
+interface ListenerConnection {
   /** Since when a command is incomplete, in `performance.now()`. */
   readonly unfinishedSince: number | undefined;
   /** The value of `unfinishedSince` at the sweep that first found it late. */
@@ -75,14 +75,14 @@ interface DoorConnection {
 }
 
 /** Call `listen` once for each address. */
-export abstract class SocketDoor<
-  Connection extends DoorConnection = DoorConnection,
-  Settings extends DoorBounds = DoorBounds,
+export abstract class SocketListener<
+  Connection extends ListenerConnection = ListenerConnection,
+  Settings extends ListenerBounds = ListenerBounds,
 > implements Door {
   readonly settings: Settings;
   readonly keyspace: Keyspace;
-  readonly onFailure: DoorOptions<Settings>["onFailure"];
-  readonly counts: DoorCounts = noCounts();
+  readonly onFailure: ListenerOptions<Settings>["onFailure"];
+  readonly counts: ListenerCounts = noCounts();
   readonly refused: RefusedCommands;
   readonly refusedClients: RefusedClients;
   readonly clients: Map<number, Connection> = new Map();
@@ -95,7 +95,7 @@ export abstract class SocketDoor<
   /** The latest `keyUsedAtMs` of the connections that have closed. */
   #closedKeyUsedAtMs = -Infinity;
 
-  constructor(options: DoorOptions<Settings>) {
+  constructor(options: ListenerOptions<Settings>) {
     this.settings = options.settings;
     this.keyspace = options.keyspace;
     this.onFailure = options.onFailure;
@@ -106,7 +106,7 @@ export abstract class SocketDoor<
   protected abstract connect(clientId: number, socket: Socket): Connection;
 
   /** Resolves with the port, or with 0 for a path. */
-  async listen(address: DoorAddress): Promise<number> {
+  async listen(address: ListenAddress): Promise<number> {
     // A local client cannot vanish unnoticed, and PHP connects anew for each request.
     const keepAlive = "host" in address && !isLoopbackHost(address.host);
     const server = createServer({ noDelay: true, keepAlive, allowHalfOpen: true });
@@ -231,7 +231,7 @@ export function clientOn(socket: Socket): string {
   return addressOf(socket.remoteAddress, socket.remotePort) || "a local client";
 }
 
-export function noCounts(): DoorCounts {
+export function noCounts(): ListenerCounts {
   return {
     connectionCount: 0,
     commandCount: 0,

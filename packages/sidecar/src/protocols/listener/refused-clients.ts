@@ -1,4 +1,6 @@
-/** An app server that the sidecar keeps turning away has no sessions, however well the cluster is. */
+/**
+ * An app server that the sidecar keeps turning away has no sessions, however well the cluster is.
+ */
 import type { Mesh, Millis } from "session-mesh";
 import { type Finding, finding } from "session-mesh/internal";
 

@@ -1,6 +1,7 @@
 /**
- * P11: what a sidecar accepts by either of its protocols, Redis' and that of Tomcat's manager, every other
- * one has, of this version and of a released one. A command may be refused, with the error of Redis.
+ * P11: what a sidecar accepts by either of its protocols, Redis' and that of Tomcat's manager,
+ * every other one has, of this version and of a released one. A command may be refused, with the
+ * error of Redis.
  */
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
@@ -16,7 +17,7 @@ import { createCommandTable } from "../../../../packages/sidecar/src/protocols/r
 import { DEFAULT_REDIS_SETTINGS } from "../../../../packages/sidecar/src/protocols/resp/redis-settings.js";
 import { RedisServer } from "../../../../packages/sidecar/src/protocols/resp/server.js";
 import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
-import { exchange, openMemcached } from "../../../kit/sidecars/memcached-door.js";
+import { exchange, openMemcached } from "../../../kit/sidecars/memcached-listener.js";
 import { frame, RawClient } from "../../../kit/sidecars/raw-client.js";
 import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, type TwoVersions } from "./two-versions.js";
@@ -33,7 +34,7 @@ let ports: number[] = [];
 const failures: unknown[] = [];
 const cleanUps: (() => unknown)[] = [];
 
-async function open(mesh: Mesh, { Server, Keys, table }: Door): Promise<number> {
+async function open(mesh: Mesh, { Server, Keys, table }: Listener): Promise<number> {
   const server = new Server({
     settings: DEFAULT_REDIS_SETTINGS,
     table: table(),
@@ -45,7 +46,7 @@ async function open(mesh: Mesh, { Server, Keys, table }: Door): Promise<number> 
   return server.listen({ host: "127.0.0.1", port: 0 });
 }
 
-interface Door {
+interface Listener {
   readonly Server: typeof RedisServer;
   readonly Keys: new (mesh: Mesh, options: KeyspaceOptions) => Keyspace;
   readonly table: typeof createCommandTable;

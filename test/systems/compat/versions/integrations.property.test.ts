@@ -1,6 +1,7 @@
 /**
- * P11: what one node accepts at any of its doors, every other one has: of this version, and of a released
- * one, whose strictness is the measure. A value may be refused where it is given, with a clear error.
+ * P11: what one node accepts at any of its integrations, every other one has: of this version, and
+ * of a released one, whose strictness is the measure. A value may be refused where it is given,
+ * with a clear error.
  */
 import { createServer, type RequestListener } from "node:http";
 import * as fc from "fast-check";
@@ -17,8 +18,8 @@ const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
 
 type Json = Record<string, unknown>;
 
-/** A node and its three doors. */
-interface Doors {
+/** A node and its three integrations. */
+interface ServedNode {
   readonly mesh: Mesh;
   readonly store: MeshStore;
   readonly origin: string;
@@ -28,7 +29,7 @@ const cleanUps: (() => unknown)[] = [];
 /** What the next request does with its session. */
 let act: (session: Json & { cookie: { maxAge: unknown } }) => void = () => {};
 let cluster: TwoVersions;
-let nodes: Doors[] = [];
+let nodes: ServedNode[] = [];
 
 const ODD_NUMBERS = [
   ...[Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, -0, 0, -1, 0.1, 1e20, 1e300],
@@ -107,7 +108,7 @@ sharedSetup({
 test("P11: values accepted through the session API reach current and released nodes", async () => {
   let accepted = 0;
   const property = fc.asyncProperty(VALUE, LIFE, LIFE, async (value, idleMs, absoluteMs) => {
-    const { mesh } = nodes[0] as Doors;
+    const { mesh } = nodes[0] as ServedNode;
     let id: string;
     try {
       const session = mesh.sessions.create({
@@ -135,7 +136,7 @@ test("P11: values accepted through the Express middleware reach current and rele
   let accepted = 0;
   vi.spyOn(console, "error").mockImplementation(() => {});
   const property = fc.asyncProperty(VALUE, LIFE, async (value, maxAge) => {
-    const { origin } = nodes[0] as Doors;
+    const { origin } = nodes[0] as ServedNode;
     act = (session) => {
       session["value"] = value;
       if (maxAge !== undefined) session.cookie.maxAge = maxAge;
@@ -167,7 +168,7 @@ test("P11: values accepted through MeshStore reach current and released nodes", 
   const property = fc.asyncProperty(VALUE, LIFE, LIFE, async (value, maxAge, originalMaxAge) => {
     const id = `session ${(count += 1)}`;
     const cookie = { maxAge, originalMaxAge, path: "/", httpOnly: true };
-    const { store } = nodes[0] as Doors;
+    const { store } = nodes[0] as ServedNode;
     const error = await new Promise<unknown>((resolve) => {
       store.set(id, { cookie, value } as never, resolve);
     });

@@ -1,9 +1,13 @@
 /** The metrics of the Redis and memcached ports. */
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { SocketDoor } from "./door.js";
+import type { SocketListener } from "./listener.js";
 
 /** Registers the metrics; their values are taken when they are read. */
-export function registerDoorMetrics(registry: Registry, server: SocketDoor, name = "redis"): void {
+export function registerListenerMetrics(
+  registry: Registry,
+  server: SocketListener,
+  name = "redis",
+): void {
   const { counts, settings } = server;
   const shown = { registry, prefix: `session_mesh_${name}` };
   gauge(shown, "clients", "Open connections", () => server.clients.size);

@@ -2,20 +2,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMemoryNetwork, createMesh, type Transport } from "session-mesh";
 import { onTestFinished } from "vitest";
-import { type FrontDoor, openDoorOf } from "../../kit/sidecars/front-door.js";
+import { type TestListener, openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { untilJoined } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand, valueOf } from "../../kit/sidecars/resp-frame.js";
 
 type Dial = Parameters<Transport["dial"]>[1];
-type Listener = ReturnType<Dial["opened"]>;
+type LinkEvents = ReturnType<Dial["opened"]>;
 type Send = (...lines: string[]) => Promise<unknown>;
 
 /** Counted in turns of the event loop, so that a busy machine gets as far as an idle one. */
 const BRIEF_STALL_TURNS = 120;
 
-export class StallingDoors {
-  readonly doors: FrontDoor[] = [];
+export class StallingListeners {
+  readonly listeners: TestListener[] = [];
   readonly #network = createMemoryNetwork();
   #stalled: string | undefined;
   #held: (() => void)[] = [];
@@ -25,15 +25,15 @@ export class StallingDoors {
       const mesh = await createMesh({
         node,
         transport: this.#transport(node),
-        seeds: this.doors.map((door) => door.mesh.address),
+        seeds: this.listeners.map((listener) => listener.mesh.address),
         idKey: "the same deciders in every run of this test",
         ackDeadlineMs: 5,
         limits: { suspectFloorMs, heartbeatIntervalMs: 100 },
         log: () => {},
       });
-      this.doors.push(await openDoorOf(mesh, { keys: { exclusive: ["listed:*"] } }));
+      this.listeners.push(await openListenerOn(mesh, { keys: { exclusive: ["listed:*"] } }));
     }
-    await untilJoined(...this.doors.map(({ mesh }) => mesh));
+    await untilJoined(...this.listeners.map(({ mesh }) => mesh));
   }
 
   /** `ab` holds back what a sends to b. */
@@ -55,12 +55,12 @@ export class StallingDoors {
 
   async stop(): Promise<void> {
     this.heal();
-    await Promise.all(this.doors.map((door) => door.close()));
+    await Promise.all(this.listeners.map((listener) => listener.close()));
   }
 
   /** A client that pipelines lines, and returns the last reply. */
   async client(machine: number, key: string): Promise<Send> {
-    const connection = await RespConnection.open(this.doors[machine] as FrontDoor);
+    const connection = await RespConnection.open(this.listeners[machine] as TestListener);
     onTestFinished(() => connection.close());
     return async (...lines) => {
       const commands = lines.map((line) => encodeCommand(line.replaceAll("#", key).split(" ")));
@@ -70,11 +70,11 @@ export class StallingDoors {
 
   #transport(node: string): Transport {
     const inner = this.#network.transport(node);
-    const watch = (remote: string, listener: Listener): Listener => ({
-      closed: (closing) => listener.closed(closing),
+    const watch = (remote: string, link: LinkEvents): LinkEvents => ({
+      closed: (closing) => link.closed(closing),
       received: (frame) => {
-        if (this.#stalled !== `${remote.at(-1)}${node}`) listener.received(frame);
-        else this.#held.push(() => listener.received(frame));
+        if (this.#stalled !== `${remote.at(-1)}${node}`) link.received(frame);
+        else this.#held.push(() => link.received(frame));
       },
     });
     return {

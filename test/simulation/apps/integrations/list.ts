@@ -1,5 +1,5 @@
-/** The doors that users can choose, and what the contract's table promises through each. */
-import type { DoorPromises } from "@session-mesh/sim";
+/** The integrations that users can choose, and what the contract's table promises through each. */
+import type { IntegrationPromises } from "@session-mesh/sim";
 import type { Server } from "../server.js";
 import { adapterApp, jarApp } from "./adapters.js";
 import type { App, AppOptions } from "./app.js";
@@ -7,7 +7,7 @@ import { hashApp, memcachedApp, stringApp } from "./keys.js";
 import { handlesApp, storeApp } from "./library.js";
 import { tomcatApp } from "./tomcat.js";
 
-export interface Door extends DoorPromises {
+export interface Integration extends IntegrationPromises {
   readonly canRevoke: boolean;
   readonly canRegenerate: boolean;
   start(server: Server, options: AppOptions): App;
@@ -26,7 +26,7 @@ const ADAPTERS = { ...SESSIONS, canRevoke: true, canRegenerate: true };
 const KEYS = { ...SESSIONS, marksStale: false, keepsId: false, renewsOnRead: false };
 const WHOLE_VALUES = { ...KEYS, isRecreatedByLateWrite: true };
 
-export const DOORS = {
+export const INTEGRATIONS = {
   adapter: { ...ADAPTERS, start: adapterApp },
   jar: { ...ADAPTERS, marksStale: false, start: jarApp },
   store: { ...SESSIONS, marksStale: false, start: storeApp },
@@ -35,6 +35,6 @@ export const DOORS = {
   redis: { ...KEYS, start: hashApp },
   strings: { ...WHOLE_VALUES, start: stringApp },
   memcached: { ...WHOLE_VALUES, start: memcachedApp },
-} satisfies Record<string, Door>;
+} satisfies Record<string, Integration>;
 
-export type DoorName = keyof typeof DOORS;
+export type IntegrationName = keyof typeof INTEGRATIONS;

@@ -14,8 +14,8 @@ import type { Connection } from "../../../packages/sidecar/src/protocols/resp/co
 import { RedisServer } from "../../../packages/sidecar/src/protocols/resp/server.js";
 import { untilLinked } from "../nodes/links.js";
 
-/** An open front door. */
-export interface FrontDoor {
+/** A Redis port with its node. */
+export interface TestListener {
   readonly port: number;
   readonly server: RedisServer;
   readonly mesh: Mesh;
@@ -25,22 +25,24 @@ export interface FrontDoor {
   close(): Promise<void>;
 }
 
-/** Opens a door with these bounds; `extra` commands stand in its table, before all others. */
-export async function openDoor(
+/** Opens a listener with these bounds; `extra` commands stand in its table, before all others. */
+export async function openListener(
   settings: Partial<RedisSettings> = {},
   extra: readonly Command<Connection>[] = [],
-): Promise<FrontDoor> {
+): Promise<TestListener> {
   const mesh = await createMesh({ transport: createMemoryNetwork().transport("a"), node: "a" });
-  return openDoorOf(mesh, { settings, extra });
+  return openListenerOn(mesh, { settings, extra });
 }
 
-/** Opens the doors of two linked nodes, which wait for acknowledgements even on a busy machine. */
-export async function openPatientDoors(
+/**
+ * Opens the listeners of two linked nodes, which wait for acknowledgements even on a busy machine.
+ */
+export async function openLinkedListeners(
   network: { transport(name: string): Transport } = createMemoryNetwork(),
-): Promise<[FrontDoor, FrontDoor]> {
-  const open = async (node: string, seeds: string[]): Promise<FrontDoor> => {
+): Promise<[TestListener, TestListener]> {
+  const open = async (node: string, seeds: string[]): Promise<TestListener> => {
     const transport = network.transport(node);
-    return openDoorOf(await createMesh({ transport, node, seeds, ackDeadlineMs: 10_000 }));
+    return openListenerOn(await createMesh({ transport, node, seeds, ackDeadlineMs: 10_000 }));
   };
   const first = await open("a", []);
   const second = await open("b", [first.mesh.address]);
@@ -48,17 +50,17 @@ export async function openPatientDoors(
   return [first, second];
 }
 
-interface DoorOptions {
+interface ListenerOptions {
   readonly settings?: Partial<RedisSettings>;
   readonly extra?: readonly Command<Connection>[];
   readonly keys?: KeyspaceOptions;
 }
 
-/** Opens a door on a node; closing the door closes the node. */
-export async function openDoorOf(
+/** Opens a listener on a node; closing the listener closes the node. */
+export async function openListenerOn(
   mesh: Mesh,
-  { settings, extra = [], keys }: DoorOptions = {},
-): Promise<FrontDoor> {
+  { settings, extra = [], keys }: ListenerOptions = {},
+): Promise<TestListener> {
   const failures: unknown[] = [];
   const all = createCommandTable();
   const others = all.names.flatMap((name) => all.find(name) ?? []);

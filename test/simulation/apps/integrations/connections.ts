@@ -72,7 +72,9 @@ function connect(accept: (socket: Socket) => void) {
     });
 }
 
-/** Reads RESP2, or nothing while the last reply is incomplete. No value of the app has a line break. */
+/**
+ * Reads RESP2, or nothing while the last reply is incomplete. No value of the app has a line break.
+ */
 function repliesIn(text: string): unknown[] {
   const lines = text.split("\r\n").slice(0, -1);
   let at = 0;

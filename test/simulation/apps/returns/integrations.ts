@@ -1,4 +1,7 @@
-/** One thing that lives or has ended, as a session of the library, a Redis key or a Tomcat's session. */
+/**
+ * One thing that lives or has ended, as a session of the library, a Redis key or a Tomcat's
+ * session.
+ */
 import type { Millis } from "@session-mesh/core";
 import { keyIdOf } from "../../../../packages/sidecar/src/keyspace/key.js";
 import type { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
@@ -6,7 +9,7 @@ import type { Key } from "../../../../packages/sidecar/src/keyspace/key.js";
 
 export type Seen = "found" | "marked" | "gone";
 
-export interface Door {
+export interface Integration {
   /** Creates it, or gives it another lifetime. */
   write(keyspace: Keyspace, name: string, lifeMs: Millis, isNew: boolean): Promise<unknown>;
   end(keyspace: Keyspace, name: string): Promise<unknown>;
@@ -34,7 +37,7 @@ async function leftMsOfKey(keyspace: Keyspace, name: string): Promise<Millis> {
   return leftMs;
 }
 
-export const DOORS = {
+export const INTEGRATIONS = {
   library: {
     async write({ mesh: { sessions } }, name, idleMs, isNew) {
       const loaded = isNew ? undefined : await sessions.load(name);
@@ -94,6 +97,6 @@ export const DOORS = {
       sessions.load(idOf(name), { ...NO_COOKIES, isTouch: true, rawId: undefined }),
     leftMs: leftMsOfKey,
   },
-} satisfies Record<string, Door>;
+} satisfies Record<string, Integration>;
 
-export type DoorName = keyof typeof DOORS;
+export type IntegrationName = keyof typeof INTEGRATIONS;

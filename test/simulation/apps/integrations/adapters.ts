@@ -1,4 +1,6 @@
-/** The app on our adapters: in Express, Koa, Fastify and a fetch handler, or with a jar as in Next. */
+/**
+ * The app on our adapters: in Express, Koa, Fastify and a fetch handler, or with a jar as in Next.
+ */
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { IncomingMessage, type RequestListener, ServerResponse } from "node:http";
@@ -30,7 +32,9 @@ import {
 
 const SESSION_COOKIE = "sm.sid";
 
-/** This browser logs in as if `userAttribute` was not set yet. A revoke must end its sessions too. */
+/**
+ * This browser logs in as if `userAttribute` was not set yet. A revoke must end its sessions too.
+ */
 const FORMER_BROWSER = 2;
 
 const LONG_REQUEST_MS = 500;

@@ -1,6 +1,6 @@
 /**
- * One small app, which is written once for each door. A session has a user and a set of marks, and
- * each write adds a mark.
+ * One small app, which is written once for each integration. A session has a user and a set of
+ * marks, and each write adds a mark.
  */
 import type { Millis } from "@session-mesh/core";
 import type { AppRequest, AppResponse } from "@session-mesh/sim";
@@ -27,7 +27,9 @@ export interface VersionCookie {
 export interface SentResponse extends AppResponse {
   readonly cookie?: string | undefined;
   readonly versionCookies?: readonly VersionCookie[];
-  /** What the request read of the values that writes assign, through a door of the library. */
+  /**
+   * What the request read of the values that writes assign, through an integration of the library.
+   */
   readonly wholes?: WholeValues;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The commands that a door has refused although the real server would run them. Many clients hide
- * such an error, so each command becomes a problem of the node, which is logged and shown by `status`.
+ * The commands that a listener has refused although the real server would run them. Many clients
+ * hide such an error, so each command becomes a problem of the node, which is logged and shown by
+ * `status`.
  */
 import type { Mesh, Millis } from "session-mesh";
 import { type Finding, finding } from "session-mesh/internal";
