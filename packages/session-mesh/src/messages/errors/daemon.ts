@@ -61,7 +61,8 @@ export const DAEMON_ERRORS = {
   },
   SM_CONFIG_GLIBC_TOO_OLD: {
     problem: "This build of `lmdb` needs glibc {glibc}, which is newer than this machine's.",
-    remedy: "Install a package from `npm run release`, which runs on glibc 2.28 and later.",
+    remedy:
+      "Install a package from `npm run pack -- --portable`, which runs on glibc 2.28 and later.",
   },
   SM_MEMCACHED_LISTEN: {
     problem: "Cannot listen on {place} ({reason}).",
