@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.apache.catalina.Session;
 import org.junit.jupiter.api.Test;
+import sessionmesh.tomcat.internal.session.SessionServices;
 
 class PackagesTest {
   private static final String TOP = "sessionmesh.tomcat";
@@ -56,6 +57,15 @@ class PackagesTest {
         .haveNameMatching(".*\\.(IdChange|Logout)")
         .should()
         .accessFieldWhere(JavaAccess.Predicates.target(HasOwner.Predicates.With.owner(isSession)))
+        .check(JAR);
+  }
+
+  @Test
+  void sessionServicesDependOnNoOtherClassOfTheSessionPackage() {
+    noClasses()
+        .that(belongToAnyOf(SessionServices.class))
+        .should()
+        .dependOnClassesThat(resideInAPackage("..internal.session"))
         .check(JAR);
   }
 

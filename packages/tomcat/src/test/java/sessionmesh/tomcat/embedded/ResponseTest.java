@@ -99,9 +99,9 @@ class ResponseTest {
     Server.Code code =
         (request, response) -> {
           Exchange exchange = Exchange.currentOrCreate();
-          exchange.setVersionCookies(
+          exchange.cookies.setVersionCookies(
               server.context(""), Map.of("mesh-token-a", "0", "mesh-token-b", "new"));
-          exchange.setVersionCookies(
+          exchange.cookies.setVersionCookies(
               server.context(""), Map.of("mesh-token-a", "new", "mesh-token-b", "0"));
           return null;
         };
