@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Link;
@@ -99,6 +102,72 @@ class OversizedValuesTest {
       one.use(user, session -> ((Report) session.getAttribute("x")).mib = mib);
       assertEquals(mib == 40 ? "null" : mib + " MiB", two.get(user, "x"));
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("reports")
+  void noCommandIsSentFromInsideASerialization(Report report) throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    Server one = site.start(Site.behind(link, "fail"));
+    // The link holds each command back during the hook, so its sender is still in the call.
+    List<String> senders = new CopyOnWriteArrayList<>();
+    link.beforeChunk(
+        chunk ->
+            Thread.getAllStackTraces().values().stream()
+                .map(Arrays::toString)
+                .filter(stack -> stack.contains("RespPool"))
+                .forEach(senders::add));
+    one.set(user, "x", report);
+    assertEquals("40 MiB", one.get(user, "x"));
+    assertTrue(senders.stream().anyMatch(stack -> stack.contains("MeshClient.save")));
+    assertEquals(
+        List.of(), senders.stream().filter(stack -> stack.contains("AttributeCodec")).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"object", "listener", "string"})
+  void limitThatASidecarRaisesDuringARequestAppliesToItsSave(String kind) throws Exception {
+    Sidecar generous = Sidecar.start("--limits.sessionBytesMax", Integer.toString(12 << 20));
+    generous.awaitPeers(0);
+    Link link = Link.to(Sidecar.shared(0).port);
+    Report report = "listener".equals(kind) ? new ListeningReport(9) : new Report(9);
+    Object value = "string".equals(kind) ? "x".repeat(9 << 20) : report;
+    assertEquals(200, setAfterRestart(link, generous, value));
+    Server two = site.start(manager -> manager.setPort(generous.port));
+    assertEquals(value.toString().length(), two.get(user, "x").length());
+    assertEquals(List.of(), logs.with("SM_TOMCAT_ATTRIBUTE_SKIPPED"));
+  }
+
+  @Test
+  void limitThatASidecarLowersDuringARequestKeepsTheValueLocal() throws Exception {
+    Sidecar strict = Sidecar.start("--redis.bulkBytesMax", "2000000");
+    strict.awaitPeers(0);
+    assertEquals(200, setAfterRestart(Link.to(Sidecar.shared(0).port), strict, new Report(3)));
+    assertEquals(1, logs.with("above `redis.bulkBytesMax` of 2000000").size());
+  }
+
+  /** Sets a value in a new session, after `next` has replaced the sidecar. Returns the status. */
+  private int setAfterRestart(Link link, Sidecar next, Object value) throws Exception {
+    Server.Code page =
+        (request, response) -> {
+          request.getSession().setAttribute("x", value);
+          link.cut();
+          link.leadTo(next.port);
+          return "ok";
+        };
+    return site.start(Site.behind(link, "fail")).serve(user, page).status();
+  }
+
+  @Test
+  void limitAppliesIfTheSidecarStartsAfterTomcat() throws Exception {
+    Link link = new Link();
+    Server one = site.start(Site.behind(link, "fail"));
+    assertEquals(503, one.set(new Browser(), "x", new Report(9)).status());
+    link.leadTo(Sidecar.shared(0).port);
+    one.set(user, "x", "old");
+    Report report = new Report(40);
+    assertEquals(200, one.set(user, "x", report).status());
+    assertTrue(report.writtenMib.get() <= LIMIT_MIB, report.writtenMib.toString());
   }
 
   @Test

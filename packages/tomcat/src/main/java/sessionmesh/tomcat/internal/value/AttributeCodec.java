@@ -25,7 +25,6 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,7 +84,7 @@ public final class AttributeCodec {
   private final ClassLoader loader;
   private final ClassChangePolicy changePolicy;
   private Warnings warnings = new Warnings();
-  private IntSupplier sidecarLimit = () -> UNLIMITED;
+  private SizeLimit sizeLimit = SizeLimit.NONE;
 
   /** Whether signed values may have any class. */
   private final boolean trustsSigned;
@@ -122,9 +121,13 @@ public final class AttributeCodec {
   }
 
   /** Makes a new codec stop each {@link #snapshot} at the sidecar's limit. */
-  public AttributeCodec withSizeLimit(IntSupplier limit) {
-    sidecarLimit = limit;
+  public AttributeCodec withSizeLimit(SizeLimit limit) {
+    sizeLimit = limit;
     return this;
+  }
+
+  public SizeLimit sizeLimit() {
+    return sizeLimit;
   }
 
   /** A codec for the principals of an application, or of a single sign-on. */
@@ -173,9 +176,9 @@ public final class AttributeCodec {
 
   /** Like {@link #encode}, for an {@link #isImmutable immutable} value and within the limit. */
   public byte[] snapshotImmutable(Object value, int storedLength) throws IOException {
-    SizeLimit limit = new SizeLimit(sidecarLimit, storedLength);
-    if (value instanceof String && limit.isExceededBy(((String) value).length()))
-      throw limit.exception();
+    int bytesMax = sizeLimit.bytesMax(storedLength);
+    if (value instanceof String && ((String) value).length() > bytesMax)
+      throw new SizeLimit.ExceededException(bytesMax);
     return encode(value);
   }
 
@@ -383,7 +386,7 @@ public final class AttributeCodec {
 
   private AllowedOutput write(Object value, UnaryOperator<Object> guard, int bytesMin)
       throws IOException {
-    SizeLimit.Buffer bytes = new SizeLimit.Buffer(new SizeLimit(sidecarLimit, bytesMin));
+    SizeLimit.Buffer bytes = new SizeLimit.Buffer(sizeLimit.bytesMax(bytesMin));
     bytes.write('j');
     ClassLoader previousLoader = ContextClassLoaders.swap(loader);
     try (AllowedOutput out = new AllowedOutput(bytes, guard)) {

@@ -6,36 +6,41 @@ import java.util.function.IntSupplier;
 
 /**
  * The size at which a save stops serializing one value, so that a value that cannot be shared costs
- * no more than one that can. It is never below the default, so the sidecar is asked only about a
- * value above that. The sidecar itself judges all smaller values.
+ * no more than one that can. It is never below the default: under a lower limit, the sidecar still
+ * accepts a write that does not enlarge its session, so it judges all smaller values itself.
  */
 public final class SizeLimit {
   /** A sidecar's default for {@code sessionBytesMax}. */
   public static final int DEFAULT_BYTES = 8 << 20;
 
-  private IntSupplier sidecarLimit;
-  private int bytesMax;
+  static final SizeLimit NONE = new SizeLimit(() -> Integer.MAX_VALUE, () -> {});
+
+  private final IntSupplier sidecarLimit;
+  private final Runnable ping;
 
   /**
-   * Creates the limit for one serialization.
+   * Creates the limit of one application.
    *
-   * @param bytesMin a size up to which the value is never stopped
+   * @param sidecarLimit returns the limit of the sidecar that replied last, and never blocks
+   * @param ping gets a reply from the sidecar, unless it is down
    */
-  SizeLimit(IntSupplier sidecarLimit, int bytesMin) {
+  public SizeLimit(IntSupplier sidecarLimit, Runnable ping) {
     this.sidecarLimit = sidecarLimit;
-    bytesMax = Math.max(DEFAULT_BYTES, bytesMin);
+    this.ping = ping;
   }
 
-  boolean isExceededBy(long length) {
-    if (length > bytesMax && sidecarLimit != null) {
-      bytesMax = Math.max(bytesMax, sidecarLimit.getAsInt());
-      sidecarLimit = null;
-    }
-    return length > bytesMax;
+  /** Returns the limit for one serialization, which is at least {@code bytesMin}. */
+  int bytesMax(int bytesMin) {
+    return Math.max(Math.max(DEFAULT_BYTES, bytesMin), sidecarLimit.getAsInt());
   }
 
-  ExceededException exception() {
-    return new ExceededException(bytesMax);
+  /**
+   * Whether the sidecar has restarted with a higher limit than the one that stopped a value. This
+   * sends a command, so it must not be called from inside a serialization.
+   */
+  public boolean hasRisenSince(ExceededException stop) {
+    ping.run();
+    return sidecarLimit.getAsInt() > stop.bytesMax;
   }
 
   /** Thrown for a value whose serialization was stopped. */
@@ -44,7 +49,7 @@ public final class SizeLimit {
 
     public final int bytesMax;
 
-    private ExceededException(int bytesMax) {
+    ExceededException(int bytesMax) {
       super(
           "a value has more than "
               + bytesMax
@@ -63,12 +68,12 @@ public final class SizeLimit {
    * writeObject} that is cut short can leave its object damaged.
    */
   static final class Buffer extends ByteArrayOutputStream {
-    private final SizeLimit limit;
+    private final int bytesMax;
     private boolean isExceeded;
 
-    Buffer(SizeLimit limit) {
+    Buffer(int bytesMax) {
       super(256);
-      this.limit = limit;
+      this.bytesMax = bytesMax;
     }
 
     @Override
@@ -86,11 +91,11 @@ public final class SizeLimit {
     }
 
     void throwIfExceeded() throws ExceededException {
-      if (isExceeded) throw limit.exception();
+      if (isExceeded) throw new ExceededException(bytesMax);
     }
 
     private boolean hasRoomFor(int length) {
-      isExceeded |= limit.isExceededBy((long) count + length);
+      isExceeded |= (long) count + length > bytesMax;
       return !isExceeded;
     }
   }

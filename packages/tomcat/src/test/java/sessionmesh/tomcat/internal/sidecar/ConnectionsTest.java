@@ -82,6 +82,46 @@ class ConnectionsTest {
   }
 
   @Test
+  void limitsAreReadOnceForEachConnectionOfEitherPool() throws Exception {
+    RespPool pool = RespPool.forSessions(address, "", PATIENT);
+    RespPool failFast = pool.newFailFastPool();
+    Cleanup.whenOver(pool::close);
+    Cleanup.whenOver(failFast::close);
+    assertEquals(Integer.MAX_VALUE, pool.valueBytesMax());
+    Task<?> calls = Task.call(() -> List.of(pool.call(PING), pool.call(PING)));
+    answer(answer(acceptWithLimit(4), "PING", ":1|"), "PING", ":2|");
+    calls.result();
+    assertEquals(4, pool.valueBytesMax());
+
+    Task<?> background = Task.call(() -> failFast.call(PING));
+    answer(acceptWithLimit(5), "PING", ":1|");
+    background.result();
+    assertEquals(5, pool.valueBytesMax());
+  }
+
+  @Test
+  void valueAboveTheSidecarsLimitIsNotSent() throws Exception {
+    RespPool pool = RespPool.forSessions(address, "", PATIENT);
+    Task<?> write = Task.call(() -> pool.write(List.of(new byte[5])));
+    assertClosed(answer(acceptWithLimit(4), "PING", "+PONG|"));
+    assertFails("a value has 5 bytes, above `redis.bulkBytesMax` of 4", write);
+  }
+
+  @Test
+  void valueIsSentIfItExactlyFitsTheLimitOfARestartedSidecar() throws Exception {
+    RespPool pool = RespPool.forSessions(address, "", PATIENT);
+    Cleanup.whenOver(pool::close);
+    Task<?> write = Task.call(() -> pool.write(List.of("value".getBytes(StandardCharsets.UTF_8))));
+    acceptWithLimit(4).shutdownOutput();
+    Socket socket = acceptWithLimit(5);
+    String expected = "*3\r\n$5\r\nvalue";
+    byte[] sent = socket.getInputStream().readNBytes(expected.length());
+    assertEquals(expected, new String(sent, StandardCharsets.UTF_8));
+    socket.getOutputStream().write(":1\r\n".getBytes(StandardCharsets.UTF_8));
+    assertEquals(1L, write.result());
+  }
+
+  @Test
   void aWrongPasswordClosesItsConnection() throws Exception {
     Task<?> call = Task.call(() -> new RespPool(address, "wrong", PATIENT).call(PING));
     assertClosed(answer(accept(), "AUTH wrong", "-WRONGPASS|"));
@@ -134,7 +174,7 @@ class ConnectionsTest {
     List<Socket> sockets = new ArrayList<>();
     for (MeshClient each : List.of(sidecar.client, sidecar.failFastClient)) {
       Task<?> ping = Task.run(each::ping);
-      sockets.add(answer(accept(), "MESH.INFO", ":1|"));
+      sockets.add(answer(acceptWithLimit(4), "MESH.INFO", ":1|"));
       ping.result();
     }
     sidecar.close();
@@ -174,6 +214,10 @@ class ConnectionsTest {
     Socket socket = Cleanup.whenOver(server.accept());
     socket.setSoTimeout(MS);
     return socket;
+  }
+
+  private Socket acceptWithLimit(int bytes) throws IOException {
+    return answer(accept(), "CONFIG GET *-max*", "*2|+proto-max-bulk-len|+" + bytes + "|");
   }
 
   /** Expects the command, and sends the reply, in which a bar ends a line. */

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.report.SidecarOutcomes;
 import sessionmesh.tomcat.internal.value.Sealer;
@@ -44,20 +43,13 @@ class MeshClientTest {
   }
 
   @Test
-  void aValueAboveTheSidecarsLimitIsNotSent() {
+  void saveReturnsEveryVersionCookieOfTheReply() {
     Object saved = List.of("committed", "first", "1", 0, 0, List.of("second", "2"), "", 0);
-    Commands sidecar =
-        new ScriptedSidecar(
-            words -> "CONFIG".equals(words.get(0)) ? List.of("", "2000000") : saved);
-    MeshClient client = new MeshClient(sidecar, "", ScriptedSidecar.NO_SEAL);
-    MeshClient.SaveOptions options = new MeshClient.SaveOptions();
-    options.change.put("a:x", new byte[2_000_000]);
+    MeshClient client =
+        new MeshClient(new ScriptedSidecar(words -> saved), "", ScriptedSidecar.NO_SEAL);
     assertEquals(
         Map.of("first", "1", "second", "2"),
-        client.save("id", MeshClient.Mode.UPDATE, options).cookies);
-    options.change.put("a:x", new byte[2_000_001]);
-    assertThrows(
-        AttributeException.class, () -> client.save("id", MeshClient.Mode.UPDATE, options));
+        client.save("id", MeshClient.Mode.UPDATE, new MeshClient.SaveOptions()).cookies);
   }
 
   /** Logs out through a server that gives this reply. */
