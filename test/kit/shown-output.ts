@@ -1,7 +1,8 @@
 /** Compares the output that the manual shows with what a command has printed. */
 
-/** What differs between two runs: names of nodes, checksums, and numbers with their units. */
-const VARYING = /\bweb\d\S*\w|\b[\da-f]{8}\b|\d+(?:[.,]\d+)*(?: (?:ms|s|B|MiB)\b(?: ahead)?)?/;
+/** What differs between two runs: names of nodes, checksums, the version, and numbers with their units. */
+const VARYING =
+  /\bweb\d\S*\w|\b[\da-f]{8}\b|\bx\.y\.z\b|\d+(?:[.,]\d+)*(?: (?:ms|s|B|MiB)\b(?: ahead)?)?/;
 const UNIT = "(?:ms|s|min|B|[KM]iB|ahead|behind)";
 const ANY_VALUE = `(?!${UNIT} )\\S+(?: ${UNIT})*`;
 

@@ -8,6 +8,12 @@ test("names, checksums, numbers and the width of columns may differ", () => {
   expect(linesMissing(`…\n${ROW}\n`, printed)).toEqual([]);
 });
 
+test("x.y.z stands for any version, but not for a missing one", () => {
+  const shown = ROW.replace("0.17.0", "x.y.z");
+  expect(linesMissing(shown, ROW)).toEqual([]);
+  expect(linesMissing(shown, ROW.replace("0.17.0", ""))).toEqual([shown]);
+});
+
 test.each([
   ["another word", ROW.replace("up", "slow")],
   ["a missing column", ROW.replace("0.17.0", "")],

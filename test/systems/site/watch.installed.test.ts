@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
 import { whenOver } from "../../kit/index.js";
 import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
+import { hideVersion } from "../visualizer/browser/hide-version.js";
 import { openWatchedSite } from "./watched-site.js";
 
 const SOON = { timeout: 120_000, interval: 250 };
@@ -33,6 +34,7 @@ async function photograph(page: Page, name: string): Promise<void> {
   for (const colorScheme of ["dark", "light"] as const) {
     await page.emulateMedia({ colorScheme });
     await page.waitForTimeout(1_500);
+    await hideVersion(page);
     await page.screenshot({ path: join(folder, `${name}-${colorScheme}.png`) });
   }
 }

@@ -14,6 +14,7 @@ import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { ROOT } from "../../kit/sources.js";
 import { serveBuiltPage } from "./browser/built-page.js";
 import { launchChromium } from "./browser/chromium.js";
+import { hideVersion } from "./browser/hide-version.js";
 
 const IMAGES = join(ROOT, "docs/guides/images");
 const WAIT_MS = 300_000;
@@ -54,6 +55,7 @@ async function save(page: Page, name: string): Promise<void> {
   await page.mouse.move(0, 0);
   // Colours fade in.
   await sleep(1_500);
+  await hideVersion(page);
   await page.screenshot({ path: join(IMAGES, `${name}.png`) });
 }
 
