@@ -96,17 +96,22 @@ final class RedeployWindow {
    * application does not keep failing the health checks for the other applications.
    */
   boolean isInProgress() {
-    return !isAbandoned && !hasRunningVersion() && hostIdleMs() < SUCCESSOR_TIMEOUT_MS;
+    return !isAbandoned && !hasRunningVersion() && hostBusyAt.elapsedMs() < SUCCESSOR_TIMEOUT_MS;
   }
 
   /** Whether requests can stop waiting, because a successor has started or none will come. */
   boolean isOver() {
-    if (isAbandoned) return true;
-    if (hasRunningVersion()) return oldContext.getState() != LifecycleState.STOPPING_PREP;
+    return isAbandoned
+        || (hasRunningVersion() && oldContext.getState() != LifecycleState.STOPPING_PREP);
+  }
+
+  /** Notes whether the Host is busy, and abandons the window if it has been idle for too long. */
+  void observeHost() {
+    if (hasRunningVersion()) return;
+    if (isHostBusy()) markHostBusy();
     if (versions().anyMatch(each -> !oldContext.equals(each))) hadSuccessor = true;
-    if (hostIdleMs() > (hadSuccessor ? CORRECTED_WAR_TIMEOUT_MS : SUCCESSOR_TIMEOUT_MS))
+    if (hostBusyAt.elapsedMs() > (hadSuccessor ? CORRECTED_WAR_TIMEOUT_MS : SUCCESSOR_TIMEOUT_MS))
       isAbandoned = true;
-    return isAbandoned;
   }
 
   private Stream<Container> versions() {
@@ -114,12 +119,9 @@ final class RedeployWindow {
         .filter(each -> path.equals(((Context) each).getPath()));
   }
 
-  private long hostIdleMs() {
-    // A Host deploys one application at a time, so the successor may be waiting for any other.
-    if (Arrays.stream(host.findChildren())
-        .anyMatch(each -> TRANSITIONAL_STATES.contains(each.getState()))) {
-      markHostBusy();
-    }
-    return hostBusyAt.elapsedMs();
+  /** A Host deploys one application at a time, so the successor may be waiting for any other. */
+  private boolean isHostBusy() {
+    return Arrays.stream(host.findChildren())
+        .anyMatch(each -> TRANSITIONAL_STATES.contains(each.getState()));
   }
 }
