@@ -11,11 +11,12 @@ import {
 } from "../../kit/sites/shipped-scripts.js";
 
 const ODD_WAR = "-it's a:shop##2 $HOME.war";
-const HOSTS = ["a", "b", "refuses", "new", "swapped", "slow", "sudoless", "old", "tty"];
+const HOSTS = ["a", "b", "refuses", "new", "swapped", "slow", "sudoless", "old", "last", "tty"];
 
 /**
  * What `session-mesh` does on a host. Only `new` and `swapped` name their releases, and on `swapped`
  * another job replaces the file. On `slow`, the user presses Ctrl-C. Only `b` has /shop-2.
+ * `old` and `last` have 0.19, and `last` has the last Tomcat that serves.
  */
 const ON_HOST = `
   [ "$host" != tty ] || [ -t 0 ] || { echo "sudo: sorry, you must have a tty" >&2; exit 1; }
@@ -24,6 +25,8 @@ const ON_HOST = `
     exec cat releases
   fi
   case "$host $*" in
+    "old "*--alone* | "last "*--alone*) echo "unknown option '--alone'" >&2; exit 78 ;;
+    "last "*) echo "(SM_RELEASE_LAST_MACHINE)" >&2; exit 1 ;;
     *--app*) ;;
     "b "*shop-2.war*) ;;
     *shop-*) echo "(SM_RELEASE_WHICH_APP)" >&2; exit 1 ;;
@@ -105,6 +108,15 @@ test.each([
   },
 );
 
+test("leaves --alone out for a host of 0.19, and never forces it instead", async () => {
+  expect(await run("hosts=old a", [...SHOP, "--alone", "--restart"])).toMatch(
+    "0 old|tomcat|deploy|./shop.war|--restart|release|pause 6; a|tomcat|deploy|./shop.war|--alone|",
+  );
+  expect(await run("hosts=last", [...SHOP, "--alone"])).toMatch(
+    /^1 last: not changed; .*Stopped.*has no --alone\. Upgrade it, or add --force/,
+  );
+});
+
 test("shows each step and the result at a terminal", async () => {
   expect(await run("hosts=a new", SHOP, true)).toMatch(
     /^0 \[1.2\] a: copying shop\.war.*\[2.2\] new: deploying.*Done\.; a: unknown.*; new: 1 -> 2$/,
@@ -157,6 +169,6 @@ test("rolls back only the host that got the new release, through the deploy's su
 
 test("rolls no host back if one cannot tell its releases", async () => {
   expect(await run("hosts=a old", ["rollback"])).toMatch(
-    /^1 a: not changed; old: not changed; Stopped, because old has a package without rollback/,
+    /^1 a: not changed; old: not changed; Stopped, because old has a package without rollback.* session-mesh tomcat deploy \S+\.previous/,
   );
 });

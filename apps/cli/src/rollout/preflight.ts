@@ -24,13 +24,24 @@ interface View {
   readonly situation: Situation;
   /** The hosts that are known to be off, or to have no Tomcat running. */
   readonly off: readonly string[];
+  /** Those, and the hosts where Tomcat may be stopped. */
+  readonly silent: readonly string[];
 }
 
-/** `app` is the application's path. With `isAlone`, a host needs no other to take its users. */
-export async function requireWholeSite(site: Site, app: string, isAlone: boolean): Promise<void> {
-  if (site.hosts.length === 1) return;
+/**
+ * `app` is the application's path. With `isAlone`, a host needs no other to take its users. Returns
+ * the hosts where Tomcat may be stopped, which only a login can tell from a firewall.
+ */
+export async function requireWholeSite(
+  site: Site,
+  app: string,
+  isAlone: boolean,
+): Promise<readonly string[]> {
+  if (site.hosts.length === 1) return [];
+  let view!: View;
   const look = async (): Promise<Situation> => {
-    const { situation, off } = (await viewOfSidecar(site, app)) ?? (await viewByHttp(site, app));
+    view = await viewOf(site, app);
+    const { situation, off } = view;
     // If the first host fails, nothing has changed yet.
     const later = off.filter((host) => host !== site.hosts[0]);
     if (later.length > 0) {
@@ -43,13 +54,24 @@ export async function requireWholeSite(site: Site, app: string, isAlone: boolean
   const { obstacles } = await awaitTurn(look, false, (each) => !isBalancers(each));
   const obstacle = obstacles.find(isBalancers);
   if (obstacle) throw new Stop(`${textOf(obstacle)} To go on anyway, add --alone.`);
+  return view.silent;
 }
 
 /** The other obstacles depend on how each host deploys. */
 const isBalancers = ({ kind }: Obstacle): boolean => kind === "maintenance" || kind === "drained";
 
+async function viewOf(site: Site, app: string): Promise<View> {
+  const known = await viewOfSidecar(site, app);
+  if (known?.isComplete) return known;
+  const view = await viewByHttp(site, app);
+  return { ...view, silent: view.silent.filter((host) => known?.silent.includes(host) ?? true) };
+}
+
 /** Undefined unless this machine has a sidecar that knows all hosts, and the application. */
-async function viewOfSidecar({ hosts }: Site, name: string): Promise<View | undefined> {
+async function viewOfSidecar(
+  { hosts }: Site,
+  name: string,
+): Promise<(View & { readonly isComplete: boolean }) | undefined> {
   const [local] = (await findLocalNodes()).nodes;
   const cluster = local && (await askCluster(local.target).catch(() => undefined));
   if (!cluster) return undefined;
@@ -63,10 +85,12 @@ async function viewOfSidecar({ hosts }: Site, name: string): Promise<View | unde
   const [first, ...later] = rows;
   // Only a request tells a stopped application, which a deploy replaces, from a stopped Tomcat.
   const hasGone = rows.some((row) => row.state === "gone");
-  if (!first || rows.length < hosts.length || !isTold || hasGone) return undefined;
+  if (!first || rows.length < hosts.length) return undefined;
   return {
     situation: { ...situationOf(state, first), later: later.map(placeOf) },
     off: hosts.filter((_, index) => !state.answering.includes(rows[index]!.node)),
+    silent: hosts.filter((_, index) => ["gone", "unknown"].includes(rows[index]!.state)),
+    isComplete: isTold && !hasGone,
   };
 }
 
@@ -91,5 +115,9 @@ async function viewByHttp({ hosts, site, port }: Site, app: string): Promise<Vie
   const off = silent.filter(({ status }) => (status ? peers.length > 0 : lacksMachine));
   const situation = situationAt(hosts[0]!, states, hosts.slice(1));
   const hasUnlisted = situation.hasUnlisted === true || states.some(({ hasFacts }) => !hasFacts);
-  return { situation: { ...situation, hasUnlisted }, off: off.map(({ host }) => host) };
+  return {
+    situation: { ...situation, hasUnlisted },
+    off: off.map(({ host }) => host),
+    silent: silent.map(({ host }) => host),
+  };
 }
