@@ -330,6 +330,10 @@ test("`status --json` names the applications that no other machine would take ov
   expect(await onlyOnA()).toEqual([]);
   await a.redis.call("MESH.FACTS", "/shop", "balancer", "alone");
   expect(await onlyOnA()).toEqual(["/shop"]);
+  await a.redis.call("MESH.FACTS", "/shop", "balancer", "backed");
+  expect(await onlyOnA()).toEqual([]);
+  await b.redis.call("MESH.FACTS", "/shop", "balancer", "alone");
+  expect(await onlyOnA()).toEqual(["/shop"]);
 });
 
 test("applications that fare alike share a sentence", async () => {

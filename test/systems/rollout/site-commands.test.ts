@@ -165,17 +165,35 @@ test.each([
   expect(await run("session-mesh deploy shop.war --alone")).toMatch(/^0 a: .*'--alone'.*; b: /);
 });
 
-test("deploy changes no host if a later one is off, but goes on if it only cannot ask it", async () => {
+test("deploy changes no host if a later one is off, and begins with it if it only cannot ask it", async () => {
   const off = `127.0.0.1:${await freePort()}`;
   for (const [peers, expected] of [
     [1, /^1 a: not changed.*Stopped.*could not finish/],
-    [2, /^0 a: session-mesh/],
+    [2, /^0 Beginning with (\S+), where Tomcat does not answer\.; \1: session-mesh.*; a: .*; b: /],
   ] as const) {
     const { run, hosts } = await openSite([`${WELL} peers=${peers}`, `${WELL} peers=${peers}`]);
     expect(await run(`session-mesh deploy --hosts '${hosts.join(" ")} ${off}' shop.war`)).toMatch(
       expected,
     );
   }
+});
+
+test("deploy changes no host if a later one has a sidecar, but no Tomcat and no proxy", async () => {
+  const stopped = `127.0.0.1:${await freePort()}`;
+  const ssh = `[ "$1" != ${stopped} ] && echo "$1: $2"`;
+  const { run, hosts } = await openSite([`${WELL} peers=2`, `${WELL} peers=2`], undefined, { ssh });
+  expect(await run(`session-mesh deploy --hosts '${hosts.join(" ")} ${stopped}' shop.war`)).toMatch(
+    /^1 Beginning.*; a: not changed; b: not changed; Stopped, because the deploy failed on/,
+  );
+});
+
+test("roll goes on beside a backup, unless one host doubts it", async () => {
+  const backed = `${WELL} balancer=backed`;
+  expect(await (await openSite([backed, backed])).run("session-mesh roll it")).toBe(BOTH);
+  const { run } = await openSite([backed, `${WELL} balancer=alone`]);
+  expect(await run("session-mesh roll it")).toMatch(
+    /^1 Stopped.*only one of a b.*a backup like a drained server.*roll --force.*on no host\.$/,
+  );
 });
 
 test("Ctrl-C ends a roll, and the calling shell with it", async () => {

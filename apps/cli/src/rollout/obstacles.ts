@@ -34,6 +34,6 @@ export function textOf({ kind, server, causes }: Obstacle): string {
     case "maintenance":
       return `the load balancer checks only ${server}, so a restart there leaves the site without a server. The health checks have stopped on: ${names}. End that maintenance first. If it has just ended, wait for a few health checks, and try again.`;
     case "drained":
-      return `HAProxy reports that it uses only one of ${server} ${names}, so a restart of that one leaves the site without a server. End the drain or the maintenance first.`;
+      return `HAProxy reports that it uses only one of ${server} ${names}, so a restart of that one leaves the site without a server. End the drain or the maintenance first. HAProxy shows a backup like a drained server, so you can go on if one of them is a backup.`;
   }
 }

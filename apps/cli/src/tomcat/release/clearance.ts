@@ -49,7 +49,7 @@ export async function requireSubstitutes(
     for (const { name, tomcat } of own) {
       const place = { name, node: report.node, ...(tomcat && { tomcat }) };
       const poll = async (): Promise<Situation | undefined> => {
-        // A sidecar that does not answer serves nobody, and a restart may be the repair.
+        // Without its sidecar, Tomcat serves no users, and a restart may be the repair.
         const cluster = await askCluster(target).catch(() => undefined);
         return cluster && situationOf(clusterStateOf(cluster), place);
       };
@@ -111,7 +111,7 @@ function explain({ kind, causes }: Obstacle, { others }: Situation): string[] {
       );
     case "drained":
       return [
-        `HAProxy reports that it uses only one server, so either this one or ${names} is drained. End the drain, or pass --alone if this is the drained one.`,
+        `HAProxy reports that it uses only one server, so either this one or ${names} is drained. End the drain, or pass --alone if this is the drained one. HAProxy shows a backup like a drained server, so also pass --alone if one of them is a backup.`,
       ];
     case "servlet":
       return [
@@ -126,6 +126,6 @@ function whyNotServing({ name, state }: Server): string[] {
   if (state === "unready") return [`The Tomcat on ${name} or its sidecar is not ready.`];
   if (state !== "unreachable") return [];
   return [
-    `This machine's sidecar cannot reach the sidecar ${name}, so the Tomcat there cannot share its sessions, even if it serves. If that machine is on, run \`session-mesh status\` on both, and reconnect the sidecars.`,
+    `This machine's sidecar cannot reach the sidecar ${name}, so the Tomcat there cannot share its sessions, even if it serves. If that machine is on, run \`session-mesh status\` on both, and reconnect the sidecars. If it is off, its applications are unknown: pass --alone if this one runs only here.`,
   ];
 }

@@ -110,7 +110,7 @@ export class ExtraFiles {
     }
   }
 
-  /** The files of the WAR that somebody had deleted from the folder. */
+  /** The files of the WAR that had been deleted from the folder. */
   #deleted(): string[] {
     const names = this.#entries.size === 0 ? [] : [...(this.#wars[0]?.keys() ?? [])];
     return names.filter(

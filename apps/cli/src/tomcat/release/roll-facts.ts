@@ -1,5 +1,5 @@
 /** Reads what the readiness route tells a request that has the header `Session-Mesh-Roll`. */
-import type { Server } from "session-mesh/internal";
+import { BALANCER_VERDICTS, type Server } from "session-mesh/internal";
 
 export const ROLL_HEADER = "session-mesh-roll";
 
@@ -21,7 +21,7 @@ export function readRollFacts(header: string): RollFacts {
     words.flatMap(([name, value]) => (name === wanted && value ? value : []));
   return {
     checks: (["regular", "stopped"] as const).find((each) => all("checks").includes(each)),
-    balancer: (["alone", "unused"] as const).find((each) => all("balancer").includes(each)),
+    balancer: BALANCER_VERDICTS.find((each) => all("balancer").includes(each)),
     node: all("node")[0],
     peers: all("peers").map(Number)[0],
     applications: { serving: all("serving"), starting: all("starting"), failed: all("failed") },

@@ -148,7 +148,7 @@ async function requireClearance(
   flags: DeployFlags,
   signal: AbortSignal,
 ): Promise<void> {
-  // If the page gives a server error already, a wait or a refusal would help nobody.
+  // If the page gives a server error already, a wait or a refusal protects no user.
   if (((page.before?.target ?? page.before)?.status ?? 0) >= 500) return;
   const holdsRequests = !flags.restart && app.facts?.checkIntervalMs === undefined;
   const poll = async (): Promise<Situation | undefined> => {

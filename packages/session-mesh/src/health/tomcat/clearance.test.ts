@@ -6,6 +6,7 @@ const KINDS: Record<string, Omit<Server, "name">> = {
   plain: { state: "serving" },
   unchecked: { state: "serving", checks: "stopped" },
   alone: { state: "serving", checks: "regular", balancer: "alone" },
+  backed: { state: "serving", checks: "regular", balancer: "backed" },
   unused: { state: "serving", checks: "regular", balancer: "unused" },
   isolated: { state: "serving", checks: "regular", isIsolated: true },
   lacking: { state: "serving", checks: "regular", lacksServlet: true },
@@ -43,6 +44,10 @@ test.each([
   ["unchecked well", "wait stop warn", "maintenance b"],
   ["alone well", "wait stop warn", "drained a"],
   ["well alone", "wait stop warn", "drained b"],
+  ["backed backed", "go go go", ""],
+  ["backed well", "go go go", ""],
+  ["backed alone", "wait stop warn", "drained a,drained b"],
+  ["backed unused", "wait stop warn", "drained a"],
   ["well unused", "wait stop warn", "drained a"],
   ["well well isolated", "wait stop warn", "partition a"],
   ["well lacking", "stop stop warn", "servlet a"],
@@ -73,9 +78,10 @@ const SITES = names.flatMap((a) =>
 test("of all sites of two and three servers, none may lose the last one that takes users", () => {
   const wrong = SITES.filter((site) => {
     const [here = "", ...others] = site.split(" ");
-    const isUsed = ["well", "alone", "isolated", "lacking"].includes(here);
+    const isUsed = ["well", "alone", "backed", "isolated", "lacking"].includes(here);
+    const isAlone = here === "alone" || (here === "backed" && others.includes("alone"));
     const hasSubstitute =
-      here !== "alone" && others.some((kind) => ["well", "plain", "alone"].includes(kind));
+      !isAlone && others.some((kind) => ["well", "plain", "alone", "backed"].includes(kind));
     return (
       isUsed && !hasSubstitute && [0, 1e6].some((ms) => actionOf(situationOf(site), ms) === "go")
     );

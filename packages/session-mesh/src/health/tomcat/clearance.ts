@@ -1,6 +1,15 @@
 /** Decides whether a server may be taken out. Every command that takes one out asks this. */
 import type { Millis } from "@session-mesh/core";
 
+/**
+ * What a Tomcat concludes from HAProxy's health checks.
+ *
+ * - `alone`: only one server is in use.
+ * - `backed`: the same, but a backup seems to stand by.
+ * - `unused`: this server has no weight.
+ */
+export const BALANCER_VERDICTS = ["alone", "backed", "unused"] as const;
+
 /** One Tomcat, or one host of a roll. An absent field means that nothing is known. */
 export interface Server {
   readonly name: string;
@@ -14,8 +23,7 @@ export interface Server {
   /** It is out for a deploy of any application, and is expected back. */
   readonly isDeploying?: boolean | undefined;
   readonly checks?: "regular" | "stopped" | undefined;
-  /** What HAProxy tells it: that only one server is still in use, or that this one has no weight. */
-  readonly balancer?: "alone" | "unused" | undefined;
+  readonly balancer?: (typeof BALANCER_VERDICTS)[number] | undefined;
   /** Its sidecar has no peer, although the site has other sidecars. */
   readonly isIsolated?: boolean | undefined;
   /** A servlet has failed there that works on the server that is to be taken out. */
@@ -124,16 +132,22 @@ function whyNoSubstitute(
   if (holdsRequests && rest.some(({ state }) => state !== "down")) return undefined;
   const able = rest.filter(canServe);
   const used = able.filter((each) => !isLeftOut(each, server));
-  if (used.length > 0 && server.balancer !== "alone") return undefined;
+  if (used.length > 0 && !isAlone(server, rest)) return undefined;
   const deploying = rest.filter((each) => each.isDeploying);
   if (deploying.length > 0) return obstacle("deploying", deploying);
   if (able.length === 0) return obstacle("last", rest);
   if (used.length > 0) return obstacle("drained", used);
-  if (hasUnlisted && server.balancer !== "alone") return undefined;
+  if (hasUnlisted && !isAlone(server, rest)) return undefined;
   return obstacle(
     able.some(({ checks }) => checks === "stopped") ? "maintenance" : "drained",
     able,
   );
+}
+
+/** One Tomcat can mistake a lost health check for a reload of HAProxy, but all see a real one. */
+function isAlone({ balancer }: Server, rest: readonly Server[]): boolean {
+  if (balancer !== "backed") return balancer === "alone";
+  return rest.some((each) => each.state === "serving" && each.balancer === "alone");
 }
 
 const canServe = ({ state, isDeploying }: Server): boolean => state === "serving" && !isDeploying;

@@ -9,6 +9,7 @@ import {
   APPLICATION_STATES,
   applicationRows,
   type AttributeCount,
+  BALANCER_VERDICTS,
   incompatibleWith,
   type TomcatFacts,
 } from "session-mesh/internal";
@@ -83,7 +84,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     checkIntervalMs: number("checkIntervalMs"),
     fastestCheckMs: number("fastestCheckMs"),
     uncheckedMs: number("uncheckedMs"),
-    balancer: (["alone", "unused"] as const).find((each) => each === text("balancer")),
+    balancer: BALANCER_VERDICTS.find((each) => each === text("balancer")),
     overlaps: number("overlaps"),
     overlapped: all("overlapped").flatMap((each) => {
       const [, agoMs, name] = /^(\d{1,15}) (.*)/s.exec(each) ?? [];

@@ -1,10 +1,12 @@
 package sessionmesh.tomcat.internal.drain;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Reads what HAProxy tells a server with {@code http-check send-state}, as in {@code UP;
@@ -12,7 +14,14 @@ import java.util.regex.Pattern;
  * use.
  *
  * <p>A drained server is told UP and its old weight, so only the sum shows a drain. A server beside
- * a backup is also told {@code 1/1}, but always: the sum has never counted another server.
+ * a backup is told {@code 1/1} too. So a server with all the weight counts as alone, unless one of
+ * these suggests a backup:
+ *
+ * <ul>
+ *   <li>The sum was above 0 when this server was last DOWN, so another one took the users.
+ *   <li>HAProxy has started anew, and so has forgotten its drains. With a state file it keeps them,
+ *       but its first check then says a plain UP.
+ * </ul>
  *
  * <p>Not thread-safe: the lock of {@link HealthChecks} guards it.
  */
@@ -32,17 +41,40 @@ final class BalancerStates {
   private static final long INTERVAL_MS_MIN = 1_000;
   private static final long INTERVAL_MS_MAX = 60_000;
 
+  /** What the checks so far suggest about the other servers. */
+  private enum Others {
+    UNKNOWN,
+    ACTIVE,
+    BACKUP
+  }
+
   private static final class Balancer {
     long checkedAtMs;
     long intervalMs;
     long earlierIntervalMs;
-    boolean hasPassed;
-    boolean hasUsedOthers;
+    Others others = Others.UNKNOWN;
+    boolean hasFailed;
+    boolean hasAllWeight;
     boolean isUnused;
     boolean isAlone;
 
     /** Two balancers can have one name, and their checks then alternate. */
     boolean wasAlone;
+
+    void learn(String state, int own, int sum, boolean isReady) {
+      // An unanswered check looks like a new process, so it cannot undo a drain that was seen.
+      boolean hasSeenDrain = isAlone && others == Others.ACTIVE;
+      boolean isNewProcess = state.startsWith(FIRST_STATE) && !hasFailed && !hasSeenDrain;
+      if (state.startsWith("DOWN")) others = sum > 0 ? Others.BACKUP : Others.UNKNOWN;
+      else if (sum > own) others = Others.ACTIVE;
+      else if (isNewProcess) others = Others.BACKUP;
+      isUnused = own == 0;
+      hasAllWeight = state.startsWith("UP") && own > 0 && sum == own;
+      wasAlone = isAlone;
+      // With a sum of 0, the first server to return will be the only one.
+      isAlone = (hasAllWeight && others != Others.BACKUP) || (isReady && own > 0 && sum == 0);
+      hasFailed = !isReady;
+    }
 
     boolean isCurrent(long nowMs) {
       long usualMs = Math.max(Math.max(intervalMs, earlierIntervalMs), INTERVAL_MS_MIN);
@@ -63,31 +95,24 @@ final class BalancerStates {
     balancer.intervalMs = known == null ? 0 : nowMs - balancer.checkedAtMs;
     balancer.checkedAtMs = nowMs;
 
-    boolean isUp = told.group(1).startsWith("UP");
     int own = Integer.parseInt(told.group(3));
     int sum = Integer.parseInt(told.group(4));
-    // A reloaded HAProxy has forgotten its drains, and may have another list of servers.
-    if (balancer.hasPassed && told.group(1).startsWith(FIRST_STATE)) balancer.hasUsedOthers = false;
-    if (isUp && sum > own) balancer.hasUsedOthers = true;
-    balancer.hasPassed = isReady;
-    balancer.isUnused = own == 0;
-    balancer.wasAlone = balancer.isAlone;
-    balancer.isAlone = isUp && own > 0 && sum == own && balancer.hasUsedOthers;
+    balancer.learn(told.group(1), own, sum, isReady);
   }
 
   /**
-   * Returns "alone" if any balancer has only one server left, which may be this one, and "unused"
-   * if all give this one no weight.
+   * Returns "alone" if any balancer uses only one server, which may be this one, or "backed" if
+   * each such balancer seems to have a backup. Returns "unused" if all give this server no weight.
    */
   Optional<String> verdict(long nowMs) {
-    boolean isTold = false;
-    boolean isUnused = true;
-    for (Balancer each : balancers.values()) {
-      if (!each.isCurrent(nowMs)) continue;
-      if (each.isAlone || each.wasAlone) return Optional.of("alone");
-      isTold = true;
-      isUnused &= each.isUnused;
-    }
-    return isTold && isUnused ? Optional.of("unused") : Optional.empty();
+    List<Balancer> current =
+        balancers.values().stream()
+            .filter(each -> each.isCurrent(nowMs))
+            .collect(Collectors.toList());
+    if (current.stream().anyMatch(each -> each.isAlone || each.wasAlone))
+      return Optional.of("alone");
+    if (current.stream().anyMatch(each -> each.hasAllWeight)) return Optional.of("backed");
+    boolean isUnused = !current.isEmpty() && current.stream().allMatch(each -> each.isUnused);
+    return isUnused ? Optional.of("unused") : Optional.empty();
   }
 }

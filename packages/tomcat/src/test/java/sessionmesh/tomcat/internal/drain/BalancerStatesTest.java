@@ -12,21 +12,32 @@ class BalancerStatesTest {
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "two servers in use,           a:UP:1/2 a:UP:1/2,                              ''",
-    "a drain,                      a:UP:1/2 a:UP:1/1,                              alone",
-    "a drain that has ended,       a:UP:1/2 a:UP:1/1 a:UP:1/2 a:UP:1/2,            ''",
-    "a backup server,              a:UP:1/1 a:UP:1/1,                              ''",
-    "a heavier backup in use,      a:UP:1/1 a:DOWN:1/2! a:UP:1/1,                  ''",
-    "a reload with a backup,       a:UP:1/2 a:UP_1/2:1/1 a:UP:1/1,                 ''",
-    "a failed check in a drain,    a:UP:1/2 a:UP:1/1! a:UP_1/2:1/1 a:UP:1/1,       alone",
-    "this heavier server drained,  a:UP:2/3 a:UP:2/1,                              ''",
-    "this server down,             a:UP:1/2 a:DOWN:1/1!,                           ''",
-    "a drain in one of two,        a:UP:1/2 b:UP:1/2 a:UP:1/1 b:UP:1/2 b:UP:1/2,   alone",
-    "two with one name,            a:UP:1/2 a:UP:1/1 a:UP:1/2,                     alone",
-    "a balancer that has stopped,  a:UP:1/2 a:UP:1/1 - - - -,                      ''",
-    "no weight,                    a:UP:0/1,                                       unused",
-    "no weight in only one of two, a:UP:0/1 b:UP:1/2,                              ''",
-    "another format,               a:UP:1/2 a:UP:x/y,                              ''"
+    "two servers in use,             a:UP:1/2 a:UP:1/2,                               ''",
+    "a drain,                        a:UP:1/2 a:UP:1/1,                               alone",
+    "a drain that has ended,         a:UP:1/2 a:UP:1/1 a:UP:1/2 a:UP:1/2,             ''",
+    "a drain before the first check, a:UP:1/1 a:UP:1/1,                               alone",
+    "a backup and a new HAProxy,     a:UP_1/2:1/1 a:UP:1/1,                           backed",
+    "a backup and a reload,          a:UP:1/1 a:UP_1/2:1/1 a:UP:1/1,                  backed",
+    "a backup that took the users,   a:DOWN:1/1 a:DOWN_1/2:1/1 a:UP:1/1,              backed",
+    "a restart beside a drain,       a:DOWN_1/2:1/0 a:UP:1/1 a:UP:1/1,                alone",
+    "no server in use yet,           a:DOWN:1/0,                                      alone",
+    "a backend that fails,           a:DOWN:1/0!,                                     ''",
+    "a drain after a restart,        a:DOWN:1/1 a:UP:1/2 a:UP:1/1,                    alone",
+    "a backup that has gone,         a:UP_1/2:1/1 a:DOWN:1/0! a:UP:1/1,               alone",
+    "a heavier backup in use,        a:UP:1/1 a:DOWN:1/2! a:UP:1/1,                   backed",
+    "a reload that adds a backup,    a:UP:1/2 a:UP_1/2:1/1 a:UP:1/1,                  backed",
+    "a failed check in an old drain, a:UP:1/1! a:UP_1/2:1/1 a:UP:1/1,                 alone",
+    "a lost check in a drain,        a:UP:1/2 a:UP:1/1 - a:UP_1/2:1/1 a:UP:1/1,       alone",
+    "a backup in only one of two,    a:UP_1/2:1/1 b:UP:1/1 a:UP:1/1,                  alone",
+    "a failed check in a drain,      a:UP:1/2 a:UP:1/1! a:UP_1/2:1/1 a:UP:1/1,        alone",
+    "this heavier server drained,    a:UP:2/3 a:UP:2/1,                               ''",
+    "this server down,               a:UP:1/2 a:DOWN:1/1!,                            ''",
+    "a drain in one of two,          a:UP:1/2 b:UP:1/2 a:UP:1/1 b:UP:1/2 b:UP:1/2,    alone",
+    "two with one name,              a:UP:1/2 a:UP:1/1 a:UP:1/2,                      alone",
+    "a balancer that has stopped,    a:UP:1/2 a:UP:1/1 - - - -,                       ''",
+    "no weight,                      a:UP:0/1,                                        unused",
+    "no weight in only one of two,   a:UP:0/1 b:UP:1/2,                               ''",
+    "another format,                 a:UP:1/2 a:UP:x/y,                               ''"
   })
   void verdictFollowsTheWeightsThatHaproxyTells(String name, String checks, String expected) {
     BalancerStates states = new BalancerStates();
