@@ -33,11 +33,11 @@ export function attributes(cluster: () => Cluster): void {
       const { first, second } = cluster();
       const user = new Browser();
       const size = async () => (await user.get(second, `/attributes/size?name=${name}`)).text;
-      const isHolding = async () => (await new Browser().get(first, "/attributes/holding")).text;
+      const isBlocked = async () => (await new Browser().get(first, "/attributes/holding")).text;
       const holding = await user.open(first, `/attributes/hold?name=${name}`);
       let during: string;
       try {
-        await expect.poll(isHolding, { timeout: 30_000 }).toBe("true");
+        await expect.poll(isBlocked, { timeout: 30_000 }).toBe("true");
         expect((await user.get(first, `/attributes/${action}?name=${name}`)).status).toBe(200);
         during = await size();
       } finally {

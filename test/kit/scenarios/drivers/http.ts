@@ -27,8 +27,8 @@ export function httpRequests(origins: ReadonlyMap<string, string>): Requests {
       // `finishEdit` reports the error.
       response.catch(() => {});
       finish = () => Promise.all([response, post(new Browser(), node, "/release")]);
-      const isHolding = () => new Browser().json(`${origins.get(node)}/is-holding`);
-      await until("the slow request has read its session", isHolding);
+      const isBlocked = () => new Browser().json(`${origins.get(node)}/is-holding`);
+      await until("the slow request has read its session", isBlocked);
     },
     finishEdit: async () => void (await finish()),
     async regenerate(node, user, successor) {

@@ -66,9 +66,9 @@ async function start(serve: Serve) {
   const meshes: Mesh[] = [];
   const origins: string[] = [];
   const waiting: (() => void)[] = [];
-  let isHolding = false;
+  let isBlocked = false;
   const hold = (): Promise<void> =>
-    isHolding ? new Promise((go) => void waiting.push(go)) : Promise.resolve();
+    isBlocked ? new Promise((go) => void waiting.push(go)) : Promise.resolve();
   for (let i = 0; i < 2; i += 1) {
     const mesh = await startNode({ seeds: meshes.map(({ address }) => address) });
     meshes.push(mesh);
@@ -78,10 +78,10 @@ async function start(serve: Serve) {
   await untilJoined(...meshes);
   /** Resolves when all requests have read their session, and returns what lets them write it. */
   const underWay = async (requests: () => Promise<unknown>[]): Promise<() => Promise<unknown>> => {
-    isHolding = true;
+    isBlocked = true;
     const running = requests();
     await until("all requests have their session", () => waiting.length === running.length);
-    isHolding = false;
+    isBlocked = false;
     return () => {
       for (const go of waiting.splice(0)) go();
       return Promise.all(running);

@@ -19,7 +19,7 @@ public final class Attributes extends HttpServlet {
   private static final int ROWS = 2_000;
 
   private static volatile boolean isChanging;
-  private static volatile boolean isHolding;
+  private static volatile boolean isBlocked;
 
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
@@ -32,13 +32,13 @@ public final class Attributes extends HttpServlet {
         return;
       case "/finish":
         isChanging = false;
-        isHolding = false;
+        isBlocked = false;
         return;
       case "/hold":
         hold(session, name, response);
         return;
       case "/holding":
-        response.getWriter().print(isHolding);
+        response.getWriter().print(isBlocked);
         return;
       case "/drop":
         ((List<?>) session.getAttribute(name)).remove(0);
@@ -81,12 +81,12 @@ public final class Attributes extends HttpServlet {
     response.flushBuffer();
     if (name.equals("stalls")) {
       list.clear();
-      isHolding = true;
+      isBlocked = true;
       sleepUntilFinish();
       list.addAll(Arrays.asList(1, 2, 3, 4));
       return;
     }
-    isHolding = true;
+    isBlocked = true;
     if (name.equals("sleeps")) sleepUntilFinish();
     if (name.equals("reads")) readUntilFinish();
     while (isChanging) list.isEmpty();

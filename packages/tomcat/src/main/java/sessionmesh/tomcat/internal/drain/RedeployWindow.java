@@ -43,7 +43,7 @@ final class RedeployWindow {
   private final String path;
   private volatile Deadline hostBusyAt = Deadline.afterMs(0);
   private volatile boolean hadSuccessor;
-  private volatile boolean isHolding;
+  private volatile boolean hasBegunHolding;
   private volatile boolean isAbandoned;
 
   RedeployWindow(Context oldContext, long holdMs) {
@@ -57,7 +57,7 @@ final class RedeployWindow {
   }
 
   void beginHolding() {
-    isHolding = true;
+    hasBegunHolding = true;
   }
 
   void markHostBusy() {
@@ -69,7 +69,7 @@ final class RedeployWindow {
    * running version.
    */
   boolean shouldHold(Request request) {
-    if (!isHolding || isAbandoned || !host.equals(request.getHost())) return false;
+    if (!hasBegunHolding || isAbandoned || !host.equals(request.getHost())) return false;
     Context mapped = request.getContext();
     if (oldContext.equals(mapped)) return oldContext.getState() != LifecycleState.STARTED;
     if (mapped != null && mapped.getPath().length() >= path.length()) return false;
