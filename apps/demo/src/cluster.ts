@@ -185,8 +185,8 @@ export class Cluster {
     return exit;
   }
 
-  async #until(what: string, isSo: () => boolean): Promise<void> {
-    for (let waitedMs = 0; !isSo(); waitedMs += READY_POLL_MS) {
+  async #until(what: string, condition: () => boolean): Promise<void> {
+    for (let waitedMs = 0; !condition(); waitedMs += READY_POLL_MS) {
       if (waitedMs > READY_DEADLINE_MS) throw new Error(`timed out waiting until ${what}`);
       await sleep(READY_POLL_MS);
     }

@@ -8,7 +8,7 @@ export type { Config, RedisConfig } from "./config/config.js";
 export { ConfigError, configError } from "./config/config-error.js";
 export { CONFIG_KEYS } from "./config/keys.js";
 export { loadConfig, settingsIn } from "./config/load.js";
-export { falsePasswords, readSecretFile } from "./config/secrets.js";
+export { guessablePasswordProblems, readSecretFile } from "./config/secrets.js";
 export { isLoopbackAddress, isLoopbackHost } from "./runtime/loopback.js";
 
 // What a start would do, for the commands that check or prepare one.

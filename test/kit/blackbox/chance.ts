@@ -15,7 +15,7 @@ export class Chance {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   }
 
-  isSo(probability: number): boolean {
+  occurs(probability: number): boolean {
     return this.next() < probability;
   }
 

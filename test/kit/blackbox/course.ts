@@ -96,7 +96,7 @@ export async function runRandom(
     const endsAtMs = Date.now() + seconds * 1_000;
     while (Date.now() < endsAtMs && !course.isBroken) {
       // Some faults come alone, some in a row.
-      if (chance.isSo(0.6)) await course.calm();
+      if (chance.occurs(0.6)) await course.calm();
       else await sleep(chance.between(0, 2_000));
       if (!course.isBroken) await nemesis.strike();
     }

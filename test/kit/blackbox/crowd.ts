@@ -192,7 +192,7 @@ export class Crowd {
     const isOffered = (server: Server): boolean =>
       visitor.number % 2 === 0 ? server.isReady : server.isListening;
     while (!this.#isOver) {
-      const staysAway = idleMs !== undefined && chance.isSo(0.03) && visitor.session;
+      const staysAway = idleMs !== undefined && chance.occurs(0.03) && visitor.session;
       await sleep(staysAway ? idleMs * 1.05 + 1_200 : chance.between(20, pauseMs));
       const [server] = chance.shuffled(servers().filter(isOffered));
       if (server) await this.#act(visitor, server);
@@ -205,8 +205,8 @@ export class Crowd {
     const { session, endings } = visitor;
     if (dice < 0.15 && endings.length > 0) {
       // Mostly the same one: if its logout was undone somewhere, that keeps it alive.
-      const ended = chance.pick(endings.slice(0, chance.isSo(0.7) ? 1 : undefined));
-      return this.#askAgain(visitor, server, ended, chance.isSo(0.7) ? "/" : "/cart");
+      const ended = chance.pick(endings.slice(0, chance.occurs(0.7) ? 1 : undefined));
+      return this.#askAgain(visitor, server, ended, chance.occurs(0.7) ? "/" : "/cart");
     }
     if (dice < 0.15 || dice >= 0.6) return this.ask(visitor, server, "/");
     if (dice < 0.18 && session) return this.ask(visitor, server, "/logout");

@@ -20,7 +20,7 @@ export class Nemesis {
     if (this.#cluster.nodes.length > 2) kinds.push(this.#two);
     // Without storage, little is left to be checked after all have stopped.
     if (this.#cluster.options.hasStorage) kinds.push(this.#stopAll, this.#powerCut, this.#endInCut);
-    else if (this.#chance.isSo(0.1)) kinds.push(this.#stopAll);
+    else if (this.#chance.occurs(0.1)) kinds.push(this.#stopAll);
     await this.#chance.pick(kinds).call(this);
   }
 
@@ -32,7 +32,7 @@ export class Nemesis {
 
   async #deploy(node = this.#node()): Promise<void> {
     await this.#cluster.stop(node);
-    if (this.#chance.isSo(0.5)) await sleep(this.#pauseMs());
+    if (this.#chance.occurs(0.5)) await sleep(this.#pauseMs());
     await this.#cluster.start(node);
   }
 
@@ -40,7 +40,7 @@ export class Nemesis {
   async #two(): Promise<void> {
     const [one, other] = this.#chance.shuffled(this.#cluster.nodes);
     await Promise.all([
-      this.#chance.isSo(0.5) ? this.#crash(one) : this.#deploy(one),
+      this.#chance.occurs(0.5) ? this.#crash(one) : this.#deploy(one),
       sleep(this.#pauseMs()).then(() => this.#deploy(other)),
     ]);
   }
@@ -97,7 +97,7 @@ export class Nemesis {
 
   /** Every node stops with what the others do not have. */
   async #endInCut(): Promise<void> {
-    const isPowerCut = this.#chance.isSo(0.5);
+    const isPowerCut = this.#chance.occurs(0.5);
     const end = (node: number): Promise<unknown> =>
       isPowerCut ? this.#cluster.kill(node) : this.#cluster.stop(node);
     await this.#split();
@@ -109,7 +109,7 @@ export class Nemesis {
 
   async #startAgain(): Promise<void> {
     for (const node of this.#chance.shuffled(this.#cluster.nodes)) {
-      if (this.#chance.isSo(0.5)) await sleep(this.#pauseMs());
+      if (this.#chance.occurs(0.5)) await sleep(this.#pauseMs());
       await this.#cluster.start(node);
     }
   }
@@ -117,14 +117,14 @@ export class Nemesis {
   async #splitFor(durationMs: number): Promise<void> {
     await this.#split();
     await sleep(durationMs);
-    await this.#cluster.heal({ isFresh: this.#chance.isSo(0.5) });
+    await this.#cluster.heal({ isFresh: this.#chance.occurs(0.5) });
   }
 
   async #split(): Promise<void> {
     const nodes = this.#chance.shuffled(this.#cluster.nodes);
     const side = nodes.slice(0, Math.floor(this.#chance.between(1, nodes.length)));
-    const kind: CutKind = this.#chance.isSo(0.5) ? "stall" : "refuse";
-    await this.#cluster.cut(side, kind, { isOneWay: this.#chance.isSo(0.25) });
+    const kind: CutKind = this.#chance.occurs(0.5) ? "stall" : "refuse";
+    await this.#cluster.cut(side, kind, { isOneWay: this.#chance.occurs(0.25) });
   }
 
   #node(): number {

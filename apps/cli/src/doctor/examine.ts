@@ -8,7 +8,7 @@ import {
   becomeUser,
   type Config,
   ConfigError,
-  falsePasswords,
+  guessablePasswordProblems,
   loadConfig,
   machinesFileOf,
   meshOptions,
@@ -49,7 +49,7 @@ export async function examine(
   if (user) becomeUser(user);
   // A sidecar that root starts reads its files first, but the service starts as its user.
   if (user && isService) requireReadable([file, ...keyFilesOf(config)], user);
-  const guessable = falsePasswords("", config).map(beginLine);
+  const guessable = guessablePasswordProblems("", config).map(beginLine);
   for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
   machinesFileOf(config, () => {})?.refuseRetired();
   return {

@@ -37,10 +37,10 @@ export async function confirm(
     FOREIGN_HOST_CODES.includes(await listenProblem(host, 0)) &&
     errorMessage("SM_SETUP_FOREIGN_HOST", { host, file });
   const { isCopy, suspicion, original } = originOf(config);
-  const isNews = suspicion !== undefined || isCopy !== (what === "copy");
+  const changesOrigin = suspicion !== undefined || isCopy !== (what === "copy");
   // Ask before the restart, after which the original may refuse this machine's name.
   const running = what === "moved" && !foreignHost && (await runningAt(original, config));
-  const written = isNews ? confirmOrigin(config, what === "copy") : [];
+  const written = changesOrigin ? confirmOrigin(config, what === "copy") : [];
   if (written.length === 0 && foreignHost) throw new SetupError(foreignHost);
   if (written.length === 0) return say("Nothing changed.");
   for (const each of written) say(`Wrote ${each}`);

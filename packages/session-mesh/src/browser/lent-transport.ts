@@ -13,7 +13,7 @@ const LOOK_MS: Millis = 50;
 interface Lent {
   readonly connection: Connection;
   sentBytes: Bytes;
-  isLookedAt: boolean;
+  isPolling: boolean;
 }
 
 /** Lets the other end of `port`, such as a worker, use `transport` from now on. */
@@ -70,7 +70,7 @@ class Lender {
   }
 
   #open(id: number, connection: Connection): ConnectionListener {
-    this.#lent.set(id, { connection, sentBytes: 0, isLookedAt: false });
+    this.#lent.set(id, { connection, sentBytes: 0, isPolling: false });
     say(this.#port, { report: "opened", id, remote: connection.remote });
     return {
       received: (frame) => say(this.#port, { report: "received", id, frame }),
@@ -86,14 +86,14 @@ class Lender {
     if (!lent) return;
     lent.connection.send(frame);
     lent.sentBytes += frame.length;
-    if (!lent.isLookedAt) this.#look(id, lent);
+    if (!lent.isPolling) this.#look(id, lent);
   }
 
   /** Polls, because a connection has no event for an emptied send queue. */
   #look(id: number, lent: Lent): void {
     const { bufferedBytes } = lent.connection;
     say(this.#port, { report: "left", id, bytes: lent.sentBytes - bufferedBytes });
-    lent.isLookedAt = bufferedBytes > 0 && this.#lent.has(id);
-    if (lent.isLookedAt) after(LOOK_MS, () => this.#look(id, lent));
+    lent.isPolling = bufferedBytes > 0 && this.#lent.has(id);
+    if (lent.isPolling) after(LOOK_MS, () => this.#look(id, lent));
   }
 }

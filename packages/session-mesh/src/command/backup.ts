@@ -47,7 +47,12 @@ export async function backUp(target: Target, file: string): Promise<Outcome> {
     const place = output.isStandardOutput ? "standard output" : file;
     const line = `Wrote ${counted(records, "record")} of sessions and logouts to ${place} (${size(bytes)}).`;
     const json = { file, records, bytes };
-    return { code: EXIT.ok, json, lines: [line, keepToo()], isAside: output.isStandardOutput };
+    return {
+      code: EXIT.ok,
+      json,
+      lines: [line, keepToo()],
+      printsToStderr: output.isStandardOutput,
+    };
   } catch (error) {
     response.destroy();
     await output?.discard?.();

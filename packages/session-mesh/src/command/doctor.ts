@@ -132,7 +132,7 @@ class Examination {
   #address = "";
   #mayBeNeeded = false;
   /** Neither this process nor a node listens at the address, so no peer can dial it. */
-  #isDeaf = false;
+  #isPortUnreachable = false;
 
   constructor(options: CheckedOptions) {
     const { cluster, secrets, idKey, listen, limits, tls } = options;
@@ -243,8 +243,8 @@ class Examination {
     const address = advertise ?? `${listen.tls ? "wss" : "ws"}://${host}:${listen.port}`;
     const failure = await visit(this.#endpoint, address);
     this.isRunning = failure?.code !== "unreachable";
-    this.#isDeaf = !this.isRunning;
-    if (this.#isDeaf) {
+    this.#isPortUnreachable = !this.isRunning;
+    if (this.#isPortUnreachable) {
       const isPortTaken = error instanceof MeshError && error.id === "SM_PORT_IN_USE";
       const local = isPortTaken ? await findLocalNodes() : NO_NODES;
       const ofHolder = this.#namedIn(local)
@@ -274,7 +274,7 @@ class Examination {
           : got.answer?.identity;
       if (identity) Object.assign(got, { identity, atMs: Date.now() });
     };
-    const back = this.#isDeaf ? undefined : { address: this.#address, heard };
+    const back = this.#isPortUnreachable ? undefined : { address: this.#address, heard };
     let failure = await visit(this.#endpoint, seed, back);
     while (failure?.code === "unreachable" && performance.now() < untilMs) {
       await delay(RETRY_MS);
@@ -291,7 +291,7 @@ class Examination {
       return;
     }
     this.#checks.push({ result: "ok", text: `${seed} answers, with the same cluster and secret.` });
-    if (this.#isDeaf) return;
+    if (this.#isPortUnreachable) return;
     if (isLoopbackAddress(this.#address) && !isLoopbackAddress(seed)) {
       this.#checks.push({
         result: "failed",

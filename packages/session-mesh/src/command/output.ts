@@ -10,7 +10,7 @@ export interface Outcome {
   readonly json: object;
   readonly lines: readonly string[];
   /** Standard output carries data, so this goes to standard error. */
-  readonly isAside?: boolean;
+  readonly printsToStderr?: boolean;
   /** The first line is bad news even if the exit code is 0. */
   readonly isWarning?: boolean;
 }

@@ -66,11 +66,11 @@ function askedText(lookup: CommandLookup, hasSidecar: boolean): string[] | undef
   return hasFlag(rest, "--help", "-h") || (!command && rest.length === 0) ? help() : undefined;
 }
 
-function print({ code, json, lines, isAside, isWarning }: Outcome, isJson: boolean): number {
+function print({ code, json, lines, printsToStderr, isWarning }: Outcome, isJson: boolean): number {
   const shown = isJson
     ? [plainText(JSON.stringify({ ok: code === EXIT.ok, ...json }))]
     : lines.map(printable);
-  const stream = isAside ? process.stderr : process.stdout;
+  const stream = printsToStderr ? process.stderr : process.stdout;
   if (!isJson && stream.isTTY && stream.hasColors()) {
     const calm = isWarning ? 33 : 32;
     shown[0] = `\x1b[1;${code === EXIT.ok ? calm : 31}m${shown[0]}\x1b[0m`;

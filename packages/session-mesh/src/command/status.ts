@@ -26,8 +26,8 @@ export async function awaitWell(look: () => Promise<Outcome>, waitMs: Millis): P
     const isLast = performance.now() >= untilMs;
     const outcome = await look().catch((error: unknown) => {
       // A node that restarts does not answer for a while.
-      const isPassing = error instanceof CommandError && error.exitCode === EXIT.unreachable;
-      if (isLast || !isPassing) throw error;
+      const isTransient = error instanceof CommandError && error.exitCode === EXIT.unreachable;
+      if (isLast || !isTransient) throw error;
       return { code: error.exitCode, json: {}, lines: [error.message] };
     });
     if (isLast || outcome.code === EXIT.ok) return outcome;

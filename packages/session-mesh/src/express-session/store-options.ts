@@ -229,6 +229,6 @@ function isPath(path: unknown): boolean {
   return typeof path === "string" && path !== "" && !path.split(".").includes("");
 }
 
-function check(isRight: boolean, option: string, problem: string): void {
-  if (!isRight) throw meshError("SM_INVALID_OPTION", { option, problem });
+function check(isValid: boolean, option: string, problem: string): void {
+  if (!isValid) throw meshError("SM_INVALID_OPTION", { option, problem });
 }

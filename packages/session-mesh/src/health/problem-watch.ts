@@ -113,13 +113,13 @@ export class ProblemWatch {
       this.machines.linkOpened(event.peer);
       this.#conditions.linkOpened(event.peer);
     }
-    const isNews =
+    const needsReview =
       event.type === "cookie-secrets-differ" ||
       event.type === "clock-offset" ||
       // Review at once, because the state lasts only until a successor takes the member's address,
       // or the member is forgotten.
       (event.type === "member-changed" && (event.to === "down" || event.to === "left"));
-    if (this.#symptoms.hear(event) || isNews) this.review();
+    if (this.#symptoms.hear(event) || needsReview) this.review();
   }
 
   dialFailed(address: string, { code, detail }: DialFailure): void {
@@ -161,11 +161,11 @@ export class ProblemWatch {
    */
   forget(name: string): "forgotten" | "running" | "unknown" {
     const { members, seeds } = this.#node.state().health;
-    const isMeant = ({ node, address }: { node: string | undefined; address: string }): boolean =>
+    const matches = ({ node, address }: { node: string | undefined; address: string }): boolean =>
       node === name || address === name || address.endsWith(`//${name}`);
-    if (members.some((member) => isMeant(member) && member.state === "alive")) return "running";
+    if (members.some((member) => matches(member) && member.state === "alive")) return "running";
     const meant =
-      members.findLast(isMeant) ?? this.machines.all.findLast(isMeant) ?? seeds.find(isMeant);
+      members.findLast(matches) ?? this.machines.all.findLast(matches) ?? seeds.find(matches);
     if (!meant) return "unknown";
     const { address, node = address } = meant;
     const writer = "writer" in meant ? meant.writer : 0;

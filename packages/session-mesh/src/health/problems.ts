@@ -29,10 +29,11 @@ export function findProblems(state: NodeState): Finding[] {
   const isExplained = (each: Finding): boolean =>
     each.id !== "peer-behind" && refusals.some((refusal) => refusal.subject === each.subject);
   // A node that cannot run or dial loses its links, through no fault of its peers.
-  const isBlind = ailments.starvedShare !== undefined || ailments.filesCode !== undefined;
+  const isOutOfResources = ailments.starvedShare !== undefined || ailments.filesCode !== undefined;
   // A clone has no links on purpose.
   const isClone = health.isolationReason === "original-runs";
-  const withPeers = isBlind || isClone ? [] : [...linkProblems(state), ...seedProblems(state)];
+  const withPeers =
+    isOutOfResources || isClone ? [] : [...linkProblems(state), ...seedProblems(state)];
   const found = [
     ...ownProblems(state),
     ...ailmentProblems(state),

@@ -320,8 +320,8 @@ function settle(options: DrainOnSignalOptions): Settled {
     });
   }
   const { readinessDelayMs, deadlineMs } = settled;
-  const isFine = readinessDelayMs >= 0 && Number.isFinite(deadlineMs);
-  if (!isFine || deadlineMs * (1 - MESH_SHARE) <= readinessDelayMs) {
+  const isValid = readinessDelayMs >= 0 && Number.isFinite(deadlineMs);
+  if (!isValid || deadlineMs * (1 - MESH_SHARE) <= readinessDelayMs) {
     throw meshError("SM_DRAIN_DEADLINE_TOO_SHORT", { deadlineMs, readinessDelayMs });
   }
   return settled;

@@ -48,8 +48,8 @@ export function liveness(given: MeshOrPromise): ProbeHandler {
   };
 }
 
-function answer(response: ServerResponse, isGood: boolean, body: object): void {
-  response.writeHead(isGood ? 200 : 503, {
+function answer(response: ServerResponse, isOk: boolean, body: object): void {
+  response.writeHead(isOk ? 200 : 503, {
     "content-type": "application/json",
     "cache-control": "no-store",
   });

@@ -33,9 +33,9 @@ export async function awaitSuccessor(
 ): Promise<void> {
   const { hot, cold } = mesh.health().sessions;
   if (!cluster.isWorker || hot + cold === 0) return;
-  const isComing = isReplacedByPm2() && !mesh.blocksSuccessor;
+  const expectsSuccessor = isReplacedByPm2() && !mesh.blocksSuccessor;
   const endsAtMs =
-    performance.now() + Math.min(isComing ? Infinity : SUCCESSOR_DEADLINE_MS, deadlineMs);
+    performance.now() + Math.min(expectsSuccessor ? Infinity : SUCCESSOR_DEADLINE_MS, deadlineMs);
   while (mesh.isAlive && !isThere() && performance.now() < endsAtMs) await sleep(POLL_MS);
 }
 

@@ -127,8 +127,8 @@ function isOrigin(value: string): boolean {
   return URL.canParse(value) && new URL(value).origin === value.toLowerCase();
 }
 
-function isListOf(value: unknown, isGood: (item: string) => boolean): boolean {
-  return Array.isArray(value) && value.every((item) => typeof item === "string" && isGood(item));
+function isListOf(value: unknown, isValid: (item: string) => boolean): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === "string" && isValid(item));
 }
 
 function refuse(option: string, problem: string): never {

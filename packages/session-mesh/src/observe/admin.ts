@@ -242,8 +242,8 @@ export class Admin {
   #answerStrangersProbe(path: string, request: IncomingMessage, response: ServerResponse): boolean {
     const isProbe = /^\/(readyz|healthz)$/.test(path) && /^(GET|HEAD)$/.test(request.method ?? "");
     if (!this.#hasOpenProbes || !isProbe || !this.#access.judge(request)) return false;
-    const isGood = path === "/readyz" ? this.#mesh.readiness().ready : this.#mesh.isAlive;
-    response.writeHead(isGood ? 200 : 503, { "cache-control": "no-store" }).end();
+    const isOk = path === "/readyz" ? this.#mesh.readiness().ready : this.#mesh.isAlive;
+    response.writeHead(isOk ? 200 : 503, { "cache-control": "no-store" }).end();
     return true;
   }
 

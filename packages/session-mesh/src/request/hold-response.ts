@@ -265,11 +265,11 @@ function postponeClose(res: ServerResponse): (() => void) | undefined {
   const { socket } = res;
   if (!socket || isHttp2(res)) return undefined;
   const { destroy } = socket;
-  let isOwed = false;
+  let isDestroyDeferred = false;
   let isAllowed = false;
   const postpone: typeof destroy = (error) => {
     if (isAllowed || error || res.destroyed || !socket.writable) return destroy.call(socket, error);
-    isOwed = true;
+    isDestroyDeferred = true;
     return socket;
   };
   socket.destroy = postpone;
@@ -277,7 +277,7 @@ function postponeClose(res: ServerResponse): (() => void) | undefined {
     isAllowed = true;
     // A gate may have wrapped the method since.
     if (socket.destroy === postpone) socket.destroy = destroy;
-    if (isOwed) setImmediate(() => socket.destroy());
+    if (isDestroyDeferred) setImmediate(() => socket.destroy());
   };
 }
 

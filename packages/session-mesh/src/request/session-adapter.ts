@@ -196,8 +196,8 @@ function checkCookie(cookie: CookieAttributes): void {
   const { maxAge, path, secure, sameSite } = cookie;
   for (const [name, form] of Object.entries(ATTRIBUTES) as [keyof CookieAttributes, string][]) {
     const value = cookie[name];
-    const isFine = value === undefined || name === "domain" || IS_VALID[name](value);
-    check(isFine, `cookie.${name}`, `must be ${form}`);
+    const isValid = value === undefined || name === "domain" || IS_VALID[name](value);
+    check(isValid, `cookie.${name}`, `must be ${form}`);
   }
   check(maxAge === null || maxAge > 0, "cookie.maxAge", `must be ${ATTRIBUTES.maxAge}`);
   check(path.startsWith("/"), "cookie.path", `must be ${ATTRIBUTES.path}`);
@@ -218,8 +218,8 @@ function definedOnly<T extends object>(options: T): Partial<T> {
   return Object.fromEntries(entries) as Partial<T>;
 }
 
-function check(isRight: boolean, option: string, problem: string): void {
-  if (!isRight) throw meshError("SM_INVALID_OPTION", { option, problem });
+function check(isValid: boolean, option: string, problem: string): void {
+  if (!isValid) throw meshError("SM_INVALID_OPTION", { option, problem });
 }
 
 /** The error that `save()` throws and `onFailure` receives. Its message names the remedy. */

@@ -52,12 +52,16 @@ export function counterAt(path: readonly string[], snapshot: () => Snapshot): Co
 }
 
 /** The object that holds the last part of `path`. */
-function parentOf(root: object, path: readonly string[], isMade: boolean): object | undefined {
+function parentOf(
+  root: object,
+  path: readonly string[],
+  createsMissing: boolean,
+): object | undefined {
   let parent: object = root;
   for (const part of path.slice(0, -1)) {
     const next = ownProperty(parent, part);
     if (typeof next === "object" && next !== null) parent = next;
-    else if (!isMade) return undefined;
+    else if (!createsMissing) return undefined;
     else {
       const made = {};
       setOwn(parent, part, made);

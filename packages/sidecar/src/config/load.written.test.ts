@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { isAdmitted } from "../protocols/resp/authentication.js";
 import type { RedisSettings } from "../protocols/resp/redis-settings.js";
 import { type LoadedConfig, loadConfig } from "./load.js";
-import { falsePasswords } from "./secrets.js";
+import { guessablePasswordProblems } from "./secrets.js";
 
 const directory = mkdtempSync(join(tmpdir(), "session-mesh-written-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -88,7 +88,7 @@ describe("secrets", () => {
 
   test("a placeholder as a password is reported without its text", () => {
     const { config } = fromVariables({ REDIS_PASSWORD: "${HIDDEN}" });
-    expect(falsePasswords("a", config).map(({ values }) => values)).toEqual([
+    expect(guessablePasswordProblems("a", config).map(({ values }) => values)).toEqual([
       { key: "redis.password", kind: "a placeholder that nothing has replaced" },
     ]);
   });

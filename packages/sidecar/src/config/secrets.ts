@@ -47,7 +47,7 @@ export function readSecrets(
 }
 
 /** Passwords that anyone could guess. The mesh reports its own two keys. */
-export function falsePasswords(
+export function guessablePasswordProblems(
   node: string,
   { redis, admin }: Config,
 ): ReturnType<typeof falseSecrets> {

@@ -26,8 +26,8 @@ export function sessionsOfId(keyspace: Keyspace, id: string): Session[] {
   return DATABASES.flatMap((db) =>
     PREFIXES.flatMap((prefix) => {
       const key = keyspace.key(keyIdOf(db, Buffer.from(prefix + id)));
-      const isUsual = db === 0 || db === MEMCACHED_DB;
-      return key instanceof MeshKey && (key.isLive || isUsual) ? [key.session] : [];
+      const isDefaultDb = db === 0 || db === MEMCACHED_DB;
+      return key instanceof MeshKey && (key.isLive || isDefaultDb) ? [key.session] : [];
     }),
   );
 }

@@ -140,9 +140,9 @@ export class ExistenceChecker {
     const opinions =
       verdict && verdict.atMs >= askedAtMs ? verdict.opinions : this.#opinions.get(run);
     const opinion = opinions?.get(holder.node);
-    const isNews = !opinion && this.#isNews(run, holder, askedAtMs);
+    const isUnknownToPeers = !opinion && this.#isUnknownToPeers(run, holder, askedAtMs);
     return (
-      excuses.use("absent: no reachable peer had heard of the holder", isNews) ||
+      excuses.use("absent: no reachable peer had heard of the holder", isUnknownToPeers) ||
       excuses.use("absent: the holder had left", opinion?.state === "left") ||
       excuses.use("absent: the holder was silent for goneAfterMs", this.#isGivenUp(run, opinion)) ||
       excuses.use(
@@ -221,7 +221,7 @@ export class ExistenceChecker {
   }
 
   /** Whether `run` had a list of members, and none of its peers knew `other` when it asked. */
-  #isNews(run: NodePort, other: NodePort, askedAtMs: Millis): boolean {
+  #isUnknownToPeers(run: NodePort, other: NodePort, askedAtMs: Millis): boolean {
     const linked = this.#cluster.runs().filter((each) => isLinked(run, each));
     const knew = (each: NodePort): boolean => {
       const opinion = this.#opinions.get(each)?.get(other.node);

@@ -18,10 +18,10 @@ const STOPPED_MS = 1_000;
 
 const downMsOf = ({ random }: FaultContext): number => random.range(100, 3_000);
 
-function deployOne(context: FaultContext, isHasty: boolean): InjectedFault | undefined {
+function deployOne(context: FaultContext, skipsDrain: boolean): InjectedFault | undefined {
   const name = pickRun(context)?.machine;
   if (name === undefined) return undefined;
-  context.cluster.deploy(name, { downMs: downMsOf(context), isHasty });
+  context.cluster.deploy(name, { downMs: downMsOf(context), skipsDrain });
   return { targets: name };
 }
 
@@ -97,7 +97,7 @@ function install(
   const some = names.slice(0, random.range(1, names.length + 1));
   const replace = (machine: string): void => {
     cluster.install(machine, dialect);
-    cluster.deploy(machine, { downMs: 300, isHasty: random.chance(0.2) });
+    cluster.deploy(machine, { downMs: 300, skipsDrain: random.chance(0.2) });
     context.happened(name);
   };
   roll(context, some, replace);

@@ -151,8 +151,9 @@ export class FaultSchedule {
   /** Ends the spells of these machines, or of all if none is named. */
   #end(kind: Outage["kind"], machines: readonly string[], atMs: Millis): void {
     for (const outage of this.#outages) {
-      const isMeant = machines.every((machine, at) => outage.machines[at] === machine);
-      if (outage.kind === kind && outage.untilMs === Infinity && isMeant) outage.untilMs = atMs;
+      const hasSameMachines = machines.every((machine, at) => outage.machines[at] === machine);
+      if (outage.kind === kind && outage.untilMs === Infinity && hasSameMachines)
+        outage.untilMs = atMs;
     }
   }
 }

@@ -57,7 +57,7 @@ export class NodeClock {
 
   #offsetAt(nowMs: Millis): Millis {
     const { strobe } = this;
-    const isStruck = strobe && nowMs % strobe.periodMs >= strobe.periodMs / 2;
-    return isStruck ? strobe.offsetMs : (this.farOffMs ?? this.offsetMs);
+    const isStrobed = strobe && nowMs % strobe.periodMs >= strobe.periodMs / 2;
+    return isStrobed ? strobe.offsetMs : (this.farOffMs ?? this.offsetMs);
   }
 }

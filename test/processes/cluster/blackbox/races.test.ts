@@ -68,11 +68,14 @@ function testOverlaps(): void {
     return user;
   }
 
-  /** What both servers show once `isSo`, or in the end. */
-  async function shownEverywhere(user: Browser, isSo: (shown: Shown) => boolean): Promise<Shown[]> {
+  /** What both servers show once `condition`, or in the end. */
+  async function shownEverywhere(
+    user: Browser,
+    condition: (shown: Shown) => boolean,
+  ): Promise<Shown[]> {
     const read = async (): Promise<Shown[]> =>
       Promise.all(origins.map((origin) => user.json<Shown>(`${origin}/races/read`)));
-    await until("both show it", async () => (await read()).every(isSo), 15_000).catch(
+    await until("both show it", async () => (await read()).every(condition), 15_000).catch(
       () => undefined,
     );
     return read();

@@ -47,10 +47,11 @@ function askSystemd(): DefinedUnit[] {
 
 /** Undefined if systemd does not run this Tomcat. */
 export function findUnit(base: string): string | undefined {
-  const isIt = (each: { base: string }): boolean =>
+  const hasThisBase = (each: { base: string }): boolean =>
     existsSync(each.base) && realpathSync(each.base) === base;
   return (
-    runningTomcats().filter(isIt).map(unitOf).find(Boolean) ?? definedTomcats().find(isIt)?.unit
+    runningTomcats().filter(hasThisBase).map(unitOf).find(Boolean) ??
+    definedTomcats().find(hasThisBase)?.unit
   );
 }
 

@@ -65,7 +65,7 @@ interface ListenerConnection {
   /** The value of `unfinishedSince` at the sweep that first found it late. */
   lateSince: number | undefined;
   /** Whether its handshake is over. */
-  readonly isWelcome: boolean;
+  readonly isHandshakeDone: boolean;
   readonly heldBytes: number;
   /** When it last used a key, in `performance.now()`; -Infinity if never, and for a Tomcat. */
   readonly keyUsedAtMs: number;
@@ -180,7 +180,7 @@ export abstract class SocketListener<
     for (const connection of this.clients.values()) {
       const since = connection.unfinishedSince;
       if (since === undefined) continue;
-      const [deadlineMs, bound] = connection.isWelcome
+      const [deadlineMs, bound] = connection.isHandshakeDone
         ? ([frameDeadlineMs, "frameDeadlineMs"] as const)
         : ([handshakeDeadlineMs, "handshakeDeadlineMs"] as const);
       if (now - since <= deadlineMs) continue;

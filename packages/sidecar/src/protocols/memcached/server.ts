@@ -182,7 +182,7 @@ class MemcachedConnection {
   lateSince: number | undefined;
   keyUsedAtMs: number = -Infinity;
   /** There is no handshake: pools connect long before their first command. */
-  readonly isWelcome = true;
+  readonly isHandshakeDone = true;
   readonly #socket: Socket;
   readonly #server: MemcachedServer;
   readonly #input = new Input();

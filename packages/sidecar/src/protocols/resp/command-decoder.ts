@@ -212,8 +212,8 @@ export class CommandDecoder {
       return new ProtocolError("Protocol error: invalid bulk length");
     }
     if (length > this.limits.bulkBytesMax) {
-      const isStranger = this.limits === UNAUTHENTICATED;
-      const kind = isStranger ? "unauthenticated" : "invalid";
+      const isUnauthenticated = this.limits === UNAUTHENTICATED;
+      const kind = isUnauthenticated ? "unauthenticated" : "invalid";
       return new ProtocolError(`Protocol error: ${kind} bulk length`);
     }
     this.#bulkLength = length;

@@ -119,7 +119,7 @@ export class Connection {
     this.connectedAt = Date.now();
     this.lastCommandAt = this.connectedAt;
     this.isAuthenticated = listener.settings.password === undefined;
-    if (!this.isWelcome) this.unfinishedSince = performance.now();
+    if (!this.isHandshakeDone) this.unfinishedSince = performance.now();
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("drain", () => this.#resume());
     socket.on("end", () => this.end());
@@ -148,7 +148,7 @@ export class Connection {
    * A client that needs no password may stay silent, since pools connect long before their first
    * command.
    */
-  get isWelcome(): boolean {
+  get isHandshakeDone(): boolean {
     return this.#isAuthenticated;
   }
 
@@ -439,8 +439,9 @@ export class Connection {
   /** A command that is incomplete because we do not read is not the client's fault. */
   #noteUnfinished(hasStarted: boolean): void {
     const isOurs = this.#isBlocked || this.#isClosing || this.#socket.isPaused();
-    if (isOurs || (!this.#decoder.isUnfinished && this.isWelcome)) this.unfinishedSince = undefined;
-    else if (this.isWelcome && (hasStarted || this.unfinishedSince === undefined)) {
+    if (isOurs || (!this.#decoder.isUnfinished && this.isHandshakeDone))
+      this.unfinishedSince = undefined;
+    else if (this.isHandshakeDone && (hasStarted || this.unfinishedSince === undefined)) {
       this.unfinishedSince = performance.now();
     }
   }

@@ -45,11 +45,11 @@ export function processMachines(row: Row, { program, origins, onTestFinished }: 
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   let aheadMs = 0;
 
-  async function untilAll(what: string, isSo: (each: Status, all: Status[]) => boolean) {
+  async function untilAll(what: string, condition: (each: Status, all: Status[]) => boolean) {
     const statusOf = (node: string) => new Browser().json<Status>(`${origins.get(node)}/status`);
     await until(what, async () => {
       const all = await Promise.all([...running.keys()].map(statusOf));
-      return all.every((each) => isSo(each, all));
+      return all.every((each) => condition(each, all));
     });
   }
 

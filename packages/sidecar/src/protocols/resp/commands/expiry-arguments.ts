@@ -48,18 +48,18 @@ export function parseValueOptions(
     const unit = UNITS[word];
     const ends = [...seen].filter((each) => each in UNITS);
     const has = (...words: readonly string[]): boolean => words.some((each) => seen.has(each));
-    let isFine = false;
-    if (word === "NX" || word === "XX") isFine = isSet && !has(word === "NX" ? "XX" : "NX");
-    else if (word === "GET") isFine = isSet;
-    else if (word === "KEEPTTL") isFine = isSet && ends.length === 0 && !has("PERSIST");
-    else if (word === "PERSIST") isFine = !isSet && ends.length === 0 && !has("KEEPTTL");
+    let isValid = false;
+    if (word === "NX" || word === "XX") isValid = isSet && !has(word === "NX" ? "XX" : "NX");
+    else if (word === "GET") isValid = isSet;
+    else if (word === "KEEPTTL") isValid = isSet && ends.length === 0 && !has("PERSIST");
+    else if (word === "PERSIST") isValid = !isSet && ends.length === 0 && !has("KEEPTTL");
     else if (unit) {
       const argument = args[++at];
-      isFine = argument !== undefined && !has("KEEPTTL", "PERSIST");
-      isFine &&= ends.every((each) => each === word);
+      isValid = argument !== undefined && !has("KEEPTTL", "PERSIST");
+      isValid &&= ends.every((each) => each === word);
       if (argument) time = { unit, argument };
     }
-    if (!isFine) return SYNTAX_ERROR;
+    if (!isValid) return SYNTAX_ERROR;
     seen.add(word);
   }
   return {
