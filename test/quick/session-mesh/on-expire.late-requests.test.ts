@@ -108,7 +108,7 @@ describe.each(Object.entries(MIDDLEWARE))("with %s", (_, middleware) => {
     expect(calls).toEqual(["n1: tea"]);
   });
 
-  test("a late logout calls on a node that a deploy has just started", async () => {
+  test("a logout after the expiry calls onExpire on a node that a deploy has just started", async () => {
     const { cluster, clock, a, calls, visit, serve } = await startShop(middleware);
     await clock.advance(EXPIRED_MS);
     await a.close();

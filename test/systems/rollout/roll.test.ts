@@ -159,7 +159,7 @@ test("counts the time of a slow answer towards wait", async () => {
   );
 });
 
-test("waits longer than two minutes only with wait", async () => {
+test("waits longer than two minutes for a server only if `wait` is raised", async () => {
   const slow = `200>${"503>".repeat(125)}200 200`;
   expect(await roll(slow)).toMatch(/^1 a: restart it; Stopped.*Raise wait/);
   expect(await roll(slow, { wait: "130" })).toBe(BOTH);

@@ -93,7 +93,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     });
   });
 
-  test("is restarted in silence right after that maintenance", async () => {
+  test("restarts without a message or a failed request right after a maintenance", async () => {
     url = await site.balanceBy(NEW_CHECK);
     expect(await unnoticed(() => site.try(RESTART))).toMatchObject({ code: 0, output: "" });
   });

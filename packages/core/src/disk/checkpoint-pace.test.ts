@@ -140,7 +140,7 @@ test("under heavy writes, a checkpoint stores each session about twice at most",
   expect(machine.storedCount).toBeLessThan(2.2 * SESSION_COUNT);
 });
 
-test("a stop has no more to store if other sessions are written during the checkpoint", () => {
+test("writes to other sessions during a checkpoint do not add to what a stop must store", () => {
   const machine = new Machine(10);
   let n = SESSION_COUNT;
   machine.run(

@@ -545,7 +545,7 @@ test.each<[string, Handler]>([
   expect(client.text()).toBe("");
 });
 
-test("a connection that is kept alive gets its own destroy back after the hold", async () => {
+test("restores `socket.destroy` of a keep-alive connection after a held response", async () => {
   const methods = new Set<unknown>();
   const app = await start((res, req) => (methods.add(req.socket.destroy), res.end("page")));
   app.acknowledge();

@@ -439,14 +439,17 @@ describe("a login", () => {
     expect(await a.read()).toEqual({ user: "bob" });
   });
 
-  test.each([205_000, 250_000])("P14: gets a visitor no place beside %i bytes", async (bytes) => {
-    const { a } = await start(1, {}, { limits: { sessionsBytesMax: 200_000 } });
-    await fill(a.mesh, bytes);
-    const request = await a.begin();
-    await request.session.regenerate();
-    request.session.user = "bob";
-    expect((await request.sendHead()).status).toBe(503);
-  });
+  test.each([205_000, 250_000])(
+    "P14: gets a 503 without an earlier session when the node is over its limit with %i bytes",
+    async (bytes) => {
+      const { a } = await start(1, {}, { limits: { sessionsBytesMax: 200_000 } });
+      await fill(a.mesh, bytes);
+      const request = await a.begin();
+      await request.session.regenerate();
+      request.session.user = "bob";
+      expect((await request.sendHead()).status).toBe(503);
+    },
+  );
 
   test("P14: is refused beyond the reserve for a session that is out of reach", async () => {
     const { cluster, a, b } = await start(2, {}, { limits: { sessionsBytesMax: 200_000 } });

@@ -61,7 +61,7 @@ test.each([
   expect(await visit(next)).toEqual(OOM);
 });
 
-test("P14: a cart gets its new id although a visitor has taken its place", async () => {
+test("P14: a cart gets its new id although a new session has filled the freed space", async () => {
   const [client, next] = await fullNode();
   await client("DEL", "old");
   expect(await visit(client)).toBe("OK");

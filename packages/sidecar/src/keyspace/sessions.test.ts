@@ -368,7 +368,7 @@ describe("P4: the idle time", () => {
     expect((await a.load()).status).toBe("found");
   });
 
-  test("is not given by a reported use to a session that has none, or is missing", async () => {
+  test("is not set by a reported use if the session is missing or has no idle time", async () => {
     const { a } = await start(1);
     expect(await a.reportUse()).toBe(0);
     await a.save({ user: "ada" }, { mode: "create", ttlMs: 0 });

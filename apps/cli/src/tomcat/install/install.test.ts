@@ -447,7 +447,7 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
     await refuseSharedLogins(second);
   });
 
-  test("leaves doctor a pair to report, until one is told to share", async () => {
+  test("doctor warns of two Tomcats with the same application, until sharing is configured", async () => {
     const [first, update] = [quietTomcat("", ROOT), quietTomcat("", ROOT)];
     for (const base of [first, update]) await installTomcat(base, {});
     expect(await sharedLoginChecks()).toEqual([]);

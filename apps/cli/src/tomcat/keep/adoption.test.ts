@@ -14,7 +14,7 @@ test.each([
   });
 });
 
-test("without a report, it tells a file that waits from one that is gone", () => {
+test("without a report, the outcome says whether the session file still exists", () => {
   expect(outcomeOf("/shop", "", process.execPath).text).toMatch(/has not started\..* stays/);
   expect(outcomeOf("/shop", "", "no such file").text).toMatch(/is gone\..*clear its work folder/);
 });

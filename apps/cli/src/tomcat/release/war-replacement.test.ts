@@ -390,7 +390,7 @@ test("a release serves although Tomcat's locale cannot name an upload", async ()
   expect(await deploy("new")).toMatch(SERVES);
 });
 
-test("a WAR with a name of its own keeps its first content for good", async () => {
+test("the original content of a WAR deployed under another name is kept through later deploys", async () => {
   const { deploy } = machineWith("first");
   await deploy("second", { fileName: "ROOT" });
   const [, original = ""] =

@@ -62,7 +62,7 @@ describe("a thorough round", () => {
     fc.assert(property);
   });
 
-  test("lists only what differs when that is more than the cells of everything can name", () => {
+  test("lists only the differing sessions when the difference is too large for the IBLT", () => {
     const { a, b, thorough } = pair(12_000, { rangeChunkBytesMax: 16_000 });
     for (let i = 0; i < 12_000; i += 7) a.write(i, { changed: true });
     const lists = thorough().filter((each) => each.type === "list");
