@@ -1,13 +1,13 @@
 /** What the users of a sticky Tomcat site notice of deploys and failures, with each manager. */
-import type { SiteManager } from "../../apps/demo/src/tomcat/session-managers.js";
+import type { Column } from "./events/columns.js";
 import { EVENTS } from "./events/events.js";
 import { playEvents, whyNoSite } from "./events/play.js";
 import { resultsOf } from "./events/table.js";
 import type { Result } from "./result.js";
 
-export async function eventsBench(manager: SiteManager, users: number): Promise<Result[]> {
+export async function eventsBench(column: Column, users: number): Promise<Result[]> {
   const missing = await whyNoSite();
-  if (missing === undefined) return resultsOf(manager, await playEvents(manager, EVENTS, users));
+  if (missing === undefined) return resultsOf(column, await playEvents(column, EVENTS, users));
   console.warn(`The events are left out: ${missing}`);
   return [];
 }

@@ -3,11 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import type { SiteManager } from "../../apps/demo/src/tomcat/session-managers.js";
 import { ROOT } from "../kit/sources.js";
 import { cartsBench } from "./carts.bench.js";
 import { eventsBench } from "./events.bench.js";
-import { COLUMNS } from "./events/table.js";
+import { type Column, COLUMNS } from "./events/columns.js";
 import { expiryBench } from "./expiry.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { idleBench } from "./idle.bench.js";
@@ -40,7 +39,7 @@ type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 /** The parts whose figures are in docs/reference/BENCHMARKS.md. */
 const published: Record<string, Part> = {
   ...Object.fromEntries(
-    (Object.keys(COLUMNS) as SiteManager[]).map((manager) => [
+    (Object.keys(COLUMNS) as Column[]).map((manager) => [
       `events-${manager}`,
       () => eventsBench(manager, sized(36)),
     ]),

@@ -1,5 +1,6 @@
 /** The sections of Benchmarks whose tables are made from saved runs, and how they are rewritten. */
-import { COLUMNS, eventsTable } from "./events/table.js";
+import { COLUMNS } from "./events/columns.js";
+import { eventsTable } from "./events/table.js";
 import { figure, markdownTable, middle, type Run, tableOf } from "./runs.js";
 
 export interface Section {

@@ -28,7 +28,7 @@ const STOREFRONT: Storefront = {
   sessionCookie: SESSION_COOKIE,
   doesWriteUnknown: true,
   attemptsOf: ({ headers }) => Number(headers[ATTEMPTS_HEADER] ?? 1),
-  isInterrupted: ({ headers }) => headers[INTERRUPTED_HEADER] === "yes",
+  isInterrupted: (received) => received?.headers[INTERRUPTED_HEADER] === "yes",
 };
 
 /** The result of a run. */

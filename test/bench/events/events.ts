@@ -9,13 +9,21 @@ export interface SiteEvent {
   readonly doClicksOverlap?: true;
   /** For a site without a deploy command, it is this earlier event, which is not played twice. */
   readonly withoutCommand?: SiteEvent;
+  /** A site without a session store does not get it. */
+  readonly needsStore?: true;
+  /** The next event gets a new site. */
+  readonly spoilsSite?: true;
   play(operator: Operator, users: Users): Promise<void>;
 }
 
 /** Longer than each manager takes to give up on its peer. */
 const PARTITION_MS = 10_000;
-/** systemd's restart of a killed Tomcat would come sooner than the users' next click. */
-const DEAD_MS = 2_000;
+/** Counts from when the balancer has noticed. In this time every user clicks again. */
+const FAILOVER_MS = 2_000;
+/** A quick reboot. It is longer than the users' patience, and than any manager's retries. */
+const STORE_DEAD_MS = 40_000;
+/** Lets a client finish its pause between two attempts to connect. */
+const RECONNECT_MS = 5_000;
 
 const deploy: SiteEvent["play"] = (operator, users) => users.turn().then(() => operator.deploy());
 
@@ -56,9 +64,32 @@ export const EVENTS: readonly SiteEvent[] = [
     async play({ site }, users) {
       const place = site.places[0]!;
       await users.turn();
-      await place.tomcat.daemon?.end("SIGKILL");
-      await sleep(DEAD_MS);
+      await place.tomcat.daemon?.kill();
+      await site.haproxy.untilDown(place.machine);
+      await sleep(FAILOVER_MS);
       await site.startTomcat(place);
+    },
+  },
+  {
+    title: "one whole machine dies",
+    spoilsSite: true,
+    async play({ site }, users) {
+      const { machine, apache, tomcat, sidecar } = site.places[0]!;
+      await users.turn();
+      // The cable goes first, so that the kernel tells nobody of the closed connections.
+      await site.machines.unplug(machine);
+      await Promise.all([apache.kill(), tomcat.daemon?.kill(), sidecar?.daemon?.kill()]);
+      await site.haproxy.untilDown(machine);
+      await sleep(FAILOVER_MS);
+    },
+  },
+  {
+    title: "the session store dies for 40 s",
+    needsStore: true,
+    async play(operator, users) {
+      await users.turn();
+      await operator.withoutStore(() => sleep(STORE_DEAD_MS));
+      await sleep(RECONNECT_MS);
     },
   },
   {
@@ -90,9 +121,9 @@ export const EVENTS: readonly SiteEvent[] = [
       await operator.startAll();
     },
   },
-  // The last one, because it leaves two versions running.
   {
     title: "a parallel deployment of a changed session class",
+    spoilsSite: true,
     async play(operator, users) {
       const { v1, v2 } = operator.site.webapps;
       await users.turn();

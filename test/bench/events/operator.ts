@@ -1,10 +1,8 @@
 /** What an administrator does to the site, by the procedure that its session manager documents. */
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileStore, type SiteManager } from "../../../apps/demo/src/tomcat/session-managers.js";
 import type { Place, Site } from "../../../apps/demo/src/tomcat/site.js";
-import { withContext } from "../../../apps/demo/src/tomcat/webapps.js";
 import { until } from "../../kit/until.js";
+import type { Store } from "./stores.js";
 
 /** The default `pause` of `session-mesh deploy`, in which the balancer takes a Tomcat back. */
 const COMMAND_PAUSE_MS = 6_000;
@@ -18,29 +16,26 @@ export class Operator {
 
   constructor(
     readonly site: Site,
-    readonly manager: SiteManager,
-    readonly folder: string,
+    /** Undefined if the sessions are on the Tomcats' own machines. */
+    readonly store: Store | undefined,
   ) {
     this.war = site.webapps.v1;
   }
 
-  get hasDeployCommand(): boolean {
-    return this.manager === "mesh";
-  }
-
   async deploy(war = this.war): Promise<void> {
-    if (!this.hasDeployCommand) return this.drainAndDeploy(war);
+    if (!this.#hasDeployCommand) return this.drainAndDeploy(war);
     for (const [at, place] of this.site.places.entries()) {
-      if (at > 0) await sleep(COMMAND_PAUSE_MS);
-      await this.#runCommand(place, war, "The new release of / serves");
+      if (at > 0) await Promise.all([sleep(COMMAND_PAUSE_MS), this.untilWell()]);
+      await this.#runCommand(place, war);
     }
+    await this.untilWell();
     this.war = war;
   }
 
   /** The balancer moves the users, and running requests end, before Tomcat hears of its stop. */
   async drainAndDeploy(war = this.war): Promise<void> {
     for (const [at, place] of this.site.places.entries()) {
-      if (at > 0) await sleep(DRAIN_PAUSE_MS);
+      if (at > 0) await Promise.all([sleep(DRAIN_PAUSE_MS), this.untilWell()]);
       await this.site.haproxy.drain(place.machine);
       await this.#restartWith(place, war);
       await this.#putBack(place);
@@ -52,8 +47,9 @@ export class Operator {
   async deployBroken(): Promise<void> {
     const { places, webapps, haproxy } = this.site;
     const place = places[0]!;
-    if (this.hasDeployCommand) {
-      return this.#runCommand(place, webapps.broken, "SM_RELEASE_ROLLED_BACK");
+    if (this.#hasDeployCommand) {
+      await this.#runCommand(place, webapps.broken, "SM_RELEASE_ROLLED_BACK");
+      return this.untilWell();
     }
     await haproxy.drain(place.machine);
     await this.#restartWith(place, webapps.broken);
@@ -64,16 +60,22 @@ export class Operator {
 
   /** No Tomcat stops, and no user moves. */
   async deployInParallel(release: string): Promise<void> {
-    // In one directory, the new version would find the old one's sessions, and fail to read them.
-    const ownStore = fileStore(join(this.folder, "parallel-sessions"));
-    const war =
-      this.manager === "filestore"
-        ? await withContext(release, ownStore, join(this.folder, "parallel"))
-        : release;
-    for (const place of this.site.places) {
+    const war = (await this.store?.forParallelDeployment?.(release)) ?? release;
+    const deploys = this.site.places.map(async (place) => {
       const name = await place.tomcat.deployInParallel(war);
       await untilLogged(place, new RegExp(`${name}\\] has finished`));
-    }
+    });
+    await Promise.all(deploys);
+  }
+
+  /** Kills the session store, which for session-mesh is one sidecar, and starts it afterwards. */
+  async withoutStore(meanwhile: () => Promise<void>): Promise<void> {
+    const { sidecar } = this.site.places[0]!;
+    await Promise.all([this.store?.end("SIGKILL"), sidecar?.daemon?.kill()]);
+    await meanwhile();
+    sidecar?.start();
+    await this.store?.start();
+    await this.untilWell();
   }
 
   /** In the order of systemd's units. */
@@ -81,26 +83,35 @@ export class Operator {
     const { places } = this.site;
     await Promise.all(places.map(async ({ tomcat }) => tomcat.daemon?.end("SIGTERM")));
     await Promise.all(places.map(async ({ sidecar }) => sidecar?.daemon?.end("SIGTERM")));
+    await this.store?.end("SIGTERM");
   }
 
   async killAll(): Promise<void> {
     const programs = this.site.places.flatMap(({ tomcat, sidecar }) => [tomcat, sidecar]);
-    await Promise.all(programs.map(async (program) => program?.daemon?.end("SIGKILL")));
+    const kills = programs.map(async (program) => program?.daemon?.kill());
+    await Promise.all([...kills, this.store?.end("SIGKILL")]);
   }
 
-  /** Two DeltaManagers that start together wait a minute for each other's sessions. */
   async startAll(): Promise<void> {
-    for (const { sidecar } of this.site.places) sidecar?.start();
-    for (const place of this.site.places) await this.site.startTomcat(place);
+    await this.store?.start();
+    await this.site.startAll();
   }
 
-  async #runCommand(place: Place, war: string, expected: string): Promise<void> {
+  async untilWell(): Promise<void> {
+    for (const place of this.site.places) await this.site.untilWell(place);
+  }
+
+  get #hasDeployCommand(): boolean {
+    return this.site.places[0]!.sidecar !== undefined;
+  }
+
+  /** The command must succeed, or else print `expectedError`. */
+  async #runCommand(place: Place, war: string, expectedError?: string): Promise<void> {
     const command = place.tomcat.startRollout(war);
-    await command.exited;
-    if (!command.log().includes(expected)) {
-      throw new Error(`${command.name} did not print "${expected}":\n${command.log()}`);
+    const { code } = await command.exited;
+    if (expectedError ? !command.log().includes(expectedError) : code !== 0) {
+      throw new Error(`${command.name} exited with ${code}:\n${command.log()}`);
     }
-    await this.site.untilWell(place);
   }
 
   async #restartWith({ tomcat }: Place, war: string): Promise<void> {

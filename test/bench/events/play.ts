@@ -1,66 +1,116 @@
 /** Starts the demo's sticky site with one session manager, and gives it events with new users. */
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { missingPackages } from "../../../apps/demo/src/tomcat/debian.js";
+import { openMachines } from "../../../apps/demo/src/tomcat/machines.js";
 import { Reaper } from "../../../apps/demo/src/tomcat/reaper.js";
-import type { SiteManager } from "../../../apps/demo/src/tomcat/session-managers.js";
 import { Site } from "../../../apps/demo/src/tomcat/site.js";
-import { buildWebappsWithNewMethod } from "../../../apps/demo/src/tomcat/webapps.js";
+import { buildWebappsWithNewMethod, type Webapps } from "../../../apps/demo/src/tomcat/webapps.js";
 import { scratchDirectory } from "../../kit/folders.js";
 import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
+import { applies, type Column } from "./columns.js";
 import type { SiteEvent } from "./events.js";
 import { Operator } from "./operator.js";
+import { directoryStore, redisStore } from "./stores.js";
 import { type Counts, Users } from "./users.js";
 
 /** By the titles of the events. */
 export type Played = Record<string, Counts>;
+
+/** Three times what the longest event takes. */
+const EVENT_DEADLINE_MS = 180_000;
 
 /** Undefined if this machine can run the demo's site in network namespaces. */
 export async function whyNoSite(): Promise<string | undefined> {
   return (await whyNoNamespaces()) ?? missingPackages()[0]?.concat(" is missing");
 }
 
+/** An event that cannot be played is reported and left out. The next one gets a new site. */
 export async function playEvents(
-  manager: SiteManager,
+  column: Column,
   events: readonly SiteEvent[],
   userCount: number,
 ): Promise<Played> {
-  const [reaper, folder] = [new Reaper(), scratchDirectory().path];
-  reaper.folder(folder);
+  const [folderReaper, folder] = [new Reaper(), scratchDirectory().path];
+  folderReaper.folder(folder);
+  let reaper = new Reaper();
+  let operator: Operator | undefined;
+  const closeSite = async (): Promise<void> => {
+    await operator?.killAll();
+    await reaper.end();
+    operator = undefined;
+  };
   try {
-    const site = await Site.open({
-      manager,
-      webapps: await buildWebappsWithNewMethod(join(folder, "webapps")),
-      hasSameClasses: false,
-      hasCartObject: true,
-      isSticky: true,
-      folder,
-      reaper,
-      say: () => {},
-    });
-    const operator = new Operator(site, manager, folder);
+    const webapps = await buildWebappsWithNewMethod(join(folder, "webapps"));
     const played: Played = {};
-    for (const event of events) {
-      const same = operator.hasDeployCommand ? undefined : event.withoutCommand;
-      played[event.title] =
-        (same && played[same.title]) ?? (await play(event, operator, userCount));
+    for (const event of events.filter((each) => applies(each, column))) {
+      const same = column !== "mesh" && event.withoutCommand && played[event.withoutCommand.title];
+      if (same) {
+        played[event.title] = same;
+        continue;
+      }
+      try {
+        operator ??= await inTime(openSite(column, webapps, folder, reaper));
+        played[event.title] = await play(event, operator, userCount);
+      } catch (error) {
+        console.error(`  NOT MEASURED: ${event.title}:`, error);
+      }
+      if (event.spoilsSite || !played[event.title]) {
+        await closeSite();
+        reaper = new Reaper();
+      }
     }
     return played;
   } finally {
-    await reaper.end();
+    await closeSite();
+    await folderReaper.end();
   }
+}
+
+async function openSite(column: Column, webapps: Webapps, parent: string, reaper: Reaper) {
+  const folder = join(parent, crypto.randomUUID().slice(0, 8));
+  await mkdir(folder);
+  const machines = await openMachines(reaper);
+  const options = { host: machines.hub!, folder, jarFolder: join(parent, "jars"), reaper };
+  const openStore = column === "redis" ? redisStore : column === "filestore" && directoryStore;
+  const store = openStore ? await openStore(options) : undefined;
+  await store?.start();
+  const site = await Site.open({
+    manager: store?.manager ?? (column as Exclude<Column, "redis">),
+    machines,
+    webapps,
+    hasSameClasses: false,
+    hasCartObject: true,
+    isSticky: true,
+    folder,
+    reaper,
+    say: () => {},
+  });
+  return new Operator(site, store);
 }
 
 async function play(event: SiteEvent, operator: Operator, userCount: number): Promise<Counts> {
   const startMs = performance.now();
+  await inTime(operator.untilWell());
   const users = new Users(operator.site.haproxy.url, userCount, event.doClicksOverlap === true);
-  await users.arrive();
+  await inTime(users.arrive());
+  await operator.store?.afterLogins?.();
   users.start();
   try {
-    await event.play(operator, users);
+    await inTime(event.play(operator, users));
   } finally {
     await users.leave();
   }
   const seconds = Math.round((performance.now() - startMs) / 1_000);
-  console.warn(`  ${event.title}, ${seconds} s: ${JSON.stringify(users.counts)}`);
+  const details = [users.counts, users.failures].map((each) => JSON.stringify(each)).join(" ");
+  console.warn(`  ${event.title}, ${seconds} s: ${details}`);
   return users.counts;
+}
+
+function inTime<T>(work: Promise<T>): Promise<T> {
+  const deadline = sleep(EVENT_DEADLINE_MS, undefined, { ref: false }).then(() => {
+    throw new Error(`no end after ${EVENT_DEADLINE_MS} ms`);
+  });
+  return Promise.race([work, deadline]);
 }

@@ -1,57 +1,57 @@
-/** The columns of the part `events`, and their table in the manual. */
-import type { SiteManager } from "../../../apps/demo/src/tomcat/session-managers.js";
+/** The table of the part `events` in the manual. */
 import { informative, type Result } from "../result.js";
 import { markdownTable, type Run } from "../runs.js";
-import { EVENTS } from "./events.js";
+import { applies, type Column, COLUMNS } from "./columns.js";
+import { EVENTS, type SiteEvent } from "./events.js";
 import type { Played } from "./play.js";
 import type { Harm } from "./users.js";
 
-/** The titles of the columns. Each is a part of its own, so that it can run alone. */
-export const COLUMNS: Readonly<Record<SiteManager, string>> = {
-  mesh: "session-mesh",
-  standard: "sticky sessions alone",
-  delta: "DeltaManager",
-  "delta-sync": "synchronous DeltaManager",
-  filestore: "shared directory",
-};
-
 const HARMS: readonly (readonly [keyof Harm, one: string, many: string])[] = [
+  ["outageSeconds", "s outage", "s outage"],
   ["failed", "failed request", "failed requests"],
   ["loggedOut", "user logged out", "users logged out"],
   ["lost", "change lost", "changes lost"],
   ["undone", "logout undone", "logouts undone"],
 ];
 
-export function resultsOf(manager: SiteManager, played: Played): Result[] {
+export function resultsOf(column: Column, played: Played): Result[] {
   const peer = { name: "", value: Number.NaN };
   return Object.entries(played).flatMap(([title, counts]) =>
     Object.entries(counts).map(([kind, ours]) => ({
       ...informative({ name: `${title}: ${kind}`, unit: "", ours, peer }),
       peer: null,
-      cells: [COLUMNS[manager], title, kind],
+      cells: [COLUMNS[column], title, kind],
     })),
   );
 }
 
 /** Has the columns that have runs. */
 export function eventsTable(runs: readonly Run[]): string {
-  const all = runs.flatMap(({ results }) => results);
-  const columns = Object.values(COLUMNS).filter((title) =>
-    all.some(({ cells }) => cells?.[0] === title),
-  );
-  const cell = (column: string, event: string): string => {
-    const harms = HARMS.flatMap(([kind, one, many]) => {
-      const found = all.filter(({ cells }) => cells?.join() === [column, event, kind].join());
-      if (found.length === 0) throw new Error(`No saved run of ${column} has "${event}".`);
-      const counts = found.map(({ ours }) => ours);
-      const [least, most] = [Math.min(...counts), Math.max(...counts)];
-      if (most === 0) return [];
-      return `${least === most ? most : `${least}–${most}`} ${most === 1 ? one : many}`;
-    });
-    return harms.join(", ") || "none";
-  };
+  const runsOf = (column: Column) =>
+    runs.filter(({ results }) => results[0]?.cells?.[0] === COLUMNS[column]);
+  const columns = (Object.keys(COLUMNS) as Column[]).filter((each) => runsOf(each).length > 0);
+  const cell = (event: SiteEvent, column: Column): string =>
+    applies(event, column) ? harmOf(event, runsOf(column)) : "has no store";
   return markdownTable([
-    ["event", ...columns],
-    ...EVENTS.map(({ title }) => [title, ...columns.map((column) => cell(column, title))]),
+    ["event", ...columns.map((column) => COLUMNS[column])],
+    ...EVENTS.map((event) => [event.title, ...columns.map((column) => cell(event, column))]),
   ]);
+}
+
+/** Says so if some of these runs could not play the event. */
+function harmOf({ title }: SiteEvent, runs: readonly Run[]): string {
+  const countsOf = (kind: keyof Harm): number[] =>
+    runs
+      .flatMap(({ results }) => results)
+      .filter(({ cells }) => cells?.[1] === title && cells[2] === kind)
+      .map(({ ours }) => ours);
+  const playedCount = countsOf("failed").length;
+  if (playedCount === 0) return "not measured";
+  const harms = HARMS.flatMap(([kind, one, many]) => {
+    const [least, most] = [Math.min(...countsOf(kind)), Math.max(...countsOf(kind))];
+    if (most === 0) return [];
+    return `${least === most ? most : `${least}–${most}`} ${most === 1 ? one : many}`;
+  });
+  const note = playedCount < runs.length ? ` (${playedCount} of ${runs.length} runs)` : "";
+  return (harms.join(", ") || "none") + note;
 }

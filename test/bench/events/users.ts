@@ -13,6 +13,8 @@ export interface Harm {
   lost: number;
   /** Users who were logged in again after their logout. */
   undone: number;
+  /** The longest time in which no user got a page, if it reached `OUTAGE_MS`. */
+  outageSeconds: number;
 }
 
 export interface Counts extends Harm {
@@ -27,6 +29,7 @@ const THINK_MS = 1_000;
 const SLOW_MS = 2_000;
 const SECOND_CLICK_MS = 1_500;
 const PATIENCE_MS = 30_000;
+const OUTAGE_MS = 10_000;
 
 /** A slow page works before its addition, or after it. The managers differ in both cases. */
 const SLOW_PAGES = [{ slowMs: String(SLOW_MS) }, { afterMs: String(SLOW_MS) }];
@@ -48,6 +51,8 @@ class User {
   constructor(
     readonly url: string,
     readonly counts: Counts,
+    readonly failures: Record<string, number>,
+    readonly onPage: () => void,
   ) {}
 
   get isLoggedIn(): boolean {
@@ -104,9 +109,13 @@ class User {
       () => undefined,
     );
     this.#browser.keep(answer?.headers["set-cookie"] ?? []);
-    if (answer && !isError(answer)) return answer;
+    if (answer && !isError(answer)) {
+      this.onPage();
+      return answer;
+    }
     this.counts.failed += 1;
-    console.warn(`    ${path}: ${answer?.status ?? "no answer"}`);
+    const kind = `${path} ${answer?.status ?? "without an answer"}`;
+    this.failures[kind] = (this.failures[kind] ?? 0) + 1;
     return undefined;
   }
 }
@@ -117,18 +126,23 @@ export class Users {
     loggedOut: 0,
     lost: 0,
     undone: 0,
+    outageSeconds: 0,
     requests: 0,
     additions: 0,
   };
+  /** The failed requests by path and status. */
+  readonly failures: Record<string, number> = {};
   readonly #all: readonly User[];
   readonly #doOverlap: boolean;
   #loops: Promise<void>[] = [];
   #areClicking = false;
   #hasTurned = false;
+  #lastPageAtMs = 0;
 
   /** With `doOverlap`, each shopper's addition is slow, and a second one begins during it. */
   constructor(url: string, count: number, doOverlap: boolean) {
-    this.#all = Array.from({ length: count }, () => new User(url, this.counts));
+    const newUser = () => new User(url, this.counts, this.failures, () => this.#endSilence());
+    this.#all = Array.from({ length: count }, newUser);
     this.#doOverlap = doOverlap;
   }
 
@@ -144,6 +158,7 @@ export class Users {
 
   start(): void {
     this.#areClicking = true;
+    this.#lastPageAtMs = performance.now();
     this.#loops = this.#all.map((user, at) => this.#click(user, at));
     // `stop` throws their errors, so that the benchmark can still end its servers.
     for (const loop of this.#loops) loop.catch(() => {});
@@ -157,6 +172,7 @@ export class Users {
 
   /** Resolves when no request runs. */
   async stop(): Promise<void> {
+    this.#endSilence();
     this.#areClicking = false;
     await Promise.all(this.#loops);
   }
@@ -165,6 +181,13 @@ export class Users {
   async leave(): Promise<void> {
     await this.stop();
     await Promise.all(this.#all.map((user) => user.view()));
+  }
+
+  #endSilence(): void {
+    const silentMs = performance.now() - this.#lastPageAtMs;
+    this.#lastPageAtMs += silentMs;
+    if (!this.#areClicking || silentMs < OUTAGE_MS) return;
+    this.counts.outageSeconds = Math.max(this.counts.outageSeconds, Math.round(silentMs / 1_000));
   }
 
   async #click(user: User, at: number): Promise<void> {

@@ -66,11 +66,6 @@ export class NamespaceNetwork extends Namespaces {
     return count;
   }
 
-  /** Pulls a machine's cable. */
-  async unplug(index: number): Promise<void> {
-    await ip("-n", this.hub.namespace, "link", "set", `port${index}`, "down");
-  }
-
   async plugIn(index: number): Promise<void> {
     await ip("-n", this.hub.namespace, "link", "set", `port${index}`, "up");
   }

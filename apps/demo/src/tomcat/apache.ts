@@ -1,42 +1,26 @@
-/**
- * Runs Apache httpd with the text of `session-mesh apache`. It gets only its own machine's Tomcat,
- * because the demo must know which Tomcat has answered.
- */
+/** Runs Apache httpd before its own machine's Tomcat, as the Tomcat guide sets it up. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "./daemon.js";
 import { programPath } from "./debian.js";
 import type { Machine } from "./machines.js";
 import type { Reaper } from "./reaper.js";
-import { apacheText } from "./sidecar.js";
 
-/** HAProxy chooses among the Tomcats here, so it gets their readiness route under this path. */
-export const READINESS_PATH = "/tomcat-ready";
+/** The path that HAProxy checks. */
+export const READINESS_PATH = "/META-INF/session-mesh/ready";
 
 const MODULES = "/usr/lib/apache2/modules";
-const MODULE_NAMES = [
-  "mpm_event",
-  "authz_core",
-  "alias",
-  "headers",
-  "slotmem_shm",
-  "proxy",
-  "proxy_http",
-  "proxy_balancer",
-  "proxy_hcheck",
-  "lbmethod_byrequests",
-  "lbmethod_bybusyness",
-];
+const MODULE_NAMES = ["mpm_event", "authz_core", "proxy", "proxy_http"];
 
-/** Starts httpd in `folder`. */
+/** Starts httpd in `folder`. It passes the health checks on to `checkedPath` in Tomcat. */
 export async function startApache(
   machine: Machine,
-  folder: string,
-  reaper: Reaper,
+  { folder, checkedPath, reaper }: { folder: string; checkedPath: string; reaper: Reaper },
 ): Promise<Daemon> {
   await mkdir(folder, { recursive: true });
   const file = join(folder, "httpd.conf");
-  await writeFile(file, configuration(machine, folder) + (await apacheText(machine)));
+  const proxy = proxyLines(machine.ports.tomcat, "/", checkedPath);
+  await writeFile(file, configuration(machine, folder) + proxy);
   return new Daemon({
     name: `httpd ${machine.number}`,
     command: [programPath("apache2"), "-d", folder, "-f", file, "-DFOREGROUND"],
@@ -44,6 +28,13 @@ export async function startApache(
     logFile: join(folder, "httpd.log"),
     reaper,
   });
+}
+
+/** The lines of the Tomcat guide. */
+export function proxyLines(port: number, app: string, checkedPath: string): string {
+  return `ProxyPass ${READINESS_PATH} http://127.0.0.1:${port}${checkedPath} retry=0
+ProxyPass ${app} http://127.0.0.1:${port}${app} retry=0
+`;
 }
 
 function configuration({ address, ports }: Machine, folder: string): string {
@@ -61,6 +52,5 @@ ThreadsPerChild 64
 MaxRequestWorkers 256
 KeepAliveTimeout 120
 MaxKeepAliveRequests 0
-ProxyPass ${READINESS_PATH} http://127.0.0.1:${ports.tomcat}/META-INF/session-mesh/ready disablereuse=on retry=0
 `;
 }

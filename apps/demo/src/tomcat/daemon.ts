@@ -80,6 +80,12 @@ export class Daemon {
     return this.exited;
   }
 
+  /** Kills the program and all its child processes. */
+  kill(): Promise<Exit> {
+    if (!this.hasEnded && this.pid !== 0) process.kill(-this.pid, "SIGKILL");
+    return this.exited;
+  }
+
   /** All that it has printed. */
   log(): string {
     return readFileSync(this.#logFile).toString("utf8", this.#logOffset);

@@ -9,7 +9,7 @@
  */
 import { freePort } from "../free-port.js";
 import { MeshGate } from "../mesh-gate.js";
-import { Namespaces } from "./namespaces.js";
+import { type Host, Namespaces } from "./namespaces.js";
 import type { Reaper } from "./reaper.js";
 
 /** Where the programs of one machine listen. */
@@ -42,12 +42,14 @@ export interface Machines {
   readonly all: readonly Machine[];
   /** A description for the demo's output. */
   readonly kind: string;
-  /** The namespace from which both can be reached. */
-  readonly hub: string | undefined;
+  /** The place from which both can be reached. */
+  readonly hub: Host | undefined;
   /** Whether a cut blocks all traffic, and not only that of the sidecars. */
   readonly areCutWhole: boolean;
   cut(): Promise<void>;
   heal(): Promise<void>;
+  /** Makes a machine silent for good, also to the balancer. Needs root. */
+  unplug(machine: Machine): Promise<void>;
 }
 
 const NUMBERS = [1, 2] as const;
@@ -80,13 +82,14 @@ async function openNamespaces(reaper: Reaper): Promise<Machines> {
       meshAddress: `${host.address}:${PORTS.mesh}`,
     })),
     kind: "two machines, each a network namespace",
-    hub: network.hub.namespace,
+    hub: network.hub,
     areCutWhole: true,
     async cut() {
       await network.cut([0], [1]);
       await network.cut([1], [0]);
     },
     heal: () => network.heal(),
+    unplug: ({ number }) => network.unplug(number - 1),
   };
 }
 
@@ -121,5 +124,6 @@ async function openLoopback(): Promise<Machines> {
     areCutWhole: false,
     cut: () => letThrough(new Set(["peer"])),
     heal: () => letThrough(new Set()),
+    unplug: () => Promise.reject(new Error("only root can unplug a machine")),
   };
 }

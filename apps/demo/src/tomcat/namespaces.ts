@@ -62,6 +62,11 @@ export class Namespaces {
     }
   }
 
+  /** Pulls a machine's cable. */
+  async unplug(index: number): Promise<void> {
+    await ip("-n", this.hub.namespace, "link", "set", `port${index}`, "down");
+  }
+
   /** Ends all cuts. */
   async heal(): Promise<void> {
     if (!this.#isFiltered) return;

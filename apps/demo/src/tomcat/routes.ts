@@ -6,8 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Received } from "../users/http-client.js";
 import type { Route, Storefront } from "../users/storefront.js";
 import { SERVER_HEADER } from "../users/storefront.js";
+import type { Daemon } from "./daemon.js";
 import { RETRIES_HEADER } from "./haproxy.js";
-import type { Site } from "./site.js";
+import type { Place, Site } from "./site.js";
 
 interface Killing {
   readonly server: string;
@@ -51,17 +52,20 @@ export class Routes implements Storefront {
     return 1 + Number(headers[RETRIES_HEADER] ?? 0);
   }
 
-  isInterrupted({ status, headers }: Received, sentAtMs: number): boolean {
-    if (!BROKEN_OFF.includes(status)) return false;
-    const server = headers[SERVER_HEADER];
-    return this.#killings.some((one) => one.server === server && sentAtMs <= one.untilMs);
+  isInterrupted(received: Received | undefined, sentAtMs: number): boolean {
+    const killings = this.#killings.filter(({ untilMs }) => sentAtMs <= untilMs);
+    // Apache and HAProxy close a kept connection without an answer when its Tomcat breaks off.
+    if (!received) return killings.length > 0;
+    const server = received.headers[SERVER_HEADER];
+    return BROKEN_OFF.includes(received.status) && killings.some((one) => one.server === server);
   }
 
-  /** Kills a process of `server`. Requests in flight there count as interrupted. */
-  async whileKilled(server: string, kill: () => Promise<unknown>): Promise<void> {
-    const killing: Killing = { server, untilMs: Number.POSITIVE_INFINITY };
+  /** Kills a process. Requests to its machine count as interrupted until HAProxy has noticed. */
+  async kill({ tomcat, machine }: Place, daemon: Daemon): Promise<void> {
+    const killing: Killing = { server: tomcat.name, untilMs: Number.POSITIVE_INFINITY };
     this.#killings.push(killing);
-    await kill();
+    await daemon.kill();
+    await this.#site.haproxy.untilDown(machine);
     killing.untilMs = performance.now();
   }
 

@@ -18,6 +18,14 @@ export interface ManagerXml {
   readonly context: string;
 }
 
+/** A session manager that the caller brings. */
+export interface CustomManager {
+  /** In `context.xml`, within `<Context>`. */
+  readonly context: string;
+  /** For Tomcat's `lib`. */
+  readonly jars: readonly string[];
+}
+
 /** A description for the demo's output. */
 export const MANAGER_TITLES: Readonly<Record<ManagerName, string>> = {
   mesh: "session-mesh: a Manager in Tomcat and a sidecar on each machine, with default settings",
@@ -32,7 +40,8 @@ const SEND_OPTIONS = { delta: 8, "delta-sync": 6 } as const;
 /** Since Tomcat 10, StandardManager keeps its sessions through a restart only with a `pathname`. */
 const SAVES_AT_A_STOP = `  <Manager pathname="SESSIONS.ser"/>\n`;
 
-const VALVE = `  <Valve className="org.apache.catalina.valves.PersistentValve"/>\n`;
+/** Loads a session from its store before each request, and saves it afterwards. */
+export const PERSISTENT_VALVE = `  <Valve className="org.apache.catalina.valves.PersistentValve"/>\n`;
 
 /** The Manager that `session-mesh tomcat install` adds. */
 export function meshXml({ ports }: Machine, secretFile: string): ManagerXml {
@@ -44,14 +53,15 @@ export function meshXml({ ports }: Machine, secretFile: string): ManagerXml {
   };
 }
 
-/** The configuration for one of Tomcat's own managers. */
+/** The configuration for a manager other than session-mesh. */
 export function ownManagerXml(
-  name: Exclude<SiteManager, "mesh">,
+  name: Exclude<SiteManager, "mesh"> | CustomManager,
   machine: Machine,
   { others, sharedFolder }: { others: readonly Machine[]; sharedFolder: string },
 ): ManagerXml {
+  if (typeof name !== "string") return { engine: "", context: name.context };
   if (name === "standard") return { engine: "", context: SAVES_AT_A_STOP };
-  if (name === "filestore") return { engine: "", context: VALVE + fileStore(sharedFolder) };
+  if (name === "filestore") return { engine: "", context: PERSISTENT_VALVE + fileStore(sharedFolder) };
   return { engine: cluster(SEND_OPTIONS[name], machine, others), context: "" };
 }
 

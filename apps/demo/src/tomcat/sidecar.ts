@@ -113,9 +113,3 @@ export async function tomcatJar(folder: string): Promise<string> {
   await run(process.execPath, [SESSION_MESH, "tomcat-jar", folder]);
   return join(folder, "session-mesh-tomcat10.jar");
 }
-
-/** What `session-mesh apache` prints for this machine's Tomcat. */
-export async function apacheText({ ports }: Machine): Promise<string> {
-  return (await run(process.execPath, [SESSION_MESH, "apache", `127.0.0.1:${ports.tomcat}`]))
-    .stdout;
-}

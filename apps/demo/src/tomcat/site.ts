@@ -11,14 +11,16 @@ import type { Daemon } from "./daemon.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
 import type { Reaper } from "./reaper.js";
-import { meshXml, ownManagerXml, type SiteManager } from "./session-managers.js";
+import { type CustomManager, meshXml, ownManagerXml, type SiteManager } from "./session-managers.js";
 import { Sidecar, tomcatJar } from "./sidecar.js";
 import { Tomcat } from "./tomcat.js";
 import { buildWebapps, type Webapps } from "./webapps.js";
 
 /** The settings of a site. */
 interface SiteOptions {
-  readonly manager: SiteManager;
+  readonly manager: SiteManager | CustomManager;
+  /** In place of new ones. */
+  readonly machines?: Machines;
   /** In place of the demo's shop. They must answer `/readyz`. */
   readonly webapps?: Webapps;
   /** Deploy the same version of the shop again. */
@@ -34,8 +36,9 @@ interface SiteOptions {
 /** One machine's part of the site. */
 export interface Place {
   readonly machine: Machine;
+  readonly apache: Daemon;
   readonly tomcat: Tomcat;
-  /** Undefined if Tomcat's own managers share the sessions. */
+  /** Undefined with another session manager. */
   readonly sidecar: Sidecar | undefined;
   /** Whether it is deliberately out of service. */
   isOut: boolean;
@@ -44,7 +47,7 @@ export interface Place {
 /** Long enough for a busy machine. */
 const READY_DEADLINE_MS = 300_000;
 const READY_POLL_MS = 100;
-/** Time to reconnect after a cut, for managers that do not report their members. */
+/** Time to reconnect after a cut, for DeltaManager, which does not report its members. */
 const MEETING_MS = 10_000;
 const MIB = 1_048_576;
 
@@ -54,10 +57,13 @@ export class Site {
   readonly places: readonly Place[];
   readonly webapps: Webapps;
   readonly haproxy: Haproxy;
+  readonly #hasDeltaManager: boolean;
 
   private constructor(
-    site: Omit<Site, "servers" | "untilWell" | "untilMet" | "startTomcat" | "urlOf" | "memoryMb">,
+    site: Pick<Site, "machines" | "places" | "webapps" | "haproxy">,
+    manager: SiteOptions["manager"],
   ) {
+    this.#hasDeltaManager = manager === "delta" || manager === "delta-sync";
     this.machines = site.machines;
     this.places = site.places;
     this.webapps = site.webapps;
@@ -66,32 +72,31 @@ export class Site {
 
   /** Builds and starts everything; resolves when every machine answers. */
   static async open(options: SiteOptions): Promise<Site> {
-    const { folder, isSticky, reaper, say } = options;
+    const { manager, folder, isSticky, reaper, say } = options;
     await mkdir(folder, { recursive: true });
-    const machines = await openMachines(reaper);
+    const machines = options.machines ?? (await openMachines(reaper));
     say(`${machines.kind}; compiling both versions of the shop`);
     const built = options.webapps ?? (await buildWebapps(join(folder, "webapps")));
     const webapps = options.hasSameClasses ? { ...built, v2: built.v1 } : built;
-    const jars = options.manager === "mesh" ? [await tomcatJar(join(folder, "jars"))] : [];
+    const jars = typeof manager === "string" ? [] : [...manager.jars];
+    if (manager === "mesh") jars.push(await tomcatJar(join(folder, "jars")));
     say("starting Tomcat and Apache on both machines, and HAProxy");
     const common = { ...options, jars, secret: crypto.randomUUID() };
     const places = await Promise.all(machines.all.map((one) => openPlace(one, machines, common)));
-    for (const { sidecar } of places) sidecar?.start();
-    const apaches = await Promise.all(
-      machines.all.map((one) => startApache(one, join(folder, `httpd-${one.number}`), reaper)),
-    );
-    const path = options.manager === "mesh" ? `${READINESS_PATH}?app=/` : "/readyz";
-    // Sends a session cookie, so that the check covers the session manager.
-    const check = { path, headers: { Cookie: "JSESSIONID=health" } };
-    const haproxy = await Haproxy.start(machines, { folder, check, isSticky, reaper });
-    const site = new Site({ machines, places, webapps, haproxy });
-    // Two DeltaManagers that start together wait a minute for each other's sessions.
-    for (const place of places) {
-      await place.tomcat.deploy(webapps.v1);
-      place.tomcat.start();
-      await site.untilWell(place, [haproxy.daemon, ...apaches]);
-    }
+    const haproxy = await Haproxy.start(machines, { folder, isSticky, reaper });
+    const site = new Site({ machines, places, webapps, haproxy }, manager);
+    for (const { tomcat } of places) await tomcat.deploy(webapps.v1);
+    await site.startAll();
     return site;
+  }
+
+  /** Starts all sidecars and Tomcats; resolves when they serve. */
+  async startAll(): Promise<void> {
+    for (const { sidecar } of this.places) sidecar?.start();
+    if (this.#hasDeltaManager) {
+      // Two DeltaManagers that start together wait a minute for each other's sessions.
+      for (const place of this.places) await this.startTomcat(place);
+    } else await Promise.all(this.places.map((place) => this.startTomcat(place)));
   }
 
   /** The direct addresses of the machines in service. */
@@ -113,15 +118,14 @@ export class Site {
   }
 
   /** Resolves when a machine answers and health checks have seen it. Rejects when it ends instead. */
-  async untilWell(place: Place, needed: readonly Daemon[] = []): Promise<void> {
+  async untilWell(place: Place): Promise<void> {
     const startedAtMs = performance.now();
-    const { tomcat, sidecar, machine } = place;
+    const { apache, tomcat, sidecar, machine } = place;
     while (
       !((await this.haproxy.isUp(machine).catch(() => false)) && (await this.#answers(place)))
     ) {
-      const own = [tomcat.daemon, sidecar?.daemon].filter((daemon) => daemon !== undefined);
-      const daemons = [...needed, ...own];
-      const ended = daemons.find(({ hasEnded }) => hasEnded);
+      const daemons = [this.haproxy.daemon, apache, tomcat.daemon, sidecar?.daemon];
+      const ended = daemons.find((daemon) => daemon?.hasEnded);
       if (ended) throw new Error(`${ended.name} ended instead of serving:\n${ended.logTail()}`);
       if (performance.now() - startedAtMs > READY_DEADLINE_MS) {
         throw new Error(`timed out waiting for ${tomcat.name}:\n${tomcat.daemon?.logTail()}`);
@@ -134,7 +138,7 @@ export class Site {
   /** Resolves when the machines share sessions again after they were apart. */
   async untilMet(): Promise<void> {
     const sidecars = this.places.flatMap(({ sidecar }) => (sidecar ? [sidecar] : []));
-    if (sidecars.length === 0) return void (await sleep(MEETING_MS));
+    if (this.#hasDeltaManager) return void (await sleep(MEETING_MS));
     const startedAtMs = performance.now();
     while (performance.now() - startedAtMs < READY_DEADLINE_MS) {
       const counts = await Promise.all(sidecars.map((sidecar) => sidecar.peerCount()));
@@ -183,5 +187,11 @@ async function openPlace(
     hasCartObject,
     reaper,
   });
-  return { machine, tomcat, sidecar, isOut: true };
+  const apache = await startApache(machine, {
+    folder: join(folder, `httpd-${machine.number}`),
+    // Other managers have no readiness route, so the application answers.
+    checkedPath: isMesh ? READINESS_PATH : "/readyz",
+    reaper,
+  });
+  return { machine, apache, tomcat, sidecar, isOut: true };
 }

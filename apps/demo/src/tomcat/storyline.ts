@@ -85,7 +85,7 @@ async function killTomcat(options: StorylineOptions, place: Place): Promise<void
   if (!daemon) return;
   say(`kill -9 ${daemon.pid}: ${tomcat.name}`);
   place.isOut = true;
-  await routes.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
+  await routes.kill(place, daemon);
   tally.kills += 1;
   await sleep(PAUSE_MS);
   await site.startTomcat(place);
@@ -99,7 +99,7 @@ async function killSidecar(options: StorylineOptions, place: Place): Promise<voi
   if (!sidecar || !daemon) return;
   say(`kill -9 ${daemon.pid}: ${sidecar.name}; ${tomcat.name} keeps running`);
   place.isOut = true;
-  await routes.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
+  await routes.kill(place, daemon);
   tally.kills += 1;
   await sleep(PAUSE_MS);
   sidecar.start();

@@ -114,6 +114,10 @@ export class Browser {
       this.#count(`${method} ${path}`, answer);
       return answer;
     } catch (error) {
+      if (this.#storefront.isInterrupted(undefined, startedAtMs)) {
+        this.#tally.interrupted += 1;
+        return { ...FAILED, outcome: "interrupted" };
+      }
       this.#tally.fail(`${method} ${path}: ${String(error)}`);
       return FAILED;
     }

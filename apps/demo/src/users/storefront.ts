@@ -18,7 +18,7 @@ export interface Storefront {
   /** To how many servers the balancer sent the request. */
   attemptsOf(received: Received): number;
   /** Whether the server was killed under a request sent at `sentAtMs` (of performance.now()). */
-  isInterrupted(received: Received, sentAtMs: number): boolean;
+  isInterrupted(received: Received | undefined, sentAtMs: number): boolean;
 }
 
 /** Where one user finds the shop. */

@@ -1,0 +1,126 @@
+/** The session stores that have a server of their own, which both Tomcats always reach. */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { Daemon } from "../../../apps/demo/src/tomcat/daemon.js";
+import { TOMCAT_HOME } from "../../../apps/demo/src/tomcat/debian.js";
+import { type Host, ip } from "../../../apps/demo/src/tomcat/namespaces.js";
+import type { Reaper } from "../../../apps/demo/src/tomcat/reaper.js";
+import {
+  type CustomManager,
+  fileStore,
+  PERSISTENT_VALVE,
+} from "../../../apps/demo/src/tomcat/session-managers.js";
+import { withContext } from "../../../apps/demo/src/tomcat/webapps.js";
+import { until } from "../../kit/until.js";
+
+export interface Store {
+  readonly manager: CustomManager;
+  start(): Promise<void>;
+  end(signal: "SIGTERM" | "SIGKILL"): Promise<void>;
+  /** Runs when the users of an event have logged in. */
+  afterLogins?(): Promise<void>;
+  /** Returns the WAR that a parallel deployment of this release needs. */
+  forParallelDeployment?(release: string): Promise<string>;
+}
+
+export interface StoreOptions {
+  readonly host: Host;
+  /** For the store's data. */
+  readonly folder: string;
+  /** For its jars, which the next site uses again. */
+  readonly jarFolder: string;
+  readonly reaper: Reaper;
+}
+
+/** Benchmarks names it. */
+export const REDISSON_VERSION = "3.52.0";
+const MAVEN_COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+const POM = `<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>bench</groupId><artifactId>redisson</artifactId><version>1</version>
+  <dependencies><dependency>
+    <groupId>org.redisson</groupId><artifactId>redisson-tomcat-10</artifactId>
+    <version>${REDISSON_VERSION}</version>
+  </dependency></dependencies>
+</project>
+`;
+const START_DEADLINE_MS = 30_000;
+
+const run = promisify(execFile);
+
+/** One Redis server with the default snapshots, and Redisson as its documentation sets it up. */
+export async function redisStore(options: StoreOptions): Promise<Store> {
+  const { host, folder, jarFolder, reaper } = options;
+  const { namespace, address } = host;
+  const config = join(folder, "redisson.yaml");
+  await writeFile(config, `singleServerConfig:\n  address: "redis://${address}:6379"\n`);
+  const context = `  <Manager className="org.redisson.tomcat.RedissonSessionManager"
+      configPath="${config}" readMode="REDIS" updateMode="DEFAULT"/>\n`;
+  const jars = await redissonJars(jarFolder);
+  let daemon: Daemon | undefined;
+  return {
+    manager: { context, jars },
+    async start() {
+      daemon = new Daemon({
+        name: "redis-server",
+        command: ["redis-server", "--dir", folder, "--bind", address, "--protected-mode", "no"],
+        namespace,
+        logFile: join(folder, "redis.log"),
+        reaper,
+      });
+      const isReady = () => daemon!.log().includes("Ready to accept connections");
+      await until("Redis has started", isReady, START_DEADLINE_MS);
+    },
+    end: async (signal) => void (await daemon?.end(signal)),
+    // Most users of a real site logged in before the last snapshot. These are only seconds old.
+    async afterLogins() {
+      const reply = await ip("netns", "exec", namespace, "redis-cli", "-h", address, "SAVE");
+      if (reply.trim() !== "OK") throw new Error(`Redis took no snapshot: ${reply}`);
+    },
+  };
+}
+
+/** The manager, and the libraries that it depends on. */
+async function redissonJars(folder: string): Promise<string[]> {
+  const lib = join(folder, "lib");
+  if (!existsSync(join(folder, "complete"))) {
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, "pom.xml"), POM);
+    const settings = ["-DincludeScope=runtime", `-DoutputDirectory=${lib}`];
+    await run("mvn", ["--batch-mode", "--quiet", MAVEN_COPY, ...settings], { cwd: folder }).catch(
+      ({ message, stdout }) => Promise.reject(new Error(`${message}\n${stdout}`)),
+    );
+    await writeFile(join(folder, "complete"), "");
+  }
+  return (await readdir(lib)).map((name) => join(lib, name));
+}
+
+/** A FileStore in a local folder. `FileServer.java` imitates the death of its server. */
+export async function directoryStore({ folder, jarFolder }: StoreOptions): Promise<Store> {
+  const marker = join(folder, "dead");
+  const valve = `  <Valve className="bench.FileServer" marker="${marker}"/>\n`;
+  return {
+    manager: {
+      context: valve + PERSISTENT_VALVE + fileStore(join(folder, "sessions")),
+      jars: [await fileServerJar(jarFolder)],
+    },
+    start: () => rm(marker, { force: true }),
+    end: () => writeFile(marker, ""),
+    // In one directory, the new version would find the old one's sessions, and fail to read them.
+    forParallelDeployment: (release) =>
+      withContext(release, fileStore(join(folder, "parallel-sessions")), join(folder, "parallel")),
+  };
+}
+
+async function fileServerJar(folder: string): Promise<string> {
+  const [jar, classes] = [join(folder, "file-server.jar"), join(folder, "classes")];
+  if (existsSync(jar)) return jar;
+  const source = fileURLToPath(new URL("FileServer.java", import.meta.url));
+  await run("javac", ["-cp", join(TOMCAT_HOME, "lib/*"), "-d", classes, source]);
+  await run("jar", ["--create", "--file", jar, "-C", classes, "."]);
+  return jar;
+}
