@@ -10,7 +10,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Imitates a dead file server behind a hard NFS mount. While the file `marker` exists, each request
+ * Imitates a dead file server behind a hard NFS mount. While the marker file exists, each request
  * that would load a session waits. It gets no error, and no file is lost.
  */
 public final class FileServer extends ValveBase {

@@ -13,7 +13,7 @@ export interface Harm {
   lost: number;
   /** Users who were logged in again after their logout. */
   undone: number;
-  /** The longest time in which no user got a page, if it reached `OUTAGE_MS`. */
+  /** The longest time in which no page loaded within `OUTAGE_MS`, if it was that long. */
   outageSeconds: number;
 }
 
@@ -105,12 +105,13 @@ class User {
     const sent = form ? ({ method: "POST", form } as const) : ({ method: "GET" } as const);
     const cookie = this.#browser.cookieHeader;
     this.counts.requests += 1;
+    const sentAtMs = performance.now();
     const answer = await send(this.url + path, { ...sent, cookie, timeoutMs: PATIENCE_MS }).catch(
       () => undefined,
     );
     this.#browser.keep(answer?.headers["set-cookie"] ?? []);
     if (answer && !isError(answer)) {
-      this.onPage();
+      if (performance.now() - sentAtMs < OUTAGE_MS) this.onPage();
       return answer;
     }
     this.counts.failed += 1;

@@ -1,7 +1,7 @@
 /** The users of the benchmark's events count each harm that a site does to them, and only that. */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Users } from "../../bench/events/users.js";
 import { until } from "../../kit/index.js";
 import { listenOnLoopback } from "../../kit/networks/ports.js";
@@ -50,4 +50,22 @@ test("an error page counts as a failed request, and not as a logout", async () =
   shop.isDown = true;
   await users.leave();
   expect(users.counts).toMatchObject({ failed: 1, loggedOut: 0 });
+});
+
+test("a long time without a page is an outage, but only while the users click", async () => {
+  const shop = await startShop();
+  const users = new Users(shop.url, 1, false);
+  await users.arrive();
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
+  onTestFinished(() => clock.mockRestore());
+  shop.isDown = true;
+  users.start();
+  skippedMs += 20_000;
+  await users.stop();
+  shop.isDown = false;
+  skippedMs += 100_000;
+  await users.leave();
+  expect(users.counts.outageSeconds).toBe(20);
 });

@@ -1,11 +1,11 @@
 /** The benchmark's part `events` still drives the demo's site, with and without session-mesh. */
 import { describe, test } from "vitest";
-import { EVENTS } from "../../bench/events/events.js";
+import { EVENTS, type SiteEvent } from "../../bench/events/events.js";
 import { playEvents, whyNoSite } from "../../bench/events/play.js";
 
 const SLOW_MACHINE_MS = 600_000;
 const USERS = 6;
-const NO_HARM = { failed: 0, loggedOut: 0, lost: 0, undone: 0 };
+const NO_HARM = { failed: 0, loggedOut: 0, lost: 0, undone: 0, outageSeconds: 0 };
 
 const whyNot = await whyNoSite();
 
@@ -20,6 +20,24 @@ describe.skipIf(whyNot)(whyNot ? `left out: ${whyNot}` : "the benchmark's events
     async ({ expect }) => {
       const counts = await play("standard", /cannot start|orderly/);
       expect(counts).toMatchObject([{ loggedOut: 2 }, NO_HARM]);
+    },
+    SLOW_MACHINE_MS,
+  );
+
+  test.concurrent(
+    "an event that throws is left out, and the next one gets a new site",
+    async ({ expect }) => {
+      const broken: SiteEvent = {
+        title: "broken",
+        async play(operator, users) {
+          await users.stop();
+          await operator.killAll();
+          throw new Error("on purpose");
+        },
+      };
+      const calm: SiteEvent = { title: "calm", play: (_, users) => users.turn() };
+      const played = await playEvents("standard", [broken, calm], USERS);
+      expect(played).toEqual({ calm: expect.objectContaining(NO_HARM) });
     },
     SLOW_MACHINE_MS,
   );

@@ -27,7 +27,7 @@ export const USAGE: string = `npm run demo:tomcat -- [options]
   --manager NAME   session manager: ${MANAGERS.join(", ")}, or all (mesh)
   --same-classes   the new version of the shop has no new classes
   --cart-object    the cart is one object; its losses are reported, and do not fail the run
-  --sticky         the balancer keeps each session on one machine
+  --sticky         the balancer keeps each session on one machine, as in the Tomcat guide
   --users N        concurrent users                   (12)
   --seconds N      minimum duration of the load       (30)
   --report FILE    write the results as JSON

@@ -61,7 +61,8 @@ export function ownManagerXml(
 ): ManagerXml {
   if (typeof name !== "string") return { engine: "", context: name.context };
   if (name === "standard") return { engine: "", context: SAVES_AT_A_STOP };
-  if (name === "filestore") return { engine: "", context: PERSISTENT_VALVE + fileStore(sharedFolder) };
+  if (name === "filestore")
+    return { engine: "", context: PERSISTENT_VALVE + fileStore(sharedFolder) };
   return { engine: cluster(SEND_OPTIONS[name], machine, others), context: "" };
 }
 

@@ -11,7 +11,12 @@ import type { Daemon } from "./daemon.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
 import type { Reaper } from "./reaper.js";
-import { type CustomManager, meshXml, ownManagerXml, type SiteManager } from "./session-managers.js";
+import {
+  type CustomManager,
+  meshXml,
+  ownManagerXml,
+  type SiteManager,
+} from "./session-managers.js";
 import { Sidecar, tomcatJar } from "./sidecar.js";
 import { Tomcat } from "./tomcat.js";
 import { buildWebapps, type Webapps } from "./webapps.js";

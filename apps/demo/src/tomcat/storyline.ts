@@ -47,9 +47,9 @@ export async function playStoryline(options: StorylineOptions): Promise<void> {
 
 async function deploy({ site, tally, say }: StorylineOptions, place: Place): Promise<void> {
   const { tomcat, machine } = place;
+  place.isOut = true;
   await site.haproxy.drain(machine);
   say(`  ${tomcat.name} finished its requests and receives no new ones`);
-  place.isOut = true;
   const exit = await tomcat.daemon?.end("SIGTERM");
   if (exit?.code !== TERMINATED_CODE && exit?.code !== 0) {
     tally.badExits += 1;
@@ -58,6 +58,7 @@ async function deploy({ site, tally, say }: StorylineOptions, place: Place): Pro
   await tomcat.deploy(site.webapps.v2);
   await site.startTomcat(place);
   await site.haproxy.restore(machine);
+  await site.untilWell(place);
   tally.deploys += 1;
   say(`  ${tomcat.name} runs the new version as process ${tomcat.daemon?.pid}`);
 }

@@ -1,0 +1,16 @@
+/** The Tomcat demo and the benchmark's events use the proxy lines that users get. */
+import { expect, test } from "vitest";
+import { proxyLines, READINESS_PATH } from "../../../apps/demo/src/tomcat/apache.js";
+import { backendLines } from "../../../apps/demo/src/tomcat/haproxy.js";
+import { blocksOf, sectionOf } from "../../kit/manual.js";
+
+const step = sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer");
+
+test("HAProxy's backend is that of the Tomcat guide", () => {
+  const servers = { one: "10.0.0.5:80", two: "10.0.0.6:80" };
+  expect(backendLines("/shop", servers, true)).toBe(blocksOf(step, "haproxy")[0]);
+});
+
+test("Apache's proxy lines are those of the Tomcat guide", () => {
+  expect(proxyLines(8080, "/shop", READINESS_PATH)).toBe(blocksOf(step, "apache")[0]);
+});
