@@ -13,6 +13,7 @@ import {
   runsOfCosts,
   withCostOfWrite,
   withFigures,
+  worstCommandRatio,
 } from "./figures.js";
 
 /** A phone shrinks the chart to about 340 pixels, where its text still has more than 11. */
@@ -112,9 +113,12 @@ function draw(document: Document): string {
     key("session-mesh", OURS, MARGIN.text),
     key("the alternative", THEIRS, 140),
   ];
-  const worstTitle = title(`Our worst ratio: ${worst.figure}, ${worst.ratio}×`);
+  const worstHead = [
+    title(`Ratio of ${worst.figure}: ${worst.ratio}×`),
+    atLeft([{ text: `The sidecar's Redis commands reach ${worstCommandRatio()}×.`, line: 2.2 }]),
+  ];
   let height = 0;
-  const panels = [panel(medians, head, 4.8, document), panel([worst], [worstTitle], 2.1, document)];
+  const panels = [panel(medians, head, 4.8, document), panel([worst], worstHead, 3.3, document)];
   for (const each of panels) {
     each.querySelector("style")!.remove();
     each.setAttribute("y", String(height));

@@ -25,6 +25,17 @@ const EVENT_COLUMNS = [
   "sticky sessions alone",
   "synchronous DeltaManager",
   "shared directory",
+  "Redis",
+];
+
+/** The beginnings of its rows. */
+const EVENT_ROWS = [
+  "a deploy while clicks overlap",
+  "a deploy that adds a method",
+  "one whole machine dies",
+  "the session store dies",
+  "a network partition",
+  "a power failure",
 ];
 
 type Row = Readonly<Record<string, string>>;
@@ -42,7 +53,7 @@ export interface Cost {
   readonly ratio: number;
 }
 
-/** The chart's pairs: the medians of ordinary clicks, and the worst ratio of all figures. */
+/** The chart's pairs: the medians of ordinary clicks, and these sites' worst ratio when sticky. */
 export function costs(): { medians: Cost[]; worst: Cost } {
   const sites = Object.keys(SITES) as (keyof typeof SITES)[];
   const all = sites.flatMap((site) => costsIn(site, rowsOf(BENCHMARKS, site)));
@@ -50,6 +61,14 @@ export function costs(): { medians: Cost[]; worst: Cost } {
     medians: all.filter((cost) => cost.figure === "median latency" && /write/.test(cost.clicks)),
     worst: all.reduce((worst, cost) => (cost.ratio > worst.ratio ? cost : worst)),
   };
+}
+
+/** The highest ratio of a sidecar's command to that of plain Redis. */
+export function worstCommandRatio(): number {
+  const ratios = rowsOf(BENCHMARKS, "The sidecar, beside Redis").map(
+    (row) => msOf(row["session-mesh"] ?? "") / msOf(row["plain Redis"] ?? ""),
+  );
+  return Math.round(Math.max(...ratios));
 }
 
 /** The figures of sticky users in one table. */
@@ -104,7 +123,6 @@ export function withFigures(readme = readFileSync(README, "utf8")): string {
     ["clicks a second, and", NUMBER, capacity("synchronous DeltaManager")],
     ["each sidecar takes", MEMORY, memory("sidecar")],
     ["where Redis takes", MEMORY, memory("Redis")],
-    ["a sidecar peaks at", MEMORY, memory("highest")],
   ]);
 }
 
@@ -132,12 +150,13 @@ function filledIn(page: string, figures: readonly Figure[]): string {
 }
 
 function eventsTable(): string {
-  const rows = rowsOf(BENCHMARKS, "What users notice");
   const line = (cells: readonly (string | undefined)[]): string => `| ${cells.join(" | ")} |`;
   return [
     line(EVENT_COLUMNS),
     `|${"---|".repeat(EVENT_COLUMNS.length)}`,
-    ...rows.map((row) => line(EVENT_COLUMNS.map((column) => row[column]))),
+    ...EVENT_ROWS.map((row) =>
+      line(EVENT_COLUMNS.map((column) => cell(BENCHMARKS, "What users notice", row, column))),
+    ),
   ].join("\n");
 }
 

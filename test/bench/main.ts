@@ -47,13 +47,11 @@ const published: Record<string, Part> = {
   tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
   "tomcat-peak": () => tomcatPeakBench(crowd()),
-  carts: () => cartsBench(sized(40)),
   "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),
   nodes: () => nodesBench(sized(500)),
   idle: async (redis) => (redis ? idleBench(sized(1_000), scale.seconds * 1_000, redis) : []),
-  scrape: () => scrapeBench(scale.sessions, ROOT),
   keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
@@ -65,6 +63,8 @@ const published: Record<string, Part> = {
 /** Comments in the sources name the further parts, where a trick for speed depends on them. */
 const benches: Record<string, Part> = {
   ...published,
+  carts: () => cartsBench(sized(40)),
+  scrape: () => scrapeBench(scale.sessions, ROOT),
   young: async (redis) => (redis ? youngBench(sized(10_000), redis) : []),
   reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
   login: async (redis) => (redis ? loginBench(redis) : []),
@@ -234,7 +234,9 @@ const settings = JSON.stringify({ ...crowd(), against });
 function versionOf(): string {
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const [, newest] = /^## (.+)/m.exec(readFileSync(join(ROOT, "CHANGELOG.md"), "utf8")) ?? [];
-  return `${newest === version ? "version" : "the code after"} ${version.replace(/\.0$/, "")}`;
+  if (newest === version) return `version ${version.replace(/\.0$/, "")}`;
+  const [major, minor] = version.split(".");
+  return `a pre-release of ${major}.${Number(minor) + 1}`;
 }
 
 /** Returns false if the part is left out on this machine. */

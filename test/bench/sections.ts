@@ -87,16 +87,6 @@ function idleTable(runs: readonly Run[]): string {
   ]);
 }
 
-/** The names of these results have the numbers of sessions that the sidecar reported. */
-function scrapeTable(runs: readonly Run[]): string {
-  const ms = (at: number) => `${figure(middle(runs.map(({ results }) => results[at]!.ours)))} ms`;
-  const titles = ["none, just after the start", "100,000", "100,000, half of them expired"];
-  return markdownTable([
-    ["sessions", "median of 15 scrapes", "longest"],
-    ...titles.map((title, at) => [title, ms(2 * at), ms(2 * at + 1)]),
-  ]);
-}
-
 function keysTable(runs: readonly Run[]): string {
   const figures = ["latency over the network", "latency on loopback", "processor time"];
   return markdownTable([
@@ -140,7 +130,6 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   list: withTable("A list in the session", listTable),
   nodes: withTable("More nodes", nodesTable),
   idle: withTable("An idle node", idleTable),
-  scrape: withTable("A scrape", scrapeTable),
   keys: withTable("The sidecar, beside Redis", keysTable),
   transfer: withTable("Commands on many keys", transferTable),
 };

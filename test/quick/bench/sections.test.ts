@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { BENCHMARKS_FILE } from "../../../site/chart/figures.js";
 import { EVENTS } from "../../bench/events/events.js";
+import { REDISSON_VERSION } from "../../bench/events/stores.js";
 import { eventsTable, resultsOf } from "../../bench/events/table.js";
 import type { Harm } from "../../bench/events/users.js";
 import { informative, type Result } from "../../bench/result.js";
@@ -17,7 +18,7 @@ function runOf(results: readonly Result[]): Run {
 
 /** A run in which only the first event did harm. */
 function eventsRun(manager: "mesh" | "delta", harm: Partial<Harm>): Run {
-  const none = { failed: 0, loggedOut: 0, lost: 0, undone: 0, requests: 90, additions: 30 };
+  const none = { failed: 0, loggedOut: 0, lost: 0, undone: 0, outageSeconds: 0, requests: 90 };
   const played = EVENTS.map(({ title }, at) => [title, at === 0 ? { ...none, ...harm } : none]);
   return runOf(resultsOf(manager, Object.fromEntries(played)));
 }
@@ -34,6 +35,20 @@ test("a cell of the events' table has the range of each harm that any run met", 
     "| a rolling deploy | 2 failed requests, 3 users logged out | 2–5 changes lost, 0–1 logout undone |",
     "| a deploy while clicks overlap | none | none |",
   ]);
+});
+
+test("a cell says if runs could not play its event, or if the event does not apply", () => {
+  const without = (run: Run, title: string) =>
+    runOf(run.results.filter(({ cells }) => cells?.[1] !== title));
+  const [mesh, delta] = [eventsRun("mesh", { outageSeconds: 40 }), eventsRun("delta", {})];
+  const { title } = EVENTS[0]!;
+  const table = eventsTable([mesh, without(mesh, title), without(delta, title)]);
+  expect(table).toContain("| a rolling deploy | 40 s outage (1 of 2 runs) | not measured |");
+  expect(table).toContain("| the session store dies for 40 s | none | has no store |");
+});
+
+test("the method names the version of Redisson that runs", () => {
+  expect(page).toContain(`Redisson ${REDISSON_VERSION}`);
 });
 
 test("a table of times has the medians of the runs, in milliseconds", () => {
@@ -62,5 +77,7 @@ test.each(Object.values(SECTIONS))("only the section $heading is rewritten", ({ 
 });
 
 test("a section that lacks a place for its table is an error", () => {
-  expect(() => withSection(page, "Judging a change", ["| one |"], "")).toThrow("needs 1 tables");
+  expect(() => withSection(page, "A heading that it lacks", ["| one |"], "")).toThrow(
+    "needs 1 tables",
+  );
 });

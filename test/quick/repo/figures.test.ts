@@ -11,6 +11,7 @@ import {
   runsOfCosts,
   withCostOfWrite,
   withFigures,
+  worstCommandRatio,
 } from "../../../site/chart/figures.js";
 
 const readme = readFileSync(README, "utf8");
@@ -27,8 +28,9 @@ test("the chart has the times of Benchmarks, as `npm run chart` draws them", () 
   }
 });
 
-test("the chart names our worst ratio, the number of runs and the machine", () => {
-  expect(chart).toContain(`${worst.figure}, ${worst.ratio}×`);
+test("the chart names our worst ratios, the number of runs and the machine", () => {
+  expect(chart).toContain(`${worst.figure}: ${worst.ratio}×`);
+  expect(chart).toContain(`commands reach ${worstCommandRatio()}×`);
   expect(chart).toContain(`${runsOfCosts()} on two shared cores`);
 });
 
@@ -49,5 +51,5 @@ test("every outdated figure in the README is rewritten", () => {
 });
 
 test("a figure that has lost its place in the README is an error", () => {
-  expect(() => withFigures(readme.replace("peaks at", "is"))).toThrow('after "a sidecar peaks at"');
+  expect(() => withFigures(readme.replace("Redis takes", "is"))).toThrow('"where Redis takes"');
 });
