@@ -8,16 +8,15 @@ import { blocksOf } from "../../../kit/manual.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
 import { ROOT } from "../../../kit/sources.js";
 import { type Machine, MINUTES, prepareMachines, READY } from "./machines.js";
-import { missingProxy, startHaproxy } from "./proxies.js";
+import { missingProxy, restartProxy, startApache, startHaproxy } from "./proxies.js";
 
 const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java` 21";
 const missing = missingProxy ?? noJava ?? missingFor("10") ?? missingFor("11");
 if (missing) process.stderr.write(`The hand-over on a busy site is not tested: ${missing}\n`);
 
-const [BACKEND = ""] = blocksOf(
-  readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8"),
-  "haproxy",
-).filter((block) => block.includes("backend shop"));
+const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+const [BACKEND = ""] = blocksOf(GUIDE, "haproxy").filter((block) => block.includes("backend shop"));
+const [PROXY_PASS = ""] = blocksOf(GUIDE, "apache").filter((block) => block.includes(READY));
 
 const USERS = 60;
 const SLOW_PAGE_MS = 3_000;
@@ -126,5 +125,36 @@ test.skipIf(missing)(
     await one.start();
     await untilBalanced(site);
     expect((await shopDuring(site, () => one.stop())).lost).toBeGreaterThan(0);
+  },
+);
+
+test.skipIf(missingProxy ?? missingFor("10"))(
+  "the manual's restart of Apache fails no request, and loses no overlapping change",
+  { timeout: 5 * MINUTES },
+  async () => {
+    const machines = await prepareMachines(["10", "10"], { isAlone: true });
+    const apaches = await Promise.all(
+      machines.map(async (machine) => {
+        machine.copyWar(1, "shop", "carts");
+        await machine.start();
+        const lines = PROXY_PASS.replaceAll(":8080", `:${machine.ports.http}`);
+        return startApache("proxy proxy_http", lines);
+      }),
+    );
+    const [one, two] = apaches.map((url) => new URL(url).host);
+    const site = await startHaproxy(
+      BACKEND.replace("10.0.0.5:80", one!).replace("10.0.0.6:80", two!),
+    );
+    await untilBalanced(site);
+    const { moves, ...faults } = await shopDuring(site, async () => {
+      for (const [at, machine] of machines.entries()) {
+        await machine.stop();
+        await restartProxy(apaches[at]!);
+        await machine.start();
+        await untilBalanced(site);
+      }
+    });
+    expect(faults).toEqual({ failed: 0, lost: 0 });
+    expect(moves).toBeGreaterThan(0);
   },
 );

@@ -16,6 +16,11 @@ export const missingProxy: string | undefined = [
   ? undefined
   : "install apache2, libapache2-mod-jk, nginx and haproxy";
 
+const restarts = new Map<string, () => Promise<void>>();
+
+/** Stops the proxy at that URL, which cuts off its running requests, and starts it again. */
+export const restartProxy = (url: string): Promise<void> => restarts.get(url)!();
+
 async function serve(
   program: string,
   words: (folder: string) => string[],
@@ -24,9 +29,13 @@ async function serve(
   const [folder, address] = [tempFolder(), `127.0.0.1:${await freePort()}`];
   chmodSync(folder, 0o755);
   writeFileSync(join(folder, "conf"), text(address));
-  const proxy = new Program(program, words(folder), { detached: true });
-  whenOver(() => proxy.stop("SIGTERM"));
-  await proxy.untilAnswers(`http://${address}/META-INF/session-mesh/`);
+  const start = async (): Promise<void> => {
+    const proxy = new Program(program, words(folder), { detached: true });
+    whenOver(() => proxy.stop("SIGTERM"));
+    restarts.set(`http://${address}`, () => proxy.stop("SIGTERM").then(start));
+    await proxy.untilAnswers(`http://${address}/META-INF/session-mesh/`);
+  };
+  await start();
   return `http://${address}`;
 }
 
