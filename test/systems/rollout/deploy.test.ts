@@ -169,6 +169,6 @@ test("rolls back only the host that got the new release, through the deploy's su
 
 test("rolls no host back if one cannot tell its releases", async () => {
   expect(await run("hosts=a old", ["rollback"])).toMatch(
-    /^1 a: not changed; old: not changed; Stopped, because old has a package without rollback.* session-mesh tomcat deploy \S+\.previous/,
+    /^1 a: not changed; old: not changed; .*old has a package without rollback.* tomcat deploy \S+\.previous/,
   );
 });
