@@ -6,22 +6,23 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
+import { ERRORS, type ErrorId } from "../apps/cli/src/errors.js";
+import { MACHINE_ERRORS } from "../apps/cli/src/errors/machine.js";
+import { RELEASE_ERRORS } from "../apps/cli/src/errors/release.js";
+import { TOMCAT_ERRORS } from "../apps/cli/src/errors/tomcat.js";
+import { TRANSFER_ERRORS } from "../apps/cli/src/errors/transfer.js";
 import { CONFIG_KEYS, type ConfigKey } from "../packages/sidecar/src/config/keys.js";
 import { DEFAULT_LIMITS, type Limits } from "../packages/core/src/config.js";
 import { type MessageText, VALUE_ERRORS } from "../packages/core/src/errors.js";
 import { COMMAND_ERRORS } from "../packages/session-mesh/src/messages/errors/command.js";
-import { DAEMON_ERRORS } from "../packages/session-mesh/src/messages/errors/daemon.js";
 import { HTTP_ERRORS } from "../packages/session-mesh/src/messages/errors/http.js";
-import { MACHINE_ERRORS } from "../packages/session-mesh/src/messages/errors/machine.js";
 import { NODE_ERRORS } from "../packages/session-mesh/src/messages/errors/node.js";
 import { OPTION_ERRORS } from "../packages/session-mesh/src/messages/errors/option.js";
-import { RELEASE_ERRORS } from "../packages/session-mesh/src/messages/errors/release.js";
 import { REQUEST_ERRORS } from "../packages/session-mesh/src/messages/errors/request.js";
 import { STORAGE_ERRORS } from "../packages/session-mesh/src/messages/errors/storage.js";
-import { TOMCAT_ERRORS } from "../packages/session-mesh/src/messages/errors/tomcat.js";
-import { TRANSFER_ERRORS } from "../packages/session-mesh/src/messages/errors/transfer.js";
 import { VERIFY_ERRORS } from "../packages/session-mesh/src/messages/errors/verify.js";
 import { LOG_LINES } from "../packages/session-mesh/src/messages/log-lines.js";
+import { DAEMON_ERRORS } from "../packages/sidecar/src/errors.js";
 import { JAR_ERRORS } from "../packages/tomcat/src/errors.js";
 import type { Regions } from "./manual-regions.js";
 import { ROOT } from "./tools.js";
@@ -41,7 +42,10 @@ const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 export function errorTables(): Regions {
   const notes = docComments(
     [
-      ...readdirSync(join(ROOT, MESSAGES, "errors")).map((file) => `${MESSAGES}/errors/${file}`),
+      ...[`${MESSAGES}/errors`, "apps/cli/src/errors"].flatMap((folder) =>
+        readdirSync(join(ROOT, folder)).map((file) => `${folder}/${file}`),
+      ),
+      "packages/sidecar/src/errors.ts",
       "packages/core/src/errors.ts",
       "packages/tomcat/src/errors.ts",
       ...Object.values(JAVA_CATALOGS),
@@ -49,7 +53,8 @@ export function errorTables(): Regions {
       .map(read)
       .join(""),
   );
-  const tableOf = (...lists: (readonly Message[])[]): string => messageTable(lists.flat(), notes);
+  const tableOf = (...lists: (readonly Message[])[]): string =>
+    messageTable(byTopic(lists.flat()), notes);
   const { entries } = Object;
   const ofNode = entries(NODE_ERRORS);
   const isOfSite = ([id]: Message): boolean => id.startsWith("SM_SITE_");
@@ -74,6 +79,23 @@ export function errorTables(): Regions {
     Tomcat: tableOf(javaMessages(JAVA_CATALOGS.manager)),
     "Spring Boot": tableOf(javaMessages(JAVA_CATALOGS.starter)),
   };
+}
+
+/** These errors are defined in another package than their topic's. Each row follows that of its key. */
+const FOLLOWERS: Readonly<Record<string, ErrorId>> = {
+  SM_CONFIG_NOT_OBJECT: "SM_CONFIG_UNREADABLE",
+  SM_SETUP_ROOT: "SM_SETUP_USER",
+  SM_SETUP_PORT_TAKEN: "SM_MACHINE_RETIRED",
+};
+
+function byTopic(messages: readonly Message[]): Message[] {
+  const followers: string[] = Object.values(FOLLOWERS);
+  return messages
+    .filter(([id]) => !followers.includes(id))
+    .flatMap((message): Message[] => {
+      const next = FOLLOWERS[message[0]];
+      return next ? [message, [next, ERRORS[next]]] : [message];
+    });
 }
 
 /** Reads the constants of an enum. Each has two string literals, which are valid JSON too. */

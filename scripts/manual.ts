@@ -1,11 +1,11 @@
 /** The table of commands as a man page, as the completion of bash, and as the sections of CLI.md. */
-import { CONFIG_KEYS } from "../packages/sidecar/src/config/keys.js";
+import { TABLE } from "../apps/cli/src/commands/table.js";
 import {
   allCommands,
   type Command,
   type Flag,
 } from "../packages/session-mesh/src/command/line/command.js";
-import { VALUE_NOTES } from "../packages/session-mesh/src/command/line/flags.js";
+import { notesOf } from "../packages/session-mesh/src/command/line/flags.js";
 import {
   byTask,
   entriesOf,
@@ -15,11 +15,14 @@ import {
 } from "../packages/session-mesh/src/command/line/help.js";
 import type { Regions } from "./manual-regions.js";
 
-const NOTES = Object.values(VALUE_NOTES).join(" ");
+const COMMANDS = allCommands(TABLE);
+const NOTES = notesOf(COMMANDS.flatMap(({ flags }) => flags)).join(" ");
 
 /** Each command's usage and flags, which stand below its name in CLI.md. */
 export function commandRegions(): Regions {
-  return Object.fromEntries(allCommands().map((command) => [command.name, markdownOf(command)]));
+  // The settings have a page of their own.
+  const commands = allCommands({ ...TABLE, settings: [] });
+  return Object.fromEntries(commands.map((command) => [command.name, markdownOf(command)]));
 }
 
 /** The page explains these once, so a command only names them. */
@@ -40,7 +43,7 @@ function markdownOf(command: Command): string {
   const entries = entriesOf(command);
   const own = entries.filter(([term]) => !COMMON_FLAGS.includes(term));
   const common = COMMON_FLAGS.filter((flag) => entries.some(([term]) => term === flag));
-  const model = allCommands().find(({ name }) => name === MODELS[command.name]);
+  const model = COMMANDS.find(({ name }) => name === MODELS[command.name]);
   const explained = new Map(model && entriesOf(model));
   const shared = own.filter(([term, help]) => explained.get(term) === help).map(([term]) => term);
   const lines = own
@@ -53,7 +56,7 @@ function markdownOf(command: Command): string {
 }
 
 export function manPage(version: string): string {
-  const sections = byTask(allCommands(CONFIG_KEYS)).flatMap(([title, commands]) => [
+  const sections = byTask(COMMANDS).flatMap(([title, commands]) => [
     `.SH ${title.toUpperCase()}`,
     ...commands.flatMap(roffOf),
   ]);
@@ -106,8 +109,7 @@ function roff(text: string): string {
 }
 
 export function bashCompletion(): string {
-  const commands = allCommands(CONFIG_KEYS);
-  const names = commands.map(({ name }) => name.split(" "));
+  const names = COMMANDS.map(({ name }) => name.split(" "));
   const firstWords = [...new Set(names.map(([first]) => first))];
   const parents = firstWords.flatMap((parent) => {
     const children = names.flatMap(([first, second]) => (first === parent && second) || []);
@@ -123,7 +125,7 @@ _session_mesh() {
   [[ $before == = ]] && before=\${COMP_WORDS[COMP_CWORD - 2]}
   case \${line#help } in
     "" | " ") words="${firstWords.join(" ")} help" flags=--version ;;
-${[...parents, ...commands.map(completionOf)].join("\n")}
+${[...parents, ...COMMANDS.map(completionOf)].join("\n")}
   esac
   [[ $word == -* ]] && words="$flags --help" kind=
   COMPREPLY=()

@@ -3,16 +3,18 @@
  * storage, which no restart repairs. Every other failure is 1.
  */
 import { existsSync } from "node:fs";
-import { CONFIG_KEYS, ConfigError } from "@session-mesh/sidecar";
+import { ConfigError } from "@session-mesh/sidecar";
 import { TomcatJarError } from "@session-mesh/tomcat";
 import { MeshError } from "session-mesh";
 import { runCommand } from "session-mesh/command";
-import { errorMessage, repairVariables } from "session-mesh/internal";
+import { repairVariables } from "session-mesh/internal";
+import { sidecarHandlers } from "./commands/handlers.js";
+import { TABLE } from "./commands/table.js";
 import { examine } from "./doctor/examine.js";
+import { errorMessage } from "./errors.js";
 import { CONFIG_FILE } from "./host/layout.js";
 import { SetupError } from "./host/setup-error.js";
 import { disableIfRetired } from "./machine/machine.js";
-import { sidecarHandlers } from "./commands/handlers.js";
 
 /** `EX_CONFIG` of sysexits.h. */
 const WRONG_CONFIGURATION = 78;
@@ -30,7 +32,7 @@ async function run(args: readonly string[]): Promise<void> {
   for (const line of repairVariables(process)) log(`session-mesh: ${line}`);
   process.exitCode = await runCommand(args, {
     handlers: sidecarHandlers(log),
-    settings: CONFIG_KEYS,
+    table: TABLE,
     usualFile: existsSync(CONFIG_FILE) ? CONFIG_FILE : undefined,
     examine: (file) => examine(file, log),
   });

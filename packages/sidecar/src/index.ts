@@ -2,10 +2,11 @@
 
 // Running the server.
 export { startDaemon } from "./daemon/start.js";
+export { ERRORS as SERVER_ERRORS } from "./errors.js";
 
 // Its configuration.
 export type { Config, RedisConfig } from "./config/config.js";
-export { ConfigError, configError } from "./config/config-error.js";
+export { ConfigError } from "./config/config-error.js";
 export { CONFIG_KEYS } from "./config/keys.js";
 export { loadConfig, settingsIn } from "./config/load.js";
 export { guessablePasswordProblems, readSecretFile } from "./config/secrets.js";

@@ -1,10 +1,11 @@
 /** `session-mesh serve`: chooses the configuration, and starts the daemon with it. */
 import { existsSync } from "node:fs";
-import { CONFIG_KEYS, configError, settingsIn, startDaemon } from "@session-mesh/sidecar";
-import type { Given } from "session-mesh/command";
+import { CONFIG_KEYS, settingsIn, startDaemon } from "@session-mesh/sidecar";
 import { logLine, Variables, withoutSecrets } from "session-mesh/internal";
+import { configError } from "../errors.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable } from "../host/system.js";
+import type { Given } from "./table.js";
 
 type Log = (line: string) => void;
 

@@ -14,7 +14,8 @@ import {
   meshOptions,
 } from "@session-mesh/sidecar";
 import type { Check, DoctorTarget } from "session-mesh/command";
-import { beginLine, errorMessage, findLocalNodes, hostPort } from "session-mesh/internal";
+import { beginLine, findLocalNodes, hostPort } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import { isPortOfOtherUser, listenProblem } from "../machine/address.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { isReadable, requireRoot } from "../host/system.js";

@@ -1,5 +1,5 @@
 /** The error of `init`, `join` and `tomcat`. */
-import { type ErrorId, errorMessage, type ErrorValues } from "session-mesh/internal";
+import { type ErrorId, errorMessage, type ErrorValues } from "../errors.js";
 
 /** The machine cannot be set up as asked; the message says what to do. */
 export class SetupError extends Error {

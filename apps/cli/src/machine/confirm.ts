@@ -6,7 +6,8 @@ import {
   meshOptions,
   originOf,
 } from "@session-mesh/sidecar";
-import { checkPaths, errorMessage, type Original } from "session-mesh/internal";
+import { checkPaths, type Original } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
 import { CONFIG_FILE } from "../host/layout.js";
 import { readMachineConfig } from "./machine.js";

@@ -15,13 +15,8 @@ import {
   readSecretFile,
   requireLmdb,
 } from "@session-mesh/sidecar";
-import {
-  areCompatible,
-  checkPaths,
-  errorMessage,
-  hostPort,
-  type PathCheck,
-} from "session-mesh/internal";
+import { areCompatible, checkPaths, hostPort, type PathCheck } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import { chooseAddress, requireFreePort } from "./address.js";
 import { Changes, say } from "../host/changes.js";
 import { configText, type MachineSettings } from "./config-text.js";

@@ -3,12 +3,12 @@ import {
   type ApplicationRow,
   applicationRows,
   askCluster,
-  errorMessage,
   findLocalNodes,
   incompatibleWith,
   NAMESAKE_HINT,
   placesOf,
 } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
 import { setupError } from "../host/setup-error.js";
 import { asReported } from "../machine/tomcat-keys.js";

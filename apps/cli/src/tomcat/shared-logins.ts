@@ -2,7 +2,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Check } from "session-mesh/command";
-import { errorMessage, findLocalNodes } from "session-mesh/internal";
+import { findLocalNodes } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import { setupError } from "../host/setup-error.js";
 import { recordedBases, sharesLogins } from "./install/instance-records.js";
 import { applicationsOf, defaultName, deployedManager } from "./local/application.js";

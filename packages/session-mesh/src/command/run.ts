@@ -1,30 +1,38 @@
 /** Runs a command line, for both binaries: finds the command, parses the rest, prints the result. */
 import { plainText } from "@session-mesh/core";
 import { VERSION } from "../runtime/version.js";
-import { type LibraryCommand, libraryHandlers } from "./handlers.js";
-import { allCommands, type Handlers, type Setting, type SidecarCommand } from "./line/command.js";
+import { libraryHandlers } from "./handlers.js";
+import {
+  allCommands,
+  type LibraryCommand,
+  type SidecarCommand,
+  type SidecarTable,
+} from "./line/command.js";
 import { helpOf, overview } from "./line/help.js";
 import { findCommand, hasFlag, type CommandLookup, parse, unknownCommand } from "./line/parse.js";
 import { CommandError, EXIT, type Outcome, printable, usageError } from "./output.js";
 import type { Examiner } from "./doctor-target.js";
 
 export type { Check, DoctorTarget } from "./doctor.js";
-export type { Given } from "./line/command.js";
+export type { GivenByRow, SidecarTable } from "./line/command.js";
+export { FLAGS as LIBRARY_FLAGS } from "./line/flags.js";
+export { CommandError, EXIT } from "./output.js";
 
 /** What the sidecar's binary adds. */
 export interface Sidecar extends Examiner {
-  readonly settings: readonly Setting[];
+  readonly table: SidecarTable;
   /** These print as they go, and set `process.exitCode` or throw if they fail. */
-  readonly handlers: Handlers<SidecarCommand, void | Promise<void>>;
+  readonly handlers: Readonly<Record<SidecarCommand, (given: never) => void | Promise<void>>>;
 }
 
 /** Returns the exit code. Rejects only with the error of one of the sidecar's handlers. */
 export async function runCommand(args: readonly string[], sidecar?: Sidecar): Promise<number> {
-  const lookup = findCommand(allCommands(sidecar?.settings), args);
+  const lookup = findCommand(allCommands(sidecar?.table), args);
   const { command, rest } = lookup;
   const isJson = command !== undefined && !command.needsSidecar && hasFlag(rest, "--json");
   try {
-    if (!sidecar && !lookup.isHelp && lookup.candidates.every((each) => each.needsSidecar)) {
+    const isOverview = lookup.isHelp && !command;
+    if (!sidecar && !isOverview && lookup.candidates.every((each) => each.needsSidecar)) {
       throw usageError("SM_CLI_NEEDS_SIDECAR", { command: lookup.words.join(" ") });
     }
     const lines = askedText(lookup, sidecar !== undefined);

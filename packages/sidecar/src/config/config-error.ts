@@ -1,5 +1,5 @@
 /** The error for an invalid configuration: one line for each problem. */
-import { type ErrorId, errorMessage, type ErrorValues } from "session-mesh/internal";
+import { type ErrorId, errorMessage, type ErrorValues } from "../errors.js";
 
 /** The configuration is wrong; nothing was opened. */
 export class ConfigError extends Error {

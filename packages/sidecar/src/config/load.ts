@@ -4,7 +4,8 @@
  * All problems are reported at once. Each names its key, where the key was set, and the remedy.
  */
 import type { z } from "zod";
-import { errorMessage, logLine, quantityOf, Variables } from "session-mesh/internal";
+import { logLine, quantityOf, Variables } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 import { readConfigFile, type Tree } from "./config-file.js";

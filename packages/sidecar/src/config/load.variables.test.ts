@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { errorMessage } from "../errors.js";
 import { CONFIG_KEYS } from "./keys.js";
 import { loadConfig, settingsIn } from "./load.js";
-import { errorMessage, Variables } from "session-mesh/internal";
+import { Variables } from "session-mesh/internal";
 
 const SECRET = "5d1e7b3f9a0c2e4d6b8f1a3c5e7d9b0f";
 const WITHOUT_SECRET = /^(?!.*5d1e).*SM_/s;

@@ -1,5 +1,6 @@
 /** Finds ports that a configuration would leave open to strangers, or hidden from peers. */
-import { defaultReadinessDelayMs, errorMessage } from "session-mesh/internal";
+import { defaultReadinessDelayMs } from "session-mesh/internal";
+import { errorMessage } from "../errors.js";
 import type { ListenAddress } from "../protocols/listener/listener.js";
 import { isLoopbackAddress, isLoopbackHost } from "../runtime/loopback.js";
 import type { Config } from "./config.js";

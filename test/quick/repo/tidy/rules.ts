@@ -38,12 +38,12 @@ const LIBRARY_LAYERS = `
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
-  runtime keyspace protocols/reply protocols/listener protocols/lua protocols/resp protocols/memcached
+  errors runtime keyspace protocols/reply protocols/listener protocols/lua protocols/resp protocols/memcached
   host config daemon index`;
 
 /** The folders and files of the command, from the bottom up. */
 const CLI_LAYERS = `
-  host machine transfer
+  errors commands/flags commands/table host machine transfer
   tomcat/local tomcat/install tomcat/release tomcat/keep tomcat rollout doctor commands cli main`;
 
 /** The folders and files of the visualizer, from the bottom up. */

@@ -1,5 +1,5 @@
 /** The single sign-on valves that keep their sign-ons in one Tomcat, beside shared sessions. */
-import { errorMessage } from "session-mesh/internal";
+import { errorMessage } from "../../errors.js";
 import { applicationsOf, deployedManager, takesGlobalManager } from "../local/application.js";
 import { isMeshManager } from "../local/context-xml.js";
 import { expand, tomcatInFiles } from "../local/running-tomcat.js";

@@ -1,6 +1,6 @@
 /** The text of `--help`, and the parts that the manual shares with it. */
 import type { Command, Flag } from "./command.js";
-import { VALUE_NOTES } from "./flags.js";
+import { notesOf } from "./flags.js";
 import { GROUPS } from "./table.js";
 
 const COLUMNS = 88;
@@ -31,12 +31,11 @@ export function overview(commands: readonly Command[], hasSidecar: boolean): str
 export function helpOf(command: Command): string[] {
   const entries = entriesOf(command);
   const width = Math.max(...entries.map(([term]) => term.length));
-  const notes = new Set(command.flags.flatMap(({ value = "" }) => VALUE_NOTES[value] ?? []));
   const paragraphs = [
     [`Usage: ${usageOf(command)}`],
     [sentenceOf(command)],
     entries.flatMap((entry) => entryLines(entry, width)),
-    [...notes],
+    notesOf(command.flags),
     [`Example: ${command.example}`, ...wrap("Exit codes: ", exitsOf(command))],
   ];
   return paragraphs.flatMap((lines) => (lines.length > 0 ? ["", ...lines] : [])).slice(1);

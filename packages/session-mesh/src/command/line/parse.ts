@@ -4,7 +4,6 @@
  *
  * No message repeats a value, because it may be a cookie or a password.
  */
-import { errorMessage } from "../../messages/errors.js";
 import { CommandError, EXIT, usageError } from "../output.js";
 import type { Command, Flag } from "./command.js";
 import { readValue, secondsOf } from "./flags.js";
@@ -151,19 +150,17 @@ function readArguments(command: Command, words: string[]): Record<string, unknow
     given[key] = isList ? words.splice(0) : words.shift();
   }
   if (words.length === 0) return given;
-  throw command.readsToken ? tokenRefused() : wrongCount("too many arguments");
+  if (command.unexpectedWordError)
+    throw new CommandError(EXIT.problem, command.unexpectedWordError);
+  throw wrongCount("too many arguments");
 }
 
 function unknownFlag(command: Command, name: string): CommandError {
   const names = command.flags.flatMap((flag) => [flag.name, flag.alias ?? flag.name]);
   const meant = nearest(name, [...names, "--help"]);
   const error = invalid(command, unknown("option", name, meant));
-  if (!command.readsToken) return error;
-  return meant ? new CommandError(EXIT.problem, error.message) : tokenRefused();
-}
-
-function tokenRefused(): CommandError {
-  return new CommandError(EXIT.problem, errorMessage("SM_SETUP_TOKEN_ARGUMENT", {}));
+  if (!command.unexpectedWordError) return error;
+  return new CommandError(EXIT.problem, meant ? error.message : command.unexpectedWordError);
 }
 
 function invalid({ example }: Command, reason: string): CommandError {

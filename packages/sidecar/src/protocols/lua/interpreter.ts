@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Millis } from "session-mesh";
-import { errorMessage } from "session-mesh/internal";
+import { errorMessage } from "../../errors.js";
 import { bulk, error, refusal, type Reply } from "../reply.js";
 import type { Steps } from "../../runtime/slices.js";
 import { readCall, readResult, writeInput, writeReply } from "./conversions.js";

@@ -8,10 +8,6 @@ export const MACHINE_ERRORS = {
     problem: "`{verb}` needs root.",
     remedy: "Run `sudo session-mesh {verb}`.",
   },
-  SM_SETUP_USER: {
-    problem: "There is no user {user}.",
-    remedy: "Correct the name, or create the user.",
-  },
   SM_SETUP_PROGRAM_HIDDEN: {
     problem: "The service cannot read {path}.",
     remedy:
@@ -125,10 +121,6 @@ export const MACHINE_ERRORS = {
   SM_SETUP_PORT_TAKEN: {
     problem: "The sidecar could not listen on {place}, the port of `{name}` ({reason}).",
     remedy: "Stop the program that has the port, or configure another address.",
-  },
-  SM_MACHINE_RETIRED: {
-    problem: "This machine has left its cluster, so its sidecar does not start.",
-    remedy: "To bring it back, run `session-mesh join` again, or delete {file}.",
   },
   SM_REFILL_NO_STORAGE: {
     problem: "{file} configures no storage, so there is nothing to set aside.",

@@ -1,9 +1,18 @@
 import { expect, test } from "vitest";
-import { allCommands } from "./command.js";
-import { helpOf, overview } from "./help.js";
-import { findCommand, hasFlag, parse, unknownCommand } from "./parse.js";
+import { allCommands } from "../../../../packages/session-mesh/src/command/line/command.js";
+import { helpOf, overview } from "../../../../packages/session-mesh/src/command/line/help.js";
+import {
+  findCommand,
+  hasFlag,
+  parse,
+  unknownCommand,
+} from "../../../../packages/session-mesh/src/command/line/parse.js";
+import { TABLE } from "./table.js";
 
-const COMMANDS = allCommands([{ name: "zone", variable: "Z", description: "", isSecret: false }]);
+const COMMANDS = allCommands({
+  ...TABLE,
+  settings: [{ name: "zone", variable: "Z", description: "", isSecret: false }],
+});
 
 function read(line: string): object {
   const lookup = findCommand(COMMANDS, line.split(" "));
@@ -55,6 +64,7 @@ test.each([
   ["logout --user --json", "--user needs a value"],
   ["tomcat deploy a.war --force=false", "--force takes no value"],
   ["deploy", "WAR is missing"],
+  ["tomcat check --memory 9 a.war", "SM_RELEASE_MEMORY"],
   ["verify http://a --expect Log out -- true", "quotes around a text"],
   ["confirm yes", "moved or copy"],
 ])("refuses %s", (line, message) => {
@@ -87,3 +97,10 @@ test.each(COMMANDS)(
     expect(() => read(line.trim())).not.toThrow();
   },
 );
+
+test("every flag of a row has a syntax", () => {
+  const keys = COMMANDS.flatMap(({ flags }) =>
+    flags.filter(({ isSetting }) => !isSetting).map(({ key }) => key),
+  );
+  expect(keys.filter((key) => !(key in TABLE.flags))).toEqual([]);
+});
