@@ -97,11 +97,11 @@ test.each([
     "a lesser application that had failed on the last host",
     [`${WELL} serving=b`, `${WELL} failed=b`],
   ],
-])("roll passes %s in silence", async (_, site) => {
+])("roll accepts %s without a warning", async (_, site) => {
   expect(await (await openSite(site)).run("session-mesh roll it")).toBe(BOTH);
 });
 
-test("roll only warns of a lesser application that had failed, and serves on a later host", async () => {
+test("roll only warns of a secondary application that had failed, and serves on a later host", async () => {
   const { run } = await openSite([`${WELL} failed=b`, `${WELL} serving=b`]);
   expect(await run("session-mesh roll it")).toMatch(`${BOTH}; Warning: an application or`);
 });

@@ -34,7 +34,7 @@ test.each([
   ["a rollback that stopped half-way", "1/2! 2/1", "2 to 1 on b"],
   ["a second try of a release that was rolled back", "2/1 1/2!", "2 to 1 on a"],
   ["a canary on the last host", "2/1 2/1 3/2", "3 to 2 on c"],
-])("after %s, it changes only the hosts that have the new release", (_, site, expected) => {
+])("after %s, a rollback changes only the hosts that have the new release", (_, site, expected) => {
   expect(plan(site)).toBe(expected);
 });
 
@@ -48,11 +48,11 @@ test.each([
   ["a host without its earlier WAR", "2/1 2", /no single.*b has 2, and no known/],
   ["a host without the application", "2/1 -", /no single.*b has no WAR/],
   ["a first deploy", "1 1", /no single/],
-])("after %s, it refuses", (_, site, expected) => {
+])("after %s, a rollback is refused", (_, site, expected) => {
   expect(plan(site)).toMatch(expected);
 });
 
-test("without --app, it takes the application that was deployed last", () => {
+test("without --app, a rollback takes the application that was deployed last", () => {
   const at = (name: string, changedAtMs: number) => ({ name, changedAtMs }) as History;
   expect(lastDeployed([at("/shop", 5), at("/admin", 9), at("/admin", 2)])).toBe("/admin");
   expect(lastDeployed([at("/shop", 0)])).toBeUndefined();

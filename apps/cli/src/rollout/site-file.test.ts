@@ -43,7 +43,7 @@ test("a flag overrides its line, and a page overrides the application", () => {
   });
 });
 
-test("without hosts, it prints lines that it can read", () => {
+test("without hosts, the error suggests lines that are a valid site file", () => {
   expect(() => load(undefined)).toThrow(
     /SM_SITE_HOSTS\)\n\nhosts="10.0.0.5 10.0.0.6"\napp=\/shop$/,
   );

@@ -270,7 +270,7 @@ describe("P12: closed by default", () => {
     },
   );
 
-  test("loopback and unix sockets need none", () => {
+  test("loopback and unix sockets need no password", () => {
     expect(problemsOf({ redis: { listen: ["127.0.0.1:1", "[::1]:1", "/run/x.sock"] } })).toEqual(
       [],
     );

@@ -109,7 +109,7 @@ describe("the data directory", () => {
     expect(dataDirOf("off")).toEqual([undefined]);
   });
 
-  test("one with a line end in its name stays in use if it holds data", () => {
+  test("a directory with a line end in its name stays in use if it holds data", () => {
     const path = join(directory, "data\r");
     mkdirSync(path);
     writeFileSync(join(path, "sessions"), "");
@@ -143,14 +143,14 @@ test("a quoted cluster name is kept, with a warning", () => {
   expect([config.cluster, ...warnings]).toEqual(['"shop"', expect.stringContaining("`cluster`")]);
 });
 
-test("a second block names the keys that it drops", () => {
+test("a repeated block is reported with the keys that it drops", () => {
   const { warnings } = fromFile('{ "redis": { "password": "x" },\n"redis": {} }');
   expect(warnings).toEqual([
     expect.stringMatching(/`redis` stands twice .*:2:1.*`redis.password`/),
   ]);
 });
 
-test("100.000 is reported in a variable and in the file", () => {
+test("an ambiguous number such as 100.000 is reported in a variable and in the file", () => {
   const warning = expect.stringMatching(/`limits.sessionsMax` .* is read as 100:/);
   expect(fromVariables({ LIMITS_SESSIONS_MAX: "100.000" }).warnings).toEqual([warning]);
   expect(fromFile('{ "limits": { "sessionsMax": 100.000 } }').warnings).toEqual([warning]);

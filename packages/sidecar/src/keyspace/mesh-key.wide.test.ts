@@ -40,7 +40,7 @@ test("HINCRBY of a new field keeps to `sessionBytesMax`", async () => {
   });
 });
 
-test("a write in parts that would be too wide changes nothing", async () => {
+test("a write in parts that would add too many fields changes nothing", async () => {
   const client = (await createRig(1, limitedTo(3_000))).client();
   expect(await client("HSET", "k", ...pairsOf(3_001))).toMatchObject(REFUSAL);
   expect(await client("SADD", "k", ...namesOf(3_001))).toMatchObject(REFUSAL);
@@ -63,7 +63,7 @@ test("sets merge beyond the limit, and can then be read, shrunk and deleted", as
   expect(await a("SADD", "k", "x")).toBe(1);
 });
 
-test("a union may be wider than a key, but not without bound", async () => {
+test("a union may have more members than one set can hold, up to a limit", async () => {
   const client = (await createRig(1, limitedTo(100))).client();
   for (const key of ["a", "b", "c"]) await client("SADD", key, ...namesOf(100, key));
   expect(await client("SUNION", "a", "b")).toHaveLength(200);
@@ -75,7 +75,7 @@ test("a union may be wider than a key, but not without bound", async () => {
 test.each([
   ["RENAME", "k", "target"],
   ["COPY", "k", "target", "REPLACE"],
-])("%s of a set that is too wide leaves its target as it was", async (...words) => {
+])("%s of a set with too many members leaves its target as it was", async (...words) => {
   const rig = await createRig(2, limitedTo(100));
   const [a, b] = [rig.client(0), rig.client(1)];
   await a("SADD", "k", "first");

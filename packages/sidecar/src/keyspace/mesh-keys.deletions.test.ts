@@ -111,7 +111,7 @@ describe.each([{ sessionsBytesMax: 100_000 }, { sessionsMax: 40 }])("at %o", (li
     expect(await a("KEYS", "page:*")).toEqual([]);
   });
 
-  test("P14: without it the node names what fills it, and smaller values fit", async () => {
+  test("P14: without `keys.cache`, the node names what fills it, and smaller values fit", async () => {
     const rig = await createRig(1, { mesh: { limits } });
     const client = rig.client();
     let count = 0;

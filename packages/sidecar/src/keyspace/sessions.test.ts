@@ -209,7 +209,7 @@ describe("P5: a write that one sidecar lacks", () => {
     expect((await saving).cookies).toEqual([]);
   });
 
-  test("gets a spare cookie after a vain wait, when the usual ones are all under way", async () => {
+  test("gets a spare cookie after a wait that timed out, when all the usual cookies are in use", async () => {
     const { clock, a, isWaiting } = await behind();
     let saving = a.save({ n: "0" });
     for (let n = 1; n <= 4 && !(await isWaiting(saving)); n++) saving = a.save({ n: String(n) });

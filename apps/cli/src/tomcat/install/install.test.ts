@@ -88,7 +88,7 @@ describe("context.xml", () => {
     expect(withoutManager(edited, "file")).toBe(text);
   });
 
-  test("that is one empty element is opened", () => {
+  test("gets the Manager although it is one empty element", () => {
     expect(withManager('<Context a="b"/>\r\n', "file", LINE)).toBe(
       `<Context a="b">\r\n    ${LINE}\r\n</Context>\r\n`,
     );
@@ -100,7 +100,7 @@ describe("context.xml", () => {
     expect(managersOf(edited, "file")[0]?.attributes["keyFile"]).toBe(keyFile);
   });
 
-  test("that is broken is refused without its content", () => {
+  test("is refused if it is malformed, and its content is not printed", () => {
     const edit = (): string =>
       withManager('<Context>\n<Resource password="hunter2">', "file", LINE);
     expect(edit).toThrow(/^Cannot read file \(.*line 2[^\n]*$/);

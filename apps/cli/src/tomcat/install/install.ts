@@ -51,19 +51,19 @@ interface InstallFlags {
   beforeFirst?(base: string, keyFile: KeyFile): Promise<void>;
   /** Runs before a Tomcat loses the Manager, and may refuse that. */
   beforeRemoval?(base: string): Promise<void>;
-  readonly kept?: Keeping | undefined;
+  readonly kept?: SessionKeeping | undefined;
 }
 
 /** Brings the sessions of a Tomcat without the Manager through its restart. */
-export interface Keeping {
+export interface SessionKeeping {
   /** Calls `stop` once Tomcat is set to save. If either fails, Tomcat's settings are as before. */
-  saveAt<T>(stop: () => Promise<T>, stopping: Stopping): Promise<T>;
+  saveAt<T>(stop: () => Promise<T>, stopping: StopContext): Promise<T>;
   /** Runs while Tomcat is stopped, with the Manager installed. */
   watch(): void;
 }
 
 /** The Tomcat that is about to stop, the jar that it will get, and Ctrl-C. */
-export interface Stopping {
+export interface StopContext {
   readonly base: string;
   readonly jar: Buffer;
   readonly signal: AbortSignal;

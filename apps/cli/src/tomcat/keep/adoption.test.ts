@@ -7,7 +7,7 @@ test.each([
   ["ended 6 3 1 0 why", false, "adopted 3 of 6 sessions. 1 had expired. Could not adopt 2 (why)."],
   ["ended 0 0 0 0 why", false, "adopted 0 of 0 sessions. The adoption failed (why)."],
   ["running 6 3 0 0 ", false, "adopted 3 of 6 sessions. The adoption has not ended."],
-])("the report %j is whole: %s", (line, isWhole, text) => {
+])("the adoption report %j counts as complete: %s", (line, isWhole, text) => {
   expect(outcomeOf("/shop", line.replaceAll(" ", "\t"), "no such file")).toEqual({
     isWhole,
     text: `/shop: ${text}`,

@@ -2,7 +2,7 @@
 import { existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { asUser, type User } from "../local/rights.js";
-import { fieldsOf, type Listed } from "./keeper.js";
+import { fieldsOf, type ListedApplication } from "./keeper.js";
 
 /** More than the last whole line. */
 const TAIL_BYTES = 262_144;
@@ -15,14 +15,14 @@ export interface Outcome {
 
 /** Create it after Tomcat's stop, and before its start. */
 export class Adoption {
-  readonly #app: Listed;
+  readonly #app: ListedApplication;
   readonly #user: User;
   readonly #sessions: string;
   readonly #path: string;
   /** Undefined if Tomcat has saved nothing. */
   readonly #report: number | undefined;
 
-  constructor(app: Listed, user: User) {
+  constructor(app: ListedApplication, user: User) {
     this.#app = app;
     this.#user = user;
     this.#sessions = join(app.workDir, "SESSIONS.ser");
@@ -67,7 +67,7 @@ export class Adoption {
 }
 
 /** A plain Tomcat deletes only its own file. */
-export function removePacked({ workDir }: Listed, user: User): void {
+export function removePacked({ workDir }: ListedApplication, user: User): void {
   asUser(user, () => rmSync(join(workDir, "SESSIONS.ser.values"), { force: true }));
 }
 

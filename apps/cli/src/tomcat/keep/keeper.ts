@@ -17,7 +17,7 @@ import { isMeshManager } from "../local/context-xml.js";
 import {
   type Application,
   deployedManager,
-  isRootsChoice,
+  isChosenByRoot,
   KEEPER_PREFIX,
   newApplications,
 } from "../local/application.js";
@@ -54,7 +54,7 @@ const UNSHARED =
 export const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
 
 /** An application that runs. */
-export interface Listed {
+export interface ListedApplication {
   readonly number: number;
   /** With its Host and its version, as in `shop.example.com/shop##002`. */
   readonly name: string;
@@ -102,7 +102,7 @@ export class Keeper {
   }
 
   /** Deploys it, and returns the other applications. */
-  async deploy(jar: Buffer, seconds: number, signal: AbortSignal): Promise<Listed[]> {
+  async deploy(jar: Buffer, seconds: number, signal: AbortSignal): Promise<ListedApplication[]> {
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
     const properties = `port=${(this.#server.address() as AddressInfo).port}\ntoken=${this.#token}\n`;
     if (this.#isAgent) await this.#attach(jar, properties, seconds, signal);
@@ -130,7 +130,7 @@ export class Keeper {
   }
 
   /** The fields of each line of the answer. */
-  async survey({ number, name }: Listed, signal: AbortSignal): Promise<string[][]> {
+  async survey({ number, name }: ListedApplication, signal: AbortSignal): Promise<string[][]> {
     this.#forgetLines();
     this.#socket?.write(`survey\t${number}\n`);
     try {
@@ -154,7 +154,7 @@ export class Keeper {
   }
 
   /** Resolves when Tomcat has taken the settings. */
-  async makeSave(apps: readonly Listed[], signal: AbortSignal): Promise<void> {
+  async makeSave(apps: readonly ListedApplication[], signal: AbortSignal): Promise<void> {
     this.#wasOrdered = true;
     this.#socket?.write(`save\t${apps.map(({ number }) => number).join("\t")}\n`);
     await this.#until("saving", ANSWER_MS, "Tomcat has not taken the settings", signal);
@@ -209,7 +209,7 @@ export class Keeper {
 
   #place(jar: Buffer, properties: string): void {
     const { tomcat, appBase, fileName } = this.#app;
-    const folder = openFolder(tomcat.launch, appBase, isRootsChoice(this.#app, "appBase"));
+    const folder = openFolder(tomcat.launch, appBase, isChosenByRoot(this.#app, "appBase"));
     if (folder === undefined) throw this.#refusal(`Tomcat's user cannot write to ${appBase}`);
     this.#appBase = folder;
     // Tomcat deploys every folder of an appBase but this and META-INF, even a half-written one.

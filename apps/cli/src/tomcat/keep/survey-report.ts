@@ -1,7 +1,7 @@
 /** What a survey has found, as data and in words. The jar's `SerializationProbe` has the reasons. */
 import { size } from "session-mesh/internal";
 import { amount, number } from "./adoption.js";
-import { type Listed, MESH_MANAGER } from "./keeper.js";
+import { type ListedApplication, MESH_MANAGER } from "./keeper.js";
 
 const PRINCIPAL = "(principal)";
 
@@ -64,7 +64,7 @@ interface LostFields extends Pick<Finding, "attribute" | "type" | "culprit" | "s
 }
 
 /** One application, as `--json` prints it. */
-export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> {
+export interface Surveyed extends Pick<ListedApplication, "name" | "manager" | "sessions"> {
   readonly hasOwnManager: boolean;
   readonly tried: number;
   readonly bytes: { readonly median: number; readonly largest: number; readonly total: number };
@@ -79,7 +79,7 @@ export interface Surveyed extends Pick<Listed, "name" | "manager" | "sessions"> 
 export function whySkipped({
   manager,
   sessions,
-}: Pick<Listed, "manager" | "sessions">): string | undefined {
+}: Pick<ListedApplication, "manager" | "sessions">): string | undefined {
   if (manager === MESH_MANAGER) return "is connected already. See `session-mesh status`";
   // A stranger's getAttribute may load or renew the session.
   if (!manager.startsWith("org.apache.catalina."))
@@ -89,7 +89,7 @@ export function whySkipped({
 
 /** `lines` is the keeper's answer, or empty. */
 export function resultOf(
-  app: Listed,
+  app: ListedApplication,
   hasOwnManager: boolean,
   lines: readonly string[][],
 ): Surveyed {

@@ -28,7 +28,7 @@ import {
 
 const cannotSurvey = (reason: string): Error => setupError("SM_SURVEY_FAILED", { reason });
 
-export async function surveyVerb(flags: CheckFlags & { json?: boolean }): Promise<void> {
+export async function surveyCommand(flags: CheckFlags & { json?: boolean }): Promise<void> {
   const { signal } = catchInterrupts();
   let applications: Surveyed[] = [];
   try {

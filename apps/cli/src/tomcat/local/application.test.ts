@@ -6,7 +6,7 @@ import { VERSION } from "session-mesh/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { zipIn } from "./archive.js";
 import { reviewTomcat } from "../install/review.js";
-import { compiledPagesOf, defaultName, findApplication, isRootsChoice } from "./application.js";
+import { compiledPagesOf, defaultName, findApplication, isChosenByRoot } from "./application.js";
 import { layoutOf } from "../release/layout.js";
 import { warOf, write } from "../release/model-tomcat.suite.js";
 import { fileAtRiskInOldVersion } from "../release/release-files.js";
@@ -37,7 +37,7 @@ test("without a report, the files name the Connector and the WAR", () => {
     "shop.war",
   );
   expect(app).toMatchObject({ connectors: ["http://127.0.0.1:8180"], hasLaterVersion: true });
-  expect(isRootsChoice(app, "war")).toBe(true);
+  expect(isChosenByRoot(app, "war")).toBe(true);
 });
 
 test.each([
@@ -76,7 +76,7 @@ test.each([SERVER, INCLUDING])(
       "/shop",
     );
     expect(app).toMatchObject(told);
-    expect([isRootsChoice(app, "war"), isRootsChoice(app, "appBase")]).toEqual([false, false]);
+    expect([isChosenByRoot(app, "war"), isChosenByRoot(app, "appBase")]).toEqual([false, false]);
   },
 );
 
@@ -102,17 +102,20 @@ test.each([
   ["true", "shop##2", "", false],
   ["true", "shop##1", "upload", false],
   ["false", "shop##2", "upload", false],
-])("with undeployOldVersions=%s, %s dooms the file %j: %s", (flag, release, name, isDoomed) => {
-  const server = SERVER.replace("<Host", `<Host undeployOldVersions="${flag}"`);
-  const tomcat = tomcatWith({ "conf/server.xml": server });
-  const folder = join(tomcat.base, "webapps/shop##1");
-  write(`${folder}.war`, warOf("good"));
-  unpackAll(`${folder}.war`, folder);
-  if (name) write(join(folder, name), "by hand");
-  const app = findApplication(tomcat, `${release}.war`);
-  const doomed = fileAtRiskInOldVersion(app, { ...userInfo(), groups: [] });
-  expect(doomed).toBe(isDoomed ? join(folder, name) : undefined);
-});
+])(
+  "with undeployOldVersions=%s, deploying %s endangers the file %j: %s",
+  (flag, release, name, isDoomed) => {
+    const server = SERVER.replace("<Host", `<Host undeployOldVersions="${flag}"`);
+    const tomcat = tomcatWith({ "conf/server.xml": server });
+    const folder = join(tomcat.base, "webapps/shop##1");
+    write(`${folder}.war`, warOf("good"));
+    unpackAll(`${folder}.war`, folder);
+    if (name) write(join(folder, name), "by hand");
+    const app = findApplication(tomcat, `${release}.war`);
+    const doomed = fileAtRiskInOldVersion(app, { ...userInfo(), groups: [] });
+    expect(doomed).toBe(isDoomed ? join(folder, name) : undefined);
+  },
+);
 
 test("a launch script is skipped, but not the start of a WAR that is cut behind a jar", () => {
   const inner = warOf("inner");

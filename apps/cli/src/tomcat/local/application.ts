@@ -149,7 +149,7 @@ export const appBasesOf = (tomcat: RunningTomcat): string[] =>
   placesOf(tomcat).map(({ appBase }) => appBase);
 
 /** Whether that path is Tomcat's default, or follows from files that only root can write. */
-export function isRootsChoice(app: Application, which: "war" | "appBase"): boolean {
+export function isChosenByRoot(app: Application, which: "war" | "appBase"): boolean {
   const webapps = join(app.tomcat.base, "webapps");
   const tomcat = asRootWroteIt(app.tomcat);
   const standard = { appBase: webapps, war: join(webapps, `${app.fileName}.war`) };

@@ -61,11 +61,11 @@ export function canChange(user: User, folder: string | Buffer): boolean {
  * A path that leads to this folder even if somebody swaps a part of its name for a link. Undefined
  * if the command may not write there: Tomcat's user cannot, and root has not chosen the place.
  */
-export function openFolder(user: User, path: string, isRootsChoice: boolean): string | undefined {
+export function openFolder(user: User, path: string, isChosenByRoot: boolean): string | undefined {
   const real = process.getuid?.() === 0 ? resolveRootLinks(path) : path;
   if (!statSync(real, { throwIfNoEntry: false })?.isDirectory()) return undefined;
   if (process.getuid?.() !== 0) return canChange(user, real) ? real : undefined;
   const pinned = `/proc/self/fd/${openSync(real, constants.O_DIRECTORY)}`;
   if (readlinkSync(pinned) !== real) throw setupError("SM_SETUP_LINK", { link: path });
-  return isRootsChoice || canChange(user, pinned) ? pinned : undefined;
+  return isChosenByRoot || canChange(user, pinned) ? pinned : undefined;
 }

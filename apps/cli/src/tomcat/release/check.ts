@@ -33,7 +33,7 @@ export interface CheckReport extends CheckResult {
 
 const count = (number: number): string => number.toLocaleString("en-US");
 
-export async function checkVerb(
+export async function checkWarCommand(
   file: string,
   flags: CheckFlags & { json?: boolean },
 ): Promise<void> {

@@ -89,7 +89,7 @@ test.each([
   [{ failedServlets: ["api"] }, { failedServlets: ["api"] }, "go"],
   [{ failedServlets: ["api"] }, {}, "go"],
   [{ release: "1" }, { release: "2", failedServlets: ["api"] }, "go"],
-])("with %j here and %j there: %s", (here, there, action) => {
+])("clearance with %j on this machine and %j on the other: %s", (here, there, action) => {
   expect(actionIn(stateOf("a:serving b:serving", here, there))).toBe(action);
 });
 

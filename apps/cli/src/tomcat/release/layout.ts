@@ -8,7 +8,7 @@ import {
   appBasesOf,
   applicationsOf,
   compiledPagesOf,
-  isRootsChoice,
+  isChosenByRoot,
 } from "../local/application.js";
 import { RestorableFile } from "./restorable-file.js";
 import { walk } from "./extra-files.js";
@@ -26,7 +26,7 @@ export function layoutOf(app: Application): Layout {
   const { tomcat, war, contextFile, fileName } = app;
   const user = tomcat.launch;
   const folders = foldersOf(app);
-  const ofWar = openFolder(user, dirname(war), isRootsChoice(app, "war"));
+  const ofWar = openFolder(user, dirname(war), isChosenByRoot(app, "war"));
   if (ofWar === undefined) throw setupError("SM_RELEASE_PLACE", { file: war });
   const ofContext = openFolder(user, dirname(contextFile), false);
   const aliases =

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { say } from "../../host/changes.js";
 import { starterOf, stopTomcat, unitOf } from "../local/processes.js";
-import { type Application, isRootsChoice } from "../local/application.js";
+import { type Application, isChosenByRoot } from "../local/application.js";
 import { DeployFile } from "./deploy-file.js";
 import { askPage, askAppStatus, askServlets } from "./probe.js";
 import { openFolder } from "../local/rights.js";
@@ -23,7 +23,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
     servlets: () => askServlets(app),
     page: (path, timeoutMs) => askPage(app, path, timeoutMs),
     failHealthChecks(before) {
-      const folder = openFolder(launch, app.appBase, isRootsChoice(app, "appBase"));
+      const folder = openFolder(launch, app.appBase, isChosenByRoot(app, "appBase"));
       if (folder === undefined) {
         say(`Cannot write to ${app.appBase}, so the release gets users before it is tested.`);
         return false;

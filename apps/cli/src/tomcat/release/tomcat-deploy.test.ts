@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { catchInterrupts } from "../../host/interrupts.js";
-import { deployVerb } from "./tomcat-deploy.js";
+import { deployToTomcat } from "./tomcat-deploy.js";
 import { warOf, write } from "./model-tomcat.suite.js";
 import { findRunningTomcat, type RunningTomcat } from "../local/running-tomcat.js";
 
@@ -70,6 +70,6 @@ test.each<[string, Situation, RegExp]>([
     return { base, properties: {}, launch: { env: {}, uid: 0 }, facts } as unknown as RunningTomcat;
   });
   const flags = { timeout: 60, memory: 256, rollback: true };
-  const end = await deployVerb(join(base, war), flags).catch(({ message }: Error) => message);
+  const end = await deployToTomcat(join(base, war), flags).catch(({ message }: Error) => message);
   expect(`${Date.now() - startMs} ${end}`).toMatch(expected);
 });

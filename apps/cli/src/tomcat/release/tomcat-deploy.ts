@@ -37,7 +37,7 @@ const POLL_MS = 250;
 
 type DeployFlags = CheckFlags & ReplacementFlags & { readonly alone?: boolean };
 
-export async function deployVerb(file: string, flags: DeployFlags): Promise<void> {
+export async function deployToTomcat(file: string, flags: DeployFlags): Promise<void> {
   const { signal } = catchInterrupts();
   const war = readWar(file);
   const app = await awaitApplication(file, flags, signal);
