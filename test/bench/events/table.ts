@@ -4,9 +4,9 @@ import { markdownTable, type Run } from "../runs.js";
 import { applies, type Column, COLUMNS } from "./columns.js";
 import { EVENTS, type SiteEvent } from "./events.js";
 import type { Played } from "./play.js";
-import type { Harm } from "./users.js";
+import type { Anomalies } from "./users.js";
 
-const HARMS: readonly (readonly [keyof Harm, one: string, many: string])[] = [
+const ANOMALIES: readonly (readonly [keyof Anomalies, one: string, many: string])[] = [
   ["outageSeconds", "s outage", "s outage"],
   ["failed", "failed request", "failed requests"],
   ["loggedOut", "user logged out", "users logged out"],
@@ -31,7 +31,7 @@ export function eventsTable(runs: readonly Run[]): string {
     runs.filter(({ results }) => results[0]?.cells?.[0] === COLUMNS[column]);
   const columns = (Object.keys(COLUMNS) as Column[]).filter((each) => runsOf(each).length > 0);
   const cell = (event: SiteEvent, column: Column): string =>
-    applies(event, column) ? harmOf(event, runsOf(column)) : "has no store";
+    applies(event, column) ? anomaliesOf(event, runsOf(column)) : "has no store";
   return markdownTable([
     ["event", ...columns.map((column) => COLUMNS[column])],
     ...EVENTS.map((event) => [event.title, ...columns.map((column) => cell(event, column))]),
@@ -39,19 +39,19 @@ export function eventsTable(runs: readonly Run[]): string {
 }
 
 /** Says so if some of these runs could not play the event. */
-function harmOf({ title }: SiteEvent, runs: readonly Run[]): string {
-  const countsOf = (kind: keyof Harm): number[] =>
+function anomaliesOf({ title }: SiteEvent, runs: readonly Run[]): string {
+  const countsOf = (kind: keyof Anomalies): number[] =>
     runs
       .flatMap(({ results }) => results)
       .filter(({ cells }) => cells?.[1] === title && cells[2] === kind)
       .map(({ ours }) => ours);
   const playedCount = countsOf("failed").length;
   if (playedCount === 0) return "not measured";
-  const harms = HARMS.flatMap(([kind, one, many]) => {
+  const anomalies = ANOMALIES.flatMap(([kind, one, many]) => {
     const [least, most] = [Math.min(...countsOf(kind)), Math.max(...countsOf(kind))];
     if (most === 0) return [];
     return `${least === most ? most : `${least}–${most}`} ${most === 1 ? one : many}`;
   });
   const note = playedCount < runs.length ? ` (${playedCount} of ${runs.length} runs)` : "";
-  return (harms.join(", ") || "none") + note;
+  return (anomalies.join(", ") || "none") + note;
 }

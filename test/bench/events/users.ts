@@ -4,7 +4,7 @@ import { Browser } from "session-mesh/testing";
 import { type Received, send } from "../../../apps/demo/src/users/http-client.js";
 
 /** What the users met. */
-export interface Harm {
+export interface Anomalies {
   /** Requests with an error, or without an answer in time. */
   failed: number;
   /** Users who were asked to log in again. They leave, and their carts count no further. */
@@ -17,7 +17,7 @@ export interface Harm {
   outageSeconds: number;
 }
 
-export interface Counts extends Harm {
+export interface Counts extends Anomalies {
   requests: number;
   additions: number;
 }

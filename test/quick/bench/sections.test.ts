@@ -5,7 +5,7 @@ import { BENCHMARKS_FILE } from "../../../site/chart/figures.js";
 import { EVENTS } from "../../bench/events/events.js";
 import { REDISSON_VERSION } from "../../bench/events/stores.js";
 import { eventsTable, resultsOf } from "../../bench/events/table.js";
-import type { Harm } from "../../bench/events/users.js";
+import type { Anomalies } from "../../bench/events/users.js";
 import { informative, type Result } from "../../bench/result.js";
 import type { Run } from "../../bench/runs.js";
 import { captionOf, SECTIONS, withSection } from "../../bench/sections.js";
@@ -17,13 +17,16 @@ function runOf(results: readonly Result[]): Run {
 }
 
 /** A run in which only the first event did harm. */
-function eventsRun(manager: "mesh" | "delta", harm: Partial<Harm>): Run {
+function eventsRun(manager: "mesh" | "delta", anomalies: Partial<Anomalies>): Run {
   const none = { failed: 0, loggedOut: 0, lost: 0, undone: 0, outageSeconds: 0, requests: 90 };
-  const played = EVENTS.map(({ title }, at) => [title, at === 0 ? { ...none, ...harm } : none]);
+  const played = EVENTS.map(({ title }, at) => [
+    title,
+    at === 0 ? { ...none, ...anomalies } : none,
+  ]);
   return runOf(resultsOf(manager, Object.fromEntries(played)));
 }
 
-test("a cell of the events' table has the range of each harm that any run met", () => {
+test("a cell of the events' table has the range of each anomaly that any run met", () => {
   const runs = [
     eventsRun("delta", { lost: 5, undone: 1 }),
     eventsRun("mesh", { failed: 2, loggedOut: 3 }),

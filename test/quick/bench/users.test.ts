@@ -1,4 +1,4 @@
-/** The users of the benchmark's events count each harm that a site does to them, and only that. */
+/** The users of the benchmark's events count each anomaly that they meet, and only that. */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -5,7 +5,7 @@ import { playEvents, whyNoSite } from "../../bench/events/play.js";
 
 const SLOW_MACHINE_MS = 600_000;
 const USERS = 6;
-const NO_HARM = { failed: 0, loggedOut: 0, lost: 0, undone: 0, outageSeconds: 0 };
+const NO_ANOMALIES = { failed: 0, loggedOut: 0, lost: 0, undone: 0, outageSeconds: 0 };
 
 const whyNot = await whyNoSite();
 
@@ -19,7 +19,7 @@ describe.skipIf(whyNot)(whyNot ? `left out: ${whyNot}` : "the benchmark's events
     "a plain Tomcat logs out the users whom a broken WAR moves, and nobody in an orderly restart",
     async ({ expect }) => {
       const counts = await play("standard", /cannot start|orderly/);
-      expect(counts).toMatchObject([{ loggedOut: 2 }, NO_HARM]);
+      expect(counts).toMatchObject([{ loggedOut: 2 }, NO_ANOMALIES]);
     },
     SLOW_MACHINE_MS,
   );
@@ -37,7 +37,7 @@ describe.skipIf(whyNot)(whyNot ? `left out: ${whyNot}` : "the benchmark's events
       };
       const calm: SiteEvent = { title: "calm", play: (_, users) => users.turn() };
       const played = await playEvents("standard", [broken, calm], USERS);
-      expect(played).toEqual({ calm: expect.objectContaining(NO_HARM) });
+      expect(played).toEqual({ calm: expect.objectContaining(NO_ANOMALIES) });
     },
     SLOW_MACHINE_MS,
   );
@@ -45,7 +45,7 @@ describe.skipIf(whyNot)(whyNot ? `left out: ${whyNot}` : "the benchmark's events
   test.concurrent(
     "session-mesh deploys a class with a new method, and no user notices",
     async ({ expect }) => {
-      expect(await play("mesh", /adds a method/)).toMatchObject([NO_HARM]);
+      expect(await play("mesh", /adds a method/)).toMatchObject([NO_ANOMALIES]);
     },
     SLOW_MACHINE_MS,
   );

@@ -187,7 +187,7 @@ test("deploy changes no host if a later one has a sidecar, but no Tomcat and no 
   );
 });
 
-test("roll goes on beside a backup, unless one host doubts it", async () => {
+test("roll goes on beside a backup, unless one host reports that it is alone", async () => {
   const backed = `${WELL} balancer=backed`;
   expect(await (await openSite([backed, backed])).run("session-mesh roll it")).toBe(BOTH);
   const { run } = await openSite([backed, `${WELL} balancer=alone`]);
