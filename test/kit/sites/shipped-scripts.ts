@@ -37,14 +37,17 @@ export const TOOL_PAUSES = {
 };
 
 /**
- * A script that runs the built `session-mesh` on a machine with this site file. It needs root, to
- * give that one process another /etc.
+ * A script that runs the built `session-mesh`, or that in `main`, on a machine with this site file.
+ * It needs root, to give that one process another /etc.
  */
-export function siteCommand(folder: string, siteFile: string): string {
+export function siteCommand(
+  folder: string,
+  siteFile: string,
+  main: string = join(ROOT, "apps/cli/dist/main.js"),
+): string {
   mkdirSync(join(folder, "etc/session-mesh"), { recursive: true });
   writeFileSync(join(folder, "etc/session-mesh/site.conf"), siteFile);
   const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc`;
-  const main = join(ROOT, "apps/cli/dist/main.js");
   return `exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
 }
 

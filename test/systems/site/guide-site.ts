@@ -122,6 +122,8 @@ export async function expectWell(server: SystemdServer, count = 2): Promise<void
 /** Machines with a real systemd, Debian's Tomcat and Apache, and HAProxy before the first two. */
 export class GuideSite {
   readonly folder: string;
+  /** The `main.js` of the `session-mesh` that scripts run, if it is not this version's. */
+  main: string | undefined;
   readonly #scratch = scratchDirectory();
   #site: Site<SystemdServer> | undefined;
   #balancer: Program | undefined;
@@ -186,7 +188,7 @@ export class GuideSite {
     const tools = writeTools(join(this.folder, "tools"), {
       ssh: `to=$1; shift; [ "$to" != -G ] || exit 0
         /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
-      "session-mesh": siteCommand(this.folder, withHosts(SITE_FILE)),
+      "session-mesh": siteCommand(this.folder, withHosts(SITE_FILE), this.main),
       scp: ": The machines have the files already.",
       curl: `exec ip netns exec ${this.network.hub.namespace} /usr/bin/curl "$@"`,
     });

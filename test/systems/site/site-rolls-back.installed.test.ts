@@ -2,7 +2,8 @@
  * The guide's site is upgraded and rolled back by the manual's own lines. One machine has
  * mod_proxy_ajp, and the other mod_jk. The tests build on each other.
  */
-import { copyFileSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
@@ -21,13 +22,11 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { hasHistory } from "./previous-package.js";
+import { HastyCustomers } from "./hasty-customers.js";
+import { hasHistory, previousPackage } from "./previous-package.js";
 
 const CONNECTOR =
   '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secretRequired="false"/>';
-const HOSTS = 'hosts="10.0.0.1 10.0.0.2"';
-/** What `session-mesh roll` runs in the previous release. */
-const PREVIOUS_ROLL = `${HOSTS} page="/META-INF/session-mesh/ready?app=/shop" strict=yes sh previous-roll.sh`;
 const AJP_LINES = blocks("PROXIES", "AJP and mod_jk", "apache");
 const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
 
@@ -40,6 +39,7 @@ const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let url: string;
 let customers: Customers | undefined;
+let hasty: HastyCustomers | undefined;
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
@@ -58,10 +58,10 @@ async function rollTo(deb: string, command: string): Promise<void> {
   expect(status.match(/(?<= )\d+\.\d+\.\d+(?=\s)/g), status).toEqual(Array(4).fill(version));
 }
 
-async function deployWith(command: string, war: string): Promise<void> {
+async function deploy(war: string): Promise<void> {
   copyFileSync(join(site.folder, war), join(site.folder, "shop.war"));
   await onBoth(`cp ${war} shop.war`);
-  await site.run(`${command} shop.war`);
+  await site.run("session-mesh deploy shop.war");
   await onBoth(`cmp ${war} ${WEBAPPS}/shop.war`);
 }
 
@@ -70,11 +70,7 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
     await onBoth(`sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${CONNECTOR}' /etc/tomcat10/server.xml
       a2enmod proxy_ajp jk; systemctl start tomcat10 apache2; dpkg -i previous.deb`);
-    for (const name of ["roll.sh", "deploy.sh"])
-      writeFileSync(
-        join(site.folder, `previous-${name}`),
-        await one.run(`cat ${INSTALLED}/${name}`),
-      );
+    execFileSync("dpkg-deb", ["--extract", await previousPackage(), join(site.folder, "previous")]);
     await setUpByGuide(one, two);
     for (const [index, server] of [one, two].entries()) {
       server.write("/etc/apache2/shop.conf", AJP_LINES[index]!);
@@ -90,25 +86,35 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
   }, 15 * MINUTES);
 
   afterAll(async () => {
-    await customers?.leave();
+    await Promise.all([customers?.leave(), hasty?.leave()]);
     await site.close();
   }, 2 * MINUTES);
 
   test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
     const shopping = await arrive();
-    await rollTo("session-mesh_*.deb", UPGRADE.replace("session-mesh roll", PREVIOUS_ROLL));
+    const clicking = (hasty = new HastyCustomers(url));
+    await until("clicks overlap", () => clicking.counts.overlaps >= 10, MINUTES);
+    // The machine that runs the upgrade still has the previous package.
+    site.main = join(site.folder, "previous/usr/lib/session-mesh/dist/main.js");
+    await rollTo("session-mesh_*.deb", UPGRADE);
+    await onBoth(`test ! -e ${INSTALLED}/roll.sh`);
     // Both modules must pass on the header of a roll, in each direction.
     const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
     for (const server of [one, two])
       expect(await server.run(`${script} '${READY}'`)).toMatch(/Session-Mesh-Roll: .*peers=1/);
     // A job's machine can have either release.
-    await deployWith(`${HOSTS} sh previous-deploy.sh`, "shop-2.war");
-    expect(await site.run(`${PREVIOUS_ROLL} systemctl restart tomcat10`)).toHaveLength(2);
+    await deploy("shop-2.war");
+    expect(await site.run("session-mesh roll systemctl restart tomcat10")).toHaveLength(2);
+    site.main = undefined;
+    const beforeRollback = { ...clicking.counts };
     await rollTo("previous.deb", UPGRADE);
-    await deployWith("session-mesh deploy", "shop-1.war");
-    await shopping.leave();
-    process.stderr.write(`The customers made ${JSON.stringify(shopping.counts)}\n`);
-    expect(shopping.faults.slice(0, 10)).toEqual([]);
+    await deploy("shop-1.war");
+    await Promise.all([shopping.leave(), clicking.leave()]);
+    const counts = { ...shopping.counts, beforeRollback, afterRollback: clicking.counts };
+    process.stderr.write(`The customers made ${JSON.stringify(counts)}\n`);
+    expect([...shopping.faults, ...clicking.faults].slice(0, 10)).toEqual([]);
+    // The rollback can lose one of two overlapping changes, as the manual says.
+    expect(beforeRollback.lostItems).toBe(0);
   });
 
   test("has customers who notice a restart without session-mesh", async () => {

@@ -11,7 +11,10 @@ import jakarta.websocket.OnMessage;
 import jakarta.websocket.server.ServerEndpoint;
 import java.io.IOException;
 
-/** What the tests add to examples/tomcat. `ms` makes a request slow, and `add` makes it a POST. */
+/**
+ * What the tests add to examples/tomcat. `ms` makes a request slow before it uses its session, and
+ * `afterMs` after that. `add` makes it a POST.
+ */
 @WebFilter(urlPatterns = {"/cart", "/orders"})
 public class Probes extends HttpFilter {
   private volatile boolean isDestroyed;
@@ -29,6 +32,8 @@ public class Probes extends HttpFilter {
     if (isDestroyed) response.setStatus(500);
     response.setHeader("Shop-Version", getServletContext().getInitParameter("version"));
     chain.doFilter(request.getParameter("add") == null ? request : asPost(request), response);
+    String afterMs = request.getParameter("afterMs");
+    if (afterMs != null) work(Long.parseLong(afterMs));
   }
 
   private static HttpServletRequest asPost(HttpServletRequest request) {
