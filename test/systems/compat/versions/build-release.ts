@@ -1,6 +1,6 @@
 /** Builds a released commit from the repository's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Core from "@session-mesh/core";
@@ -36,9 +36,9 @@ const ENTRY = `
   export * as core from "./packages/core/src/index.js";`;
 
 const SIDECAR_ENTRY = `
-  export { Keyspace } from "./apps/sidecar/src/keyspace/keyspace.js";
-  export { createCommandTable } from "./apps/sidecar/src/protocols/resp/commands/table.js";
-  export { RedisServer } from "./apps/sidecar/src/protocols/resp/server.js";`;
+  export { Keyspace } from "./packages/sidecar/src/keyspace/keyspace.js";
+  export { createCommandTable } from "./packages/sidecar/src/protocols/resp/commands/table.js";
+  export { RedisServer } from "./packages/sidecar/src/protocols/resp/server.js";`;
 
 /** The previous release with its Redis port, or undefined in a clone without history. */
 export async function buildPrevious(): Promise<(Release & SidecarRelease) | undefined> {
@@ -56,10 +56,11 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
     const archive = join(folder, "source.tar");
     // The release reads its version from the manifest two folders up.
     const outfile = join(folder, "packages/session-mesh/dist/observe/release.mjs");
-    execFileSync("git", ["archive", "-o", archive, commit, "packages", "apps/sidecar"], {
-      cwd: ROOT,
-    });
+    execFileSync("git", ["archive", "-o", archive, commit, "packages", "apps"], { cwd: ROOT });
     execFileSync("tar", ["-xf", archive, "-C", folder]);
+    // Up to 0.19, the server was among the apps.
+    const server = join(folder, "packages/sidecar");
+    if (!existsSync(server)) renameSync(join(folder, "apps/sidecar"), server);
     await build({
       stdin: { contents: entry, resolveDir: folder },
       alias: {

@@ -16,7 +16,7 @@ const today = { createMeshOn, Keyspace };
 const previous = (await buildRelease(
   PREVIOUS,
   `export { createMeshOn } from "./packages/session-mesh/src/node/create-mesh.js";
-   export { Keyspace } from "./apps/sidecar/src/keyspace/keyspace.js";`,
+   export { Keyspace } from "./packages/sidecar/src/keyspace/keyspace.js";`,
 )) as typeof today | undefined;
 
 async function start() {
