@@ -1,6 +1,7 @@
 /**
  * The two races after a deletion in which a write is lost although no merge rule says so. Both are
- * under "Concurrent writes" in docs/reference/KNOWN-LIMITS.md. The search counts them.
+ * under "Races in lists and deleted objects" in docs/internals/CONVERGENCE.md.
+ * The search counts them.
  */
 import type { Scope } from "./scopes.js";
 import { type Committed, includes } from "./steps.js";
