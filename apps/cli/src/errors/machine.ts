@@ -50,19 +50,19 @@ export const MACHINE_ERRORS = {
   },
   SM_SETUP_TOKEN_ARGUMENT: {
     problem:
-      "`join` takes only the options of `--help`, and never the token: any user can read command lines.",
+      "`join` takes only the options of `--help`, and never the join token: any user can read command lines.",
     remedy: "Run `session-mesh join < join-token`.",
   },
   SM_SETUP_OTHER_CLUSTER: {
-    problem: "{file} does not match the token, and keys are never overwritten.",
+    problem: "{file} does not match the join token, and keys are never overwritten.",
     remedy:
-      "Use a current token of this cluster, or follow docs/guides/RECOVERY.md#join-a-machine-anew to get into the token's cluster.",
+      "Use a current join token of this cluster, or follow docs/guides/RECOVERY.md#join-a-machine-anew to get into its cluster.",
   },
   SM_SETUP_TOKEN_KEYS: {
     problem:
-      "Tomcat's keys in {file} and in the token are more than one step of a key change apart.",
+      "Tomcat's keys in {file} and in the join token are more than one step of a key change apart.",
     remedy:
-      "Use a current token, or copy that file from a machine with the current keys and run `session-mesh tomcat install --restart`.",
+      "Use a current join token, or copy that file from a machine with the current keys and run `session-mesh tomcat install --restart`.",
   },
   SM_SETUP_CONFIGURED: {
     problem: "{file} exists, and differs from `{flag}`.",
@@ -75,15 +75,15 @@ export const MACHINE_ERRORS = {
   SM_SETUP_UNREACHABLE: {
     problem: "Cannot reach {seed} ({reason}).",
     remedy:
-      "Start the sidecar there and open TCP port {port} on that machine, or if it is gone, use the token of another.",
+      "Start the sidecar there and open TCP port {port} on that machine, or if it is gone, use the join token of another.",
   },
   SM_SETUP_NONE_REACHED: {
-    problem: "No machine of the token answers.",
+    problem: "No machine of the join token answers.",
     remedy:
       "If the whole cluster is lost, rebuild it with `session-mesh init --from-token < join-token`.",
   },
   SM_SETUP_NOT_LOST: {
-    problem: "The cluster of this token still runs at {seed}.",
+    problem: "The cluster of this join token still runs at {seed}.",
     remedy: "Add this machine to it with `session-mesh join < join-token`.",
   },
   SM_SETUP_NO_WAY_BACK: {
@@ -91,8 +91,8 @@ export const MACHINE_ERRORS = {
     remedy: "Open TCP port {port} on this machine to the others, or pass another `--address`.",
   },
   SM_SETUP_REFUSED: {
-    problem: "{seed} refuses the token ({reason}).",
-    remedy: "Run `session-mesh init` there, which writes a current token and changes no key.",
+    problem: "{seed} refuses the join token ({reason}).",
+    remedy: "Run `session-mesh init` there, which writes a current join token and changes no key.",
   },
   SM_SETUP_CLOCK: {
     problem: "This machine's clock is {seconds} s {direction} that of {seed}.",

@@ -90,7 +90,7 @@ export const RELEASE_ERRORS = {
       "Start it on another, reconnect the sidecars, or pass --alone, which interrupts its users.",
   },
   SM_RELEASE_BUSY: {
-    problem: "Another deploy, survey or installation is running in {base}.",
+    problem: "Another deploy, scan or installation is running in {base}.",
     remedy: "Wait until it has ended.",
   },
   SM_RELEASE_DIRECTORY: {

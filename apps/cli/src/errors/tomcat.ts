@@ -110,16 +110,16 @@ export const TOMCAT_ERRORS = {
     remedy: "Read the reasons above before you connect the next Tomcat.",
   },
   SM_SURVEY_FAILED: {
-    problem: "Cannot survey the sessions ({reason}).",
+    problem: "Cannot scan the sessions ({reason}).",
     remedy: "Correct that, or connect a test machine and read `session-mesh status` there.",
   },
   SM_SURVEY_NO_SESSIONS: {
-    problem: "No session was surveyed.",
+    problem: "No session was scanned.",
     remedy:
       "Log in to an application that is not connected and use it, or read `session-mesh status` for one that is.",
   },
   SM_SURVEY_CONNECTED: {
-    problem: "No session was surveyed, because the applications are connected already.",
+    problem: "No session was scanned, because the applications are connected already.",
     remedy:
       "Run `session-mesh status`, which names the attributes that are not shared, or name a WAR to check a release.",
   },
