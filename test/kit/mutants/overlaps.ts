@@ -9,7 +9,7 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
   {
     name: "M16: an unchanged assignment is not written",
     file: RULE,
-    find: "if (whole.length > 0) {",
+    find: "if (wholeNames.length > 0) {",
     replace: "if (false) {",
     tests: [RACES],
   },

@@ -74,7 +74,7 @@ export async function askHost(host: string, { page, site }: Question): Promise<H
 }
 
 interface Answer {
-  readonly asked: string;
+  readonly checkedUrl: string;
   /** The exit code of curl. */
   readonly code: number;
   readonly status: number | undefined;
@@ -100,7 +100,7 @@ async function request(name: string, page: string, site: string): Promise<Answer
   ]);
   const [status, lookup = ""] = stdout.slice(stdout.lastIndexOf("|") + 1).split(" ");
   return {
-    asked: isUrl ? `${page} on ${address}` : url,
+    checkedUrl: isUrl ? `${page} on ${address}` : url,
     code,
     status: code === 0 ? Number(status) : undefined,
     header: new RegExp(`^${ROLL_HEADER}:(.*)`, "im").exec(stdout)?.[1],
@@ -108,12 +108,12 @@ async function request(name: string, page: string, site: string): Promise<Answer
   };
 }
 
-function judge({ asked, code, status }: Answer) {
+function judge({ checkedUrl, code, status }: Answer) {
   const down = (seen: string) => ({ verdict: "down" as const, status, seen, remedy: "" });
   const unclear = (seen: string, remedy: string) =>
     ({ verdict: "unclear", status, seen, remedy }) as const;
   if (status !== undefined) {
-    const seen = `${asked} answers ${status}`;
+    const seen = `${checkedUrl} answers ${status}`;
     if (status >= 200 && status < 300) return { ...down(seen), verdict: "serves" as const };
     if (status >= 500) return down(seen);
     // A proxy answers so with or without its Tomcat.
@@ -121,16 +121,16 @@ function judge({ asked, code, status }: Answer) {
       return unclear(seen, "Exempt that path, or give site as an https URL.");
     return unclear(seen, "Set site to the site's name, or page to a page that it has.");
   }
-  if (code === 7) return down(`${asked} accepts no connection`);
-  if (code === 28) return down(`${asked} does not answer in time`);
-  if (BROKEN_OFF.includes(code)) return down(`${asked} ends the connection without an answer`);
-  if (code === 6) return unclear(`the name in ${asked} cannot be resolved`, "Check hosts.");
+  if (code === 7) return down(`${checkedUrl} accepts no connection`);
+  if (code === 28) return down(`${checkedUrl} does not answer in time`);
+  if (BROKEN_OFF.includes(code)) return down(`${checkedUrl} ends the connection without an answer`);
+  if (code === 6) return unclear(`the name in ${checkedUrl} cannot be resolved`, "Check hosts.");
   if (code === NOT_FOUND) return unclear("curl is missing", "Install it on this machine.");
   if (code === 60) {
-    const seen = `curl does not trust the certificate of ${asked}`;
+    const seen = `curl does not trust the certificate of ${checkedUrl}`;
     return unclear(seen, "Check the name in site, or set CURL_CA_BUNDLE.");
   }
-  return unclear(`curl fails with exit code ${code} for ${asked}`, "Check hosts and page.");
+  return unclear(`curl fails with exit code ${code} for ${checkedUrl}`, "Check hosts and page.");
 }
 
 /** The site as `clearanceOf` judges it, before the turn of `host`. */

@@ -63,11 +63,11 @@ export class Access {
   /** The same check for public files and preflight requests, which need no token. */
   judgeOpen(request: IncomingMessage): AccessRefusal | undefined {
     const isGuarded = this.#tokenHashes.length > 0;
-    return this.#judgeSite(request) ?? (isGuarded ? undefined : this.#judgeNear(request));
+    return this.#judgeSite(request) ?? (isGuarded ? undefined : this.#judgeLocal(request));
   }
 
   /** Whether a request comes from this machine, as far as can be told. */
-  isNear({ headers, socket }: IncomingMessage): boolean {
+  isLocal({ headers, socket }: IncomingMessage): boolean {
     const address = socket.remoteAddress?.replace(MAPPED_IPV4, "") ?? "";
     return PROXY_HEADERS.every((name) => headers[name] === undefined) && isLoopbackHost(address);
   }
@@ -101,14 +101,14 @@ export class Access {
   }
 
   #judgeReader(request: IncomingMessage): AccessRefusal | undefined {
-    if (this.#tokenHashes.length === 0) return this.#judgeNear(request);
+    if (this.#tokenHashes.length === 0) return this.#judgeLocal(request);
     const given = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "")?.[1];
     if (given !== undefined && this.#isToken(given)) return undefined;
     return { status: 401, error: errorMessage("SM_HTTP_TOKEN", {}) };
   }
 
-  #judgeNear(request: IncomingMessage): AccessRefusal | undefined {
-    if (this.isNear(request)) return undefined;
+  #judgeLocal(request: IncomingMessage): AccessRefusal | undefined {
+    if (this.isLocal(request)) return undefined;
     return refuse(errorMessage("SM_HTTP_LOCAL_ONLY", {}));
   }
 

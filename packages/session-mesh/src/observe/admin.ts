@@ -282,7 +282,7 @@ export class Admin {
   };
 
   readonly #answerSession: RouteHandler = (request, response) => {
-    if (!this.#access.isNear(request)) {
+    if (!this.#access.isLocal(request)) {
       answer(response, 403, { error: errorMessage("SM_HTTP_VALUES_LOCAL", {}) });
       return;
     }
@@ -295,7 +295,7 @@ export class Admin {
   };
 
   async #answerLookup(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const withValues = this.#isRevealing && this.#access.isNear(request);
+    const withValues = this.#isRevealing && this.#access.isLocal(request);
     try {
       answer(response, 200, await this.#mesh.inspector.lookup(queryOf(request), withValues));
     } catch (error) {

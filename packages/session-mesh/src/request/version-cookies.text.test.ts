@@ -65,7 +65,7 @@ describe("a version cookie", () => {
     }
   });
 
-  test("is not encoded when dots would make it too long for earlier releases", () => {
+  test("is left out if escaping it for firewalls makes it too long for earlier releases", () => {
     const rest = [300, 2 ** 50, 300, 2 ** 51, 300];
     expect(encodeRevisions([writerWith("A-A-"), ...rest], ID, SECRETS)).toHaveLength(50);
     expect(encodeRevisions([writerWith("A--A"), ...rest], ID, SECRETS)).toBeUndefined();

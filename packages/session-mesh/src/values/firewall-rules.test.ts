@@ -10,6 +10,6 @@ test.each(["T7_8OR0-RiB", "id.a1and23+b", "id.a/0X12f", "id.PKI/a"])(
   },
 );
 
-test("dots break up SQL patterns, and nothing else", () => {
+test("inserts dots only into text that a firewall would take for SQL", () => {
   expect(breakUpSql("a---0x1_8OR0-b0x1_8OR0b")).toBe("a-.-.-0.x1_8.OR0-b0x1_8OR0b");
 });

@@ -221,7 +221,7 @@ describe("collecting", () => {
     expect(node.events).toContainEqual(collected);
   });
 
-  test("P4: within the clock margin of its idle time nothing is dropped", () => {
+  test("P4: keeps an idle session until the clock margin has passed too", () => {
     const lifeMs = 60_000 + limits.clockMarginMs;
     const node = aged(lifeMs - 1);
     node.sweeper.collect(node.nowMs, everywhere);

@@ -49,8 +49,8 @@ export class CommandDecoder {
   #bytes: Buffer = EMPTY;
   #at = 0;
   /** Chunks that arrived while the command in `#bytes` was incomplete. */
-  #later: Buffer[] = [];
-  #laterBytes = 0;
+  #pendingChunks: Buffer[] = [];
+  #pendingBytes = 0;
   /** How many bytes there must be from `#at` on before it is worth looking again. */
   #needed = 1;
   #args: Buffer[] = [];
@@ -78,7 +78,7 @@ export class CommandDecoder {
 
   /** How many bytes are held that `next` has not given out. */
   get heldBytes(): number {
-    return this.#bytes.length - this.#at + this.#laterBytes;
+    return this.#bytes.length - this.#at + this.#pendingBytes;
   }
 
   /** The estimated memory of the arguments of an incomplete command. */
@@ -93,13 +93,13 @@ export class CommandDecoder {
 
   /** The caller must not change the chunk afterwards. */
   push(chunk: Buffer): void {
-    if (this.#at === this.#bytes.length && this.#laterBytes === 0) {
+    if (this.#at === this.#bytes.length && this.#pendingBytes === 0) {
       this.#bytes = chunk;
       this.#at = 0;
       return;
     }
-    this.#later.push(chunk);
-    this.#laterBytes += chunk.length;
+    this.#pendingChunks.push(chunk);
+    this.#pendingBytes += chunk.length;
   }
 
   /**
@@ -108,7 +108,7 @@ export class CommandDecoder {
    */
   peek(signatures: ReadonlySet<number>): string | undefined {
     const nameAt = this.#at + 2 * HEADER_BYTES;
-    const isBegun = this.#argsLeft > 0 || this.#laterBytes > 0;
+    const isBegun = this.#argsLeft > 0 || this.#pendingBytes > 0;
     if (isBegun || nameAt >= this.#bytes.length) return undefined;
     const nameLength = digitAt(this.#bytes, this.#at + HEADER_BYTES + 1);
     if (!signatures.has(signatureOf(this.#bytes, nameAt, nameLength))) return undefined;
@@ -141,11 +141,11 @@ export class CommandDecoder {
   }
 
   #gather(): void {
-    if (this.#laterBytes === 0) return;
-    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#later]);
+    if (this.#pendingBytes === 0) return;
+    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#pendingChunks]);
     this.#at = 0;
-    this.#later = [];
-    this.#laterBytes = 0;
+    this.#pendingChunks = [];
+    this.#pendingBytes = 0;
   }
 
   #parse(): Buffer[] | ProtocolError | undefined {
