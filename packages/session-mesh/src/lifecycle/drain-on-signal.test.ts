@@ -164,7 +164,7 @@ describe("draining on a signal with a peer", () => {
 
   test.each([
     ["at once", () => undefined],
-    ["after a file operation", () => stat(".")],
+    ["after other promises", () => Promise.resolve().then(() => {})],
   ])("the port stays open for a delay that the app's listener begins %s", async (_, prepare) => {
     const [a] = await pair();
     const { url, server, exited } = await app(a, { deadlineMs: 60_000 });
@@ -178,6 +178,19 @@ describe("draining on a signal with a peer", () => {
     await sleep(0);
     send();
     expect([await exited, seen]).toEqual([0, ["quick"]]);
+  });
+
+  test("the port closes while the app's listener waits for input and output, as for a database", async () => {
+    const [a] = await pair();
+    const { server, exited } = await app(a, { deadlineMs: 60_000 });
+    const seen: boolean[] = [];
+    process.once(SIGNAL, async () => {
+      for (let count = 0; count < 100; count++) await stat(".");
+      seen.push(server.listening);
+    });
+    await sleep(0);
+    send();
+    expect([await exited, seen]).toEqual([0, [false]]);
   });
 
   test("the port closes although the app's listener waits for that", async () => {

@@ -232,6 +232,8 @@ async function leave(
   const hooks = others.release((error) =>
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
+  // A listener can begin its delay after other promises, as Nest's does.
+  await new Promise((turn) => setImmediate(turn));
   // The balancer may check the app's own route, which has only now begun to fail.
   const isAppDelaying = (): boolean => closer.isListening === true && others.isDelaying;
   if (isAppDelaying() && !options.isDeadlineSet) endsAtMs += delayedMs;

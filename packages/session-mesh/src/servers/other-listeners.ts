@@ -17,9 +17,6 @@ const SIGNAL_EXIT_BASE = 128;
 
 const POLL_MS: Millis = 25;
 
-/** How long a listener may do other work, such as a query, before it begins its own delay. */
-const DELAY_BEGINS_MS: Millis = 1_000;
-
 type Listener = ((...args: unknown[]) => unknown) & { listener?: Listener };
 
 /** Marks a signal listener that is never held back. */
@@ -37,7 +34,6 @@ export class OtherListeners {
   /** Resolves when the released listeners want the process to end. */
   #ended: Promise<void> | undefined;
   #hasEnded = false;
-  #releasedAtMs: Millis = 0;
   readonly #work = new StartedWork();
   #restore = (): void => {};
 
@@ -59,7 +55,6 @@ export class OtherListeners {
   async release(onError: (error: unknown) => void): Promise<void> {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
-    this.#releasedAtMs = performance.now();
     this.#ended = new Promise<void>((resolve) => this.#deferExit(resolve)).then(() => {
       this.#hasEnded = true;
     });
@@ -76,11 +71,10 @@ export class OtherListeners {
 
   /**
    * Whether a released listener may be in a delay of its own, as Terminus is while the app's health
-   * route answers 503. Other work does not count for long, because it may wait for the port to close.
+   * route answers 503. Other work does not count, because it may close what requests need.
    */
   get isDelaying(): boolean {
-    if (!this.isWorking) return false;
-    return this.#work.hasTimer || performance.now() - this.#releasedAtMs < DELAY_BEGINS_MS;
+    return this.isWorking && this.#work.hasTimer;
   }
 
   /**
