@@ -7,7 +7,7 @@ import {
   situationOf,
 } from "session-mesh/internal";
 import { expect, test } from "vitest";
-import { awaitClearance } from "./clearance.js";
+import { awaitBalancer, awaitClearance } from "./clearance.js";
 
 /**
  * Each word is `NODE[.TOMCAT]:STATE[/APPLICATION]`, and the first is the Tomcat of the deploy. A
@@ -126,7 +126,11 @@ test.each([
 });
 
 /** Each state lasts until its time. Returns the result, the time that it took, and the output. */
-async function wait(states: [untilMs: number, ClusterState][], abortMs = Infinity) {
+async function wait(
+  states: [untilMs: number, ClusterState][],
+  abortMs = Infinity,
+  isForced = false,
+) {
   const [end, lines] = [new AbortController(), [] as string[]];
   let nowMs = 0;
   const waiter = {
@@ -139,7 +143,8 @@ async function wait(states: [untilMs: number, ClusterState][], abortMs = Infinit
     },
     signal: end.signal,
   };
-  return [await awaitClearance(waiter, 120), nowMs, lines.join("\n")];
+  const result = await (isForced ? awaitBalancer(waiter) : awaitClearance(waiter, 120));
+  return [result, nowMs, lines.join("\n")];
 }
 
 const BUSY = stateOf("a:serving b.two:serving+");
@@ -183,3 +188,24 @@ test.each([
 ])("a refusal names its cause: %#", async (state, tookMs, cause) => {
   expect(await wait([[Infinity, state]])).toEqual([false, tookMs, expect.stringContaining(cause)]);
 });
+
+test.each([
+  ["a:serving b:serving-", "alone", 3_000, 3_000],
+  ["a:serving b:serving", "alone", 3_000, 3_000],
+  ["a:serving b:serving", "alone", Infinity, 30_000],
+  ["a:serving b:serving-", undefined, Infinity, 0],
+  ["a:serving b:serving", "backed", Infinity, 0],
+  ["a:serving b:starting+", "alone", Infinity, 0],
+  ["a:serving b:off", "alone", Infinity, 0],
+  ["a:serving", "alone", Infinity, 0],
+])(
+  "with %s and the verdict %s for %s ms, a forced deploy waits %s ms for the balancer",
+  async (site, balancer, untilMs, tookMs) => {
+    const states: [number, ClusterState][] = [
+      [untilMs, stateOf(site, { balancer })],
+      [Infinity, stateOf(site)],
+    ];
+    const said = tookMs > 0 ? "Waiting for the load balancer to use b." : "";
+    expect(await wait(states, Infinity, true)).toEqual([undefined, tookMs, said]);
+  },
+);

@@ -94,12 +94,35 @@ export async function awaitClearance(waiter: Waiter, seconds: number): Promise<b
     const line =
       first.kind === "deploying"
         ? `Waiting up to ${seconds} s for another deploy to end on ${names}.`
-        : `Waiting for the load balancer to use ${names}.`;
+        : waitingFor(first);
     if (line !== awaited) waiter.say(line);
     awaited = line;
   }
   return false;
 }
+
+/**
+ * The only wait of a forced deploy. After a deploy on another Tomcat, HAProxy's word lags by several
+ * checks. This Tomcat would count as the last, and keep its users while the release starts.
+ */
+export async function awaitBalancer(waiter: Waiter): Promise<void> {
+  let hasSaid = false;
+  for (const beganAtMs = waiter.nowMs(); !waiter.signal.aborted; await waiter.sleep(POLL_MS)) {
+    // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
+    const situation = await waiter.poll().catch(() => undefined);
+    if (!situation) return;
+    const others = situation.others.map((each) => ({ ...each, isDeploying: false }));
+    const waitedMs = waiter.nowMs() - beganAtMs;
+    const { action, obstacles } = clearanceOf({ ...situation, others }, { waitedMs });
+    const drained = obstacles.find(({ kind }) => kind === "drained");
+    if (action !== "wait" || !drained) return;
+    if (!hasSaid) waiter.say(waitingFor(drained));
+    hasSaid = true;
+  }
+}
+
+const waitingFor = ({ causes }: Obstacle): string =>
+  `Waiting for the load balancer to use ${causes.join(", ")}.`;
 
 function explain({ kind, causes }: Obstacle, { others }: Situation): string[] {
   const names = causes.join(", ");

@@ -20,7 +20,7 @@ import { fileAtRiskInOldVersion, type Layout, ReleaseFiles } from "./release-fil
 import { WarReplacement, type ReplacementFlags, WAIT_SECONDS } from "./war-replacement.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import type { CheckResult } from "./check-process.js";
-import { askClusterState, awaitClearance, waiterFor } from "./clearance.js";
+import { askClusterState, awaitBalancer, awaitClearance, waiterFor } from "./clearance.js";
 import {
   appFlagOf,
   type Attempt,
@@ -86,12 +86,13 @@ async function deploy(
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
   refuseRisky({ page, checkResult }, flags);
   // Check the other Tomcats last, because one may have stopped during the session check.
-  const needsClearance = stopsApp && !flags.force && !flags.alone;
+  const needsClearance = stopsApp && !flags.alone;
   if (needsClearance) await requireClearance(app, page, flags, signal);
 
   const beforeChange = async (hasExtraFiles: boolean): Promise<void> => {
     // Copying uploads can take minutes, in which another deploy may have begun.
-    if (needsClearance && hasExtraFiles) await requireClearance(app, page, flags, signal);
+    if (needsClearance && hasExtraFiles && !flags.force)
+      await requireClearance(app, page, flags, signal);
     signal.addEventListener("abort", () => say("Going on until one release serves."));
   };
   const holdsRequests = stopsApp && !turnsUsersAway;
@@ -141,7 +142,7 @@ async function awaitApplication(
   }
 }
 
-/** Waits for deploys on other Tomcats. Throws if stopping this one would leave users no server. */
+/** Waits for the other Tomcats. Unless forced, throws if users would be left without a server. */
 async function requireClearance(
   app: Application,
   page: Page,
@@ -155,7 +156,9 @@ async function requireClearance(
     const cluster = await askClusterState(app);
     return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests };
   };
-  const isFree = await awaitClearance(waiterFor(poll, signal), flags.wait ?? WAIT_SECONDS);
+  const waiter = waiterFor(poll, signal);
+  if (flags.force) await awaitBalancer(waiter);
+  const isFree = flags.force || (await awaitClearance(waiter, flags.wait ?? WAIT_SECONDS));
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
   if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
 }
