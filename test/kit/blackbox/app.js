@@ -20,12 +20,13 @@ const { connect } = net;
 net.connect = (to, ...rest) => connect({ ...to, port: detours[to.port] ?? to.port }, ...rest);
 
 const storage = dataDir && (await load("session-mesh/lmdb")).createLmdbStorage({ dataDir });
+// `createMesh` waits for a first link, so the test must open the ways to this node before.
+if (options.reportsJoining) process.send("joining");
 const mesh = await createMesh({ ...options.mesh, idleMs, ...(storage && { storage }) });
 const pendingWrites = new Set();
 mesh.on("event", (event) => {
   if (event.type === "acks-settled") for (const settled of pendingWrites) settled.push(event);
 });
-if (options.reportsJoining) process.send("joining");
 const secret = "a secret of the black-box tests";
 const cookie = { sameSite: "strict" };
 const app = express();
