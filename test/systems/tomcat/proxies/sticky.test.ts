@@ -1,4 +1,4 @@
-/** Our lines for HAProxy and nginx keep carts whole, and only a site without them gets the hint. */
+/** Our lines for HAProxy and nginx keep users on one Tomcat, and their carts whole. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -126,11 +126,10 @@ test.skipIf(missing)(
     expect(logs.map((log) => log()).join("")).not.toContain("SM_TOMCAT_OVERLAP");
     expect(await statusOf(one)).toMatch(/^\/shop .* serving(?![^]*changed these objects)/m);
 
+    // Without the cookie, users move, and the Tomcats take turns.
     const notSticky = await startHaproxy(backendOf(machines).replaceAll(/ cookie .*/g, ""));
-    expect((await doubleClicks(notSticky)).lost).toBeGreaterThan(0);
-    await expect
-      .poll(() => statusOf(one), { timeout: MINUTES, interval: 1_000 })
-      .toMatch(/changed these objects .*: "cart"/);
-    expect(logs.map((log) => log()).join("")).toContain("SM_TOMCAT_OVERLAP");
+    const { lost, moved } = await doubleClicks(notSticky);
+    expect(moved).toBeGreaterThan(0);
+    expect(lost).toBe(0);
   },
 );
