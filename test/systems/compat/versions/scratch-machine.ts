@@ -18,13 +18,14 @@ export function missingForMachine(): string | undefined {
   return existsSync(CATALINA_JAR) ? undefined : "it needs Debian's tomcat10-common";
 }
 
-// The service's user must be able to read the program, so that is mounted in /run.
+// The service's user must be able to read the program, so that is mounted in /run. Some builds of
+// Node load libraries from beside their `bin`, so its whole installation is mounted.
 const BOOT = `
 mount -t tmpfs -o mode=755 tmpfs /run
-mkdir /run/checkout /run/bin
-touch /run/bin/node
+mkdir /run/checkout /run/node /run/bin
 mount --bind "$CHECKOUT" /run/checkout
-mount --bind "$NODE" /run/bin/node
+mount --bind "$(dirname "$NODE")/.." /run/node
+ln -s /run/node/bin/node /run/bin/node
 cp -a /etc /run/etc
 rm -rf /run/etc/session-mesh*
 mount --bind /run/etc /etc
