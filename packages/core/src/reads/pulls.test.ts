@@ -95,6 +95,27 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status: "unknown" });
   });
 
+  test("waits for a member whose link is being replaced, although the others have answered", () => {
+    const node = trio();
+    const outcome = pull(node);
+    const first = node.links.get("c")!;
+    node.open("c");
+    node.replica.linkClosed(first, "replaced");
+    answer(node, "b");
+    node.hello("c");
+    answer(node, "c", copyAt(1));
+    expect(outcome()).toMatchObject({ status: "found" });
+  });
+
+  test("does not wait for a link that is opening once every member has answered", () => {
+    const node = trio();
+    const outcome = pull(node);
+    node.open("d");
+    answer(node, "b");
+    answer(node, "c");
+    expect(outcome()).toMatchObject({ status: "absent" });
+  });
+
   test("asks and waits for a member that links while it runs", () => {
     const node = new TestNode().meet("b");
     const outcome = pull(node);
