@@ -66,6 +66,16 @@ class SimulatedRuntime extends SystemRuntime {
   }
 }
 
+/**
+ * Before a node knows any member, a real mesh reports its silent seeds as missing, so `revoke` is
+ * degraded. It reports lost members too. Those are left out here, so that more revokes are checked.
+ */
+function silentSeedsOf(replica: Replica): string[] {
+  const { members, seeds } = replica.health();
+  if (members.some(({ isSelf }) => !isSelf)) return [];
+  return seeds.filter(({ isEmpty }) => !isEmpty).map(({ address }) => address);
+}
+
 /** One process of an app server or a sidecar. */
 export class Server {
   /** Has the members of a mesh that sessions use. */
@@ -95,7 +105,7 @@ export class Server {
       ids,
       nameOf: rawIdHasher(ID_KEY),
       acks,
-      missingNodes: () => [],
+      missingNodes: () => silentSeedsOf(run.replica),
       logFailure: ignore,
       isAcksSet: true,
       isStorageAwaited: durability === "disk",
