@@ -43,6 +43,11 @@ export class Browser {
     return new Browser(this.#browser.copy(), this.#headers);
   }
 
+  /** The same browser, for requests whose connection no later one may use. */
+  withoutKeepAlive(): Browser {
+    return new Browser(this.#browser, { ...this.#headers, Connection: "close" });
+  }
+
   /** Another program with the user's cookies. Its requests take no turns with the user's. */
   otherClient(): Browser {
     return new Browser(this.#browser.copy(), { ...this.#headers, "User-Agent": "another client" });

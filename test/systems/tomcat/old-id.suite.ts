@@ -41,7 +41,8 @@ export function oldId(cluster: () => Cluster): void {
 
     test("a second click on Tomcat's own form logs in with the cart", async () => {
       const user = await shopper();
-      await user.get(tomcat, "/secure");
+      // The form is sent before its request has ended, so the next one must not queue behind it.
+      await user.withoutKeepAlive().get(tomcat, "/secure");
       const click = (browser: Browser) => () =>
         browser.get(tomcat, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
       await way.during(tomcat.child, WRITES["the save"], click(user.copy()), click(user));
