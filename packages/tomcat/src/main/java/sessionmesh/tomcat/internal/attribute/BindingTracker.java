@@ -68,10 +68,12 @@ public final class BindingTracker {
 
   /**
    * Records a value that a listener set in an overlay, so that it was bound but not stored. It
-   * counts as the binding of the stored value. If a value is bound already, this one is unbound.
+   * counts as the binding of the stored value. If a value is bound already, or a request has
+   * removed the stored one, this one is unbound.
    */
   public void onSetInOverlay(String name, Object value) {
-    if (bound.putIfAbsent(name, value) != null) fireUnbound.accept(name, value);
+    if (content.isRemoved(name) || bound.putIfAbsent(name, value) != null)
+      fireUnbound.accept(name, value);
   }
 
   /**
