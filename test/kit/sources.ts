@@ -31,18 +31,21 @@ export function pathsByGit(): string[] | undefined {
   return stdout.split("\0").filter((path) => path !== "" && existsSync(join(ROOT, path)));
 }
 
-/** Reads .gitignore itself. Of its syntax, it knows `*` and slashes. */
+/** Reads .gitignore itself. Of its syntax, it knows `*`, `!` and slashes. */
 export function pathsByWalk(): string[] {
   const lines = readFileSync(join(ROOT, ".gitignore"), "utf8").match(/^[^#\n].*/gm) ?? [];
-  const ignored = [".git", ".DS_Store", ...lines].map((line) => {
+  const rules = [".git", ".DS_Store", ...lines].map((rule) => {
+    const line = rule.replace(/^!/, "");
     const start = /\/./.test(line) ? "^" : "(^|/)";
     const pattern = line.replace(/^\//, "").replaceAll(".", "\\.").replaceAll("*", "[^/]*");
-    return new RegExp(`${start}${pattern}/?$`);
+    return { pattern: new RegExp(`${start}${pattern}/?$`), ignores: line === rule };
   });
+  const isIgnored = (path: string): boolean =>
+    rules.filter(({ pattern }) => pattern.test(path)).at(-1)?.ignores === true;
   const walk = (folder: string): string[] =>
     readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
       const path = folder + entry.name + (entry.isDirectory() ? "/" : "");
-      if (entry.isSymbolicLink() || ignored.some((pattern) => pattern.test(path))) return [];
+      if (entry.isSymbolicLink() || isIgnored(path)) return [];
       return entry.isDirectory() ? walk(path) : [path];
     });
   return walk("").sort();
