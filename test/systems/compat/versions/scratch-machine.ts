@@ -1,4 +1,4 @@
-/** Runs a script as root, with an /etc, a /var/lib, processes and a network of its own. */
+/** Runs a script as root, with an /etc, a /var/lib, a /tmp, processes and a network of its own. */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 
@@ -31,6 +31,8 @@ rm -rf /run/etc/session-mesh*
 mount --bind /run/etc /etc
 mount -t tmpfs -o mode=755 tmpfs /var/lib
 mount -t tmpfs -o mode=755 tmpfs /var/log
+# Otherwise the command finds the nodes of other tests.
+mount -t tmpfs tmpfs /tmp
 printf '#!/bin/sh\\nexec node /run/checkout/apps/cli/dist/main.js "$@"' >/run/bin/session-mesh
 chmod +x /run/bin/session-mesh
 hostname web1
