@@ -9,12 +9,12 @@ import { ROOT } from "../../kit/sources.js";
 import { PREVIOUS } from "../compat/versions/build-release.js";
 import { pack } from "../../kit/packed/packing.js";
 
-/** No test needs that release's live page or starter. Up to 0.19, the command was in apps/sidecar. */
+/** No test needs that release's live page or starter. */
 const PREPARE = `
   git -C "$0" archive ${PREVIOUS} | tar -x
   cp "$0/scripts/pnpm.js" scripts
   node scripts/pnpm.js install --frozen-lockfile --prefer-offline --loglevel=error
-  node_modules/.bin/tsc -b "$(test -d apps/cli && echo apps/cli || echo apps/sidecar)"
+  node_modules/.bin/tsc -b apps/cli
   mkdir apps/visualizer/dist; rm -r packages/spring-boot-starter`;
 
 export const hasHistory: boolean =

@@ -106,22 +106,19 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     await deploy("shop-2.war");
     expect(await site.run("session-mesh roll systemctl restart tomcat10")).toHaveLength(2);
     site.main = undefined;
-    const beforeRollback = { ...clicking.counts };
     await rollTo("previous.deb", UPGRADE);
     await deploy("shop-1.war");
     await Promise.all([shopping.leave(), clicking.leave()]);
-    const counts = { ...shopping.counts, beforeRollback, afterRollback: clicking.counts };
+    const counts = { ...shopping.counts, hasty: clicking.counts };
     process.stderr.write(`The customers made ${JSON.stringify(counts)}\n`);
     expect([...shopping.faults, ...clicking.faults].slice(0, 10)).toEqual([]);
-    // The rollback can lose one of two overlapping changes, as the manual says.
-    expect(beforeRollback.lostItems).toBe(0);
+    expect(clicking.counts.lostItems).toBe(0);
   });
 
   test("has customers who notice a restart without session-mesh", async () => {
     const { faults } = await arrive();
-    // The rollback has left the previous package, which needs no flag for that.
     await one.run(
-      "systemctl stop tomcat10; session-mesh tomcat uninstall; systemctl start tomcat10",
+      "systemctl stop tomcat10; session-mesh tomcat uninstall --discard-sessions; systemctl start tomcat10",
     );
     await untilPasses(one, "curl -fs localhost/shop/cart");
     // Plain Tomcat has no readiness route, so the front page answers the health check.

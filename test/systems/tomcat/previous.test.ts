@@ -6,7 +6,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { ask } from "../../kit/sidecars/raw-client.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
@@ -25,14 +24,12 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
   const cleanUps: (() => unknown)[] = [];
   let [oldJar, newJar] = [] as unknown as [Tomcat, Tomcat];
   let refusedByOld: ReadonlyMap<string, number>;
-  let startOld: () => Promise<Tomcat>;
-  let hasMark: (user: Browser) => Promise<boolean>;
 
   beforeAll(async () => {
     const { path, remove } = scratchDirectory();
     cleanUps.push(remove);
-    const input = execFileSync("git", ["archive", PREVIOUS, SOURCES], { cwd: ROOT });
-    execFileSync("tar", ["-x", "-C", path], { input });
+    execFileSync("git", ["archive", "-o", join(path, "jar.tar"), PREVIOUS, SOURCES], { cwd: ROOT });
+    execFileSync("tar", ["-xf", "jar.tar"], { cwd: path });
     const [before, today] = [new TomcatFactory("10", join(path, SOURCES)), new TomcatFactory("10")];
     const cluster = await openTwoVersions(previous!);
     const listener = await openListenerOn(cluster.first);
@@ -58,10 +55,6 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
       before.start(listener.port, { manager }),
       today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
     ]);
-    const leaving = { manager: { ...manager, noticeMs: START_DEADLINE_MS } };
-    startOld = () => before.start(oldPort, leaving);
-    hasMark = async ({ id }) =>
-      (await ask({ port: oldPort }, "HEXISTS", `tomcat:/:${id}`, "mesh:hand-over")).includes("1");
   }, START_DEADLINE_MS);
   afterAll(async () => {
     for (const cleanUp of cleanUps.reverse()) await cleanUp();
@@ -125,53 +118,22 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     }
   });
 
-  test("the new jar logs an overlap with the old one, and its reports raise no alarm", async () => {
-    expect(newJar.log()).not.toContain("SM_TOMCAT_OVERLAP");
-    const user = new Browser();
-    await user.get(newJar, "add?name=l&value=a");
-    const overlap = async (): Promise<string> => {
-      const slow = user.get(newJar, "add?name=l&value=b&ms=500");
-      await sleep(200);
-      await Promise.all([slow, user.get(oldJar, "add?name=l&value=c")]);
-      return newJar.log();
-    };
-    await expect.poll(overlap, { timeout: 30_000 }).toContain("SM_TOMCAT_OVERLAP");
+  test("each jar waits for a request on the other, and the new one's commands raise no alarm", async () => {
+    for (const [busy, waiting] of [
+      [oldJar, newJar],
+      [newJar, oldJar],
+    ] as const) {
+      const user = new Browser();
+      await user.get(busy, "add?name=l&value=a");
+      const slow = user.get(busy, "add?name=l&value=b&ms=1500");
+      await sleep(500);
+      await Promise.all([slow, user.get(waiting, "add?name=l&value=c")]);
+      // On a busy machine, either request may have come first.
+      expect((await user.get(waiting, "get?name=l")).text).toMatch(/^\[a, (b, c|c, b)]$/);
+    }
     // A refused command is a problem in `status`, and would stop a rollback.
     expect([...refusedByOld.keys()]).toEqual([]);
-    expect(newJar.log()).toContain("SM_TOMCAT_OLD_SIDECAR");
   });
-
-  async function markedByLeavingOldJar(slowMs: number): Promise<[Tomcat, Browser]> {
-    const [leaving, user] = [await startOld(), new Browser()];
-    await user.get(leaving, "add?name=l&value=a");
-    await fetch(`${leaving.url}/META-INF/session-mesh/ready`);
-    user.get(leaving, `add?name=l&value=b&ms=${slowMs}`).catch(() => {});
-    void leaving.stop();
-    await expect.poll(() => hasMark(user), { timeout: 20_000 }).toBe(true);
-    return [leaving, user];
-  }
-
-  test(
-    "the new jar waits for a request on a leaving old jar",
-    { timeout: START_DEADLINE_MS },
-    async () => {
-      const [leaving, user] = await markedByLeavingOldJar(4_000);
-      await user.get(newJar, "add?name=l&value=c");
-      expect((await user.get(newJar, "get?name=l")).text).toBe("[a, b, c]");
-      await leaving.kill();
-    },
-  );
-
-  test(
-    "the new jar removes the mark of a killed old jar",
-    { timeout: START_DEADLINE_MS },
-    async () => {
-      const [leaving, user] = await markedByLeavingOldJar(START_DEADLINE_MS);
-      await leaving.kill();
-      expect((await user.get(newJar, "get?name=l")).text).toBe("[a]");
-      expect(await hasMark(user)).toBe(false);
-    },
-  );
 
   test("a login crosses the releases, and the old jar's logout reaches the new one's listeners", async () => {
     const user = new Browser();

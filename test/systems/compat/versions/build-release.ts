@@ -1,9 +1,8 @@
 /** Builds a released commit from the repository's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type * as Core from "@session-mesh/core";
 import type { Dialect } from "@session-mesh/sim";
 import { build } from "esbuild";
 import { ROOT } from "../../../kit/sources.js";
@@ -24,8 +23,8 @@ export type SidecarRelease =
     typeof import("../../../../packages/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "cdf91434";
-export const PREVIOUS_VERSION = "0.19.0";
+export const PREVIOUS = "881db87a";
+export const PREVIOUS_VERSION = "0.20.0";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
@@ -56,11 +55,8 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
     const archive = join(folder, "source.tar");
     // The release reads its version from the manifest two folders up.
     const outfile = join(folder, "packages/session-mesh/dist/observe/release.mjs");
-    execFileSync("git", ["archive", "-o", archive, commit, "packages", "apps"], { cwd: ROOT });
+    execFileSync("git", ["archive", "-o", archive, commit, "packages"], { cwd: ROOT });
     execFileSync("tar", ["-xf", archive, "-C", folder]);
-    // Up to 0.19, the server was among the apps.
-    const server = join(folder, "packages/sidecar");
-    if (!existsSync(server)) renameSync(join(folder, "apps/sidecar"), server);
     await build({
       stdin: { contents: entry, resolveDir: folder },
       alias: {
@@ -82,16 +78,8 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
 
 /** Lets a simulated node run the replica of a release. */
 export function dialectOf({ core }: Pick<Release, "core">): Dialect {
-  /** 0.19 reads `birth.isProvisional` under the name `isStandIn`. */
-  class Replica extends core.Replica {
-    override commit(...[session, change]: Parameters<Core.Replica["commit"]>) {
-      if (!change.birth) return super.commit(session, change);
-      const birth = { ...change.birth, isStandIn: change.birth.isProvisional };
-      return super.commit(session, { ...change, birth });
-    }
-  }
   return {
-    Replica,
+    Replica: core.Replica,
     diff: core.diff as NonNullable<Dialect["diff"]>,
     said: (frame) => [frame],
     heard: (frame) => frame,

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { FIXTURES } from "../../../kit/compat/fixtures.js";
 import { ROOT } from "../../../kit/sources.js";
+import { PREVIOUS_VERSION } from "./build-release.js";
 import {
   CONTEXT_XML,
   missingForMachine,
@@ -23,7 +24,7 @@ const CONF = `${TOMCAT_BASE}/conf`;
 const INSTALL = `session-mesh tomcat install ${TOMCAT_BASE}`;
 
 test("the last release has left a machine", () => {
-  expect(MACHINES.map(({ version }) => version)).toContain("0.19.0");
+  expect(MACHINES.map(({ version }) => version)).toContain(PREVIOUS_VERSION);
 });
 
 describe.each(MACHINES)("P11: the machine of $version", { timeout: 150_000 }, ({ archive }) => {
