@@ -8,11 +8,16 @@ export const INSTALLED = "/usr/lib/session-mesh/deploy";
 
 export const inClone = (text: string): string => text.replaceAll(INSTALLED, join(ROOT, "deploy"));
 
+/** A substitute for ssh ignores the login that runs nothing, so its site gets only a local lock. */
+const PRELUDES: Readonly<Record<string, string>> = { ssh: '[ "$1 $2" != "-v -N" ] || exit 0' };
+
 /** Writes shell scripts that stand in for programs, and returns a PATH that finds them first. */
 export function writeTools(folder: string, tools: Readonly<Record<string, string>>): string {
   mkdirSync(folder, { recursive: true });
   for (const [name, script] of Object.entries(tools))
-    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    writeFileSync(join(folder, name), `#!/bin/sh\n${PRELUDES[name] ?? ""}\n${script}\n`, {
+      mode: 0o755,
+    });
   return `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`;
 }
 
@@ -38,7 +43,7 @@ export const TOOL_PAUSES = {
 
 /**
  * A script that runs the built `session-mesh`, or that in `main`, on a machine with this site file.
- * It needs root, to give that one process another /etc.
+ * It needs root, to give that one process another /etc, and the local locks of its folder.
  */
 export function siteCommand(
   folder: string,
@@ -47,7 +52,10 @@ export function siteCommand(
 ): string {
   mkdirSync(join(folder, "etc/session-mesh"), { recursive: true });
   writeFileSync(join(folder, "etc/session-mesh/site.conf"), siteFile);
-  const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc`;
+  mkdirSync(join(folder, "locks"), { recursive: true });
+  const locks = "/dev/shm/session-mesh-locks";
+  const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc &&
+    mkdir -p -m 1777 ${locks} && mount --bind "${folder}/locks" ${locks}`;
   return `exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
 }
 

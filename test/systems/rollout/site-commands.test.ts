@@ -200,7 +200,7 @@ test("Ctrl-C ends a roll, and the calling shell with it", async () => {
   const { run } = await openSite(undefined, undefined, { sleep: "kill -INT 0" });
   const words = atTerminal('bash -c "session-mesh roll it; echo went on"');
   expect(await run(`script ${words.map((word) => `'${word}'`).join(" ")} </dev/null`)).toMatch(
-    /^130 \[1.2\] a: checking.*; ; Interrupted\.; The command has run on: a$/,
+    /^130 The lock .*; \[1.2\] a: checking.*; ; Interrupted\.; The command has run on: a$/,
   );
 });
 

@@ -1,4 +1,5 @@
 /** How a command that goes through the hosts tells its progress, and how it ends early. */
+import { constants } from "node:os";
 import { isatty } from "node:tty";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
@@ -13,6 +14,11 @@ export const survivesHangUp = (): boolean => !isatty(1) && !isatty(2);
 
 export function warn(line: string): void {
   process.stderr.write(`${line}\n`);
+}
+
+/** Prints what a host, or ssh about a host, has written. Each line names the host. */
+export function warnFrom(host: string, text: string): void {
+  for (const line of text.split(/\r*\n/)) if (line !== "") warn(`${host}: ${line}`);
 }
 
 /** Prints only at a terminal, because cron mails whatever a job prints. */
@@ -35,6 +41,8 @@ export async function reportingEnd(work: () => Promise<void>, sayState: () => vo
     for (const each of SIGNALS) process.off(each, onSignal);
     // A calling shell stops too only if the signal ends this process.
     process.kill(process.pid, signal);
+    // Linux drops that signal for the first process of a container.
+    process.exit(128 + constants.signals[signal]);
   };
   for (const each of SIGNALS) process.on(each, onSignal);
   try {

@@ -1,5 +1,5 @@
 /** Runs the system's `ssh`, `scp` and `curl`, and explains why a command on a host has failed. */
-import { spawn } from "node:child_process";
+import { type ChildProcess, type IOType, spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -33,9 +33,19 @@ export interface Result {
  */
 type Shown = "nothing" | "input" | "stdout" | "both" | "all";
 
-export async function run(words: readonly string[], shown: Shown = "nothing"): Promise<Result> {
+export function run(words: readonly string[], shown: Shown = "nothing"): Promise<Result> {
   // In a job that is piped to a shell, the input is the rest of that job.
-  const input = shown !== "nothing" && isatty(0) ? "inherit" : "ignore";
+  return start(words, shown, shown !== "nothing" && isatty(0) ? "inherit" : "ignore").result;
+}
+
+/** A program that has been started. `output` grows while it runs. */
+export interface Started {
+  readonly child: ChildProcess;
+  readonly output: { readonly stdout: string; readonly stderr: string };
+  readonly result: Promise<Result>;
+}
+
+export function start(words: readonly string[], shown: Shown, input: IOType): Started {
   const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
   const child = spawn("sh", ["-c", script, "sh", ...words], {
     stdio: [input, shown === "all" ? "inherit" : "pipe", "pipe"],
@@ -48,6 +58,10 @@ export async function run(words: readonly string[], shown: Shown = "nothing"): P
       output[name] = (output[name] + text).slice(-OUTPUT_LENGTH_MAX);
     });
   }
+  return { child, output, result: exitCodeOf(child).then((code) => ({ code, ...output })) };
+}
+
+async function exitCodeOf(child: ChildProcess): Promise<number> {
   const closed = new Promise((resolve) => child.on("close", resolve));
   const [code, signal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
   await Promise.race([closed, once(AbortSignal.timeout(OUTPUT_MS), "abort")]);
@@ -55,7 +69,7 @@ export async function run(words: readonly string[], shown: Shown = "nothing"): P
   child.stderr?.destroy();
   // Ctrl-C reaches the program and this process together. Let our own handler report it.
   if (code === null || code === SSH_FAILED) await sleep(50);
-  return { code: code ?? 128 + constants.signals[signal], ...output };
+  return code ?? 128 + constants.signals[signal];
 }
 
 /** ssh gives its words to the host's shell. */
@@ -76,10 +90,21 @@ const LOGIN_FAILURES: readonly [RegExp, string | undefined][] = [
   [/Could not resolve hostname/, "ssh cannot resolve that name. Check hosts."],
   [/^ssh: .*Connection refused/m, "It refuses the connection. Check that its sshd runs."],
   [/^ssh: .*(No route to host|timed out|unreachable|Host is down)/m, undefined],
+  [
+    /^channel \d+: open failed: .*\s+stdio forwarding failed/m,
+    "The jump host cannot reach it, or may not. Check the name, and that its sshd runs.",
+  ],
+  [
+    /^(kex|ssh)_exchange_identification: |^Connection timed out during banner exchange/m,
+    "The connection has ended before the login. Check its sshd, and any jump host.",
+  ],
+  [
+    /^Cannot execute command-line and remote command/m,
+    "ssh's configuration has a RemoteCommand for it. Use an alias without one.",
+  ],
 ];
 
-const SUDO_REFUSAL =
-  /^sudo: .*(is required|have a tty)|not allowed to (execute|run sudo)|not in the sudoers/m;
+const SUDO_REFUSAL = /^sudo: .*is required|not allowed to (execute|run sudo)|not in the sudoers/m;
 
 /** Whether the failure shows that nothing has run on the host. */
 export function hasNotRun({ code, stderr }: Result): boolean {
@@ -87,10 +112,14 @@ export function hasNotRun({ code, stderr }: Result): boolean {
 }
 
 /** The cause of a failure and its remedy. `ifOff` is the advice for a machine that is off. */
-export function causeOf({ code, stderr }: Result, ifOff: string): string {
+export function causeOf({ code, stdout, stderr }: Result, ifOff: string): string {
   const login = LOGIN_FAILURES.find(([pattern]) => pattern.test(stderr));
   if (login && code === SSH_FAILED) return login[1] ?? `ssh cannot reach it. ${ifOff}`;
-  if (SUDO_REFUSAL.test(stderr))
+  // With a terminal, a host's errors arrive on stdout.
+  const output = `${stdout}\n${stderr}`;
+  if (/^sudo: .*must have a tty/m.test(output))
+    return "sudo requires a terminal. Set RequestTTY force in ssh's configuration, or !requiretty in sudoers.";
+  if (SUDO_REFUSAL.test(output))
     return "sudo has refused the command. Allow it there without a password.";
   if (code === SSH_FAILED) return "ssh has failed, or has lost its connection.";
   return `The exit code is ${code}.`;

@@ -1,0 +1,229 @@
+/**
+ * One command at a time changes a site. It holds a `flock` for each host on this machine, and one on
+ * each host where its account has a shell. A shell holds each lock for as long as this process
+ * writes to it, so a lock ends with its command. A host needs neither sudo nor our package for that.
+ */
+import { randomBytes } from "node:crypto";
+import { hostname, userInfo } from "node:os";
+import { Conversation } from "./conversation.js";
+import { type Login, tryLogin, UNSHARED } from "./login.js";
+import { isAtTerminal, Stop, warn, warnFrom } from "./progress.js";
+import { addressOf, causeOf, hasNotRun, quoted, type Result } from "./ssh.js";
+
+/** Every account can open this directory, and no two machines share it. */
+const ON_HOST = "/run";
+
+/** Every account can write to its parent, and unlike /tmp it is the same for every service. */
+const LOCAL_FOLDER = "/dev/shm/session-mesh-locks";
+
+/** A connection can die silently, so a lock also ends a minute after the last heartbeat. */
+const BEAT_MS = 10_000;
+const HOLD = "echo locked; while timeout 60 sh -c 'read -r beat'; do :; done";
+
+/** Any login shell can run this. A login script may have left a line unfinished. */
+const GREETING = "session-mesh-shell";
+const SHELL = `echo; echo ${GREETING}; read -r script; eval "$script"`;
+
+/** This includes a passphrase at a terminal, or a restart that sshd runs instead of the shell. */
+const GREETING_MS = 120_000;
+const ANSWER_MS = 30_000;
+
+const IF_OFF = "Leave a machine that is off out of hosts.";
+
+export interface SiteLock {
+  /** Call this before each host. It retakes the locks that have ended, as they do in a reboot. */
+  renew(): Promise<void>;
+  /** Whether the account is known to run any command there, and not a forced one. */
+  hasShell(host: string): boolean;
+  /** The host whose sshd has run something else in place of the lock, as `ForceCommand` does. */
+  readonly forcedOn: string | undefined;
+}
+
+export interface LockOptions {
+  /** Whether to leave unsaid that some hosts have no lock. */
+  readonly isSilent?: boolean;
+  /**
+   * Returns the host to lock first. No client can see sshd's own `ForceCommand` without running
+   * it, so that must be a host where it would harm no user.
+   */
+  readonly chooseFirst?: () => Promise<string>;
+}
+
+/**
+ * Logs in to every host, and runs `work` under the site's lock. `command` is a name such as `deploy`.
+ * Throws a `Stop` before `work` if another command has the lock, or a login fails.
+ */
+export async function withSiteLock<Value>(
+  hosts: readonly string[],
+  command: string,
+  work: (lock: SiteLock) => Promise<Value>,
+  { isSilent = false, chooseFirst }: LockOptions = {},
+): Promise<Value> {
+  const locks = new Locks(command);
+  const beats = setInterval(() => locks.beat(), BEAT_MS);
+  try {
+    await locks.takeLocally(hosts);
+    const logins = await logIn(hosts);
+    const shells = hosts.filter((host) => logins.get(host)?.kind === "shell");
+    const first = shells.length > 0 ? await chooseFirst?.() : undefined;
+    // A host may be off because the lock's holder reboots it, so the lock is the better reason.
+    if (first === undefined) await locks.takeOn(shells);
+    else if (logins.get(first)?.kind !== "failed")
+      await locks.takeOn(shells.toSorted((a, b) => Number(b === first) - Number(a === first)));
+    for (const [host, login] of logins) if (login.kind === "failed") refuse(host, login.result);
+    if (!isSilent) locks.sayGaps(hosts);
+    return await work(locks);
+  } finally {
+    clearInterval(beats);
+    await locks.release();
+  }
+}
+
+async function logIn([first, ...others]: readonly string[]): Promise<Map<string, Login>> {
+  const logins = new Map([[first!, await tryLogin(first!)]]);
+  // A program that ignores -N may run something on each host that it is given.
+  if (logins.get(first!)!.kind === "foreign") return logins;
+  // At a terminal, ssh may ask questions.
+  const started = isAtTerminal() ? [] : others.map(tryLogin);
+  for (const [at, host] of others.entries())
+    logins.set(host, await (started[at] ?? tryLogin(host)));
+  return logins;
+}
+
+function refuse(host: string, result: Result): never {
+  warnFrom(host, result.stderr);
+  throw new Stop(`ssh cannot log in to ${host}. ${causeOf(result, IF_OFF)}`);
+}
+
+/** Where a lock is. Without `host`, it is on this machine. */
+interface Place {
+  readonly host?: string;
+  readonly path: string;
+}
+
+class Locks implements SiteLock {
+  forcedOn: string | undefined;
+  readonly #id = randomBytes(4).toString("hex");
+  readonly #holder: string;
+  readonly #shells = new Set<Conversation>();
+  readonly #held = new Map<Place, Conversation>();
+  readonly #hostsWithShell = new Set<string>();
+  readonly #lockedHosts = new Set<string>();
+
+  constructor(command: string) {
+    const since = `${new Date().toISOString().slice(0, 19).replace("T", " ")} UTC`;
+    const holder = `session-mesh ${command} of ${accountName()}@${hostname()} (process ${process.pid}) since ${since}`;
+    this.#holder = printable(holder);
+  }
+
+  hasShell(host: string): boolean {
+    return this.#hostsWithShell.has(host);
+  }
+
+  /** All commands lock in the same order, so one of two that start together wins. */
+  async takeLocally(hosts: readonly string[]): Promise<void> {
+    for (const name of [...new Set(hosts.map((host) => addressOf(host).toLowerCase()))].sort())
+      await this.#take({ path: `${LOCAL_FOLDER}/host-${name}` }, await this.#open());
+  }
+
+  async takeOn(hosts: readonly string[]): Promise<void> {
+    const shells = new Map<string, Conversation>();
+    for (const host of hosts) {
+      const shell = await this.#open(host);
+      if (shell.hasEnded) {
+        const result = await shell.end();
+        if (hasNotRun(result)) refuse(host, result);
+        // The other hosts probably have the same sshd configuration.
+        this.forcedOn = host;
+        break;
+      }
+      shells.set(host, shell);
+      this.#hostsWithShell.add(host);
+    }
+    const byAddress = (a: string, b: string): number => (addressOf(a) < addressOf(b) ? -1 : 1);
+    for (const host of [...shells.keys()].sort(byAddress))
+      if (await this.#take({ host, path: ON_HOST }, shells.get(host)!)) this.#lockedHosts.add(host);
+  }
+
+  async renew(): Promise<void> {
+    for (const [place, shell] of this.#held)
+      if (shell.hasEnded) await this.#take(place, await this.#open(place.host));
+  }
+
+  beat(): void {
+    for (const shell of this.#held.values()) shell.say("");
+  }
+
+  sayGaps(hosts: readonly string[]): void {
+    const unlocked = hosts.filter((host) => !this.#lockedHosts.has(host)).join(" ");
+    if (unlocked === "") return;
+    const isLocal = [...this.#held.keys()].some(({ host }) => host === undefined);
+    warn(
+      isLocal
+        ? `The lock for ${unlocked} is only local: it does not stop a job on another machine.`
+        : `There is no lock for ${unlocked}, not even a local one, which needs flock and /dev/shm.`,
+    );
+  }
+
+  async release(): Promise<void> {
+    await Promise.all([...this.#shells].map((shell) => shell.end()));
+  }
+
+  /** Returns a shell that waits for its script, or one that has ended. */
+  async #open(host?: string): Promise<Conversation> {
+    const shell = new Conversation(
+      host ? ["ssh", ...UNSHARED, host, `sh -c ${quoted(SHELL)}`] : ["sh", "-c", SHELL],
+    );
+    this.#shells.add(shell);
+    if (!(await shell.awaitOutput(new RegExp(`^${GREETING}$`, "m"), GREETING_MS)))
+      await shell.end();
+    return shell;
+  }
+
+  /** Returns whether this command has the lock. Throws if another one has it. */
+  async #take(place: Place, shell: Conversation): Promise<boolean> {
+    const title = `session-mesh-lock ${place.path} `;
+    shell.say(scriptFor(place, title, `${this.#id} ${this.#holder}`));
+    const answer = (await shell.awaitOutput(/^(locked|busy)$/m, ANSWER_MS))?.[1];
+    if (answer === "locked") {
+      this.#held.set(place, shell);
+      return true;
+    }
+    const { stdout } = await shell.end();
+    if (answer !== "busy") return false;
+    const holders = stdout.split("\n").filter((line) => line.startsWith(title));
+    const other = holders.find((line) => !line.includes(this.#id));
+    // Two hosts can be Tomcats of one machine.
+    if (holders.length > 0 && !other) return true;
+    const who =
+      other?.slice(title.length).replace(/^\w+ /, "") ?? `a process that holds ${place.path}`;
+    throw new Stop(
+      `the site is locked${place.host ? ` on ${place.host}` : ""} by ${printable(who)}. The lock ends with that command. Try again then.`,
+    );
+  }
+}
+
+/** The holder's name is an argument of its shell, which needs no file that could outlive it. */
+function scriptFor({ host, path }: Place, title: string, holder: string): string {
+  const listHolders = "cat /proc/[0-9]*/cmdline | tr '\\0' '\\n' | grep -a '^session-mesh-lock '";
+  return [
+    ...(host ? [] : [`mkdir -p -m 1777 ${LOCAL_FOLDER}`, `mkdir -p -m 755 ${quoted(path)}`]),
+    `exec 9<${quoted(path)}`,
+    `flock -n 9 && exec sh -c ${quoted(HOLD)} ${quoted(title + holder)}`,
+    "[ $? = 1 ] || exit",
+    // A holder that has only just won needs a moment to show its name.
+    `holders=$(${listHolders}) || holders=$(sleep 1 >/dev/null; ${listHolders})`,
+    `printf '%s\\nbusy\\n' "$holders"`,
+  ].join("; ");
+}
+
+const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
+
+/** A container's user may have no name. */
+function accountName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `${process.getuid?.()}`;
+  }
+}
