@@ -100,6 +100,12 @@ export const TOMCAT_ERRORS = {
     remedy:
       "Add the line `sessionMeshInstance=NAME` to {file} on each machine that runs this instance, or run `tomcat install` with `--share-logins` if both run the same applications.",
   },
+  SM_SETUP_NAMESAKE: {
+    problem:
+      'The application "{application}" on {node} differs from the one of that name on {other}, and each would accept the logins of the other.',
+    remedy:
+      "Add the line `sessionMeshInstance=NAME` to {file} on each machine that runs this instance, or deploy the same release first if both are one application.",
+  },
   SM_SETUP_SIGN_ON: {
     problem:
       "Cannot share the single sign-on in {file} ({reason}), so a logout in one application could leave the others open.",

@@ -19,10 +19,17 @@ import {
   deployedManager,
   nameInMesh,
 } from "./local/application.js";
-import { realOf, type RunningTomcat, tomcatInFiles } from "./local/running-tomcat.js";
+import {
+  currentTomcat,
+  realOf,
+  type RunningTomcat,
+  tomcatInFiles,
+} from "./local/running-tomcat.js";
 import { isMeshManager } from "./local/context-xml.js";
 import type { KeyFile } from "./install/key-copy.js";
 import { findOverrides } from "./local/overrides.js";
+import { plain } from "./local/plain.js";
+import { refuseStrangers } from "./strangers.js";
 
 /** Lines for `install`, which also works without a sidecar. */
 export async function namesakeAdvice(base: string): Promise<string[]> {
@@ -48,10 +55,18 @@ export function adviceOn(base: string, reported: readonly ApplicationRow[]): str
   return lines.length > 0 ? [...lines, NAMESAKE_HINT] : [];
 }
 
-/** Precedes a first `install`. Without an answer it goes on, and `namesakeAdvice` says why. */
+/**
+ * Precedes a first `install`, and refuses it if a namesake has other keys or is another application.
+ * Without an answer it goes on, and `namesakeAdvice` says why.
+ */
 export async function refuseOtherKeys(base: string, keyFile: KeyFile): Promise<void> {
   const reported = await reportedBesides(base).catch(() => []);
   for (const line of reviewKeys(base, keyFile, reported)) say(line);
+  if (reported.length === 0) return;
+  await refuseStrangers(
+    base,
+    applicationsWithoutManager(await currentTomcat(base, "tomcat install")),
+  );
 }
 
 /**
@@ -105,6 +120,3 @@ async function reportedBesides(base: string): Promise<ApplicationRow[]> {
   );
   return [...siblings, ...remote];
 }
-
-/** Tomcat's user can report anything. */
-export const plain = (text: string): string => text.replace(/\p{Cc}/gu, " ");

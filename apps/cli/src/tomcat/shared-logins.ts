@@ -16,7 +16,8 @@ import {
   type RunningTomcat,
   tomcatInFiles,
 } from "./local/running-tomcat.js";
-import { applicationsWithoutManager, plain } from "./namesakes.js";
+import { plain } from "./local/plain.js";
+import { applicationsWithoutManager } from "./namesakes.js";
 
 interface Instance {
   readonly base: string;

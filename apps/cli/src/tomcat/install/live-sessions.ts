@@ -54,7 +54,8 @@ async function applicationInUse(tomcat: RunningTomcat): Promise<string | undefin
   }
 }
 
-async function sidecarClient(): Promise<Redis> {
+/** A connection to this machine's sidecar. Call `disconnect` afterwards. */
+export async function sidecarClient(): Promise<Redis> {
   // The daemon does not need the Redis client.
   const { client, connect } = await import("../../transfer/transfer.js");
   const { redis } = readMachineConfig();

@@ -4,6 +4,7 @@
  *   MESH.REPORT instance name state forMs release jar [LOCAL|UNREADABLE attribute count]...
  *   MESH.FACTS instance [name value]...
  *   MESH.HASKEY name digests
+ *   MESH.NAMESAKE keyPrefix catalinaBase displayName [file]...
  */
 import {
   APPLICATION_STATES,
@@ -11,10 +12,23 @@ import {
   type AttributeCount,
   BALANCER_VERDICTS,
   incompatibleWith,
+  placesOf,
   type TomcatFacts,
 } from "session-mesh/internal";
-import { error, NULL, OK, ONE, type Reply, simple, SYNTAX_ERROR, ZERO } from "../../reply.js";
+import {
+  array,
+  bulk,
+  error,
+  NULL,
+  OK,
+  ONE,
+  type Reply,
+  simple,
+  SYNTAX_ERROR,
+  ZERO,
+} from "../../reply.js";
 import { type Command, command, type CommandContext } from "../command.js";
+import { FINGERPRINT, fingerprintOf, scopeOf, strangerTo } from "./fingerprint.js";
 import { parseNatural } from "./numbers.js";
 
 const FIXED_ARGUMENTS = 7;
@@ -22,6 +36,9 @@ const COUNTS_MAX = 256;
 const TEXT_BYTES_MAX = 400;
 const FACTS_MAX = 64;
 const PATH_BYTES_MAX = 4_096;
+
+/** Other clients wait while the names are hashed. With more, only the display name counts. */
+const FILES_MAX = 20_000;
 
 /** A key change needs two keys. A Tomcat with more than 16 counts as not compared. */
 const KEY_DIGESTS = /^([\da-f]{8}(,|$)){0,16}$/;
@@ -93,6 +110,7 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     handOverWaits: number("handOverWaits"),
     handOverTimeouts: number("handOverTimeouts"),
     logins: (["known", "unknown", "unseen"] as const).find((each) => each === text("logins")),
+    fingerprint: all("fingerprint").find((each) => FINGERPRINT.test(each)),
     failedServlets: all("failedServlet"),
     isDeploying: text("deploying") === "" ? undefined : text("deploying") === "true",
     keys:
@@ -118,8 +136,23 @@ async function hasKey(args: readonly Buffer[], { keyspace }: CommandContext): Pr
   return cluster.members.every(({ report }) => report) ? ONE : NULL;
 }
 
+/** Replies with the application's fingerprint, this node, and where a different one has its keys. */
+async function namesake(args: readonly Buffer[], { keyspace }: CommandContext): Promise<Reply> {
+  const text = (at: number, max: number): string => args[at]?.toString("utf8", 0, max) ?? "";
+  const [keyPrefix, base] = [text(1, PATH_BYTES_MAX), text(2, PATH_BYTES_MAX)];
+  const listed = args.length > 4 + FILES_MAX ? [] : args.slice(4);
+  const files = listed.map((each) => each.toString("utf8", 0, TEXT_BYTES_MAX));
+  const fingerprint = fingerprintOf(keyPrefix, text(3, TEXT_BYTES_MAX), files);
+  const { mesh } = keyspace;
+  const peers = mesh.health().members.flatMap(({ node, isAnswering }) => (isAnswering ? node : []));
+  const running = await mesh.inspector.namesakes.besides(base, scopeOf(keyPrefix), peers);
+  const stranger = strangerTo(fingerprint, running);
+  return array([bulk(fingerprint), bulk(mesh.node), stranger ? bulk(placesOf([stranger])) : NULL]);
+}
+
 export const reportCommands: readonly Command[] = [
   command("mesh.report", -FIXED_ARGUMENTS, { flags: ["fast"], run: report }),
   command("mesh.facts", -2, { flags: ["fast"], run: facts }),
   command("mesh.haskey", 3, { flags: ["noscript"], run: hasKey }),
+  command("mesh.namesake", -4, { flags: ["noscript"], run: namesake }),
 ];

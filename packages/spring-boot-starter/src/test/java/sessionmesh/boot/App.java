@@ -29,6 +29,8 @@ record App(ConfigurableApplicationContext beans, int port) {
     /** A test may change them before it starts an instance. */
     final Map<String, Object> properties = new HashMap<>();
 
+    Class<?> mainClass = Pages.class;
+
     private int count;
 
     Site() {
@@ -60,7 +62,7 @@ record App(ConfigurableApplicationContext beans, int port) {
       System.setProperty("catalina.home", base.toString());
       properties.put("server.tomcat.basedir", base.toString());
       List<Class<?>> sources = new ArrayList<>(List.of(configuration));
-      sources.add(Pages.class);
+      sources.add(mainClass);
       ConfigurableApplicationContext beans =
           new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
               .properties(properties)

@@ -26,6 +26,7 @@ import sessionmesh.kit.Link;
 import sessionmesh.kit.Logs;
 import sessionmesh.kit.Patience;
 import sessionmesh.kit.Sidecar;
+import sessionmesh.staff.StaffSite;
 import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.MeshUsers;
 
@@ -154,7 +155,7 @@ class StarterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({",'',/", "' ',/shop,/shop"})
+  @CsvSource({",'',/", "' ',/shop,/shop", "demo,'',demo"})
   void refusesToStartWithoutANameAndGivesTheOneThatKeepsItsLogins(
       String name, String path, String formerName) throws Exception {
     site.properties.compute("spring.application.name", (key, random) -> name);
@@ -165,6 +166,24 @@ class StarterTest {
 
     site.properties.put("session-mesh.application", formerName);
     assertEquals("ok", site.start().get(user, path + "/set?name=x&value=1"));
+  }
+
+  @Test
+  void anotherProjectWithTheSameNameStartsOnlyWithTheApplicationProperty() throws Exception {
+    site.start().get(user, "/set?name=x&value=1");
+    Object name = site.properties.get("spring.application.name");
+    String[] question = {
+      "MESH.NAMESAKE", "tomcat:" + name + ":", "", "", "x.jsp", "y.jsp", "z.jsp"
+    };
+    Patience.until(
+        "it has reported", () -> ((List<?>) Sidecar.shared(1).ask(question)).get(2) != null);
+    assertEquals("1", site.start().get(user, "/get?name=x"));
+
+    site.mainClass = StaffSite.class;
+    assertThrows(Exception.class, site::start);
+    assertTrue(logs.await("SM_TOMCAT_NAMESAKE").contains("Set `session-mesh.application`"));
+    site.properties.put("session-mesh.application", name);
+    site.start();
   }
 
   private static String sameSiteOf(App app) throws Exception {

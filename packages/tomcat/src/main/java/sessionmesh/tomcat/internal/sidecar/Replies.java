@@ -23,7 +23,7 @@ final class Replies {
 
   /**
    * Reads the reply to {@code COMMAND INFO} for one command. Ask that before you send a command
-   * that 0.19 lacks: a sidecar reports an unknown one as a problem, which would stop a rollback.
+   * that 0.20 lacks: a sidecar reports an unknown one as a problem, which would stop a rollback.
    */
   static boolean isKnown(Object commandInfo) {
     return array(commandInfo, 1)[0] != null;

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.sidecar;
 
+import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,6 +29,21 @@ public final class ReportClient implements AutoCloseable {
     private Node(String name, long peers) {
       this.name = name;
       this.peers = peers;
+    }
+  }
+
+  /** The reply to MESH.NAMESAKE. */
+  public static final class Comparison {
+    public final String fingerprint;
+    public final String node;
+
+    /** Where a different application runs with the same keys, or empty if none does. */
+    public final String stranger;
+
+    private Comparison(Object[] reply) {
+      fingerprint = Replies.text(reply[0]);
+      node = Replies.text(reply[1]);
+      stranger = Replies.text(reply[2]);
     }
   }
 
@@ -84,13 +100,34 @@ public final class ReportClient implements AutoCloseable {
    */
   public Optional<Boolean> isKeyShared(String digests) {
     try {
-      if (!Replies.isKnown(pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", "MESH.HASKEY")))))
-        return Optional.empty();
+      if (!knows("MESH.HASKEY")) return Optional.empty();
       Object reply = pool.call(bytesOf(Arrays.asList("MESH.HASKEY", application, digests)));
       return Optional.ofNullable(reply).map(answer -> Replies.number(answer) == 1);
     } catch (MeshUnavailableException error) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Compares the application with the running ones that have its key prefix. Returns empty if the
+   * sidecar does not answer, or cannot compare.
+   */
+  public Optional<Comparison> compare(
+      String keyPrefix, File catalinaBase, String displayName, List<String> files) {
+    List<Object> words = new ArrayList<>();
+    Collections.addAll(
+        words, "MESH.NAMESAKE", keyPrefix, String.valueOf(catalinaBase), displayName);
+    words.addAll(files);
+    try {
+      if (!knows("MESH.NAMESAKE")) return Optional.empty();
+      return Optional.of(new Comparison(Replies.array(pool.call(bytesOf(words)), 3)));
+    } catch (MeshUnavailableException error) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean knows(String command) {
+    return Replies.isKnown(pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", command))));
   }
 
   private static List<byte[]> bytesOf(List<?> words) {
